@@ -122,7 +122,13 @@ final class AclAdvice {
           List.of(Kind.CLUSTER.needs("alter-configs"));
       case "cluster log-level", "cluster client-metrics unsubscribe" ->
           List.of(Kind.CLUSTER.needs("describe-configs", "alter-configs"));
-      case "cluster balance pause", "cluster balance resume", "cluster balance cancel", "cluster maintenance", "cluster add-controller", "cluster remove-controller", "cluster unregister" ->
+      case "cluster balance pause",
+          "cluster balance resume",
+          "cluster balance cancel",
+          "cluster maintenance",
+          "cluster add-controller",
+          "cluster remove-controller",
+          "cluster unregister" ->
           List.of(Kind.CLUSTER.needs("alter"));
       case "cluster elect-unclean", "cluster move-to-disk" ->
           List.of(Kind.TOPIC.needs("describe"), Kind.CLUSTER.needs("alter"));

@@ -135,7 +135,7 @@ public record BalancerReports(
         move.isRequested(),
         move.isRunning() ? OptionalLong.of(move.startedMs()) : OptionalLong.empty(),
         move.bytes(),
- move.pace().bytesPerSecond(),
+        move.pace().bytesPerSecond(),
         move.isRunning() ? sizes.applyAsLong(named.id()) : 0);
   }
 

@@ -22,6 +22,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -51,7 +52,7 @@ class BalancerCommandsTest {
   private ClusterProcess cluster;
   private Admin admin;
   private Path watcherDirectory;
-  private Process watcher;
+  private @Nullable Process watcher;
 
   @BeforeAll
   void start(@TempDir Path temporary) throws Exception {
@@ -61,14 +62,18 @@ class BalancerCommandsTest {
     String classPath = ClassPaths.ofBuild().barnabas();
     List<String> launcher =
         JavaProcess.command(
-            StartCache.options(classPath, "-Xmx256m"), classPath, "io.barnabas.cli.Main", List.of());
+            StartCache.options(classPath, "-Xmx256m"),
+            classPath,
+            "io.barnabas.cli.Main",
+            List.of());
     cluster = ClusterProcess.barnabas(launcher, directory.resolve("cluster"), 3, this::settings);
     admin = cluster.clients().admin();
     List<NewTopic> topics =
         List.of(
             new NewTopic("orders", 12, (short) 3), new NewTopic("single", Map.of(0, List.of(2))));
     admin.createTopics(topics).all().get();
-    Path lines = Files.writeString(directory.resolve("lines"), ("x".repeat(999) + "\n").repeat(4_000));
+    Path lines =
+        Files.writeString(directory.resolve("lines"), ("x".repeat(999) + "\n").repeat(4_000));
     output("produce single " + lines);
   }
 
@@ -157,7 +162,8 @@ class BalancerCommandsTest {
     assertThat(output("cluster maintenance 2 off")).contains("is not in maintenance");
     assertThat(failure("cluster balance --execute cancel", 2)).contains("after 'cancel'");
     assertThat(output("cluster balance cancel")).contains("The moves are cancelled");
-    CommandLine.Result cancelled = CommandLine.end(watcherDirectory, watcher);
+    CommandLine.Result cancelled =
+        CommandLine.end(watcherDirectory, Objects.requireNonNull(watcher));
     assertThat(cancelled.exitCode()).isOne();
     assertThat(cancelled.errors()).contains("cancelled or replaced the move of single-0");
 
@@ -171,7 +177,7 @@ class BalancerCommandsTest {
   @Order(6)
   void theMovesOfAnInterruptedCommandGoOnAndLeaveNoThrottle() throws Exception {
     beginWatcher("topics replicas single 2 --throttle 512KiB");
-    watcher.destroyForcibly().waitFor();
+    Objects.requireNonNull(watcher).destroyForcibly().waitFor();
     Await.until("the copy ends", LIMIT_MS, () -> partitions("single").getFirst().isr().size() == 2);
     List<ConfigResource> resources = new ArrayList<>();
     resources.add(new ConfigResource(ConfigResource.Type.TOPIC, "single"));

@@ -73,7 +73,10 @@ record BalanceInput(
             admin,
             reports,
             reports.brokers().stream().filter(node -> !node.isFenced()).map(Node::id).toList(),
-            partitions.stream().filter(it -> !it.isFixed()).map(BalancePlan.Partition::id).toList());
+            partitions.stream()
+                .filter(it -> !it.isFixed())
+                .map(BalancePlan.Partition::id)
+                .toList());
     return new BalanceInput(
         brokers,
         partitions.stream().map(it -> it.withTraffic(traffic.getOrDefault(it.id(), 0L))).toList(),
@@ -127,7 +130,8 @@ record BalanceInput(
     PartitionReassignment way = moving.get(id);
     if (way == null) {
       List<Integer> replicas = partition.replicas().stream().map(Node::id).toList();
-      return BalancePlan.Partition.settled(id, replicas, sizeBytes).fixed(!Topics.hasLeader(partition));
+      return BalancePlan.Partition.settled(id, replicas, sizeBytes)
+          .fixed(!Topics.hasLeader(partition));
     }
     List<Integer> target = BalanceExecution.target(way);
     return new BalancePlan.Partition(
@@ -143,15 +147,14 @@ record BalanceInput(
 
   private static BrokerLoads loads(Map<Integer, Map<String, LogDirDescription>> byBroker) {
     Map<Integer, List<BrokerLoads.Directory>> loads = new HashMap<>();
-    byBroker
-        .forEach(
-            (id, directories) ->
-                loads.put(
-                    id,
-                    directories.values().stream()
-                        .filter(each -> each.error() == null)
-                        .map(BalanceInput::directory)
-                        .toList()));
+    byBroker.forEach(
+        (id, directories) ->
+            loads.put(
+                id,
+                directories.values().stream()
+                    .filter(each -> each.error() == null)
+                    .map(BalanceInput::directory)
+                    .toList()));
     return new BrokerLoads(loads);
   }
 

@@ -78,7 +78,7 @@ public record BalancerControl(Reports reports) {
         .orElseThrow(
             () ->
                 new AdminException(
-                    "The cluster has no balancer: that needs Barnabas at %s %s. See 'barnabas cluster features'."
+                    "The cluster has no balancer: that needs Barnabas at %s %s."
                         .formatted(Features.RELEASE, ReleaseLevels.BALANCER)));
   }
 

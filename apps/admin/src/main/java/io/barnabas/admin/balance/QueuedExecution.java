@@ -80,11 +80,14 @@ final class QueuedExecution {
 
   /** A partition that is under way keeps its move, and gets its new one in the next round. */
   private void begin(Task task, Round round) {
-    round.underWay().forEach((id, way) -> {
-      if (task.concerns().test(id, way)) {
-        awaited.put(id, BalanceExecution.target(way));
-      }
-    });
+    round
+        .underWay()
+        .forEach(
+            (id, way) -> {
+              if (task.concerns().test(id, way)) {
+                awaited.put(id, BalanceExecution.target(way));
+              }
+            });
     List<Move> moves = round.moves().stream().filter(it -> !awaited.containsKey(it.id())).toList();
     isPlanOutdated = moves.size() < round.moves().size();
     BalancerView before = look(List.of()).balancer();
@@ -152,7 +155,7 @@ final class QueuedExecution {
       progress.accept("%s is reassigned (%s of %s)".formatted(id, done, done + awaited.size()));
     } else if (now.get().overruledMs().orElse(Long.MIN_VALUE) >= beganMs) {
       throw new AdminException(
-          "An operator has cancelled or replaced the move of %s. 'barnabas cluster moves' shows what still moves."
+          "An operator cancelled or replaced the move of %s. See 'barnabas cluster moves'."
               .formatted(id));
     } else if (!mayLag || !unseen.contains(id)) {
       forget(id);

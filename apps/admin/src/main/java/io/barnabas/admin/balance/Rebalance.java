@@ -86,7 +86,10 @@ public record Rebalance(
         planned);
     executor
         .progress()
-        .accept(isWhole ? "The cluster is balanced." : "The plan is carried out. More could be changed.");
+        .accept(
+            isWhole
+                ? "The cluster is balanced."
+                : "The plan is carried out. More could be changed.");
     return new Rebalance(true, isWhole, nodes, moves, planned);
   }
 }

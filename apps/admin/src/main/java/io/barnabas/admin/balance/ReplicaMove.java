@@ -41,7 +41,8 @@ public sealed interface ReplicaMove {
     Map<TopicPartition, ReplicaMove> toNodes = new HashMap<>();
     Blocking.await(admin.listPartitionReassignments().reassignments())
         .forEach((id, move) -> toNodes.put(id, toNodes(id, move)));
-    managed.forEach(it -> toNodes.put(it.id(), new ToNodes(it.id(), it.from(), it.to(), Optional.of(it))));
+    managed.forEach(
+        it -> toNodes.put(it.id(), new ToNodes(it.id(), it.from(), it.to(), Optional.of(it))));
     List<ReplicaMove> moves = new ArrayList<>(toNodes.values());
     Brokers.logDirs(admin)
         .forEach(
@@ -56,7 +57,8 @@ public sealed interface ReplicaMove {
     return new ToNodes(
         id,
         move.replicas().stream().filter(node -> !move.addingReplicas().contains(node)).toList(),
-        move.replicas().stream().filter(node -> !move.removingReplicas().contains(node)).toList(), Optional.empty());
+        move.replicas().stream().filter(node -> !move.removingReplicas().contains(node)).toList(),
+        Optional.empty());
   }
 
   private static List<ToDisk> toDisk(int node, String path, LogDirDescription directory) {

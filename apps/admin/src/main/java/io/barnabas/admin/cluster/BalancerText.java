@@ -60,7 +60,8 @@ public final class BalancerText {
 
   public static String describe(BalancerView.Move move) {
     return "%s moves from %s to %s, because %s: %s."
-        .formatted(move.id(), ids(move.from()), ids(move.to()), move.reason().text(), progress(move));
+        .formatted(
+            move.id(), ids(move.from()), ids(move.to()), move.reason().text(), progress(move));
   }
 
   private static String ids(List<Integer> nodes) {

@@ -104,8 +104,20 @@ public record BalancerView(
 
   private BalancerView with(List<Move> all) {
     return new BalancerView(
-        timeMs, mode, isPaused, stall, maintenance, filling, absent, voterReplacement, running,
-        queued, leftBytes, leftMs, all.size(), all);
+        timeMs,
+        mode,
+        isPaused,
+        stall,
+        maintenance,
+        filling,
+        absent,
+        voterReplacement,
+        running,
+        queued,
+        leftBytes,
+        leftMs,
+        all.size(),
+        all);
   }
 
   /** Takes the state from the newest metadata, and each replica's size from its own node. */

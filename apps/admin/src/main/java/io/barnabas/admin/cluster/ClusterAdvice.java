@@ -72,7 +72,7 @@ final class ClusterAdvice {
               Advice.toStart(ids(fenced))
                   + " A node that lost its disk starts with an empty directory; for one that will"
                   + " not return, run 'barnabas cluster remove-broker NODE'."
- + healing(view, fenced)));
+                  + healing(view, fenced)));
     } else if (view.withoutLeader() > 0 || view.underReplicated() > 0) {
       advice.add(
           new Advice(

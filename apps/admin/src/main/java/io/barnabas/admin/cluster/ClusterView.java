@@ -118,7 +118,8 @@ public record ClusterView(
         active.isPresent() ? node.adding() : Optional.empty();
     // This request comes late, because a silent broker uses up the time until the deadline.
     Map<Integer, BrokerDisks> disks = node.disks(worthAsking(brokers.values(), quorum));
-    List<Node> responding = brokers.values().stream().filter(it -> disks.containsKey(it.id())).toList();
+    List<Node> responding =
+        brokers.values().stream().filter(it -> disks.containsKey(it.id())).toList();
     return new ClusterView(
         cluster.clusterId(),
         topics,

@@ -189,7 +189,8 @@ public final class NodeProbe implements Closeable {
       Map<TopicPartition, List<Integer>> adding = new HashMap<>();
       for (var topic : response.data().topics()) {
         for (var each : topic.partitions()) {
-          adding.put(new TopicPartition(topic.name(), each.partitionIndex()), each.addingReplicas());
+          adding.put(
+              new TopicPartition(topic.name(), each.partitionIndex()), each.addingReplicas());
         }
       }
       return Optional.of(adding);

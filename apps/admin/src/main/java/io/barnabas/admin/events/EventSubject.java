@@ -21,7 +21,15 @@ public enum EventSubject {
               EventKind.BROKER_UNREGISTERED,
               EventKind.DISK_IMPAIRED,
               EventKind.DISK_RECOVERED,
-              EventKind.CONTROLLER_CHANGED,EventKind.BALANCER_STALLED,EventKind.BALANCER_STALL_ENDED,EventKind.BALANCER_PAUSED,EventKind.BALANCER_RESUMED,EventKind.MAINTENANCE_BEGAN,EventKind.MAINTENANCE_ENDED,EventKind.VOTER_REPLACEMENT_BEGAN,EventKind.VOTER_REPLACEMENT_ENDED);
+              EventKind.CONTROLLER_CHANGED,
+              EventKind.BALANCER_STALLED,
+              EventKind.BALANCER_STALL_ENDED,
+              EventKind.BALANCER_PAUSED,
+              EventKind.BALANCER_RESUMED,
+              EventKind.MAINTENANCE_BEGAN,
+              EventKind.MAINTENANCE_ENDED,
+              EventKind.VOTER_REPLACEMENT_BEGAN,
+              EventKind.VOTER_REPLACEMENT_ENDED);
       case PARTITIONS ->
           Set.of(
               EventKind.PARTITION_CREATED,

@@ -136,9 +136,7 @@ class BalanceExecutionTest {
                     "t/leader.replication.throttled.replicas=0:1,0:2,1:2"),
             "elect [t-1]");
     assertThat(cluster.settings).isEmpty();
-    assertThat(told)
-        .containsExactly(
-            "t-0 is reassigned (1 of 2)", "t-1 is reassigned (2 of 2)");
+    assertThat(told).containsExactly("t-0 is reassigned (1 of 2)", "t-1 is reassigned (2 of 2)");
   }
 
   @Test

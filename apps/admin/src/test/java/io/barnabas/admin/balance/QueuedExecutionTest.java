@@ -27,7 +27,8 @@ class QueuedExecutionTest {
   private static final long NOW_MS = 1_000;
   private static final Round PLAN =
       new Round(
-          List.of(new Move(ID, List.of(1), List.of(2), BalancePlan.Goal.REPLICAS, -1, List.of(), 9)),
+          List.of(
+              new Move(ID, List.of(1), List.of(2), BalancePlan.Goal.REPLICAS, -1, List.of(), 9)),
           Map.of());
 
   private final List<String> told = new ArrayList<>();
@@ -58,8 +59,21 @@ class QueuedExecutionTest {
     @Override
     public Optional<Look> look(List<TopicPartition> partitions) {
       BalancerView view =
-          new BalancerView(NOW_MS, "on", isPaused, stall, List.of(), List.of(), List.of(),
-              Optional.empty(), 0, isMoving ? 1 : 0, 9, OptionalLong.empty(), 0, List.of());
+          new BalancerView(
+              NOW_MS,
+              "on",
+              isPaused,
+              stall,
+              List.of(),
+              List.of(),
+              List.of(),
+              Optional.empty(),
+              0,
+              isMoving ? 1 : 0,
+              9,
+              OptionalLong.empty(),
+              0,
+              List.of());
       Watched watched = new Watched("t", 0, replicas, isMoving, overruledMs);
       return Optional.of(new Look(view, Map.of(ID, watched)));
     }

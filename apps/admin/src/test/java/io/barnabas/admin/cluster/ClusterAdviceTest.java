@@ -61,7 +61,14 @@ class ClusterAdviceTest {
 
   private static ClusterView view(QuorumView quorum, ClusterView.Topic topic, Member... members) {
     return new ClusterView(
-        "id", List.of(topic), OptionalInt.of(0), quorum, quorum.leader(), List.of(members), 0, Optional.empty());
+        "id",
+        List.of(topic),
+        OptionalInt.of(0),
+        quorum,
+        quorum.leader(),
+        List.of(members),
+        0,
+        Optional.empty());
   }
 
   @Test
@@ -128,7 +135,14 @@ class ClusterAdviceTest {
   private static ClusterView viewOf(QuorumView quorum, BrokerDisks disks) {
     Member member = member(1, Member.State.OK, Optional.of(disks));
     return new ClusterView(
-        "id", List.of(), OptionalInt.of(0), quorum, OptionalInt.of(1), List.of(member), 0, Optional.empty());
+        "id",
+        List.of(),
+        OptionalInt.of(0),
+        quorum,
+        OptionalInt.of(1),
+        List.of(member),
+        0,
+        Optional.empty());
   }
 
   @Test

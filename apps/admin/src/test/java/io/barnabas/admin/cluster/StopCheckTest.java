@@ -58,7 +58,14 @@ class StopCheckTest {
         new ClusterView.Topic(
             "t", false, List.of(new TopicPartitionInfo(0, isr.getFirst(), replicas, isr)));
     return new ClusterView(
-        "id", List.of(topic), OptionalInt.of(0), quorum, quorum.leader(), List.of(members), 0, Optional.empty());
+        "id",
+        List.of(topic),
+        OptionalInt.of(0),
+        quorum,
+        quorum.leader(),
+        List.of(members),
+        0,
+        Optional.empty());
   }
 
   private static ClusterView three(List<Node> replicas, List<Node> isr, Member.State third) {

@@ -21,9 +21,13 @@ import picocli.CommandLine.Option;
       "Show which partitions should move to other nodes, and why. The plan evens out"
           + " replicas and leaders within each topic, and spreads replicas over racks.",
       "--execute hands the plan to the active controller, which goes on if the command is"
- + " interrupted."
+          + " interrupted."
     },
- subcommands = {BalancerCommands.Pause.class, BalancerCommands.Resume.class, BalancerCommands.Cancel.class})
+    subcommands = {
+      BalancerCommands.Pause.class,
+      BalancerCommands.Resume.class,
+      BalancerCommands.Cancel.class
+    })
 final class ClusterBalance extends ClientCommand.WithReports {
   @Option(names = "--execute", description = "Run the plan, and wait until it has finished.")
   private boolean execute;
@@ -60,8 +64,7 @@ final class ClusterBalance extends ClientCommand.WithReports {
   private void print(Output out, Rebalance plan) {
     if (plan.underWay() > 0) {
       out.line(
-          "%s already being reassigned."
-              .formatted(Amounts.countIs(plan.underWay(), "partition")));
+          "%s already being reassigned.".formatted(Amounts.countIs(plan.underWay(), "partition")));
     }
     Table loads = new Table(">NODE", "RACK", ">REPLICAS", ">THEN", ">PREFERRED LEADER OF", ">THEN");
     for (Rebalance.Load each : plan.nodes()) {

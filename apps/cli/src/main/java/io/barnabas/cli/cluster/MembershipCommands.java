@@ -112,9 +112,7 @@ final class MembershipCommands {
       MoveExecutor executor =
           new MoveExecutor(
               admin, reports, throttle.bytesPerSecond(), MoveExecutor.AT_ONCE, out::progress);
-      out.show(
-          BrokerRemoval.run(executor, id),
-          "Node %s is unregistered.".formatted(id));
+      out.show(BrokerRemoval.run(executor, id), "Node %s is unregistered.".formatted(id));
     }
   }
 

@@ -22,7 +22,10 @@ final class BalancerEvents {
   private final List<Integer> lostVoters;
 
   BalancerEvents(
-      BalancerImage before, List<MetadataRecord> entry, long timeMs, Consumer<ClusterEvent> events) {
+      BalancerImage before,
+      List<MetadataRecord> entry,
+      long timeMs,
+      Consumer<ClusterEvent> events) {
     this.entry = entry;
     this.timeMs = timeMs;
     this.events = events;
@@ -73,7 +76,10 @@ final class BalancerEvents {
 
   /** Only a cancellation changes moves as it pauses. */
   private Cause.Type whyPaused() {
-    return entry.stream().anyMatch(each -> each instanceof MetadataRecord.BalancerChanged(BalancerChange.MoveChanged _))
+    return entry.stream()
+            .anyMatch(
+                each ->
+                    each instanceof MetadataRecord.BalancerChanged(BalancerChange.MoveChanged _))
         ? Cause.Type.MOVES_CANCELLED
         : Cause.Type.BALANCER_PAUSED;
   }

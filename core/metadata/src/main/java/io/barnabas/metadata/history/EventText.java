@@ -39,8 +39,7 @@ public final class EventText {
   public static String whatAndWhy(ClusterEvent event) {
     Cause cause = event.cause();
     boolean isTold =
-        cause.type() != Cause.Type.UNRECORDED
-            && !SELF_EXPLAINING.contains(event.kind());
+        cause.type() != Cause.Type.UNRECORDED && !SELF_EXPLAINING.contains(event.kind());
     String why = isTold ? ", because " + cause.inWords() : "";
     return switch (event) {
       case ClusterEvent.OfNode each -> what(each) + why;

@@ -27,7 +27,10 @@ final class Timeline {
     FENCING,
     DISK,
     CONTROLLER,
- STALL, PAUSE, MAINTENANCE, VOTER;
+    STALL,
+    PAUSE,
+    MAINTENANCE,
+    VOTER;
 
     static Sort of(Kind kind) {
       return switch (kind) {

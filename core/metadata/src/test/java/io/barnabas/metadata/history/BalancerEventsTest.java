@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class BalancerEventsTest {
-  private ClusterImage image = ClusterImage.EMPTY;
+  private ClusterImage image = ClusterImage.empty("cluster");
 
   private List<String> lines(BalancerChange... changes) {
     List<MetadataRecord> records = Stream.of(changes).map(BalancerChange::record).toList();

@@ -63,8 +63,8 @@ public record BalancerReport(
   /**
    * A broker that is away.
    *
-   * @param replaceAtMs about when the balancer begins to replace its replicas; empty if its mode,
-   *     a maintenance or the lack of other brokers prevents that
+   * @param replaceAtMs about when the balancer begins to replace its replicas; empty if its mode, a
+   *     maintenance or the lack of other brokers prevents that
    */
   public record Absence(int node, int replicas, OptionalLong replaceAtMs) {}
 
@@ -93,7 +93,7 @@ public record BalancerReport(
       OptionalLong startedMs,
       long plannedBytes,
       long throttleBytesPerSecond,
- long localBytes) {}
+      long localBytes) {}
 
   /**
    * A partition that a command waits for.

@@ -50,7 +50,9 @@ public final class BalancerFindings {
         || view.stall().filter(it -> it.node().equals(OptionalInt.of(node))).isPresent()) {
       findings.addAll(holds(view));
     }
-    if (view.voterReplacement().filter(it -> it.lost() == node || it.chosen() == node).isPresent()) {
+    if (view.voterReplacement()
+        .filter(it -> it.lost() == node || it.chosen() == node)
+        .isPresent()) {
       findings.add(
           Finding.of(BalancerCause.VOTER_REPLACEMENT, BalancerText.voter(view).orElseThrow()));
     }
@@ -70,7 +72,8 @@ public final class BalancerFindings {
           "The balancer has moves for %s.".formatted(Amounts.count(view.selected(), "partition"));
       findings.add(moves(what, view.moves()));
     }
-    if (!view.moves().isEmpty() || view.absent().stream().anyMatch(it -> nodes.contains(it.node()))) {
+    if (!view.moves().isEmpty()
+        || view.absent().stream().anyMatch(it -> nodes.contains(it.node()))) {
       findings.addAll(holds(view));
     }
     findings.addAll(maintenance(view, nodes::contains));
@@ -82,7 +85,9 @@ public final class BalancerFindings {
         .since(moves.stream().flatMapToLong(move -> move.startedMs().stream()).min())
         .details(moves.stream().limit(MAX_NAMED).map(BalancerText::describe).toList())
         .step("See all moves.", ShellCommand.of("cluster moves"))
-        .step("If they disturb clients, let no more begin.", ShellCommand.of("cluster balance pause"));
+        .step(
+            "If they disturb clients, let no more begin.",
+            ShellCommand.of("cluster balance pause"));
   }
 
   private static List<Finding> holds(BalancerView view) {

@@ -66,7 +66,17 @@ final class LeaderFindings {
       case CONTROLLED_SHUTDOWN -> TopicCause.LEADER_SHUT_DOWN;
       case DISK_HUNG, DISK_FULL, DISK_FAILED, REPLICA_CORRUPT -> TopicCause.LEADER_STORAGE_FAILED;
       case PREFERRED_AUTOMATIC, PREFERRED_REQUESTED -> TopicCause.PREFERRED_ELECTION;
-      case REASSIGNMENT_COMPLETED, REASSIGNMENT_CANCELLED, BROKER_LOST, DISK_LOST, RACK_SPREAD, DISK_USAGE, BROKER_FILL, BALANCE_REQUESTED, REMOVAL_REQUESTED, REPLICAS_REQUESTED -> TopicCause.LEADER_REASSIGNED;
+      case REASSIGNMENT_COMPLETED,
+          REASSIGNMENT_CANCELLED,
+          BROKER_LOST,
+          DISK_LOST,
+          RACK_SPREAD,
+          DISK_USAGE,
+          BROKER_FILL,
+          BALANCE_REQUESTED,
+          REMOVAL_REQUESTED,
+          REPLICAS_REQUESTED ->
+          TopicCause.LEADER_REASSIGNED;
       default -> TopicCause.LEADER_CHANGED;
     };
   }
@@ -82,7 +92,7 @@ final class LeaderFindings {
           finding.details(List.of("The election was unclean: acknowledged records may be lost."));
     }
     return !latest.event().cause().equals(Cause.Type.MAINTENANCE.name())
- && elections.stream().map(Election::partition).anyMatch(LeaderFindings::mayReturn)
+            && elections.stream().map(Election::partition).anyMatch(LeaderFindings::mayReturn)
         ? finding.step(
             "The preferred leader is in the ISR, and can take the leadership back.",
             ShellCommand.of("cluster elect-leaders"))

@@ -112,7 +112,7 @@ public final class TopicExplainer {
     return out.events(history.events()).unknowns(history.unknowns()).build();
   }
 
-  /** A user who may not describe the cluster learns only of reassignments that have begun. */
+  /** Without Describe on the cluster, only the reassignments that have begun are shown. */
   private void addMoves(Explanation.Builder out, PartitionPage page) {
     Set<Integer> nodes =
         page.partitions().stream()
