@@ -26,6 +26,7 @@ import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 
 /**
  * A page of groups with their lag. The coordinators summarize all groups; only those of the page
@@ -138,6 +139,9 @@ public record GroupList(int total, List<Row> groups, int omitted, List<MissingNo
     try {
       return new HashMap<>(
           GroupView.offsets(Blocking.await(responses.partitionsToOffsetAndMetadata(group))));
+    } catch (RecordTooLargeException e) {
+      // The coordinator has refused the offsets of all its groups on this page.
+      throw e;
     } catch (ApiException e) {
       // The group or its coordinator has gone meanwhile. Its row has no lag.
       return new HashMap<>();

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.Writer;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** One admitted request to an endpoint: reads its input, runs it, and sends its result. */
 record Call(Router.Match match, Request request, Reply reply) {
@@ -29,13 +30,24 @@ record Call(Router.Match match, Request request, Reply reply) {
   /** A client that does not read holds a worker for this time. */
   private static final long WRITE_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+  /** Shorter than the wait for a worker, so that a request outlasts the slow bodies before it. */
+  private static final long BODY_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** How long one export waits for its client in all. */
+  private static final long EXPORT_WAIT_NANOS = TimeUnit.MINUTES.toNanos(10);
+
   void run(Caller caller, int maxBodyBytes) throws IOException {
-    run(match.endpoint(), caller, maxBodyBytes);
+    try {
+      run(match.endpoint(), caller, maxBodyBytes);
+    } catch (RuntimeException e) {
+      throw LargeViews.explain(match.endpoint().path(), e);
+    }
   }
 
   private <I extends Record, R extends Record> void run(
       Endpoint<I, R> endpoint, Caller caller, int maxBodyBytes) throws IOException {
     String query = request.head().query();
+    reply.allowTime(BODY_LIMIT_NANOS);
     byte[] body = request.body(endpoint.hasBody() ? maxBodyBytes : MAX_NEEDLESS_BODY_BYTES);
     if (endpoint.hasBody() ? !query.isEmpty() : body.length > 0) {
       throw new ApiException(
@@ -69,6 +81,8 @@ record Call(Router.Match match, Request request, Reply reply) {
   private <I, R> void export(Exporter<I, R> exporter, Caller caller, I input, Reply.Target target)
       throws IOException {
     String name = match.variables().getOrDefault("topic", "export").replaceAll("[^\\w.-]", "_");
+    Clock clock = caller.world().clock();
+    AtomicLong waitedNanos = new AtomicLong();
     PartWriter out =
         new PartWriter(
             part -> {
@@ -76,10 +90,14 @@ record Call(Router.Match match, Request request, Reply reply) {
                 reply.header("Content-Disposition", "attachment; filename=\"" + name + ".jsonl\"");
               }
               reply.allowTime(WRITE_LIMIT_NANOS);
+              long beganNanos = clock.nanoTime();
               target.write(part);
+              if (waitedNanos.addAndGet(clock.nanoTime() - beganNanos) > EXPORT_WAIT_NANOS) {
+                throw new IOException("the client reads the export too slowly");
+              }
               reply.allowTime(EXPORT_SILENCE_NANOS);
             },
-            caller.world().clock());
+            clock);
     exporter.export(
         caller,
         input,

@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URLEncoder;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -322,6 +323,49 @@ class WebConsoleTest {
               .contains("Content-Disposition: attachment")
               .doesNotEndWith("0\r\n\r\n");
         });
+  }
+
+  @Test
+  void slowBodiesGiveUpTheirWorkersToAWaitingChange() {
+    run(
+        world -> {
+          String whole = Page.request("POST /api/v1/echo/a", "{}", HOST, CHANGE);
+          try (Connection first = world.network().connect(ADDRESS, SECOND_NANOS);
+              Connection second = world.network().connect(ADDRESS, SECOND_NANOS)) {
+            first.write(UTF_8.encode(whole.substring(0, whole.length() - 1)));
+            second.write(UTF_8.encode(whole.substring(0, whole.length() - 1)));
+            world.threads().sleep(SECOND_NANOS);
+            assertThat(post(world, "{}").status()).isEqualTo(200);
+          }
+        });
+  }
+
+  @Test
+  void aSlowReaderGivesUpTheExportWorkerAfterTenMinutes() {
+    run(
+        world -> {
+          try (Connection slow = world.network().connect(ADDRESS, SECOND_NANOS)) {
+            slow.write(UTF_8.encode(Page.request("GET /api/v1/lines?count=9999999", "", HOST)));
+            readSlowly(world, slow, 9);
+            assertThat(get(world, "/lines?count=1").body()).contains("The console is busy.");
+            readSlowly(world, slow, 2);
+            assertThat(get(world, "/lines?count=1").status()).isEqualTo(200);
+          }
+        });
+  }
+
+  /** Just fast enough for the limit on each write. */
+  private static void readSlowly(World world, Connection connection, int minutes)
+      throws IOException {
+    for (int i = 0; i < minutes * 12; i++) {
+      world.threads().sleep(5 * SECOND_NANOS);
+      ByteBuffer part = ByteBuffer.allocate(32 << 10);
+      while (part.hasRemaining()) {
+        if (connection.read(part) < 0) {
+          return;
+        }
+      }
+    }
   }
 
   @Test

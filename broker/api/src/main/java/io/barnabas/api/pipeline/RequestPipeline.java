@@ -139,6 +139,9 @@ public final class RequestPipeline {
       next = new ForwardInterceptor<>(forwarder.get(), next);
     }
     next = route.arrival().apply(next);
+    if (ConsoleLimitInterceptor.limits(next.api())) {
+      next = new ConsoleLimitInterceptor<>(next);
+    }
     if (route.auditor().isPresent()) {
       next = new AuditInterceptor<>(route.auditor().get(), audit, controller::image, next);
     }
