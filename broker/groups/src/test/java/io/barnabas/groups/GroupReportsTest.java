@@ -165,6 +165,8 @@ class GroupReportsTest {
                   at.ask(new GroupsQuery(Optional.empty(), Optional.of("secret")), NO_SECRETS)
                       .groups())
               .isEmpty();
+          GroupsQuery rebalancing = new GroupsQuery(Optional.empty(), Optional.empty(), 2);
+          assertThat(at.ask(rebalancing, Access.UNLIMITED).groups()).isEmpty();
           assertThatThrownBy(() -> at.ask(new GroupQuery("secret-group"), NO_SECRETS))
               .isInstanceOf(GroupAuthorizationException.class);
         });

@@ -8,6 +8,9 @@ import java.util.Locale;
 
 /** Sentences about a group, for its description and its explanation. */
 public final class GroupWords {
+  /** A transaction that is open for less than this is the ordinary work of its producer. */
+  public static final long LONG_TRANSACTION_MS = 5_000;
+
   private GroupWords() {}
 
   public static String summary(GroupView group) {

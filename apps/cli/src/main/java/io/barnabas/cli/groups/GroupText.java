@@ -37,7 +37,10 @@ final class GroupText {
         .filter(trend -> trend.direction() != LagTrend.Direction.STEADY)
         .ifPresent(trend -> out.line(GroupWords.trend(trend)));
     for (TransactionSummary transaction : group.transactions()) {
-      out.line(GroupWords.heldUp(transaction));
+      // One of unknown age has no coordinator that responds, and so may not end soon.
+      if (transaction.openForMs().orElse(Long.MAX_VALUE) >= GroupWords.LONG_TRANSACTION_MS) {
+        out.line(GroupWords.heldUp(transaction));
+      }
     }
     group.rebalances().stream().findFirst().ifPresent(it -> out.line(GroupWords.lastRebalance(it)));
     for (GroupView.Member member : group.members()) {

@@ -167,7 +167,8 @@ public final class GroupReporters {
     List<GroupsReport.Summary> all = new ArrayList<>();
     for (GroupsState state : coordinator.readAll(each -> each)) {
       for (String id : state.ids()) {
-        if (id.toLowerCase(Locale.ROOT).contains(search) && isVisibleGroup.test(id)) {
+        if (id.toLowerCase(Locale.ROOT).contains(search) && isVisibleGroup.test(id)
+ && recentRebalances(state, id) >= query.minRecentRebalances()) {
           Group group = state.group(id).orElseThrow();
           NavigableSet<String> topics = new TreeSet<>(state.offsets().of(id).keySet());
           group.subscribedTopics().ifPresent(topics::addAll);
@@ -185,7 +186,6 @@ public final class GroupReporters {
 
   private GroupsReport.Summary summary(
       GroupsState state, Group group, NavigableSet<String> topics, List<LagSample> samples) {
-    long recentMs = world.clock().wallTimeMillis() - GroupsReport.RECENT_MS;
     var history = state.histories().of(group.id());
     return new GroupsReport.Summary(
         group.id(),
@@ -200,12 +200,15 @@ public final class GroupReporters {
             .filter(GroupEvent::startsRebalance)
             .mapToLong(GroupEvent::timeMs)
             .findFirst(),
-        (int)
-            history
-                .newestFirst()
+        recentRebalances(state, group.id()));
+  }
+
+  private int recentRebalances(GroupsState state, String group) {
+    long recentMs = world.clock().wallTimeMillis() - GroupsReport.RECENT_MS;
+    return (int) state.histories().of(group).newestFirst()
                 .takeWhile(event -> event.timeMs() >= recentMs)
                 .filter(GroupEvent::startsRebalance)
-                .count());
+                .count();
   }
 
   private GroupEventsReport events(GroupEventsQuery query, Access access) {

@@ -20,14 +20,18 @@ public enum GroupCause {
   REVOKE_TIMEOUT,
   /** The group's topics, their partitions or the racks of these changed. */
   TOPICS_CHANGED,
+  /** The number of standby replicas of a streams group changed. */
+  STANDBYS_CHANGED,
   /** A streams application started with another topology. */
   TOPOLOGY_CHANGED,
   /** The last member of the consumer protocol left a group that has classic members. */
   PROTOCOL_CHANGED,
   /** Every member has its assignment. */
   REBALANCE_COMPLETED,
-  /** A client that is no member committed offsets. */
+  /** An admin client committed offsets, or another client that is no member moved them back. */
   OFFSETS_RESET,
+  /** A client that is no member moved offsets forward. It has read those records or skips them. */
+  NON_MEMBER_COMMITTED,
   OFFSETS_DELETED,
   OFFSETS_EXPIRED,
   /** The topic of some committed offsets was deleted. */

@@ -124,10 +124,12 @@ public record GroupEvent(
               + "did not revoke its partitions within "
               + limit("rebalance timeout");
       case TOPICS_CHANGED -> "The subscribed topics or their partitions changed";
+      case STANDBYS_CHANGED -> "The number of standby replicas changed";
       case TOPOLOGY_CHANGED -> "Removing member %s, whose topology was replaced".formatted(name);
       case PROTOCOL_CHANGED -> "Only members of the classic protocol are left";
       case REBALANCE_COMPLETED -> "Every member has its assignment";
       case OFFSETS_RESET -> ofOffsets("were reset by " + name);
+      case NON_MEMBER_COMMITTED -> ofOffsets("were set by %s, which is no member".formatted(name));
       case OFFSETS_DELETED -> ofOffsets("were deleted by " + name);
       case OFFSETS_EXPIRED -> ofOffsets("expired");
       case TOPIC_DELETED -> ofOffsets("were deleted with their topic");

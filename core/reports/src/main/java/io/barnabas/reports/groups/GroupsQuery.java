@@ -8,9 +8,14 @@ import java.util.Optional;
  *
  * @param search a part of the group id, in any case
  * @param topic selects the groups that subscribe to it, or have committed offsets for it
+ * @param minRecentRebalances selects the groups with at least so many
  */
-public record GroupsQuery(Optional<String> search, Optional<String> topic)
+public record GroupsQuery(Optional<String> search, Optional<String> topic, int minRecentRebalances)
     implements Query<GroupsReport> {
+  public GroupsQuery(Optional<String> search, Optional<String> topic) {
+    this(search, topic, 0);
+  }
+
   @Override
   public Class<GroupsReport> reportType() {
     return GroupsReport.class;

@@ -24,9 +24,6 @@ import org.apache.kafka.common.GroupState;
 
 /** Why the consumers of a group get no records. */
 final class DeliveryFindings {
-  /** Shorter transactions are ordinary work. */
-  private static final long LONG_TRANSACTION_MS = 5_000;
-
   /** A client that has not repeated a refused request, or a commit, for so long has stopped. */
   private static final long RECENT_MS = 120_000;
 
@@ -43,7 +40,7 @@ final class DeliveryFindings {
             evidence.nowMs()));
     unavailable(group).ifPresent(findings::add);
     group.transactions().stream()
-        .filter(it -> it.openForMs().orElse(0) >= LONG_TRANSACTION_MS)
+        .filter(it -> it.openForMs().orElse(0) >= GroupWords.LONG_TRANSACTION_MS)
         .filter(it -> it.holdsUp().stream().anyMatch(held -> mayWaitAt(evidence, held)))
         .forEach(it -> findings.add(held(it)));
     pending(evidence).ifPresent(findings::add);
@@ -156,7 +153,7 @@ final class DeliveryFindings {
             .filter(
                 it ->
                     it.pendingSinceMs().orElse(evidence.nowMs())
-                        <= evidence.nowMs() - LONG_TRANSACTION_MS)
+                        <= evidence.nowMs() - GroupWords.LONG_TRANSACTION_MS)
             .toList();
     if (pending.isEmpty()) {
       return Optional.empty();

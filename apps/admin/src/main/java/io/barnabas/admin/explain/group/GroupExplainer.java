@@ -165,10 +165,9 @@ public final class GroupExplainer {
   /** The groups that keep rebalancing, of a topic or of the whole cluster: the few worst. */
   public static List<Finding> rebalancing(Reports reports, Optional<String> topic) {
     record Suspect(int node, GroupsReport.Summary summary) {}
-    return reports.askAll(new GroupsQuery(Optional.empty(), topic)).byNode().entrySet().stream()
+    return reports.askAll(new GroupsQuery(Optional.empty(), topic, 2)).byNode().entrySet().stream()
         .flatMap(
             node -> node.getValue().groups().stream().map(it -> new Suspect(node.getKey(), it)))
-        .filter(it -> it.summary().recentRebalances() > 1)
         .sorted(Comparator.comparingInt(it -> -it.summary().recentRebalances()))
         .limit(4 * MAX_REBALANCING_GROUPS)
         .flatMap(it -> rebalancing(reports, it.node(), it.summary().group()).stream())

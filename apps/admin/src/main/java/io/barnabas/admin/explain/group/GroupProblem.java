@@ -24,6 +24,7 @@ public enum GroupProblem implements Cause {
   MEMBER_REMOVED(Severity.NOTE),
   OFFSET_OUT_OF_RANGE(Severity.WARNING),
   OFFSETS_RESET(Severity.NOTE),
+  NON_MEMBER_COMMITTED(Severity.NOTE),
   OFFSETS_DELETED(Severity.NOTE),
   OFFSETS_EXPIRED(Severity.NOTE);
 

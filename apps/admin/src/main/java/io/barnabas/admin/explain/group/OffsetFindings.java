@@ -38,6 +38,11 @@ final class OffsetFindings {
     String what = event.reason(group) + ".";
     return switch (event.cause()) {
       case OFFSETS_RESET -> Finding.of(GroupProblem.OFFSETS_RESET, what).because(effect(event));
+      case NON_MEMBER_COMMITTED ->
+          Finding.of(GroupProblem.NON_MEMBER_COMMITTED, what)
+              .because(
+                  "That is either a consumer that assigns its own partitions, or a tool that reset"
+                      + " the offsets. After a reset, the group skips the records in between.");
       case OFFSETS_EXPIRED ->
           Finding.of(GroupProblem.OFFSETS_EXPIRED, what)
               .because(

@@ -13,7 +13,7 @@ const FIRST_FINDINGS = 4;
 
 /** What `barnabas explain` says about a subject, such as 'topic' with the params {topic}. */
 export function Explain({ subject, params, folded }) {
-  const explanation = useApi(`explain/${subject}`, params, { everyMs: 4000 });
+  const explanation = useApi(`explain/${subject}`, params, { everyMs: 4000, slowestMs: 15_000 });
   return html`<${Loaded} from=${explanation}>
     ${(data) => html`<${Explanation} explanation=${data} folded=${folded} />`}
   <//>`;

@@ -4,6 +4,8 @@ import { queryString } from './router.js';
 import { createStore } from './store.js';
 
 const POLL_MS = 3000;
+/** A poll that may slow down pauses this many times as long as its last request took. */
+const PAUSE_FACTOR = 10;
 /** Longer than the minute that the node gives a request. */
 const TIMEOUT_MS = 65_000;
 
@@ -63,14 +65,15 @@ export async function download(path, params, fileName) {
  * Reads a path, and again `everyMs` after each response while the page is visible; 0 reads it once, and a null path
  * not at all. Returns {data, error, readMs, everyMs, reload}. After a transient error, `data` is the last result and
  * `readMs` its time. With `keep`, the last result also stays while that for other parameters is on its way.
+ * With `slowestMs`, a slow response makes the pause longer, up to that time.
  */
-export function useApi(path, params, { everyMs = POLL_MS, keep = false, timeoutMs } = {}) {
+export function useApi(path, params, { everyMs = POLL_MS, slowestMs = everyMs, keep = false, timeoutMs } = {}) {
   const key = path && path + queryString(params);
   const [state, setState] = useState({});
   const reload = useRef(() => {});
   useEffect(() => {
     if (!key) return undefined;
-    const poller = poll(everyMs, async (signal) => {
+    const poller = poll(everyMs, slowestMs, async (signal) => {
       try {
         const data = await send('GET', path, { params, signal, timeoutMs });
         if (!signal.aborted) setState({ key, data, readMs: Date.now() });
@@ -80,13 +83,13 @@ export function useApi(path, params, { everyMs = POLL_MS, keep = false, timeoutM
     });
     reload.current = poller.now;
     return poller.stop;
-  }, [key, everyMs]);
+  }, [key, everyMs, slowestMs]);
   const { data, error, readMs } = state.key === key || (keep && key) ? state : {};
-  return { data, error, readMs, everyMs, reload: () => reload.current() };
+  return { data, error, readMs, everyMs: slowestMs, reload: () => reload.current() };
 }
 
 /** Runs `read` at once and then repeatedly, one at a time. A hidden page waits until it is shown. */
-function poll(everyMs, read) {
+function poll(everyMs, slowestMs, read) {
   let running;
   let timer;
   let isDue = false;
@@ -96,8 +99,10 @@ function poll(everyMs, read) {
     isDue = false;
     running = new AbortController();
     const { signal } = running;
+    const beganMs = performance.now();
     await read(signal);
-    if (everyMs && !signal.aborted) timer = setTimeout(() => (document.hidden ? (isDue = true) : now()), everyMs);
+    const pauseMs = Math.min(slowestMs, Math.max(everyMs, PAUSE_FACTOR * (performance.now() - beganMs)));
+    if (everyMs && !signal.aborted) timer = setTimeout(() => (document.hidden ? (isDue = true) : now()), pauseMs);
   }
   const onVisibilityChange = () => isDue && now();
   document.addEventListener('visibilitychange', onVisibilityChange);

@@ -12,13 +12,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 
 /**
- * Records the commits from outside a group that are resets. A consumer that assigns its own
+ * Records the commits from outside a group that may be resets. A consumer that assigns its own
  * partitions sends the same requests as its ordinary work. So a commit is a reset only if it comes
- * from an admin client, moves an offset back, or is the first to follow the group's own members.
+ * from an admin client or moves an offset back. The first to follow the group's own members may be
+ * either, and has a cause of its own.
  */
 final class OffsetResets {
   /** Two consumers that overwrite each other's offsets make one event in this time. */
@@ -35,24 +37,28 @@ final class OffsetResets {
       GroupStep step, GroupsState before, OffsetCommitRequestData request, GroupCommand.Client by) {
     String id = request.groupId();
     List<GroupEvent.Offset> moved = moved(before, step.state(), request);
-    if (!moved.isEmpty() && (by.isAdmin() || isReset(step, id, moved))) {
-      step.history(id).offsetsChanged(Trigger.of(GroupCause.OFFSETS_RESET, by.name()), moved);
+    if (!moved.isEmpty()) {
+      (by.isAdmin() ? Optional.of(GroupCause.OFFSETS_RESET) : cause(step, id, moved))
+          .ifPresent(cause -> step.history(id).offsetsChanged(Trigger.of(cause, by.name()), moved));
     }
   }
 
-  private static boolean isReset(GroupStep step, String id, List<GroupEvent.Offset> moved) {
+  private static Optional<GroupCause> cause(GroupStep step, String id, List<GroupEvent.Offset> moved) {
     boolean goesBack = moved.stream().anyMatch(it -> it.after().orElse(0) < it.before().orElse(0));
     Group group = step.state().groups().get(id);
     if (!goesBack && (group == null || group.purpose().isEmpty())) {
-      return false;
+      return Optional.empty();
     }
-    return step.state()
-        .histories()
-        .of(id)
-        .newest()
-        .filter(last -> last.cause() == GroupCause.OFFSETS_RESET)
-        .map(last -> goesBack && step.nowMs() - last.timeMs() >= REPEAT_MS)
-        .orElse(true);
+    Predicate<GroupEvent> isRepeated =
+        last ->
+            switch (last.cause()) {
+              case OFFSETS_RESET -> !goesBack || step.nowMs() - last.timeMs() < REPEAT_MS;
+              case NON_MEMBER_COMMITTED -> !goesBack;
+              default -> false;
+            };
+    return step.state().histories().of(id).newest().filter(isRepeated).isPresent()
+        ? Optional.empty()
+        : Optional.of(goesBack ? GroupCause.OFFSETS_RESET : GroupCause.NON_MEMBER_COMMITTED);
   }
 
   private static List<GroupEvent.Offset> moved(

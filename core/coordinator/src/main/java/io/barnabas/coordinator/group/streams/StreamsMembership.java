@@ -165,8 +165,19 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
     Trigger trigger =
         joined
             .map(member -> Trigger.of(GroupCause.MEMBER_JOINED, member.name()))
-            .orElseGet(() -> Trigger.of(GroupCause.TOPICS_CHANGED));
+            .orElseGet(() -> Trigger.of(changeOf(group.work(), work, planned)));
     return beginEpoch(step, group.with(work), trigger);
+  }
+
+  /** A stored hash is the sum of the plan's hash and the number of standbys. */
+  private static GroupCause changeOf(
+      StreamsGroup.Work before, StreamsGroup.Work after, StreamsGroup.Planned planned) {
+    long standbysBefore = before.planHash() - planned.hash();
+    boolean isSamePlan =
+        before.isReady() == after.isReady()
+            && standbysBefore >= 0
+            && standbysBefore <= Integer.MAX_VALUE;
+    return isSamePlan ? GroupCause.STANDBYS_CHANGED : GroupCause.TOPICS_CHANGED;
   }
 
   /** How long the group still waits before it computes its next targets; 0 if none are due. */

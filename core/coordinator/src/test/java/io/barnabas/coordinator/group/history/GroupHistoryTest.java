@@ -137,7 +137,7 @@ class GroupHistoryTest {
   }
 
   @Test
-  void resetsComeFromAdminsGoBackOrFollowMembers() {
+  void resetsComeFromAdminsOrGoBack() {
     commitFromOutside("adminclient-1", 9);
     driver.advance(60_000);
     commitFromOutside("script", 4);
@@ -145,14 +145,16 @@ class GroupHistoryTest {
     driver.ask(Commands.leave(join("")));
     commitFromOutside("script", 7);
     commitFromOutside("script", 8);
+    commitFromOutside("script", 2);
 
     assertThat(driver.logged())
-        .filteredOn(line -> line.contains("were reset"))
-        .map(line -> line.substring(line.indexOf("by client")))
+        .filteredOn(line -> line.contains("committed offsets"))
+        .map(line -> line.substring(line.indexOf("were ")))
         .containsExactly(
-            "by client adminclient-1 at 10.0.0.2: t-0 from none to 9",
-            "by client script at 10.0.0.2: t-0 from 9 to 4",
-            "by client script at 10.0.0.2: t-0 from 3 to 7");
+            "were reset by client adminclient-1 at 10.0.0.2: t-0 from none to 9",
+            "were reset by client script at 10.0.0.2: t-0 from 9 to 4",
+            "were set by client script at 10.0.0.2, which is no member: t-0 from 3 to 7",
+"were reset by client script at 10.0.0.2: t-0 from 8 to 2");
   }
 
   @Test

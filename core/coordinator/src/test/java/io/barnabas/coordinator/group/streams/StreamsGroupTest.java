@@ -13,6 +13,7 @@ import io.barnabas.coordinator.group.Topics;
 import io.barnabas.coordinator.group.state.GroupCommand;
 import io.barnabas.coordinator.group.state.GroupLimits;
 import io.barnabas.coordinator.topology.Task;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.reports.groups.GroupCause;
 import io.barnabas.reports.groups.GroupEvent;
 import java.util.Collections;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
@@ -96,6 +98,25 @@ class StreamsGroupTest {
             driver.ask(new GroupCommand.Commit(request, 9, Optional.empty())),
             OffsetCommitResponseData.class);
     return Errors.forCode(answer.topics().getFirst().partitions().getFirst().errorCode());
+  }
+
+  @Test
+  void aNewNumberOfStandbysIsNoChangeOfTopics() {
+    int epoch = start(join("a", READER));
+    for (String count : List.of("2", "1")) {
+      MetadataRecord setting =
+          new MetadataRecord.ConfigChanged(
+              new ConfigResource(ConfigResource.Type.GROUP, GROUP),
+              "streams.num.standby.replicas",
+              Optional.of(count));
+      driver.change(image -> image.apply(List.of(setting)));
+      epoch = send(heartbeat("a", epoch)).memberEpoch();
+    }
+    assertThat(driver.events(GROUP))
+        .filteredOn(GroupEvent::startsRebalance)
+        .map(GroupEvent::cause)
+        .containsExactly(
+            GroupCause.MEMBER_JOINED, GroupCause.STANDBYS_CHANGED, GroupCause.STANDBYS_CHANGED);
   }
 
   @Test

@@ -107,7 +107,7 @@ function resourceOf({ resource }) {
 
 /** The clients with one id, or those at an address if no client has that as its id. */
 export function ClientPage({ client }) {
-  const explanation = useApi('explain/client', { client }, { everyMs: 4000 });
+  const explanation = useApi('explain/client', { client }, { everyMs: 4000, slowestMs: 15_000 });
   const byId = useApi('clients', { client });
   const isAddress =
     byId.data?.clients.length === 0 && /^[\d.]+$|^[\da-f]*:[\da-f:.]+$/.test(client);
