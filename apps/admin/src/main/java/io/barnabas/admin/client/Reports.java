@@ -22,6 +22,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.ApiException;
@@ -34,6 +35,8 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.DescribeClusterRequest;
 import org.apache.kafka.common.requests.DescribeClusterResponse;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.utils.Utils;
 
 /**
@@ -224,7 +227,7 @@ public final class Reports implements AutoCloseable {
       return;
     }
     for (Node node : likeliestFirst(known)) {
-      if (send(link(node), Optional.empty(), silenceLimitMs(node)).isPresent()) {
+      if (learnFrom(link(node), silenceLimitMs(node))) {
         return;
       }
     }
@@ -237,11 +240,24 @@ public final class Reports implements AutoCloseable {
       String server = servers.get(i);
       NodeLink link = link(new Node(0, Utils.getHost(server), Utils.getPort(server)));
       int limitMs = i == servers.size() - 1 ? BOOTSTRAP_SILENCE_LIMIT_MS : SILENCE_LIMIT_MS;
-      if (send(link, Optional.empty(), limitMs).isPresent()) {
+      if (learnFrom(link, limitMs)) {
         return;
       }
     }
     throw new AdminException("No broker responds at %s.".formatted(String.join(", ", servers)));
+  }
+
+  /** Asks a node for the brokers. Returns whether it has responded. */
+  private boolean learnFrom(NodeLink link, int silenceLimitMs) {
+    try {
+      return send(link, Optional.empty(), silenceLimitMs).isPresent();
+    } catch (UnsupportedVersionException e) {
+      // Kafka before 2.8 has no DescribeCluster.
+      Optional<AbstractResponse> response =
+          link.send(new MetadataRequest.Builder(List.of(), true), silenceLimitMs);
+      response.ifPresent(each -> learn(((MetadataResponse) each).brokers().stream()));
+      return response.isPresent();
+    }
   }
 
   private Optional<DescribeClusterResponseData> send(
@@ -254,11 +270,13 @@ public final class Reports implements AutoCloseable {
   }
 
   private void learn(DescribeClusterResponseData response) {
-    known =
+    learn(
         response.brokers().stream()
-            .map(it -> new Node(it.brokerId(), it.host(), it.port(), it.rack(), it.isFenced()))
-            .sorted(Comparator.comparingInt(Node::id))
-            .toList();
+            .map(it -> new Node(it.brokerId(), it.host(), it.port(), it.rack(), it.isFenced())));
+  }
+
+  private void learn(Stream<Node> brokers) {
+    known = brokers.sorted(Comparator.comparingInt(Node::id)).toList();
     Set<String> addresses = known.stream().map(Reports::address).collect(Collectors.toSet());
     links.forEach(
         (address, link) -> {

@@ -99,11 +99,12 @@ public final class TopicsCommand extends CommandGroup {
           Reports reports = cluster.reports()) {
         Outcomes<TopicView> topics =
             TopicView.read(admin, names, replicas ? Optional.of(probe) : Optional.empty());
-        showEach(names, topics, topic -> print(out, topic, reports), out);
+        LeaderChanges changes = new LeaderChanges(reports, names);
+        showEach(names, topics, topic -> print(out, topic, changes), out);
       }
     }
 
-    private void print(Output out, TopicView topic, Reports reports) {
+    private void print(Output out, TopicView topic, LeaderChanges changes) {
       out.line(
           "%s: %s, %s, id %s"
               .formatted(
@@ -127,7 +128,7 @@ public final class TopicsCommand extends CommandGroup {
         out.line(replicaTable(topic.partitions()));
       }
       out.flush();
-      LeaderChanges.of(reports, topic).forEach(out::line);
+      changes.of(topic).forEach(out::line);
     }
 
     /** A dash stands for a value that a replica does not report. */

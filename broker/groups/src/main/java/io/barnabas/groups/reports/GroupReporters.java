@@ -167,8 +167,9 @@ public final class GroupReporters {
     List<GroupsReport.Summary> all = new ArrayList<>();
     for (GroupsState state : coordinator.readAll(each -> each)) {
       for (String id : state.ids()) {
-        if (id.toLowerCase(Locale.ROOT).contains(search) && isVisibleGroup.test(id)
- && recentRebalances(state, id) >= query.minRecentRebalances()) {
+        if (id.toLowerCase(Locale.ROOT).contains(search)
+            && isVisibleGroup.test(id)
+            && recentRebalances(state, id) >= query.minRecentRebalances()) {
           Group group = state.group(id).orElseThrow();
           NavigableSet<String> topics = new TreeSet<>(state.offsets().of(id).keySet());
           group.subscribedTopics().ifPresent(topics::addAll);
@@ -205,10 +206,14 @@ public final class GroupReporters {
 
   private int recentRebalances(GroupsState state, String group) {
     long recentMs = world.clock().wallTimeMillis() - GroupsReport.RECENT_MS;
-    return (int) state.histories().of(group).newestFirst()
-                .takeWhile(event -> event.timeMs() >= recentMs)
-                .filter(GroupEvent::startsRebalance)
-                .count();
+    return (int)
+        state
+            .histories()
+            .of(group)
+            .newestFirst()
+            .takeWhile(event -> event.timeMs() >= recentMs)
+            .filter(GroupEvent::startsRebalance)
+            .count();
   }
 
   private GroupEventsReport events(GroupEventsQuery query, Access access) {

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
@@ -20,22 +21,40 @@ import org.apache.kafka.common.TopicPartition;
 public final class LeaderChanges {
   private static final int MAX_LINES = 3;
 
-  private LeaderChanges() {}
+  private final Reports reports;
+  private final List<String> topics;
+  private Optional<List<Event>> events = Optional.empty();
+
+  /** Asks one query for all these topics, when the first lines are needed. */
+  public LeaderChanges(Reports reports, List<String> topics) {
+    this.reports = reports;
+    this.topics = List.copyOf(topics);
+  }
+
+  private List<Event> events() {
+    if (events.isEmpty()) {
+      EventsQuery all =
+          EventsQuery.latest(EventsQuery.MAX_LIMIT)
+              .ofKinds(Set.of(EventKind.LEADER_CHANGED))
+              .current();
+      EventsQuery query =
+          topics.size() == 1 ? all.ofTopic(topics.getFirst(), OptionalInt.empty()) : all;
+      events =
+          Optional.of(reports.askAny(query).first().map(EventsReport::events).orElse(List.of()));
+    }
+    return events.orElseThrow();
+  }
 
   /** The latest changes first; none if no leader has changed, or the cluster has no history. */
-  public static List<String> of(Reports reports, TopicView topic) {
-    EventsQuery query =
-        EventsQuery.latest(EventsQuery.MAX_LIMIT)
-            .ofTopic(topic.topic(), OptionalInt.empty())
-            .ofKinds(Set.of(EventKind.LEADER_CHANGED))
-            .current();
+  public List<String> of(TopicView topic) {
     Map<Integer, Integer> leaders = new HashMap<>();
     topic.partitions().forEach(each -> leaders.put(each.partition(), each.leader()));
     Map<String, List<TopicPartition>> alike = new LinkedHashMap<>();
-    for (Event event : reports.askAny(query).first().map(EventsReport::events).orElse(List.of())) {
+    for (Event event : events()) {
       int partition = event.partition().orElse(-1);
       event
           .change()
+          .filter(_ -> event.topic().equals(Optional.of(topic.topic())))
           .filter(change -> change.leader() == leaders.getOrDefault(partition, Integer.MIN_VALUE))
           .map(
               change ->

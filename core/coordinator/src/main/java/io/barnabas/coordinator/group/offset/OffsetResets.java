@@ -43,7 +43,8 @@ final class OffsetResets {
     }
   }
 
-  private static Optional<GroupCause> cause(GroupStep step, String id, List<GroupEvent.Offset> moved) {
+  private static Optional<GroupCause> cause(
+      GroupStep step, String id, List<GroupEvent.Offset> moved) {
     boolean goesBack = moved.stream().anyMatch(it -> it.after().orElse(0) < it.before().orElse(0));
     Group group = step.state().groups().get(id);
     if (!goesBack && (group == null || group.purpose().isEmpty())) {

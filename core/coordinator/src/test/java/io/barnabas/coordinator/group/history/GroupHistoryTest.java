@@ -154,7 +154,7 @@ class GroupHistoryTest {
             "were reset by client adminclient-1 at 10.0.0.2: t-0 from none to 9",
             "were reset by client script at 10.0.0.2: t-0 from 9 to 4",
             "were set by client script at 10.0.0.2, which is no member: t-0 from 3 to 7",
-"were reset by client script at 10.0.0.2: t-0 from 8 to 2");
+            "were reset by client script at 10.0.0.2: t-0 from 8 to 2");
   }
 
   @Test

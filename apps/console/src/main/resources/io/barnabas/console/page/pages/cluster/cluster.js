@@ -22,12 +22,14 @@ import { DiskUse, Maintenance, NodeState, rateStats, rolesOf } from './parts.js'
 export function ClusterPage() {
   const cluster = useApi('cluster', {}, { everyMs: 2000 });
   const { data, error } = cluster;
+  // The explanation costs the node far more than the overview, so it comes second.
+  const asksWhy = error ? error.status !== 403 : data !== undefined;
   return html`<${Page}
     title="Cluster"
     actions=${data && html`<span class="muted">Id <code>${data.clusterId}</code></span>`}
   >
     <${Faults} />
-    ${error?.status !== 403 && html`<${Explain} subject="cluster" />`}
+    ${asksWhy && html`<${Explain} subject="cluster" />`}
     <${Loaded} from=${cluster}>
       ${() =>
         html`<${Summary} cluster=${data} />
