@@ -32,7 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
  * by hand, on a quiet machine:
  *
  * <pre>
- * mvn verify -Ptools -pl testing/conformance -am -Dtest=ConsolePageTimes -Dpage.times.partitions=10000
+ * mvn verify -Ptools -pl testing/conformance -am -Dtest=ConsolePageTimes \
+ *     -Dpage.times.partitions=10000
  * </pre>
  *
  * Each visit loads the document anew. The first visit of all is also the node's first API request.
@@ -59,7 +60,8 @@ class ConsolePageTimes {
       let findingsMs = -1;
       return new Promise((done) => {
         const afterNextFrame = () => requestAnimationFrame(() => {
-          const has = { content: shows(selector, text), findings: shows('.findings'), all: shows(loaded) };
+          const has =
+            { content: shows(selector, text), findings: shows('.findings'), all: shows(loaded) };
           setTimeout(() => {
             const nowMs = Math.round(performance.now());
             if (contentMs < 0 && has.content) contentMs = nowMs;
