@@ -74,7 +74,7 @@ public record BrokerStates(List<Node> brokers, List<Event> events) {
         Finding.of(TopicCause.BROKER_FENCED, whyFenced(node))
             .step(Advice.toStart(List.of(node)))
             .step(
-                "If it will not return, move its replicas to other brokers.",
+                "If it will not return, remove it. Other brokers take any replicas that it has.",
                 ShellCommand.of("cluster remove-broker", node));
     return fencing(node).map(event -> finding.since(event.timeMs())).orElse(finding);
   }
