@@ -121,12 +121,16 @@ record ReportedState(ClusterImage image, ClusterHistory history, BalancerSetting
   }
 
   private OptionalLong replaceAtMs(int broker) {
+    // One check sees the absence and another that it is long enough, each half an interval late.
+    long waitMs =
+        Math.min(settings.healAfterMs(), Long.MAX_VALUE / 4)
+            + Math.min(settings.checkIntervalMs(), Long.MAX_VALUE / 4);
     return history
         .ofNodes()
         .filter(each -> RESTARTING.contains(each.kind()))
         .map(StoredEvent::event)
         .filter(it -> it.node() == broker || it.kind() == ClusterEvent.Kind.CONTROLLER_CHANGED)
-        .mapToLong(it -> it.timeMs() + Math.min(settings.healAfterMs(), Long.MAX_VALUE / 2))
+        .mapToLong(it -> it.timeMs() + waitMs)
         .max();
   }
 }

@@ -140,6 +140,8 @@ class BalancerCommandsTest {
         LIMIT_MS,
         () -> partitions("orders").stream().noneMatch(each -> leader(each) == 2));
     assertThat(output("explain node 2")).contains("cluster maintenance 2 off");
+    assertThat(await("cluster status", " maintenance "))
+        .containsPattern("(?m)^ +2 .* maintenance ");
     assertThat(failure("cluster maintenance 9 on", 1)).contains("The cluster has no broker 9");
     assertThat(failure("cluster maintenance 2 maybe", 2)).contains("on or off");
   }

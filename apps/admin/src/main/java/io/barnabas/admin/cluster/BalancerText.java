@@ -119,7 +119,8 @@ public final class BalancerText {
           "The balancer begins to replace %s in about %s."
               .formatted(replicas, Amounts.duration(inMs)));
     }
-    return Optional.of("The balancer is replacing %s.".formatted(replicas))
+    String doing = view.hasMoves() ? "is replacing" : "is about to replace";
+    return Optional.of("The balancer %s %s.".formatted(doing, replicas))
         .filter(_ -> view.stall().isEmpty());
   }
 

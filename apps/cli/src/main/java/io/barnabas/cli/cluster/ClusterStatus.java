@@ -137,7 +137,7 @@ final class ClusterStatus extends ClientCommand {
           member.address(),
           member.rack(),
           member.roles(),
-          state(member.state()),
+          state(member, view),
           Amounts.count(member.leads()),
           Amounts.count(member.replicas()),
           member.disks().map(disks -> Amounts.bytes(disks.bytes())),
@@ -146,9 +146,12 @@ final class ClusterStatus extends ClientCommand {
     return table;
   }
 
-  private static String state(Member.State state) {
-    return switch (state) {
-      case OK -> "ok";
+  private static String state(Member member, ClusterView view) {
+    return switch (member.state()) {
+      case OK ->
+          view.balancer().flatMap(it -> it.maintenanceOf(member.id())).isPresent()
+              ? "maintenance"
+              : "ok";
       case FENCED -> "fenced";
       case SILENT -> "no response";
     };

@@ -5,6 +5,7 @@ import io.barnabas.metadata.history.Transition.State;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Events as lines, with the phrases that Kafka logs for the same changes. */
 public final class EventText {
@@ -77,12 +78,17 @@ public final class EventText {
       case PARTITION_CREATED ->
           "Created with replicas %s and leader %s".formatted(ids(after.replicas()), leader(after));
       case LEADER_CHANGED -> election(event.transition()) + " (was " + leader(before) + ")";
-      case ISR_SHRANK -> "Shrinking ISR" + fromTo(before.isr(), after.isr());
-      case ISR_EXPANDED -> "Expanding ISR" + fromTo(before.isr(), after.isr());
+      case ISR_SHRANK -> "Shrinking ISR" + fromTo(both(before, after), after.isr());
+      case ISR_EXPANDED -> "Expanding ISR" + fromTo(before.isr(), both(before, after));
       case REPLICAS_CHANGED -> "Reassigning replicas" + fromTo(before.replicas(), after.replicas());
-      case REPLICA_ADDED -> "The new replica on broker " + event.node() + " is not in the ISR yet";
+      case REPLICA_ADDED -> "Adding a replica on broker " + event.node();
       default -> throw new IllegalArgumentException("No event of a partition: " + event);
     };
+  }
+
+  /** A change that adds replicas to the ISR and drops others is told as two steps, via this. */
+  private static List<Integer> both(State before, State after) {
+    return Stream.concat(before.isr().stream(), after.isr().stream()).distinct().toList();
   }
 
   private static String election(Transition transition) {

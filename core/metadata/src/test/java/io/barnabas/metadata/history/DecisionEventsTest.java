@@ -142,7 +142,7 @@ class DecisionEventsTest {
         .contains(
             "Unclean election of new leader 2 (was none), because a client requested an unclean"
                 + " leader election; eligible replicas: none; leader epoch 6",
-            "Shrinking ISR from 1 to 2, because broker 1 was fenced");
+            "Shrinking ISR from 1,2 to 2, because broker 1 was fenced");
   }
 
   @Test
@@ -179,10 +179,10 @@ class DecisionEventsTest {
   void aFollowerThatCatchesUpIsNotWhyAHungLeaderGoes() {
     assertThat(lines(image("haaa", "12 isr 1 led by 1"), propose("12")))
         .containsExactly(
-            "Expanding ISR from 1 to 2, because broker 2 caught up with the leader",
+            "Expanding ISR from 1 to 1,2, because broker 2 caught up with the leader",
             "Elected new leader 2 (was 1), because a disk of broker 1 hung; eligible replicas: 2;"
                 + " leader epoch 6",
-            "Shrinking ISR from 1 to 2, because a disk of broker 1 hung");
+            "Shrinking ISR from 1,2 to 2, because a disk of broker 1 hung");
   }
 
   @Test
@@ -190,16 +190,15 @@ class DecisionEventsTest {
     assertThat(lines(image("aaaa", "1 isr 1 led by 1"), reassign(Optional.of(List.of(2)))))
         .containsExactly(
             "Reassigning replicas from 1 to 2,1, because a client requested a reassignment",
-            "The new replica on broker 2 is not in the ISR yet, because a client requested a"
-                + " reassignment");
+            "Adding a replica on broker 2, because a client requested a reassignment");
     ClusterImage moving = image("aaaa", "21 isr 1 adding 2 removing 1 led by 1");
     assertThat(lines(moving, propose("12")))
         .containsExactly(
             "Reassigning replicas from 2,1 to 2, because a reassignment completed",
-            "Expanding ISR from 1 to 2, because broker 2 caught up with the leader",
+            "Expanding ISR from 1 to 1,2, because broker 2 caught up with the leader",
             "Elected new leader 2 (was 1), because a reassignment completed; eligible replicas: 2;"
                 + " leader epoch 6",
-            "Shrinking ISR from 1 to 2, because a reassignment completed");
+            "Shrinking ISR from 1,2 to 2, because a reassignment completed");
     assertThat(lines(moving, reassign(Optional.empty())))
         .containsExactly(
             "Reassigning replicas from 2,1 to 1, because a client cancelled a reassignment");
