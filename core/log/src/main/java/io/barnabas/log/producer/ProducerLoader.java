@@ -114,14 +114,15 @@ public final class ProducerLoader {
     long notBelow = segments.getFirst().baseOffset;
     for (long offset : snapshots.descendingKeySet()) {
       Path snapshot = folder.resolve(Segment.name(offset, ".snapshot"));
-      if (offset >= notBelow
-          && offset <= notAbove
-          && producers.load(AtomicFiles.read(disk, snapshot), nowMs)) {
+      boolean isWithinLog = offset >= notBelow && offset <= notAbove;
+      if (isWithinLog && producers.load(AtomicFiles.read(disk, snapshot), nowMs)) {
         from = offset;
         break;
       }
       producers.clear();
-      LOG.warn("The producer snapshot {} cannot be used, and is removed", snapshot);
+      if (isWithinLog) {
+        LOG.warn("The producer snapshot {} is corrupt, and is removed", snapshot);
+      }
       disk.delete(snapshot);
       removed = true;
       misleading |= offset > notAbove;
