@@ -39,7 +39,7 @@ class NodeLoggersTest {
   @Test
   void thePackagesOfLoggersHaveLevelsToo() {
     Logger logger = loggers.getLogger("io.barnabas.replica.Replica");
-    assertThat(loggers.levels()).containsEntry("io.barnabas.replica", "INFO");
+    assertThat(loggers.levels()).containsEntry("io.barnabas.replica", "WARN");
     loggers.change("io.barnabas.replica", Optional.of("DEBUG"));
     assertThat(logger.isDebugEnabled()).isTrue();
   }

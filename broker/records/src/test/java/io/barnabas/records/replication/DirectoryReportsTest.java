@@ -49,7 +49,11 @@ class DirectoryReportsTest {
   private static final long MAX_STEPS = 400_000;
 
   private interface Body {
-    void run(SimulatedMachine machine, Controller controller, DirectoryReporter reports);
+    void run(
+        SimulatedMachine machine,
+        Controller controller,
+        DirectoryReporter reports,
+        SimulatedQuorum quorum);
   }
 
   private static Controller start(
@@ -108,7 +112,7 @@ class DirectoryReportsTest {
                             "PLAINTEXT",
                             peers,
                             new BrokerRequests(controller)::answer))) {
-                  body.run(machine, controller, reports);
+                  body.run(machine, controller, reports, quorum);
                 }
               }
             });
@@ -177,7 +181,7 @@ class DirectoryReportsTest {
   void itWaitsUntilTheClusterKnowsOfThisStart() {
     withReports(
         newWorld(),
-        (machine, controller, reports) -> {
+        (machine, controller, reports, _) -> {
           controller.submit(all(facts(0))).join();
           open(reports, TOPIC, 1);
           machine.threads().sleep(60 * SECOND_NANOS);
@@ -213,7 +217,7 @@ class DirectoryReportsTest {
   void whatIsRefusedKeepsNothingElseFromBeingHeardUntilItHasChanged() {
     withReports(
         newWorld(),
-        (machine, controller, reports) -> {
+        (machine, controller, reports, _) -> {
           controller.submit(all(facts(LOST_PARTITIONS))).join();
           open(reports, TOPIC, 1);
           open(reports, LOST, LOST_PARTITIONS);
@@ -252,7 +256,7 @@ class DirectoryReportsTest {
     SimulatedWorld world = newWorld();
     withReports(
         world,
-        (machine, controller, reports) -> {
+        (machine, controller, reports, quorum) -> {
           controller.submit(all(facts(0))).join();
           controller.submit(all(List.of(broker(1, NOW, NEW_DIRECTORY)))).join();
           world.cut("n1", "n2");
@@ -261,9 +265,7 @@ class DirectoryReportsTest {
           machine.threads().sleep(20 * SECOND_NANOS);
           assertThat(controller.isActive()).isFalse();
           world.heal("n1", "n2");
-          while (!controller.isActive()) {
-            machine.threads().sleep(SECOND_NANOS / 10);
-          }
+          untilActive(machine, quorum, controller);
           machine.threads().sleep(SECOND_NANOS);
           assertThat(directory(controller, TOPIC, 0)).isEqualTo(NEW_DIRECTORY);
         });

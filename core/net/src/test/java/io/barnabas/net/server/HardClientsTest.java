@@ -204,6 +204,9 @@ class HardClientsTest {
       ByteBuffer records = busy.receive();
       assertThat(records.getInt()).isEqualTo(7);
       assertThat(records.remaining()).isGreaterThan(FILE_BYTES);
+      // The server closes a slice after its last byte is sent, and before the next response.
+      busy.send(metadataFrame(8, "a"));
+      expect(busy, 8);
       assertThat(slicesOpen.get()).isLessThanOrEqualTo(deaf.size());
       assertThat(server.usedBufferBytes()).isLessThan(deaf.size() * 65_536L);
     } finally {
