@@ -132,11 +132,10 @@ public final class ReplicationState {
   private void noteAppend() {
     change(
         callbacks -> {
-          someHadAll = false;
           LeaderState leads = leading;
-          if (leads != null) {
-            leads.appended(context.clock().nanoTime());
-          }
+          someHadAll =
+              leads != null
+                  && leads.appended(log.view().logEndOffset(), context.clock().nanoTime());
         });
   }
 

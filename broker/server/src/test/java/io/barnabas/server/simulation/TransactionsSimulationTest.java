@@ -40,6 +40,7 @@ class TransactionsSimulationTest {
   @ParameterizedTest
   @ValueSource(
       longs = {
+        35, // An append that added nothing made an idle follower leave the ISR at the next one.
         3961, // The producers rolled segments faster than the slow disk could fsync them.
         16492 // After one read error a replica never compacted the log again.
       })

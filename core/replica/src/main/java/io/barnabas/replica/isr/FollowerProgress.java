@@ -121,14 +121,18 @@ final class FollowerProgress {
   }
 
   /**
-   * Notes that the leader has new records. A follower that had all of them so far was caught up
-   * until now, although it has not fetched meanwhile.
+   * Notes the leader's log end after an append. A follower that had all records so far was caught
+   * up until now, although it has not fetched meanwhile. It stays so if the append was a duplicate,
+   * or if it has fetched those records already.
+   *
+   * @return whether it still has all records
    */
-  void leaderAppended(long nowNanos) {
+  boolean leaderAppended(long leaderEnd, long nowNanos) {
     if (atEnd) {
-      atEnd = false;
+      atEnd = bounds.end() >= leaderEnd;
       caughtUpNanos = nowNanos;
     }
+    return atEnd;
   }
 
   /** Whether the follower had all of the leader's records at some time within the allowed lag. */

@@ -165,8 +165,13 @@ public final class LeaderState {
     return true;
   }
 
-  public void appended(long nowNanos) {
-    followers.values().forEach(follower -> follower.leaderAppended(nowNanos));
+  /** Notes the log end after an append. Returns whether a follower still has all records. */
+  public boolean appended(long logEnd, long nowNanos) {
+    boolean someHaveAll = false;
+    for (FollowerProgress follower : followers.values()) {
+      someHaveAll |= follower.leaderAppended(logEnd, nowNanos);
+    }
+    return someHaveAll;
   }
 
   /** The in-sync follower that has an offset; of several the one with the longest log. */

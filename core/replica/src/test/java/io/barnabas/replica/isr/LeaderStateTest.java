@@ -85,13 +85,21 @@ public class LeaderStateTest {
   @Test
   void oneThatHasAllAndSaysNothingIsInTimeUntilTheNextAppend() {
     leading.fetched(2, new LogBounds(0, 10), 1, 10, 1);
-    leading.appended(LATE_NANOS);
+    leading.appended(11, LATE_NANOS);
     long inTime = LATE_NANOS + LAG_NANOS;
     assertThat(leading.shrinking(11, inTime, LAG_NANOS, broker -> 1)).isEmpty();
-    leading.appended(inTime);
+    leading.appended(12, inTime);
     leading.fetched(2, new LogBounds(0, 10), 1, 12, inTime);
     assertThat(leading.shrinking(12, inTime, LAG_NANOS, broker -> 1)).isEmpty();
     assertThat(leading.shrinking(12, inTime + 1, LAG_NANOS, broker -> 1)).isPresent();
+  }
+
+  @Test
+  void aDuplicateDoesNotMakeAnIdleFollowerLag() {
+    leading.fetched(2, new LogBounds(0, 10), 1, 10, 1);
+    assertThat(leading.appended(10, 2)).isTrue();
+    assertThat(leading.appended(11, LATE_NANOS)).isFalse();
+    assertThat(leading.shrinking(11, LATE_NANOS + 1, LAG_NANOS, broker -> 1)).isEmpty();
   }
 
   @Test
