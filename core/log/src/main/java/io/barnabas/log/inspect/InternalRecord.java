@@ -125,6 +125,8 @@ public record InternalRecord(
         case "int32" -> Optional.of(in.readInt());
         case "int64" -> Optional.of(in.readLong());
         case "time" -> Optional.of(new Time(in.readLong()));
+        case "optionalTime" ->
+            Optional.of(in.readLong()).filter(ms -> ms != Long.MIN_VALUE).map(Time::new);
         case "uuid" -> Optional.of(new Uuid(in.readLong(), in.readLong()));
         case "string" -> sized(compact ? 0 : in.readShort()).map(Reader::text);
         case "bytes" ->

@@ -66,6 +66,8 @@ final class RecordFormats {
           revoking:[ topicId:uuid partitions:[ int32 ] { 0 epochs:[ int32 ] } ]
       kind __consumer_offsets 16 ConsumerGroupRegularExpression group:string regex:string
         0 compact topics:[ string ] version:int64 resolved:time
+      kind __consumer_offsets 10000 GroupHistory group:string
+        0 compact rebalancingSince:optionalTime events:bytes
       kind __transaction_state 0 Transaction transactionalId:string
         0 producerId:int64 producerEpoch:int16 timeoutMs:int32 state:transaction
           partitions:[ topic:string partitions:[ int32 ] ] changed:time started:time
