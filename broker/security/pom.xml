@@ -60,10 +60,5 @@
       <artifactId>barnabas-api-simulated</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>io.barnabas</groupId>
-      <artifactId>barnabas-world-simulated</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 </project>

@@ -73,6 +73,7 @@ class HealingSimulationTest {
   private static final class Run {
     private static final long LIMIT_MS = 120_000;
     private static final long PAUSE_MS = 100;
+    private static final long LOOK_MS = 5;
 
     private final SimulatedCluster cluster;
     private final Random random;
@@ -149,7 +150,10 @@ class HealingSimulationTest {
           LIMIT_MS,
           () -> {
             produce(sent++ % brokers);
-            BalancerTest.sleep(cluster, PAUSE_MS);
+            // A move can be over within a few milliseconds.
+            for (long ms = 0; ms < PAUSE_MS && !condition.getAsBoolean(); ms += LOOK_MS) {
+              BalancerTest.sleep(cluster, LOOK_MS);
+            }
             return condition.getAsBoolean();
           });
     }

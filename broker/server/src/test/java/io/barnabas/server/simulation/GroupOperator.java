@@ -1,5 +1,7 @@
 package io.barnabas.server.simulation;
 
+import io.barnabas.server.simulation.causes.InjectedFaults;
+import io.barnabas.server.simulation.causes.InjectedFaults.Fault;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -99,6 +101,7 @@ final class GroupOperator implements AutoCloseable {
   }
 
   private void changeMinInSync() {
+    run.nodes().injected(Fault.CONFIG_CHANGE, InjectedFaults.OPERATOR);
     IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
     AlterConfigsResource resource =
         new AlterConfigsResource()
@@ -116,6 +119,7 @@ final class GroupOperator implements AutoCloseable {
   }
 
   private void electPreferred() {
+    run.nodes().injected(Fault.PREFERRED_ELECTION, InjectedFaults.OPERATOR);
     ElectLeadersRequestData request =
         new ElectLeadersRequestData()
             .setElectionType(ElectionType.PREFERRED.value)

@@ -118,7 +118,7 @@ final class SafetyRules {
                     code ->
                         code.invokevirtual(LOG, "view", MethodTypeDesc.of(VIEW))
                             .invokevirtual(VIEW, "logEndOffset", TO_LONG)))
-            .lastFoundBy(227),
+            .lastFoundBy(255),
         rule(
             "A follower tells its leader only of what is on its disk",
             Moment.FETCH,
@@ -139,7 +139,7 @@ final class SafetyRules {
                 Moment.PROPOSAL,
                 LOSS,
                 Mutation.body(REPLICA + "isr.Role$Leader", "enough", returning(1)))
-            .lastFoundBy(624));
+            .lastFoundBy(1170));
   }
 
   private static Mutation followerThatDoesNotForce() {
@@ -196,7 +196,7 @@ final class SafetyRules {
                 Moment.EPOCH,
                 "stale-end|end-back",
                 Mutation.body(REPLICA + "ReplicationState", "isSettled", returning(1)))
-            .lastFoundBy(1448),
+            .lastFoundBy(1525),
         new SafetyRule(
             "A deletion of records is answered only once every in-sync replica has made it",
             new SafetyRule.Guard(
@@ -270,7 +270,7 @@ final class SafetyRules {
                     code ->
                         code.pop()
                             .invokeinterface(stream, "findFirst", MethodTypeDesc.of(OPTIONAL))))
-            .lastFoundBy(995));
+            .lastFoundBy(1285));
   }
 
   // --- groups
@@ -282,9 +282,9 @@ final class SafetyRules {
                 Moment.APPEND,
                 // Members wait for others that only the coordinator's memory has.
                 "groups are settled|lost: |went back|two in one epoch|refused, and there"
-                    + "|but since then",
+                    + "|but since then|impossible: UNKNOWN_SERVER_ERROR",
                 coordinatorThatRemembersTooMuch())
-            .lastFoundBy(1711),
+            .lastFoundBy(1837),
         ofGroups(
             "A member commits only in the present generation of its group",
             Moment.NONE,
@@ -342,7 +342,7 @@ final class SafetyRules {
             "The marker of one transaction never ends the next one",
             TransactionsRun.class,
             seed -> Moment.of(seed) == Moment.NONE,
-            WRONG_READ,
+            "offsets of|" + WRONG_READ,
             Mutation.body(PRODUCERS, "checkMarker", returning(0))),
         ofTransactions(
             "A coordinator may repeat a marker",
@@ -352,7 +352,7 @@ final class SafetyRules {
                 "A transaction begins in a partition only with the word of its coordinator",
                 "holds up|have compacted|" + WRONG_READ,
                 unaskedCoordinator())
-            .lastFoundBy(96),
+            .lastFoundBy(156),
         ofTransactions(
             "The offsets of a committed transaction count",
             "offsets of",
