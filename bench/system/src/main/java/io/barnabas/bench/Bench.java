@@ -1,5 +1,6 @@
 package io.barnabas.bench;
 
+import io.barnabas.bench.cluster.ClusterLibrdkafkaMeasure;
 import io.barnabas.bench.cluster.ClusterPacedMeasure;
 import io.barnabas.bench.cluster.ClusterProduceMeasure;
 import io.barnabas.bench.cluster.ClusterRestartMeasure;
@@ -11,6 +12,7 @@ import io.barnabas.bench.node.CrashStartMeasure;
 import io.barnabas.bench.node.ForcedMeasure;
 import io.barnabas.bench.node.GrowthMeasure;
 import io.barnabas.bench.node.LatencyMeasure;
+import io.barnabas.bench.node.LibrdkafkaMeasure;
 import io.barnabas.bench.node.ManyPartitionsMeasure;
 import io.barnabas.bench.node.PartitionsMeasure;
 import io.barnabas.bench.node.ProduceMeasure;
@@ -70,9 +72,10 @@ public final class Bench implements Runnable {
       names = "--measures",
       split = ",",
       description =
-          "What to measure: produce-100, produce-1000, latency, partitions, many-partitions,"
-              + " forced, growth, cold-readers, consume, start, crash-start, security, scrape,"
-              + " cluster-produce, cluster-paced, failover, cluster-restart, groups,"
+          "What to measure: produce-100, produce-1000, librdkafka, latency, partitions,"
+              + " many-partitions, forced, growth, cold-readers, consume, start, crash-start,"
+              + " security, scrape, search, cluster-produce, cluster-librdkafka, cluster-paced,"
+              + " failover, cluster-restart, groups,"
               + " transactions, cluster-transactions, transactional-ids,"
               + " cluster-transactional-ids."
               + " By default all but security.")
@@ -211,6 +214,7 @@ public final class Bench implements Runnable {
     return List.of(
         new ProduceMeasure(100),
         new ProduceMeasure(1_000),
+        new LibrdkafkaMeasure(),
         new LatencyMeasure(),
         new PartitionsMeasure(),
         new ManyPartitionsMeasure(),
@@ -224,6 +228,7 @@ public final class Bench implements Runnable {
         new ScrapeMeasure(),
         new SearchMeasure(),
         new ClusterProduceMeasure(),
+        new ClusterLibrdkafkaMeasure(),
         new ClusterPacedMeasure(),
         new FailoverMeasure(),
         new ClusterRestartMeasure(),

@@ -26,11 +26,15 @@ public record Endpoint(
     return !trust.isEmpty();
   }
 
+  /** The address as {@code host:port}. */
+  public String bootstrapServer() {
+    return address.getAddress().getHostAddress() + ":" + address.getPort();
+  }
+
   /** The settings with which Kafka's clients connect. */
   public Map<String, String> settings() {
     Map<String, String> settings = new HashMap<>(trust);
-    settings.put(
-        "bootstrap.servers", address.getAddress().getHostAddress() + ":" + address.getPort());
+    settings.put("bootstrap.servers", bootstrapServer());
     settings.put(
         "security.protocol", (user.isPresent() ? "SASL_" : "") + (hasTls() ? "SSL" : "PLAINTEXT"));
     user.ifPresent(

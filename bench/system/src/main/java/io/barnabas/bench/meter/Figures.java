@@ -15,11 +15,17 @@ public interface Figures {
   /** Notes a value. */
   void add(String figure, double value);
 
-  /** Carries out a load and notes what it cost these processes together. */
+  /**
+   * Carries out a load and notes what it cost these processes together, and the whole machine. The
+   * second figure includes the clients, and the kernel's writeback until the load ends.
+   */
   default void metered(List<Long> pids, String figure, Load load) throws Exception {
     double before = ProcessUsage.cpuSeconds(pids);
-    long bytes = load.run();
+    double machineBefore = ProcessUsage.machineCpuSeconds();
+    double gigabytes = load.run() / 1e9;
+    double machine = ProcessUsage.machineCpuSeconds() - machineBefore;
     double spent = ProcessUsage.cpuSeconds(pids) - before;
-    add(figure + ": broker CPU s/GB", spent / (bytes / 1e9));
+    add(figure + ": broker CPU s/GB", spent / gigabytes);
+    add(figure + ": machine CPU s/GB", machine / gigabytes);
   }
 }

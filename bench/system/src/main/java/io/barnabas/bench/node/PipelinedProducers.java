@@ -4,7 +4,6 @@ import io.barnabas.bench.client.Endpoint;
 import io.barnabas.bench.client.Latencies;
 import io.barnabas.bench.client.PipelinedProducer;
 import io.barnabas.bench.client.RawConnection;
-import io.barnabas.bench.meter.ProcessUsage;
 import io.barnabas.bench.trial.Trial;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,12 +28,9 @@ record PipelinedProducers(PipelinedProducer.Requests requests, int count) {
     trial.metered(
         figure,
         () -> {
-          double machineBefore = ProcessUsage.machineCpuSeconds();
           PipelinedProducer.Outcome all = run(trial.client(), seconds);
-          double spent = ProcessUsage.machineCpuSeconds() - machineBefore;
           trial.add(figure + ": records/s", all.recordsPerSecond());
           all.latencies().report(trial, figure, 0);
-          trial.add(figure + ": machine CPU s/GB", spent / (all.valueBytes() / 1e9));
           return all.valueBytes();
         });
   }
