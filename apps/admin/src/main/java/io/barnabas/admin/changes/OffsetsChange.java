@@ -3,8 +3,8 @@ package io.barnabas.admin.changes;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.groups.GroupReset;
+import io.barnabas.admin.topics.LedPartitions;
 import io.barnabas.admin.topics.OffsetReset;
-import io.barnabas.admin.topics.PartitionOffsets;
 import io.barnabas.admin.topics.Topics;
 import java.util.HashMap;
 import java.util.List;
@@ -42,10 +42,9 @@ public record OffsetsChange(String group, List<Move> partitions) {
     List<GroupReset.Partition> planned =
         GroupReset.plan(admin, group, choices, "the field 'topics'", reset).partitions();
     Map<TopicPartition, Long> starts =
-        PartitionOffsets.read(
-            admin,
-            planned.stream().map(GroupReset.Partition::id).collect(Collectors.toSet()),
-            OffsetSpec.earliest());
+        LedPartitions.find(
+                admin, planned.stream().map(GroupReset.Partition::id).collect(Collectors.toSet()))
+            .offsets(OffsetSpec.earliest());
     Map<String, TopicDescription> topics = new HashMap<>();
     return new OffsetsChange(
         group,

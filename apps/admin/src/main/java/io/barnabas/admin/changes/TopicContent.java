@@ -1,8 +1,8 @@
 package io.barnabas.admin.changes;
 
 import io.barnabas.admin.client.Brokers;
+import io.barnabas.admin.topics.LedPartitions;
 import io.barnabas.admin.topics.PartitionChoice;
-import io.barnabas.admin.topics.PartitionOffsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +11,7 @@ import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 
@@ -21,10 +22,10 @@ record TopicContent(
     Map<TopicPartition, Long> ends) {
   static TopicContent read(Admin admin, TopicDescription topic) {
     Set<TopicPartition> all = new PartitionChoice(topic.name(), List.of()).of(topic);
-    Map<TopicPartition, Long> starts = PartitionOffsets.read(admin, all, OffsetSpec.earliest());
-    Map<TopicPartition, Long> ends = PartitionOffsets.read(admin, all, OffsetSpec.latest());
-    starts.keySet().retainAll(ends.keySet());
-    return new TopicContent(all, starts, ends);
+    LedPartitions.Bounds bounds =
+        LedPartitions.of(admin, List.of(topic)).bounds(IsolationLevel.READ_UNCOMMITTED);
+    bounds.starts().keySet().retainAll(bounds.ends().keySet());
+    return new TopicContent(all, bounds.starts(), bounds.ends());
   }
 
   /** The partitions that the counts leave out. */
@@ -40,7 +41,7 @@ record TopicContent(
   /** The offsets up to the first record at or after a time. */
   long offsetsOlderThan(Admin admin, long timeMs) {
     return offsetsBefore(
-        PartitionOffsets.read(admin, starts.keySet(), OffsetSpec.forTimestamp(timeMs)));
+        LedPartitions.find(admin, starts.keySet()).offsets(OffsetSpec.forTimestamp(timeMs)));
   }
 
   /** A limit that is missing or negative stands for the partition's end. */

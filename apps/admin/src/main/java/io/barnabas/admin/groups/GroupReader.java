@@ -3,6 +3,7 @@ package io.barnabas.admin.groups;
 import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.topics.LedPartitions;
 import io.barnabas.admin.topics.PartitionOffsets;
 import io.barnabas.admin.transactions.TransactionSummary;
 import io.barnabas.reports.groups.GroupQuery;
@@ -19,7 +20,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.MemberDescription;
@@ -74,9 +74,7 @@ final class GroupReader {
             .toList();
     Optional<GroupReport> report = answers.first();
     List<LagSample> samples = report.map(GroupReport::samples).orElse(List.of());
-    Set<TopicPartition> mayBeHeld =
-        unread.readable().stream().filter(id -> unreadIn(id) > 0).collect(Collectors.toSet());
-    mayBeHeld.retainAll(unread.partitions());
+    LedPartitions mayBeHeld = unread.readable().only(id -> unreadIn(id) > 0);
     return new GroupView(
         group.groupId(),
         group.type(),

@@ -1,24 +1,22 @@
 package io.barnabas.admin.groups;
 
-import io.barnabas.admin.Blocking;
 import io.barnabas.admin.client.NodeClient;
-import io.barnabas.admin.topics.PartitionOffsets;
+import io.barnabas.admin.topics.LedPartitions;
 import io.barnabas.admin.topics.Topics;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
  * Counts what groups have not read of some partitions.
@@ -30,7 +28,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  */
 record UnreadRecords(
     Set<TopicPartition> partitions,
-    Set<TopicPartition> readable,
+    LedPartitions readable,
     Map<TopicPartition, Long> starts,
     Map<TopicPartition, Long> ends,
     Map<TopicPartition, Long> markers) {
@@ -52,14 +50,14 @@ record UnreadRecords(
     Set<String> topics = new HashSet<>(wholeTopics);
     known.forEach(id -> topics.add(id.topic()));
     DescribeTopicsOptions options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
-    admin
-        .describeTopics(topics, options)
-        .topicNameValues()
-        .values()
-        .forEach(topic -> add(topic, all, readable));
+    List<TopicDescription> described =
+        LedPartitions.existing(admin.describeTopics(topics, options).topicNameValues().values());
+    described.forEach(topic -> add(topic, all, readable));
     all.removeIf(id -> !known.contains(id) && !wholeTopics.contains(id.topic()));
-    Map<TopicPartition, Long> starts = PartitionOffsets.read(admin, all, OffsetSpec.earliest());
-    Map<TopicPartition, Long> ends = PartitionOffsets.read(admin, all, OffsetSpec.latest());
+    LedPartitions led = LedPartitions.of(admin, described).only(all::contains);
+    LedPartitions.Bounds bounds = led.bounds(IsolationLevel.READ_UNCOMMITTED);
+    Map<TopicPartition, Long> starts = bounds.starts();
+    Map<TopicPartition, Long> ends = bounds.ends();
     Map<TopicPartition, TrailingMarkers.Range> behind = new HashMap<>();
     ends.forEach(
         (id, end) -> {
@@ -70,7 +68,7 @@ record UnreadRecords(
           }
         });
     return new UnreadRecords(
-        all, readable.keySet(), starts, ends, TrailingMarkers.count(client, behind));
+        all, led.only(readable::containsKey), starts, ends, TrailingMarkers.count(client, behind));
   }
 
   /** The first offset that a group has yet to read. */
@@ -91,21 +89,14 @@ record UnreadRecords(
 
   /** A fetch without the operation Read would be refused, and audited as a refusal. */
   private static void add(
-      KafkaFuture<TopicDescription> response,
-      Set<TopicPartition> all,
-      Map<TopicPartition, Node> readable) {
-    try {
-      TopicDescription topic = Blocking.await(response);
-      Set<AclOperation> allowed = topic.authorizedOperations();
-      for (TopicPartitionInfo partition : topic.partitions()) {
-        TopicPartition id = new TopicPartition(topic.name(), partition.partition());
-        all.add(id);
-        if (allowed != null && allowed.contains(AclOperation.READ) && Topics.hasLeader(partition)) {
-          readable.put(id, partition.leader());
-        }
+      TopicDescription topic, Set<TopicPartition> all, Map<TopicPartition, Node> readable) {
+    Set<AclOperation> allowed = topic.authorizedOperations();
+    for (TopicPartitionInfo partition : topic.partitions()) {
+      TopicPartition id = new TopicPartition(topic.name(), partition.partition());
+      all.add(id);
+      if (allowed != null && allowed.contains(AclOperation.READ) && Topics.hasLeader(partition)) {
+        readable.put(id, partition.leader());
       }
-    } catch (UnknownTopicOrPartitionException e) {
-      // The topic was deleted. Its committed offsets may still exist.
     }
   }
 }

@@ -6,6 +6,7 @@ import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.records.ScanCursor.Range;
 import io.barnabas.admin.records.ScanPage.Stop;
 import io.barnabas.admin.records.ScanRequest.Order;
+import io.barnabas.admin.topics.LedPartitions;
 import io.barnabas.admin.topics.PartitionChoice;
 import io.barnabas.admin.topics.Topics;
 import io.barnabas.admin.transactions.BlockingTransactions;
@@ -74,7 +75,8 @@ public final class RecordScanner implements Closeable {
     last.ifPresent(it -> Topics.requireSame(topic, it.topicId()));
     Set<TopicPartition> chosen = choose(topic, request);
     Map<Integer, Range> known = last.isPresent() ? last.get().ranges() : Map.of();
-    SortedMap<Integer, Range> ranges = ScanRanges.read(admin, request, chosen, known);
+    LedPartitions led = led(topic, chosen);
+    SortedMap<Integer, Range> ranges = ScanRanges.read(led, request, chosen, known);
 
     PageBuffer page = new PageBuffer(limits, request.order() == Order.NEWEST_FIRST);
     ScanBudget budget = new ScanBudget(limits.scanBytes(), PageLimits.SCAN_MS);
@@ -104,7 +106,7 @@ public final class RecordScanner implements Closeable {
     }
     if (request.isolation() == IsolationLevel.READ_COMMITTED
         && (last.isEmpty() || stop == Stop.END)) {
-      warnings.addAll(BlockingTransactions.describe(admin, chosen));
+      warnings.addAll(BlockingTransactions.describe(admin, led));
     }
     return new ScanPage(
         page.records(),
@@ -126,6 +128,10 @@ public final class RecordScanner implements Closeable {
               .formatted(Amounts.count(ScanCursor.MAX_PARTITIONS, "partition")));
     }
     return chosen;
+  }
+
+  private LedPartitions led(TopicDescription topic, Set<TopicPartition> chosen) {
+    return LedPartitions.of(admin, List.of(topic)).only(chosen::contains);
   }
 
   private RangeReader.Context context(
@@ -192,7 +198,8 @@ public final class RecordScanner implements Closeable {
   public void export(ScanRequest request, Consumer<RecordLine> lines) {
     TopicDescription topic = Topics.describe(admin, request.topic());
     Set<TopicPartition> chosen = choose(topic, request);
-    SortedMap<Integer, Range> ranges = ScanRanges.read(admin, request, chosen, Map.of());
+    SortedMap<Integer, Range> ranges =
+        ScanRanges.read(led(topic, chosen), request, chosen, Map.of());
     if (ranges.size() < chosen.size()) {
       throw new AdminException(unavailable(chosen, ranges.keySet(), List.of()).getFirst());
     }

@@ -1,16 +1,14 @@
 package io.barnabas.admin.records;
 
 import io.barnabas.admin.records.ScanCursor.Range;
+import io.barnabas.admin.topics.LedPartitions;
 import io.barnabas.admin.topics.LogPosition;
-import io.barnabas.admin.topics.PartitionOffsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 
@@ -21,22 +19,22 @@ final class ScanRanges {
   /**
    * The ranges that are left to scan. Leaves out the partitions whose offsets no leader has told.
    *
+   * @param led those of the chosen partitions that have a leader
    * @param known the ranges of the cursor; empty for the first call
    */
   static SortedMap<Integer, Range> read(
-      Admin admin, ScanRequest request, Set<TopicPartition> chosen, Map<Integer, Range> known) {
+      LedPartitions led,
+      ScanRequest request,
+      Set<TopicPartition> chosen,
+      Map<Integer, Range> known) {
     boolean follows = request.order() == ScanRequest.Order.FOLLOW;
-    Set<TopicPartition> unknown =
-        chosen.stream()
-            .filter(id -> !known.containsKey(id.partition()))
-            .collect(Collectors.toSet());
-    Map<TopicPartition, Long> ends =
-        PartitionOffsets.ends(admin, follows ? chosen : unknown, request.isolation());
-    Map<TopicPartition, Long> starts = PartitionOffsets.read(admin, unknown, OffsetSpec.earliest());
+    LedPartitions unknown = led.only(id -> !known.containsKey(id.partition()));
+    Map<TopicPartition, Long> ends = (follows ? led : unknown).ends(request.isolation());
+    Map<TopicPartition, Long> starts = unknown.offsets(OffsetSpec.earliest());
     // All records of a partition that was added meanwhile are new.
     int lastKnown = known.keySet().stream().max(Integer::compare).orElse(Integer.MAX_VALUE);
-    Map<TopicPartition, Long> froms = offsets(admin, request.from(), starts, ends);
-    Map<TopicPartition, Long> untils = offsets(admin, request.until(), starts, ends);
+    Map<TopicPartition, Long> froms = offsets(unknown, request.from(), starts, ends);
+    Map<TopicPartition, Long> untils = offsets(unknown, request.until(), starts, ends);
     SortedMap<Integer, Range> ranges = new TreeMap<>();
     for (TopicPartition id : chosen) {
       Range range = known.get(id.partition());
@@ -56,16 +54,13 @@ final class ScanRanges {
   }
 
   private static Map<TopicPartition, Long> offsets(
-      Admin admin,
+      LedPartitions led,
       LogPosition position,
       Map<TopicPartition, Long> starts,
       Map<TopicPartition, Long> ends) {
     OptionalLong time = position.time(System.currentTimeMillis());
     Map<TopicPartition, Long> atTime =
-        time.isPresent()
-            ? PartitionOffsets.read(
-                admin, starts.keySet(), OffsetSpec.forTimestamp(time.getAsLong()))
-            : Map.of();
+        time.isPresent() ? led.offsets(OffsetSpec.forTimestamp(time.getAsLong())) : Map.of();
     Map<TopicPartition, Long> offsets = new HashMap<>();
     starts.forEach(
         (id, start) -> {

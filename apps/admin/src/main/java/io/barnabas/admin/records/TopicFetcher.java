@@ -2,7 +2,7 @@ package io.barnabas.admin.records;
 
 import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.client.ResponseTooLargeException;
-import io.barnabas.admin.topics.PartitionOffsets;
+import io.barnabas.admin.topics.LedPartitions;
 import io.barnabas.admin.topics.Topics;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,7 +14,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
@@ -134,11 +133,13 @@ final class TopicFetcher {
 
   /** Retention has passed the offset, or an unclean election has truncated the log below it. */
   private Fetched outOfRange(TopicPartition id, long offset) {
-    Long start = PartitionOffsets.read(admin, Set.of(id), OffsetSpec.earliest()).get(id);
+    LedPartitions.Bounds bounds =
+        LedPartitions.find(admin, Set.of(id)).bounds(IsolationLevel.READ_UNCOMMITTED);
+    Long start = bounds.starts().get(id);
     if (start != null && start > offset) {
       return new Deleted(start);
     }
-    Long end = PartitionOffsets.read(admin, Set.of(id), OffsetSpec.latest()).get(id);
+    Long end = bounds.ends().get(id);
     return end != null && end < offset
         ? new Deleted(Long.MAX_VALUE)
         : new Unavailable("the leader responds with " + Errors.OFFSET_OUT_OF_RANGE);

@@ -27,13 +27,12 @@ public record OffsetTarget(@Json.Inline TopicPartition id, long start, long then
       OffsetReset reset,
       Set<TopicPartition> wanted,
       Map<TopicPartition, Long> committed) {
-    Map<TopicPartition, Long> starts = PartitionOffsets.read(admin, wanted, OffsetSpec.earliest());
-    Map<TopicPartition, Long> ends = PartitionOffsets.read(admin, wanted, OffsetSpec.latest());
+    LedPartitions led = LedPartitions.find(admin, wanted);
+    Map<TopicPartition, Long> starts = led.offsets(OffsetSpec.earliest());
+    Map<TopicPartition, Long> ends = led.offsets(OffsetSpec.latest());
     OptionalLong time = reset.time(System.currentTimeMillis());
     Map<TopicPartition, Long> found =
-        time.isPresent()
-            ? PartitionOffsets.read(admin, wanted, OffsetSpec.forTimestamp(time.getAsLong()))
-            : Map.of();
+        time.isPresent() ? led.offsets(OffsetSpec.forTimestamp(time.getAsLong())) : Map.of();
     List<OffsetTarget> targets = new ArrayList<>();
     for (TopicPartition id : wanted.stream().sorted(PartitionOffsets.ORDER).toList()) {
       Long start = starts.get(id);

@@ -9,13 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
-import org.apache.kafka.clients.admin.ListOffsetsResult;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
@@ -62,17 +58,8 @@ public record TopicView(
 
   private static TopicView read(Admin admin, TopicDescription topic, Optional<ReplicaProbe> probe) {
     Map<String, String> settings = ResourceSettings.ofTopic(topic.name()).own(admin);
-    Set<TopicPartition> led =
-        topic.partitions().stream()
-            .filter(Topics::hasLeader)
-            .map(each -> new TopicPartition(topic.name(), each.partition()))
-            .collect(Collectors.toSet());
-    ListOffsetsResult startsAsked =
-        PartitionOffsets.ask(admin, led, OffsetSpec.earliest(), new ListOffsetsOptions());
-    ListOffsetsResult endsAsked =
-        PartitionOffsets.ask(admin, led, OffsetSpec.latest(), new ListOffsetsOptions());
-    Map<TopicPartition, Long> starts = PartitionOffsets.await(startsAsked, led);
-    Map<TopicPartition, Long> ends = PartitionOffsets.await(endsAsked, led);
+    LedPartitions.Bounds bounds =
+        LedPartitions.of(admin, List.of(topic)).bounds(IsolationLevel.READ_UNCOMMITTED);
     Optional<Map<Integer, List<ReplicaView>>> states = probe.map(it -> ReplicaView.read(it, topic));
     List<Partition> partitions = new ArrayList<>();
     for (TopicPartitionInfo each : topic.partitions()) {
@@ -83,8 +70,8 @@ public record TopicView(
               each.leader() == null ? -1 : each.leader().id(),
               each.replicas().stream().map(Node::id).toList(),
               each.isr().stream().map(Node::id).toList(),
-              PartitionOffsets.of(id, starts),
-              PartitionOffsets.of(id, ends),
+              PartitionOffsets.of(id, bounds.starts()),
+              PartitionOffsets.of(id, bounds.ends()),
               states.map(all -> all.get(each.partition()))));
     }
     return new TopicView(topic.name(), topic.topicId(), topic.isInternal(), settings, partitions);

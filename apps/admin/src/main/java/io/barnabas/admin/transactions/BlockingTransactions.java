@@ -1,11 +1,10 @@
 package io.barnabas.admin.transactions;
 
+import io.barnabas.admin.topics.LedPartitions;
 import io.barnabas.admin.units.Amounts;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.TopicPartition;
 
 /** Tells a reader of committed records why it stops before the end of partitions. */
 public final class BlockingTransactions {
@@ -15,7 +14,7 @@ public final class BlockingTransactions {
   private BlockingTransactions() {}
 
   /** A sentence for each held-up partition; empty if no transaction is open in them. */
-  public static List<String> describe(Admin admin, Set<TopicPartition> partitions) {
+  public static List<String> describe(Admin admin, LedPartitions partitions) {
     List<HeldUpPartition> held = HeldUpPartition.of(admin, partitions);
     List<String> sentences = new ArrayList<>();
     for (TransactionSummary transaction :

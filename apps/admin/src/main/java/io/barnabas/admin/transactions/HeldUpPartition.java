@@ -1,21 +1,19 @@
 package io.barnabas.admin.transactions;
 
 import io.barnabas.admin.Blocking;
+import io.barnabas.admin.topics.LedPartitions;
 import io.barnabas.admin.topics.PartitionOffsets;
 import io.barnabas.admin.topics.Topics;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.reports.json.Json;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeProducersResult;
 import org.apache.kafka.clients.admin.ProducerState;
-import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
@@ -32,23 +30,14 @@ public record HeldUpPartition(
     @Json.Inline TopicPartition id, long records, @Json.Ignore ProducerState producer) {
   /** Finds the held-up partitions of all topics. */
   static List<HeldUpPartition> all(Admin admin) {
-
-    Set<TopicPartition> partitions = new HashSet<>();
-    for (TopicDescription topic : Topics.describeAll(admin, true)) {
-      topic
-          .partitions()
-          .forEach(each -> partitions.add(new TopicPartition(topic.name(), each.partition())));
-    }
-    return of(admin, partitions);
+    return of(admin, LedPartitions.of(admin, Topics.describeAll(admin, true)));
   }
 
   /** Finds the held-up partitions among the given ones. */
-  static List<HeldUpPartition> of(Admin admin, Set<TopicPartition> partitions) {
+  static List<HeldUpPartition> of(Admin admin, LedPartitions partitions) {
     // The ends must be read first. Otherwise new records would look held up.
-    SortedMap<TopicPartition, Long> ends =
-        PartitionOffsets.ends(admin, partitions, IsolationLevel.READ_UNCOMMITTED);
-    SortedMap<TopicPartition, Long> stable =
-        PartitionOffsets.ends(admin, partitions, IsolationLevel.READ_COMMITTED);
+    SortedMap<TopicPartition, Long> ends = partitions.ends(IsolationLevel.READ_UNCOMMITTED);
+    SortedMap<TopicPartition, Long> stable = partitions.ends(IsolationLevel.READ_COMMITTED);
     SortedMap<TopicPartition, Long> held = new TreeMap<>(PartitionOffsets.ORDER);
     ends.forEach(
         (id, end) -> {

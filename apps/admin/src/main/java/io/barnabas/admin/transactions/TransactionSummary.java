@@ -1,6 +1,7 @@
 package io.barnabas.admin.transactions;
 
 import io.barnabas.admin.Blocking;
+import io.barnabas.admin.topics.LedPartitions;
 import io.barnabas.reports.json.Json;
 import io.barnabas.world.Printable;
 import java.util.ArrayList;
@@ -16,7 +17,6 @@ import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.TransactionState;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 
@@ -84,8 +84,8 @@ public record TransactionSummary(
    * user has the state Unknown: it hangs, the user may not describe its id, or a coordinator does
    * not respond.
    */
-  public static List<TransactionSummary> holdingUp(Admin admin, Set<TopicPartition> partitions) {
-    return partitions.isEmpty() ? List.of() : behind(admin, HeldUpPartition.of(admin, partitions));
+  public static List<TransactionSummary> holdingUp(Admin admin, LedPartitions partitions) {
+    return behind(admin, HeldUpPartition.of(admin, partitions));
   }
 
   /** As {@link #holdingUp}, for partitions that are known to be held up. */

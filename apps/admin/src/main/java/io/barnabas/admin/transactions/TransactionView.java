@@ -1,5 +1,6 @@
 package io.barnabas.admin.transactions;
 
+import io.barnabas.admin.topics.LedPartitions;
 import io.barnabas.admin.topics.PartitionOffsets;
 import java.util.List;
 import java.util.OptionalLong;
@@ -31,7 +32,7 @@ public record TransactionView(
         it.transactionTimeoutMs(),
         it.transactionStartTimeMs(),
         it.topicPartitions().stream().sorted(PartitionOffsets.ORDER).toList(),
-        HeldUpPartition.of(admin, it.topicPartitions()).stream()
+        HeldUpPartition.of(admin, LedPartitions.find(admin, it.topicPartitions())).stream()
             .filter(each -> each.producer().producerId() == it.producerId())
             .toList());
   }

@@ -2,6 +2,7 @@ package io.barnabas.admin.transactions;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
+import io.barnabas.admin.topics.LedPartitions;
 import io.barnabas.admin.topics.PartitionChoice;
 import java.util.List;
 import java.util.Optional;
@@ -59,7 +60,8 @@ public final class Transactions {
   public static void abortHanging(
       Admin admin, String partition, Consumer<HeldUpPartition> aborted) {
     List<HeldUpPartition> held =
-        HeldUpPartition.of(admin, PartitionChoice.read(admin, List.of(partition)));
+        HeldUpPartition.of(
+            admin, LedPartitions.find(admin, PartitionChoice.read(admin, List.of(partition))));
     if (held.isEmpty()) {
       throw new AdminException("No transaction holds up " + partition + ".");
     }

@@ -3,6 +3,7 @@ package io.barnabas.cli.records;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.records.RecordFilter;
+import io.barnabas.admin.topics.LedPartitions;
 import io.barnabas.admin.topics.LogPosition;
 import io.barnabas.admin.transactions.BlockingTransactions;
 import io.barnabas.cli.client.ClientCommand;
@@ -139,7 +140,8 @@ public final class ConsumeCommand extends ClientCommand {
       Map<TopicPartition, Long> ends = new HashMap<>();
       if (committed) {
         try (Admin admin = cluster.admin()) {
-          BlockingTransactions.describe(admin, Set.copyOf(wanted)).forEach(out::warn);
+          BlockingTransactions.describe(admin, LedPartitions.find(admin, Set.copyOf(wanted)))
+              .forEach(out::warn);
         }
       }
       if (group == null) {

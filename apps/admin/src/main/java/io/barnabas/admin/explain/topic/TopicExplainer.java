@@ -8,6 +8,7 @@ import io.barnabas.admin.explain.Explanation;
 import io.barnabas.admin.explain.Unknown;
 import io.barnabas.admin.explain.balancer.BalancerFindings;
 import io.barnabas.admin.explain.group.GroupExplainer;
+import io.barnabas.admin.topics.LedPartitions;
 import io.barnabas.admin.topics.PartitionPage;
 import io.barnabas.admin.topics.PartitionView;
 import io.barnabas.admin.topics.PartitionView.ReplicaPosition;
@@ -155,7 +156,9 @@ public final class TopicExplainer {
       return;
     }
     try {
-      out.findings(ClientFindings.openTransactions(TransactionSummary.holdingUp(admin, held)));
+      out.findings(
+          ClientFindings.openTransactions(
+              TransactionSummary.holdingUp(admin, LedPartitions.find(admin, held))));
     } catch (ApiException e) {
       out.unknowns(List.of(Unknown.of("Transactions cannot be listed.", e)));
     }
