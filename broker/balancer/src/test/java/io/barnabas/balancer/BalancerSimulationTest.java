@@ -12,6 +12,14 @@ import org.junit.jupiter.api.Test;
 /** Random clusters of four to nine brokers; see {@link RandomRun} and {@link MoveRules}. */
 @Tag("seeded")
 class BalancerSimulationTest {
+  /** While a broker was away, a drain took a replica from the rack that later needed it back. */
+  @Test
+  void aDrainDoesNotUndoTheSpreadOverRacksThatIsStillToCome() {
+    assertThat(new RandomRun(4341).run().moves())
+        .extracting(move -> move.cause().type())
+        .contains(Cause.Type.RACK_SPREAD);
+  }
+
   @Test
   void everyRunEndsWholeAndAtRest() {
     Seeds seeds = Seeds.scaled(500);

@@ -58,7 +58,19 @@ final class PlannedPartition {
   boolean canMove(PlannedBroker from, PlannedBroker to) {
     return !replicas.contains(to)
         && !to.hasLost(given.id())
-        && inRackOf(to, from) <= inRackOf(from, from);
+        && inRackOf(to, from) <= inRackOf(from, from)
+        && (to.sharesRackWith(from) || !hasFullerRackThan(from));
+  }
+
+  /** If so, spreading the racks would bring a replica back that has left this broker's rack. */
+  private boolean hasFullerRackThan(PlannedBroker broker) {
+    int own = inRackOf(broker, broker) + 1;
+    for (PlannedBroker replica : replicas) {
+      if (inRackOf(replica, broker) > own) {
+        return true;
+      }
+    }
+    return false;
   }
 
   List<PlannedBroker> replacing(PlannedBroker from, PlannedBroker to) {

@@ -148,6 +148,17 @@ class BalancePlanTest {
   }
 
   @Test
+  void aDrainLeavesAReplicaInItsRackWhileAnotherRackHasMore() {
+    Disk full = new Disk(90, 100, Set.of());
+    Broker drained = new Broker(3, Optional.of("b"), Status.ACTIVE, Optional.of(full), Set.of());
+    List<Broker> brokers = List.of(broker(1, "a"), broker(2, "a"), drained, broker(4, "c"));
+    List<Partition> partitions = List.of(sized(0, 10, 1, 2, 3), sized(1, 10, 1, 3));
+    assertThat(BalancePlan.of(brokers, partitions, Set.of(Goal.DISKS), NO_LIMIT).moves())
+        .extracting(Move::to)
+        .containsExactly(List.of(1, 4));
+  }
+
+  @Test
   void movesInFlightCountOnBothDisks() {
     Partition moving =
         new Partition(
