@@ -61,7 +61,7 @@ record RehearsedClients(String bootstrap, Path directory) {
         List.of("produce", topic, lines));
   }
 
-  /** Only for the cache of the commands: a node that writes no JSON must not load Jackson. */
+  /** Only for the cache of the commands: an idle node must not pay for these classes. */
   boolean useJson() throws IOException {
     return run(
         List.of("produce", "rehearsal", lines(), "--json"),

@@ -1,4 +1,4 @@
-import { html, useState } from '../vendor/preact.js';
+import { html, useEffect, useRef, useState } from '../vendor/preact.js';
 import { useApi } from '../core/api.js';
 import { Icon } from './icon.js';
 import { Loaded } from './loaded.js';
@@ -11,9 +11,18 @@ const SEVERITIES = {
 };
 const FIRST_FINDINGS = 4;
 
-/** What `barnabas explain` says about a subject, such as 'topic' with the params {topic}. */
-export function Explain({ subject, params, folded }) {
+/**
+ * What `barnabas explain` says about a subject, such as 'topic' with the params {topic}. It is read rarely, but at once
+ * when `state` changes, so that it does not contradict the rest of the page. `state` is a list of plain values.
+ */
+export function Explain({ subject, params, state, folded }) {
   const explanation = useApi(`explain/${subject}`, params, { everyMs: 4000, slowestMs: 15_000 });
+  const now = String(state);
+  const explained = useRef(now);
+  useEffect(() => {
+    if (explained.current !== now) explanation.reload();
+    explained.current = now;
+  }, [now]);
   return html`<${Loaded} from=${explanation}>
     ${(data) => html`<${Explanation} explanation=${data} folded=${folded} />`}
   <//>`;

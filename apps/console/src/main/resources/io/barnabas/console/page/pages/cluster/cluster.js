@@ -15,6 +15,7 @@ import {
   useApi,
 } from '../../kit.js';
 import { Faults } from '../dev/faults.js';
+import { problemsOf } from '../topics/counts.js';
 import { Balancer } from './balancer.js';
 import { LastHour } from './last-hour.js';
 import { DiskUse, Maintenance, NodeState, rateStats, rolesOf } from './parts.js';
@@ -24,12 +25,13 @@ export function ClusterPage() {
   const { data, error } = cluster;
   // The explanation costs the node far more than the overview, so it comes second.
   const asksWhy = error ? error.status !== 403 : data !== undefined;
+  const state = data && [...data.nodes.map((each) => each.state), ...problemsOf(data.partitions)];
   return html`<${Page}
     title="Cluster"
     actions=${data && html`<span class="muted">Id <code>${data.clusterId}</code></span>`}
   >
     <${Faults} />
-    ${asksWhy && html`<${Explain} subject="cluster" />`}
+    ${asksWhy && html`<${Explain} subject="cluster" state=${state} />`}
     <${Loaded} from=${cluster}>
       ${() =>
         html`<${Summary} cluster=${data} />

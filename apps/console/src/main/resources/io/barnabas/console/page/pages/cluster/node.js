@@ -62,7 +62,7 @@ function Details({ node, missing }) {
     { label: 'Uptime', value: html`<${Ago} ms=${node.startedMs} suffix="" />` },
   ];
   return html`<${MissingNodes} nodes=${missing} />
-    <${Explain} subject="node" params=${{ node: node.node }} />
+    <${Explain} subject="node" params=${{ node: node.node }} state=${[node.state]} />
     <${Stats} items=${stats} />
     ${
       node.disks.length > 0 &&

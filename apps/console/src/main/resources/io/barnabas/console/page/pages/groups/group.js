@@ -51,7 +51,7 @@ export function GroupPage({ group, actions }) {
   >
     <${Loaded} from=${view}>
       ${() =>
-        html`<${Explain} subject="group" params=${{ group }} />
+        html`<${Explain} subject="group" params=${{ group }} state=${[data.state, data.generation]} />
           <${MissingNodes} nodes=${data.missing} />
           <${Summary} group=${data} />
           <${Chart}

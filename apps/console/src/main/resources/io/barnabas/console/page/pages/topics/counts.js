@@ -1,5 +1,8 @@
 import { Badge, format, html } from '../../kit.js';
 
+/** The kinds of problems in PartitionCounts. These change far less often than the counts. */
+export const problemsOf = (counts) => ['offline', 'underMinIsr', 'underReplicated'].filter((key) => counts?.[key] > 0);
+
 /** The state of some partitions, from the API's PartitionCounts. `as` is Badge or Status. */
 export function PartitionStates({ counts: { offline, underMinIsr, underReplicated, reassigning }, as = Badge }) {
   const states = [

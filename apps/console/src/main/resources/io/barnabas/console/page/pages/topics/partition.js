@@ -41,7 +41,7 @@ export function PartitionPage({ topic, partition }) {
           <${Section} title="Replicas" note=${html`<${ReplicasNote} page=${page} />`}>
             <${Replicas} page=${page} />
           <//>
-          <${Explain} subject="partition" params=${{ topic, partition }} />
+          <${Explain} subject="partition" params=${{ topic, partition }} state=${[state.leader, state.isr.length]} />
           ${state.leader !== null && html`<${Retention} topic=${topic} partition=${partition} />`}
           <${RecentEvents} filter=${{ topic, partition }} lines=${12} />`}
     <//>

@@ -18,7 +18,7 @@ import {
   useQuery,
 } from '../../kit.js';
 import { Faults } from '../dev/faults.js';
-import { PartitionStates } from './counts.js';
+import { PartitionStates, problemsOf } from './counts.js';
 import { Replicas, ReplicasNote } from './replicas.js';
 
 const PAGE_SIZE = 16;
@@ -77,7 +77,7 @@ function Overview({ topic, view, pager }) {
     <${Loaded} from=${view}>
       ${(page) =>
         html`${page.topic && html`<${Summary} topic=${page.topic} />`}
-          <${Explain} subject="topic" params=${{ topic }} folded />
+          <${Explain} subject="topic" params=${{ topic }} state=${problemsOf(page.topic?.partitions)} folded />
           <${Section} title="Replicas" note=${html`<${ReplicasNote} page=${page} />`} actions=${onlyProblems}>
             <${Partitions} page=${page} pager=${pager} />
           <//>
