@@ -2,14 +2,14 @@ package io.barnabas.metadata.balance;
 
 import io.barnabas.metadata.balance.BalancePlan.Goal;
 import io.barnabas.metadata.balance.BalancePlan.Status;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.function.ToIntFunction;
 
 /**
@@ -62,6 +62,18 @@ final class ReplicaSpread {
         : Integer.MAX_VALUE;
   }
 
+  /** A replica that its broker could give: the cheapest first, then followers, then by place. */
+  private record Offer(PlannedPartition partition, long bytes, boolean leads, int place)
+      implements Comparable<Offer> {
+    @Override
+    public int compareTo(Offer other) {
+      if (bytes != other.bytes) {
+        return Long.compare(bytes, other.bytes);
+      }
+      return leads != other.leads ? Boolean.compare(leads, other.leads) : place - other.place;
+    }
+  }
+
   /** Looks at each replica of a topic, or of the cluster, at most once. */
   private final class Round {
     private final int[] counts = new int[placement.memberCount()];
@@ -91,7 +103,7 @@ final class ReplicaSpread {
     }
 
     boolean run(List<PlannedPartition> partitions) {
-      Map<PlannedBroker, Deque<PlannedPartition>> offers = offers(partitions);
+      Map<PlannedBroker, Queue<Offer>> offers = offers(partitions);
       boolean hasMoved = false;
       while (!offers.isEmpty()) {
         var fullest =
@@ -108,30 +120,26 @@ final class ReplicaSpread {
       return hasMoved;
     }
 
-    /** The replicas of each broker that has too many: the cheapest first, then followers. */
-    private Map<PlannedBroker, Deque<PlannedPartition>> offers(List<PlannedPartition> partitions) {
-      Map<PlannedBroker, List<PlannedPartition>> held = new LinkedHashMap<>();
+    /** The replicas of each broker that has too many. */
+    private Map<PlannedBroker, Queue<Offer>> offers(List<PlannedPartition> partitions) {
+      Map<PlannedBroker, Queue<Offer>> offers = new LinkedHashMap<>();
+      int place = 0;
       for (PlannedPartition partition : partitions) {
         for (PlannedBroker broker : partition.replicas()) {
           if (broker.isActive() && isFuller(broker, receivers.getFirst())) {
-            held.computeIfAbsent(broker, _ -> new ArrayList<>()).add(partition);
+            boolean leads = partition.replicas().getFirst().equals(broker);
+            offers
+                .computeIfAbsent(broker, _ -> new PriorityQueue<>())
+                .add(new Offer(partition, partition.bytesToMoveFrom(broker), leads, place++));
           }
         }
       }
-      Map<PlannedBroker, Deque<PlannedPartition>> offers = new LinkedHashMap<>();
-      held.forEach(
-          (broker, its) -> {
-            its.sort(
-                Comparator.comparingLong((PlannedPartition each) -> each.bytesToMoveFrom(broker))
-                    .thenComparing(each -> each.replicas().getFirst().equals(broker)));
-            offers.put(broker, new ArrayDeque<>(its));
-          });
       return offers;
     }
 
-    private boolean moveOne(PlannedBroker from, Deque<PlannedPartition> offered) {
+    private boolean moveOne(PlannedBroker from, Queue<Offer> offered) {
       while (!offered.isEmpty()) {
-        PlannedPartition partition = offered.removeFirst();
+        PlannedPartition partition = offered.remove().partition();
         Optional<PlannedBroker> to = receiver(partition, from);
         if (to.isPresent() && placement.mayChange(List.of(partition))) {
           move(partition, from, to.get());
