@@ -356,8 +356,7 @@ final class QuorumSupervisor {
       kept.call(kept.node()::takePart);
     } else if (stoppedByOthers
         || silence.isForgotten(division, self)
-        || (votes
-            && silence.isLeaderless(LeaderSilence.FORGOTTEN_MS)
+        || (silence.isLeaderless(LeaderSilence.FORGOTTEN_MS)
             && !PeerNames.contains(members.getCurrentPeers(), self))
         || (!votes && (!follows || members.getLogEntryIndex() < 0))) {
       join(kept, members, false);

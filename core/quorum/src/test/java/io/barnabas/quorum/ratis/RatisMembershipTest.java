@@ -389,7 +389,7 @@ class RatisMembershipTest {
     }
   }
 
-  private static QuorumMember member(TestNodes nodes, int node) {
+  static QuorumMember member(TestNodes nodes, int node) {
     RatisOptions options = nodes.options(node);
     return new QuorumMember(node, options.directoryId(), options.host(), options.port());
   }
@@ -443,7 +443,7 @@ class RatisMembershipTest {
   /**
    * Waits until the leader knows of no change under way: it looks for a voter that is not there.
    */
-  private static void awaitNoChange(TestNodes nodes) {
+  static void awaitNoChange(TestNodes nodes) {
     while (true) {
       int active = nodes.awaitActive();
       Throwable failure =
@@ -466,7 +466,7 @@ class RatisMembershipTest {
   }
 
   /** Waits until the leader says that these are the members, each with a place in the log. */
-  private static void awaitVoters(TestNodes nodes, List<Integer> voters, List<Integer> listeners) {
+  static void awaitVoters(TestNodes nodes, List<Integer> voters, List<Integer> listeners) {
     while (true) {
       QuorumStatus status = nodes.get(nodes.awaitActive()).quorum().status();
       if (ids(status.voters()).equals(voters) && ids(status.listeners()).equals(listeners)) {
