@@ -211,19 +211,23 @@ public final class FaultRun {
   }
 
   /** The replicas' files are compared in the end, so none may be on its way then. */
-  private void pauseBalancer(Admin admin) throws IOException, InterruptedException {
+  private void pauseBalancer(Admin admin) throws InterruptedException {
     if (cluster.size() > REPLICAS
         && plan.broker().equals(Broker.BARNABAS.toString())
         && secured.isEmpty()) {
       ConfigResource all = new ConfigResource(ConfigResource.Type.BROKER, "");
       AlterConfigOp off =
           new AlterConfigOp(new ConfigEntry("balancer.mode", "off"), AlterConfigOp.OpType.SET);
-      Until.holds(
-          "the balancer is off",
-          () -> {
-            admin.incrementalAlterConfigs(Map.of(all, List.of(off))).all().get();
-            return admin.listPartitionReassignments().reassignments().get().isEmpty();
-          });
+      try {
+        Until.holds(
+            "the balancer is off, and all reassignments have ended",
+            () -> {
+              admin.incrementalAlterConfigs(Map.of(all, List.of(off))).all().get();
+              return admin.listPartitionReassignments().reassignments().get().isEmpty();
+            });
+      } catch (IOException e) {
+        findings.add(AnomalyKind.NOT_WELL, String.valueOf(e.getMessage()));
+      }
     }
   }
 
