@@ -226,7 +226,12 @@ record Assessment(
     boolean mustPlace = goals.contains(Goal.REPLACE) || goals.contains(Goal.REPLICATION_FACTOR);
     boolean isFull =
         image.broker(id).filter(broker -> !broker.hasRoomIn(PartitionImage.UNASSIGNED)).isPresent();
-    return mustPlace && isFull && status != Status.LEAVING ? Status.AWAY : status;
+    if (mustPlace && isFull && status != Status.LEAVING) {
+      return Status.AWAY;
+    }
+    // Even if its fill has to wait for another check: that would bring back what it loses now.
+    boolean isToBeFilled = status == Status.ACTIVE && image.balancer().has(Mark.Kind.FILLING, id);
+    return isToBeFilled && goals.contains(Goal.RACKS) ? Status.NEW : status;
   }
 
   private Map<Integer, Set<TopicPartition>> onLostDirectories() {

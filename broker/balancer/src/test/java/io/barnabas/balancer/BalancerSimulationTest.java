@@ -20,6 +20,16 @@ class BalancerSimulationTest {
         .contains(Cause.Type.RACK_SPREAD);
   }
 
+  /**
+   * The racks were mended at the cost of a new broker, which its fill then gave the replica back.
+   */
+  @Test
+  void aBrokerThatAwaitsItsFillKeepsItsReplicasWhenRacksAreMended() {
+    assertThat(new RandomRun(7229).run().moves())
+        .extracting(move -> move.cause().type())
+        .contains(Cause.Type.RACK_SPREAD, Cause.Type.BROKER_FILL);
+  }
+
   @Test
   void everyRunEndsWholeAndAtRest() {
     Seeds seeds = Seeds.scaled(500);
