@@ -53,9 +53,13 @@ final class Absences {
     brokers.keySet().removeIf(id -> image.broker(id).filter(BrokerImage::isActive).isPresent());
   }
 
-  /** Looks at all replicas. Time in maintenance does not count. */
+  /** Looks at all replicas, also those that are yet to be made. Maintenance does not count. */
   void update(ClusterImage image, long nowNanos) {
     Set<Integer> absent = new HashSet<>(Holds.absentWithReplicas(image));
+    image.balancer().queued().values().stream()
+        .flatMap(move -> move.added().stream())
+        .filter(id -> image.broker(id).filter(BrokerImage::isActive).isEmpty())
+        .forEach(absent::add);
     absent.removeIf(id -> image.balancer().has(Mark.Kind.MAINTENANCE, id));
     keep(brokers, absent, nowNanos);
     keep(directories, missingDirectories(image), nowNanos);

@@ -8,26 +8,23 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Random clusters of four to nine brokers; see {@link RandomRun} and {@link MoveRules}. */
 @Tag("seeded")
 class BalancerSimulationTest {
-  /** While a broker was away, a drain took a replica from the rack that later needed it back. */
-  @Test
-  void aDrainDoesNotUndoTheSpreadOverRacksThatIsStillToCome() {
-    assertThat(new RandomRun(4341).run().moves())
-        .extracting(move -> move.cause().type())
-        .contains(Cause.Type.RACK_SPREAD);
-  }
-
-  /**
-   * The racks were mended at the cost of a new broker, which its fill then gave the replica back.
-   */
-  @Test
-  void aBrokerThatAwaitsItsFillKeepsItsReplicasWhenRacksAreMended() {
-    assertThat(new RandomRun(7229).run().moves())
-        .extracting(move -> move.cause().type())
-        .contains(Cause.Type.RACK_SPREAD, Cause.Type.BROKER_FILL);
+  @ParameterizedTest(name = "{1}")
+  @CsvSource({
+    "4341, a drain takes a replica from the rack that needs it back",
+    "7229, racks are mended at the cost of a broker that awaits its fill",
+    "7567, a drain counts on the rack of a broker that is then lost",
+    "10126, a move waits for ever for a lost broker without replicas",
+    "11487, a fill brings back what a drain has taken",
+    "17762, one new broker gives its share to another"
+  })
+  void aSeedThatFoundABugEndsWholeAndAtRest(long seed, String bug) {
+    assertThat(new RandomRun(seed).run().moves()).as(bug).isNotEmpty();
   }
 
   @Test

@@ -179,15 +179,16 @@ final class RandomRun {
     }
   }
 
-  /** Failovers go on for as long as anything moves. */
+  /** Failovers go on for as long as anything moves. Each starts the clocks of absences again. */
   private void awaitRest() {
     cluster.failDecisions(0);
     long version = -1;
     int calm = 0;
     for (int second = 0; calm < REST_SECONDS; second++) {
       assertThat(second).as("it ends: %s", cluster.image().balancer()).isLessThan(LIMIT_SECONDS);
+      int failoversBefore = failovers;
       passOneSecond(3);
-      calm = cluster.image().version() == version ? calm + 1 : 0;
+      calm = cluster.image().version() == version && failovers == failoversBefore ? calm + 1 : 0;
       version = cluster.image().version();
     }
   }

@@ -59,7 +59,18 @@ final class PlannedPartition {
     return !replicas.contains(to)
         && !to.hasLost(given.id())
         && inRackOf(to, from) <= inRackOf(from, from)
-        && (to.sharesRackWith(from) || !hasFullerRackThan(from));
+        && (to.sharesRackWith(from) || mayChangeRack(from, to));
+  }
+
+  /** The replicas on absent brokers may be lost, so the others must stay as well spread, too. */
+  private boolean mayChangeRack(PlannedBroker from, PlannedBroker to) {
+    int moreInRack = 0;
+    for (PlannedBroker replica : replicas) {
+      if (replica.isActive() && !replica.equals(from)) {
+        moreInRack += (replica.sharesRackWith(to) ? 1 : 0) - (replica.sharesRackWith(from) ? 1 : 0);
+      }
+    }
+    return moreInRack <= 0 && !hasFullerRackThan(from);
   }
 
   /** If so, spreading the racks would bring a replica back that has left this broker's rack. */

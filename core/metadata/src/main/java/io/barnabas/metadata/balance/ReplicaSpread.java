@@ -44,22 +44,19 @@ final class ReplicaSpread {
       for (PlannedTopic topic : placement.topics()) {
         hasMoved |=
             topic.mayBeUneven()
-                && new Round(topic::replicasOn, " of " + topic.name(), most(topic))
-                    .run(topic.partitions());
+                && new Round(topic::replicasOn, " of " + topic.name()).run(topic.partitions());
       }
-      hasMoved |=
-          new Round(PlannedBroker::replicas, "", Integer.MAX_VALUE).run(placement.movable());
+      hasMoved |= new Round(PlannedBroker::replicas, "").run(placement.movable());
     }
   }
 
   /**
-   * How many replicas a broker may get for the sake of a topic alone. New brokers get only their
-   * share, or they would have to take all that is uneven among the old ones.
+   * The replicas that each broker should have. A fill gives new brokers only their share, or they
+   * would have to take all that is uneven among the old ones. They give only what they have beyond
+   * it, or a later plan of the same fill would bring it back.
    */
-  private int most(PlannedTopic topic) {
-    return goal == Goal.FILL
-        ? placement.active().stream().mapToInt(topic::replicasOn).sum() / placement.active().size()
-        : Integer.MAX_VALUE;
+  private int share(ToIntFunction<PlannedBroker> count) {
+    return placement.active().stream().mapToInt(count).sum() / placement.active().size();
   }
 
   /** A replica that its broker could give: the cheapest first, then followers, then by place. */
@@ -78,7 +75,7 @@ final class ReplicaSpread {
   private final class Round {
     private final int[] counts = new int[placement.memberCount()];
     private final String scope;
-    private final int most;
+    private final int share;
 
     /** Ties go by all replicas, so that evening out a topic helps the cluster too. */
     private final Comparator<PlannedBroker> emptiestFirst =
@@ -86,9 +83,9 @@ final class ReplicaSpread {
 
     private final List<PlannedBroker> receivers = new ArrayList<>(takers);
 
-    Round(ToIntFunction<PlannedBroker> count, String scope, int most) {
+    Round(ToIntFunction<PlannedBroker> count, String scope) {
       this.scope = scope;
-      this.most = most;
+      share = share(count);
       placement.active().forEach(broker -> counts[broker.index()] = count.applyAsInt(broker));
       receivers.sort(emptiestFirst);
     }
@@ -99,7 +96,9 @@ final class ReplicaSpread {
 
     /** Whether a move from one to the other makes them more even. */
     private boolean isFuller(PlannedBroker from, PlannedBroker to) {
-      return count(from) - count(to) >= 2 && count(to) < most;
+      return count(from) - count(to) >= 2
+          && (goal != Goal.FILL
+              || (count(to) < share && (from.status() != Status.NEW || count(from) > share)));
     }
 
     boolean run(List<PlannedPartition> partitions) {

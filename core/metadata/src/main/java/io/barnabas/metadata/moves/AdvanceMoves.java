@@ -139,6 +139,9 @@ public record AdvanceMoves(Set<Integer> lost, int perBroker, Optional<Cause> obs
     int from = move.cause().node();
     if (move.cause().type() == Cause.Type.BROKER_LOST && steps.image().broker(from).isPresent()) {
       steps.mark(new Mark(Mark.Kind.FILLING, from), true);
+    } else if (move.cause().type() == Cause.Type.DISK_USAGE) {
+      // A fill would bring back what the drain takes away.
+      steps.mark(new Mark(Mark.Kind.FILLING, from), false);
     }
   }
 
