@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
@@ -53,6 +54,11 @@ final class RehearseCommand implements Callable<Integer> {
       description = "Where to put data; must not exist.")
   private Path directory = Path.of("");
 
+  @Option(
+      names = "--load-seconds",
+      description = "How long clients keep the nodes busy, to train the JIT compiler.")
+  private int loadSeconds;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     Files.createDirectories(directory);
@@ -83,7 +89,8 @@ final class RehearseCommand implements Callable<Integer> {
         scrape(started.console().address().orElseThrow());
         copy(data, directory.resolve("crashed"));
       }
-      return isWell;
+      return isWell
+          && (kind != Kind.NODE || clients.load(RehearsedClients.NODE_TOPIC, loadSeconds));
     }
   }
 
@@ -144,7 +151,7 @@ final class RehearseCommand implements Callable<Integer> {
         StartArguments.parse(arguments.toArray(String[]::new)).orElseThrow());
   }
 
-  private boolean rehearseCluster() throws IOException {
+  private boolean rehearseCluster() throws IOException, InterruptedException {
     int[] ports = freePorts(CLUSTER_SIZE);
     List<String> voters = new ArrayList<>();
     for (int id = 1; id <= CLUSTER_SIZE; id++) {
@@ -168,7 +175,9 @@ final class RehearseCommand implements Callable<Integer> {
           return false;
         }
       }
-      return new RehearsedClients(bootstrap(started.getLast().join()), directory).useCluster();
+      RehearsedClients clients =
+          new RehearsedClients(bootstrap(started.getLast().join()), directory);
+      return clients.useCluster() && clients.load(RehearsedClients.CLUSTER_TOPIC, loadSeconds);
     } finally {
       started.forEach(node -> node.thenAccept(Node::close).join());
     }

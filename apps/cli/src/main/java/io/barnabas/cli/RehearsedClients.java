@@ -13,6 +13,12 @@ import java.util.Locale;
  * @param directory has the lines that are produced
  */
 record RehearsedClients(String bootstrap, Path directory) {
+  /** The topic of {@link #useNode}. */
+  static final String NODE_TOPIC = "rehearsal";
+
+  /** The topic of {@link #useCluster}. */
+  static final String CLUSTER_TOPIC = "copied";
+
   private static final int LINES = 2_000;
 
   /** The entry of the process of {@link #useNodeFromOutside}. */
@@ -24,26 +30,35 @@ record RehearsedClients(String bootstrap, Path directory) {
 
   /** Runs the commands in another process, so that their classes stay out of this one's cache. */
   boolean useNodeFromOutside() throws IOException, InterruptedException {
-    return new ProcessBuilder(
+    return runOutside(RehearsedClients.class, bootstrap, directory.toString());
+  }
+
+  /** Runs {@link RehearsedLoad} in another process, so that the JIT compiler has only the nodes. */
+  boolean load(String topic, int seconds) throws IOException, InterruptedException {
+    return seconds == 0
+        || runOutside(RehearsedLoad.class, bootstrap, topic, Integer.toString(seconds));
+  }
+
+  private static boolean runOutside(Class<?> entry, String... arguments)
+      throws IOException, InterruptedException {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "--enable-native-access=ALL-UNNAMED",
                 "-cp",
                 System.getProperty("java.class.path"),
-                RehearsedClients.class.getName(),
-                bootstrap,
-                directory.toString())
-            .inheritIO()
-            .start()
-            .waitFor()
-        == 0;
+                entry.getName()));
+    command.addAll(List.of(arguments));
+    return new ProcessBuilder(command).inheritIO().start().waitFor() == 0;
   }
 
   /** The last command leaves records in the journal. */
   boolean useNode() throws IOException {
     String lines = lines();
-    String topic = "rehearsal";
+    String topic = NODE_TOPIC;
     return run(
         List.of("--help"),
         List.of("topics", "create", topic, "-p", "3"),
@@ -64,17 +79,17 @@ record RehearsedClients(String bootstrap, Path directory) {
   /** Only for the cache of the commands: an idle node must not pay for these classes. */
   boolean useJson() throws IOException {
     return run(
-        List.of("produce", "rehearsal", lines(), "--json"),
-        List.of("consume", "rehearsal", "--json", "--from", "-10"),
-        List.of("explain", "topic", "rehearsal"),
-        List.of("events", "--topic", "rehearsal"));
+        List.of("produce", NODE_TOPIC, lines(), "--json"),
+        List.of("consume", NODE_TOPIC, "--json", "--from", "-10"),
+        List.of("explain", "topic", NODE_TOPIC),
+        List.of("events", "--topic", NODE_TOPIC));
   }
 
   /** Needs two brokers. */
   boolean useCluster() throws IOException {
-    String topic = "copied";
+    String topic = CLUSTER_TOPIC;
     return run(
-        List.of("topics", "create", topic, "-p", "2", "-r", "2"),
+        List.of("topics", "create", topic, "-p", "4", "-r", "2"),
         List.of("produce", topic, lines()),
         List.of("consume", topic),
         List.of("cluster", "status"));

@@ -6,6 +6,8 @@ import io.barnabas.bench.cluster.ClusterProduceMeasure;
 import io.barnabas.bench.cluster.ClusterRestartMeasure;
 import io.barnabas.bench.cluster.FailoverMeasure;
 import io.barnabas.bench.cluster.GroupsMeasure;
+import io.barnabas.bench.limits.FloorMeasure;
+import io.barnabas.bench.limits.PausesMeasure;
 import io.barnabas.bench.node.ColdReadersMeasure;
 import io.barnabas.bench.node.ConsumeMeasure;
 import io.barnabas.bench.node.CrashStartMeasure;
@@ -72,7 +74,8 @@ public final class Bench implements Runnable {
       names = "--measures",
       split = ",",
       description =
-          "What to measure: produce-100, produce-1000, librdkafka, latency, partitions,"
+          "What to measure: produce-100, produce-1000, librdkafka, floor, pauses,"
+              + " latency, partitions,"
               + " many-partitions, forced, growth, cold-readers, consume, start, crash-start,"
               + " security, scrape, search, cluster-produce, cluster-librdkafka, cluster-paced,"
               + " failover, cluster-restart, groups,"
@@ -215,6 +218,8 @@ public final class Bench implements Runnable {
         new ProduceMeasure(100),
         new ProduceMeasure(1_000),
         new LibrdkafkaMeasure(),
+        new FloorMeasure(),
+        new PausesMeasure(),
         new LatencyMeasure(),
         new PartitionsMeasure(),
         new ManyPartitionsMeasure(),

@@ -67,6 +67,11 @@ public record InterceptedCall(Call call, Consumer<ApiMessage> completing, LongCo
   }
 
   @Override
+  public void afterBurst(Runnable action) {
+    call.afterBurst(action);
+  }
+
+  @Override
   public void answerNothing() {
     call.answerNothing();
   }

@@ -115,7 +115,6 @@ final class KafkaRows {
       num.network.threads INT 3 1.. live
       num.recovery.threads.per.data.dir INT 2 1.. live
       num.replica.alter.log.dirs.threads INT - *
-      num.replica.fetchers INT 1 1.. live
       offsets.topic.compression.codec INT 0 *
       producer.id.expiration.check.interval.ms INT 600000 1.. hidden
       producer.purgatory.purge.interval.requests INT 1000 *

@@ -38,6 +38,15 @@ public interface Call {
     answer(response);
   }
 
+  /**
+   * Runs an action after the handlers of the Produce requests that have arrived together with this
+   * one, and before the connection waits for anything. So one fsync and one round of replication
+   * serve them all. Only for the handler's own thread, before it returns.
+   */
+  default void afterBurst(Runnable action) {
+    action.run();
+  }
+
   /** Ends a call without an answer: a produce request with acks=0. */
   void answerNothing();
 

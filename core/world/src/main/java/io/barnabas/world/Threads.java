@@ -17,4 +17,13 @@ public interface Threads {
 
   /** Makes a lock with one condition, whose waits may have a deadline. */
   Monitor newMonitor();
+
+  /** How many threads can run at the same time. */
+  int processors();
+
+  /**
+   * The share of the last moments in which the machine's processors were busy, from 0 to 1; 0 where
+   * that is unknown. Cheap enough for every request.
+   */
+  double processorLoad();
 }

@@ -16,11 +16,13 @@ final class Wire {
   Wire() {
     RealWorld world = RealWorld.create();
     queue = new ResponseQueue(world.threads().newMonitor(), writer, new OneThread());
+    ReadPauses pauses = new ReadPauses(world);
     session =
         new Session(
             new Client(1, "PLAINTEXT", Sink.ADDRESS, Sink.ADDRESS),
             queue,
-            new ReadPauses(world),
+            pauses,
+            new Burst(world, queue, pauses, actions -> actions.forEach(Runnable::run)),
             Admission.UNLIMITED,
             new RequestCounters(world));
   }
@@ -37,6 +39,9 @@ final class Wire {
     public void guestWrites(PendingCall call) {
       throw new IllegalStateException("an answer that nobody waited for");
     }
+
+    @Override
+    public void full() {}
 
     @Override
     public void drained() {}

@@ -15,6 +15,9 @@ import java.util.function.Predicate;
  */
 public record FetchLimits(
     int fetchMaxBytes, int fetchSessionSlots, Predicate<String> servesNodes, boolean readsByRack) {
+  /** A leader keeps so many sessions of one broker, which has at most so many fetchers. */
+  public static final int MAX_SESSIONS_PER_FOLLOWER = 16;
+
   /** From the settings. A lone node accepts no followers. */
   public static FetchLimits of(NodeSettings settings, Set<String> listenersForNodes) {
     Set<String> forFollowers = settings.cluster().hasQuorum() ? listenersForNodes : Set.of();

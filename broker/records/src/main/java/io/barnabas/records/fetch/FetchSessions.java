@@ -3,7 +3,6 @@ package io.barnabas.records.fetch;
 import io.barnabas.world.HeapShare;
 import io.barnabas.world.World;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * that is smaller than itself and two minutes old. Failing that, the client goes on without a
  * session. Thread-safe.
  *
- * <p>Each broker's follower has one more session, which no other client can evict. A follower that
- * had to name thousands of partitions in each request would fall out of sync. It alone may be as
- * large as all sessions of consumers, which is more than the controller allows replicas for.
+ * <p>Each broker has sessions of its own, which no other client can evict. A follower that had to
+ * name thousands of partitions in each request would fall out of sync. They alone may be as large
+ * as all sessions of consumers, which is more than the controller allows replicas for.
  */
 final class FetchSessions {
   private static final long EVICTION_MS = 120_000;
@@ -38,7 +37,7 @@ final class FetchSessions {
   /** The least recently used one first. */
   private final Map<Integer, FetchSession> sessions = new LinkedHashMap<>(16, 0.75f, true);
 
-  private final Map<Integer, FetchSession> ofBrokers = new HashMap<>();
+  private final FollowerSessions ofBrokers;
   private final LongAdder openSessions;
   private final LongAdder evictions;
   private long bytes;
@@ -51,6 +50,7 @@ final class FetchSessions {
     this.world = world;
     this.slots = slots;
     this.maxBytes = maxBytes;
+    ofBrokers = new FollowerSessions(maxBytes, this::close);
     openSessions = world.counters().count("open-fetch-sessions");
     evictions = world.counters().count("fetch-session-evictions");
   }
@@ -94,7 +94,7 @@ final class FetchSessions {
     return new FetchContext.Incremental(session, session.epoch());
   }
 
-  /** Opens a session if there is room. A follower's session replaces its previous one. */
+  /** Opens a session if there is room. A follower's may replace earlier ones. */
   Optional<FetchSession> open(
       List<FetchedPartition> fetched, boolean usesTopicIds, OptionalInt broker) {
     lock.lock();
@@ -103,11 +103,8 @@ final class FetchSessions {
       long size = fetched.stream().mapToLong(each -> FetchSession.bytesOf(each.key())).sum();
       if (broker.isPresent() && !fetched.isEmpty() && size <= maxBytes) {
         FetchSession session = new FetchSession(newId(), usesTopicIds, nowMs, fetched);
-        FetchSession before = ofBrokers.put(broker.getAsInt(), session);
         openSessions.increment();
-        if (before != null) {
-          close(before);
-        }
+        evictions.add(ofBrokers.add(broker.getAsInt(), session, fetched));
         return Optional.of(session);
       }
       if (fetched.isEmpty() || !makeRoom(size, nowMs)) {
@@ -168,7 +165,7 @@ final class FetchSessions {
   private int newId() {
     while (true) {
       int id = world.randomness().nextInt(Integer.MAX_VALUE - 1) + 1;
-      if (!sessions.containsKey(id) && ofBroker(id) == null) {
+      if (!sessions.containsKey(id) && !ofBrokers.contains(id)) {
         return id;
       }
     }
@@ -179,17 +176,13 @@ final class FetchSessions {
     try {
       FetchSession session = sessions.get(id);
       if (session == null) {
-        return ofBroker(id);
+        return ofBrokers.use(id);
       }
       session.usedAt(nowMs());
       return session;
     } finally {
       lock.unlock();
     }
-  }
-
-  private @Nullable FetchSession ofBroker(int id) {
-    return ofBrokers.values().stream().filter(each -> each.id() == id).findFirst().orElse(null);
   }
 
   /** A session that outgrows the bound is given up; its client then opens another, or none. */
@@ -203,9 +196,8 @@ final class FetchSessions {
           forget(session);
           evictions.increment();
         }
-      } else if (size > maxBytes && ofBroker(session.id()) == session) {
-        remove(session.id());
-        evictions.increment();
+      } else if (session.size() != size) {
+        evictions.add(ofBrokers.resize(session, size));
       }
     } finally {
       lock.unlock();
@@ -219,11 +211,7 @@ final class FetchSessions {
       if (session != null) {
         forget(session);
       }
-      FetchSession ofBroker = ofBroker(id);
-      if (ofBroker != null) {
-        ofBrokers.values().remove(ofBroker);
-        close(ofBroker);
-      }
+      ofBrokers.remove(id);
     } finally {
       lock.unlock();
     }

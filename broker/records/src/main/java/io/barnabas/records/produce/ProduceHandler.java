@@ -20,6 +20,7 @@ import io.barnabas.world.World;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
@@ -107,12 +108,13 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
   public void handle(ProduceRequestData request, Call call) {
     long newsNanos = world.clock().nanoTime() + NEWS_NANOS;
     if (!isTransactional(request)) {
-      append(request, call, newsNanos, _ -> Optional.empty());
+      append(request, call, call::afterBurst, newsNanos, _ -> Optional.empty());
     } else if (!mayWriteAs(request.transactionalId(), call)) {
       ApiException reason = new TransactionalIdAuthorizationException("Not for this client");
       append(
           request,
           call,
+          call::afterBurst,
           newsNanos,
           _ -> {
             throw reason;
@@ -142,7 +144,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
   private void appendVerified(ProduceRequestData request, Call call, long newsNanos) {
     CompletableFuture<VerifiedBatches> verified = verify(request, call, newsNanos);
     if (verified.isDone()) {
-      append(request, call, newsNanos, verified.join()::guard);
+      append(request, call, call::afterBurst, newsNanos, verified.join()::guard);
       return;
     }
     CompletableFuture<Void> appended = new CompletableFuture<>();
@@ -157,7 +159,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
                         "produce-verified",
                         () -> {
                           try {
-                            append(request, call, newsNanos, batches::guard);
+                            append(request, call, Runnable::run, newsNanos, batches::guard);
                           } catch (RuntimeException | LinkageError | StackOverflowError e) {
                             LOG.error("A defect: transactional records were not appended", e);
                             call.close("The request could not be carried out");
@@ -200,7 +202,13 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
    */
   private record Conditions(Acks acks, long newsNanos, Guards guards) {}
 
-  private void append(ProduceRequestData request, Call call, long newsNanos, Guards guards) {
+  /**
+   * Appends all batches of a request.
+   *
+   * @param starter decides when their fsync and replication begin
+   */
+  private void append(
+      ProduceRequestData request, Call call, Executor starter, long newsNanos, Guards guards) {
     Acks acks = acks(request.acks());
     PendingProduce answer = new PendingProduce(call, leaders, acks, request.topicData().size());
     try {
@@ -216,7 +224,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
         }
       }
     } finally {
-      answer.makeSafe();
+      starter.execute(answer::makeSafe);
     }
     answer.start(world.clock(), request.timeoutMs());
   }

@@ -2,11 +2,14 @@ package io.barnabas.records.replication;
 
 import io.barnabas.control.ControllerEndpoints;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Features;
+import io.barnabas.records.fetch.FetchLimits;
 import io.barnabas.replica.link.LeaderConnector;
 import io.barnabas.world.World;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 
 /** Fetches records from leaders, over the listener that nodes use among each other. Thread-safe. */
 public final class PeerFetch implements LeaderConnector {
@@ -23,30 +26,62 @@ public final class PeerFetch implements LeaderConnector {
     public static final Bounds DEFAULTS = new Bounds(1, 10 << 20, 1 << 20);
   }
 
+  /**
+   * Leaders of earlier releases keep one session per follower, so its fetchers would evict each
+   * other's.
+   */
+  private static final int FIRST_RELEASE_WITH_SEVERAL_LINES = 2;
+
+  /** One fetcher copies several hundred megabytes a second. */
+  private static final int MAX_UNASKED_LINES = 4;
+
   private final World world;
   private final int nodeId;
   private final Supplier<ClusterImage> images;
   private final String peerListener;
   private final Bounds bounds;
+  private final ToIntFunction<ClusterImage> leastLines;
 
   /**
    * Opens no connection yet.
    *
    * @param images returns the newest image, without waiting
+   * @param leastLines num.replica.fetchers as of an image
    */
   public PeerFetch(
-      World world, int nodeId, Supplier<ClusterImage> images, String peerListener, Bounds bounds) {
+      World world,
+      int nodeId,
+      Supplier<ClusterImage> images,
+      String peerListener,
+      Bounds bounds,
+      ToIntFunction<ClusterImage> leastLines) {
     this.world = world;
     this.nodeId = nodeId;
     this.images = images;
     this.peerListener = peerListener;
     this.bounds = bounds;
+    this.leastLines = leastLines;
   }
 
   @Override
   public Line line(int leader) {
     return new LeaderConnection(
         world, "barnabas-follow-" + leader, nodeId, () -> address(leader), bounds);
+  }
+
+  /**
+   * Unless the setting asks for more, the fetchers of all leaders can use half of the processors.
+   */
+  @Override
+  public int linesPerLeader() {
+    ClusterImage image = images.get();
+    if (Features.release(image) < FIRST_RELEASE_WITH_SEVERAL_LINES) {
+      return 1;
+    }
+    int leaders = Math.max(1, image.brokers().size() - 1);
+    int unasked = Math.min(world.threads().processors() / 2 / leaders, MAX_UNASKED_LINES);
+    return Math.clamp(
+        Math.max(leastLines.applyAsInt(image), unasked), 1, FetchLimits.MAX_SESSIONS_PER_FOLLOWER);
   }
 
   private Optional<InetSocketAddress> address(int leader) {

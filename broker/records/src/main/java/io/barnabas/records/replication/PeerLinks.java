@@ -50,7 +50,8 @@ public final class PeerLinks implements AutoCloseable {
                 new PeerFetch.Bounds(
                     settings.get(ReplicationSettings.FETCH_MIN_BYTES),
                     settings.get(ReplicationSettings.FETCH_RESPONSE_BYTES),
-                    settings.get(ReplicationSettings.FETCH_PARTITION_BYTES))),
+                    settings.get(ReplicationSettings.FETCH_PARTITION_BYTES)),
+                image -> live.asOf(image).get(ReplicationSettings.FETCHERS)),
             new PeerProposals(self.id(), activeController),
             reports,
             new PeerLogEnds(self, controller::image, peers, forClients),

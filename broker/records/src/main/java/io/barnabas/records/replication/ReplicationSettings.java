@@ -27,6 +27,16 @@ public final class ReplicationSettings {
               HIGH,
               "How long a follower's fetch waits at a leader that has no new records; much less"
                   + " than replica.lag.time.max.ms.");
+  static final Setting<Integer> FETCHERS =
+      DECLARE
+          .ofInt("num.replica.fetchers", 1, atLeast(1))
+          .live()
+          .doc(
+              HIGH,
+              "How many threads fetch from each leader, at least; more than 16 count as 16. A node"
+                  + " with many processors and few leaders uses up to four by itself. After a"
+                  + " change, a partition moves to another thread when its leader changes.");
+
   static final Setting<Integer> FETCH_MIN_BYTES =
       DECLARE
           .ofInt("replica.fetch.min.bytes", 1, atLeast(0))

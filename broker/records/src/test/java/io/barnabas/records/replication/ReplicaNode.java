@@ -78,7 +78,7 @@ final class ReplicaNode {
       LogDirectory directory =
           LogDirectory.open(machine, Path.of("/data"), LogDirectoryOptions.defaults());
       PeerFetch fetch =
-          new PeerFetch(machine, id, () -> image, LISTENER, PeerFetch.Bounds.DEFAULTS);
+          new PeerFetch(machine, id, () -> image, LISTENER, PeerFetch.Bounds.DEFAULTS, _ -> 1);
       Peers peers = new Peers(machine, "peers", PeerLimits.forControl());
       ReplicaLinks links =
           new ReplicaLinks(

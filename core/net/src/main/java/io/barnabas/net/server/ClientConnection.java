@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,6 +45,7 @@ final class ClientConnection {
   private final ResponseWriter writer;
   private final ResponseQueue answers;
   private final ReadPauses holds;
+  private final Burst burst;
   private final WaitingMemory.Account memory;
   private final ConnectionTracker tracker;
 
@@ -74,10 +76,11 @@ final class ClientConnection {
     writer = new ResponseWriter(connection, shared.pool());
     answers = new ResponseQueue(shared.world().threads().newMonitor(), writer, new Answering());
     holds = new ReadPauses(shared.world());
+    burst = new Burst(shared.world(), answers, holds, this::tell);
     memory = shared.waiting().open(() -> end("it has waited longest, and the heap is scarce"));
     tracker = shared.clients().track();
     login = serving.newLogin(shared, this::credentialsRefused).orElse(null);
-    session = new Session(client, answers, holds, shared.admission(), shared.counters());
+    session = new Session(client, answers, holds, burst, shared.admission(), shared.counters());
     frames =
         new FrameReader(
             connection,
@@ -274,6 +277,8 @@ final class ClientConnection {
       broken(e);
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
       defect(e);
+    } finally {
+      burst.end();
     }
   }
 
@@ -296,6 +301,9 @@ final class ClientConnection {
           break;
         }
         carryOut();
+        if (burst.isOpen() && !frames.hasNext(ApiKeys.PRODUCE)) {
+          endBurst();
+        }
       }
       if (draining) {
         finishAnswers();
@@ -308,6 +316,15 @@ final class ClientConnection {
       // time.
       finishAnswers();
       end(e.reason());
+    }
+  }
+
+  private void endBurst() throws IOException {
+    if (frames.couldReadMoreAtOnce()) {
+      beforeWaiting();
+      burst.letNextGather();
+    } else {
+      burst.end();
     }
   }
 
@@ -456,6 +473,7 @@ final class ClientConnection {
 
   /** Stops reading, then waits until all answers are sent. */
   private void finishAnswers() throws IOException {
+    burst.end();
     answers.flush();
     holds.await();
     frames.close();
@@ -463,6 +481,7 @@ final class ClientConnection {
   }
 
   private void beforeWaiting() throws IOException {
+    burst.end();
     answers.flush();
     busy = false;
     endIfDrained();
@@ -534,6 +553,11 @@ final class ClientConnection {
       } finally {
         leave();
       }
+    }
+
+    @Override
+    public void full() {
+      burst.end();
     }
 
     @Override

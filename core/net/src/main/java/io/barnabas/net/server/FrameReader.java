@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +26,7 @@ final class FrameReader {
   private static final int MIN_FRAME_BYTES = 10;
 
   /** Reading ahead grows the buffer to at most this size. Only a longer request needs more. */
-  private static final int MAX_READ_AHEAD_BYTES = 64 * 1024;
+  private static final int MAX_READ_AHEAD_BYTES = 256 * 1024;
 
   private static final int GROWTH = 4;
 
@@ -47,6 +48,11 @@ final class FrameReader {
   private @Nullable UnauthenticatedShare loginShare;
 
   private int frameEnd;
+  private int frameBytes;
+
+  /** Whether the last read took as many bytes as it had room for. */
+  private boolean wasFilled;
+
   private int wantedCapacity = FIRST_BYTES;
   private int spareFillings;
   private long reads;
@@ -122,6 +128,7 @@ final class FrameReader {
       frameInWant = -1;
     }
     bytes.position(bytes.position() + Integer.BYTES);
+    frameBytes = length;
     frameEnd = bytes.position() + length;
     return true;
   }
@@ -135,6 +142,22 @@ final class FrameReader {
     leaveBorrowed();
     leaveLoginShare();
     frameEnd = bytes.position();
+  }
+
+  /** Whether the buffer has all of the next request, and that is one of this API. */
+  boolean hasNext(ApiKeys api) {
+    int left = bytes.limit() - frameEnd - Integer.BYTES;
+    return left >= Short.BYTES
+        && bytes.getInt(frameEnd) <= left
+        && bytes.getShort(frameEnd + Integer.BYTES) == api.id;
+  }
+
+  /**
+   * Whether all that the client had sent is handled, and one read could take several requests like
+   * the last.
+   */
+  boolean couldReadMoreAtOnce() {
+    return !wasFilled && bytes.limit() == frameEnd && frameBytes <= MAX_READ_AHEAD_BYTES / 2;
   }
 
   /** The buffer with the request, from its position to {@link #frameEnd()}. */
@@ -235,6 +258,7 @@ final class FrameReader {
       int mostBytes = isLoggedIn ? MAX_READ_AHEAD_BYTES : RequestMemory.SMALL_BYTES;
       wantedCapacity = Math.max(wantedCapacity, Math.min(end * GROWTH, mostBytes));
     }
+    wasFilled = end == room;
     reads++;
     readsSeen = reads;
     return true;

@@ -385,6 +385,11 @@ final class PendingCall implements Call {
   }
 
   @Override
+  public void afterBurst(Runnable action) {
+    session.burst().add(action);
+  }
+
+  @Override
   public void answerNothing() {
     leave();
     session.answers().done(this, null, null);

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Predicate;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +69,9 @@ final class ResponseQueue {
 
     /** Has the foreign thread write the answer, then counts it out. */
     void guestWrites(PendingCall call);
+
+    /** Called on the reading thread, before it waits for room in the queue. */
+    void full();
 
     /** Called after {@link #drain} when the queue has become empty. */
     void drained();
@@ -259,7 +263,10 @@ final class ResponseQueue {
         drop(call);
       }
     }
-    awaitPlace();
+    if (monitor.locked(this::isFull)) {
+      owner.full();
+      awaitPlace();
+    }
   }
 
   private void drop(PendingCall call) {
@@ -361,6 +368,28 @@ final class ResponseQueue {
       while (!queue.isEmpty() && !ended) {
         monitor.await();
       }
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  /** The same with a deadline. Returns whether the queue is empty. */
+  boolean awaitEmpty(long deadlineNanos) {
+    monitor.lock();
+    try {
+      while (!queue.isEmpty() && monitor.awaitUntil(deadlineNanos)) {}
+      return queue.isEmpty();
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  /** Whether the queue has at least so many calls, and all of them are Produce requests. */
+  boolean hasOnlyProduce(int leastCalls) {
+    monitor.lock();
+    try {
+      return queue.size() >= leastCalls
+          && queue.stream().allMatch(call -> call.api() == ApiKeys.PRODUCE);
     } finally {
       monitor.unlock();
     }

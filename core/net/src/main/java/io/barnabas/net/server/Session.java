@@ -16,21 +16,22 @@ record Session(
     Client client,
     ResponseQueue answers,
     ReadPauses holds,
+    Burst burst,
     Admission admission,
     RequestCounters counters) {
 
   /** The same session with the client's proven identity. */
   Session as(KafkaPrincipal principal) {
-    return new Session(client.as(principal), answers, holds, admission, counters);
+    return new Session(client.as(principal), answers, holds, burst, admission, counters);
   }
 
   /** The same session after the client has given its id. */
   Session named(String clientId) {
-    return new Session(client.named(clientId), answers, holds, admission, counters);
+    return new Session(client.named(clientId), answers, holds, burst, admission, counters);
   }
 
   /** The same session after the client has named its library. */
   Session with(ClientSoftware software) {
-    return new Session(client.with(software), answers, holds, admission, counters);
+    return new Session(client.with(software), answers, holds, burst, admission, counters);
   }
 }

@@ -77,6 +77,10 @@ final class FetchPlan {
     return followed.values().stream().mapToLong(FollowedPartition::lagRecords).max().orElse(0);
   }
 
+  int partitionCount() {
+    return followed.size();
+  }
+
   boolean followsNothing() {
     return followed.isEmpty();
   }

@@ -16,14 +16,14 @@ import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
-/** The fetchers of this node, one for each leader that it follows or expects. Thread-safe. */
+/** The fetchers of this node, for each leader that it follows or expects. Thread-safe. */
 public final class Fetchers {
   private final World world;
   private final ReplicaLinks links;
   private final LongSupplier brokerEpoch;
   private final LogStartCheckpointer starts;
   private final ReentrantLock lock = new ReentrantLock();
-  private final Map<Integer, LeaderFetcher> byLeader = new HashMap<>();
+  private final Map<Integer, LeaderFetchers> byLeader = new HashMap<>();
   private final Map<TopicIdPartition, Integer> leaders = new HashMap<>();
   private final Map<TopicIdPartition, Integer> nextLeaders = new HashMap<>();
 
@@ -108,14 +108,16 @@ public final class Fetchers {
   private List<LeaderFetcher> running() {
     lock.lock();
     try {
-      return List.copyOf(byLeader.values());
+      return byLeader.values().stream().flatMap(each -> each.all().stream()).toList();
     } finally {
       lock.unlock();
     }
   }
 
-  private LeaderFetcher start(int leader) {
-    return new LeaderFetcher(world, leader, links, brokerEpoch, starts);
+  private LeaderFetchers start(int leader) {
+    return new LeaderFetchers(
+        links.leaders()::linesPerLeader,
+        () -> new LeaderFetcher(world, leader, links, brokerEpoch, starts));
   }
 
   public void forget(TopicIdPartition id) {
@@ -137,10 +139,10 @@ public final class Fetchers {
   }
 
   private void endIfUnused(int leader) {
-    LeaderFetcher fetcher = byLeader.get(leader);
-    if (fetcher != null && fetcher.isIdle() && !expectations.containsKey(leader)) {
+    LeaderFetchers fetchers = byLeader.get(leader);
+    if (fetchers != null && fetchers.isIdle() && !expectations.containsKey(leader)) {
       byLeader.remove(leader);
-      end(fetcher);
+      fetchers.all().forEach(this::end);
     }
   }
 
@@ -173,7 +175,7 @@ public final class Fetchers {
     lock.lock();
     try {
       stopped = true;
-      all = new ArrayList<>(byLeader.values());
+      all = running();
       others = List.copyOf(ending);
       byLeader.clear();
       leaders.clear();

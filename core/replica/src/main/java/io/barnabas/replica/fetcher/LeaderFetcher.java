@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows one leader in all its partitions, on a platform thread. Each round fetches records,
- * appends them and fsyncs them, so the next fetch tells the leader what is on disk. The thread does
- * as much as possible itself, because waking another one costs more than most steps.
+ * Follows one leader in some or all of its partitions, on a platform thread. Each round fetches
+ * records, appends them and fsyncs them, so the next fetch tells the leader what is on disk. The
+ * thread does as much as possible itself, because waking another one costs more than most steps.
  */
 final class LeaderFetcher {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderFetcher.class);
@@ -177,6 +177,10 @@ final class LeaderFetcher {
 
   boolean isIdle() {
     return monitor.locked(plan::followsNothing);
+  }
+
+  int partitionCount() {
+    return monitor.locked(plan::partitionCount);
   }
 
   FetcherStats following() {

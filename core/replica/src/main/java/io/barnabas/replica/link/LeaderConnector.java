@@ -14,6 +14,11 @@ public interface LeaderConnector {
   /** The connection to a leader, for one fetching thread. It is opened when needed. */
   Line line(int leader);
 
+  /** How many connections should share the partitions of one leader now; at least one. */
+  default int linesPerLeader() {
+    return 1;
+  }
+
   /** The connection to one leader. Only one fetch at a time; any thread may reset or close it. */
   interface Line extends AutoCloseable {
     /**

@@ -4,11 +4,13 @@ import io.barnabas.world.Monitor;
 import io.barnabas.world.Threads;
 import io.barnabas.world.WorldThread;
 import java.lang.Thread.UncaughtExceptionHandler;
+import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /** The JDK's threads. They do not keep the process alive. */
 final class RealThreads implements Threads {
   private final UncaughtExceptionHandler uncaught;
+  private final ProcessorLoad load = new ProcessorLoad(Path.of("/proc/stat"), System.nanoTime());
 
   RealThreads(UncaughtExceptionHandler uncaught) {
     this.uncaught = uncaught;
@@ -41,6 +43,16 @@ final class RealThreads implements Threads {
   @Override
   public Monitor newMonitor() {
     return new RealMonitor();
+  }
+
+  @Override
+  public int processors() {
+    return Runtime.getRuntime().availableProcessors();
+  }
+
+  @Override
+  public double processorLoad() {
+    return load.at(System.nanoTime());
   }
 
   /** The program never interrupts a thread, so an interrupt is a defect. */

@@ -119,6 +119,11 @@ public final class SimulatedMachine implements World {
     }
   }
 
+  /** Sets what {@link Threads#processorLoad} says, which is 0 at first. Threads are no slower. */
+  public void setProcessorLoad(double load) {
+    threads.setProcessorLoad(load);
+  }
+
   /** Moves this machine's wall clock, forwards or backwards; durations are not touched. */
   public void jumpWallClock(long millis) {
     clock.jumpWallClock(millis);

@@ -6,7 +6,10 @@ import io.barnabas.world.WorldThread;
 
 /** Threads of one machine; both kinds are the same here. */
 final class SimulatedThreads implements Threads {
+  private static final int PROCESSORS = 2;
+
   private final SimulatedMachine machine;
+  private double processorLoad;
 
   SimulatedThreads(SimulatedMachine machine) {
     this.machine = machine;
@@ -32,5 +35,19 @@ final class SimulatedThreads implements Threads {
   @Override
   public Monitor newMonitor() {
     return new SimulatedMonitor(machine);
+  }
+
+  @Override
+  public int processors() {
+    return PROCESSORS;
+  }
+
+  @Override
+  public double processorLoad() {
+    return processorLoad;
+  }
+
+  void setProcessorLoad(double load) {
+    processorLoad = load;
   }
 }

@@ -1,0 +1,96 @@
+package io.barnabas.records.fetch;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The fetch sessions of other brokers, one for each of their fetchers. A broker fetches a partition
+ * only once, so a new session replaces those with which it shares one. Guarded by the lock of
+ * {@link FetchSessions}.
+ */
+final class FollowerSessions {
+  private record Entry(int broker, FetchSession session) {}
+
+  private final long maxBytes;
+  private final Consumer<FetchSession> closer;
+  private final Map<Integer, Entry> byId = new HashMap<>();
+
+  /** Each list has the least recently used session first. */
+  private final Map<Integer, List<FetchSession>> byBroker = new HashMap<>();
+
+  /**
+   * Has no sessions yet.
+   *
+   * @param maxBytes the limit for all sessions of one broker
+   * @param closer gets each session that is removed
+   */
+  FollowerSessions(long maxBytes, Consumer<FetchSession> closer) {
+    this.maxBytes = maxBytes;
+    this.closer = closer;
+  }
+
+  /** Adds a new session with these partitions. Returns how many others it evicts for room. */
+  int add(int broker, FetchSession session, List<FetchedPartition> partitions) {
+    List<FetchedPartition.Key> keys = partitions.stream().map(FetchedPartition::key).toList();
+    for (FetchSession other : List.copyOf(of(broker))) {
+      if (!other.partitions(keys).isEmpty()) {
+        remove(other.id());
+      }
+    }
+    byId.put(session.id(), new Entry(broker, session));
+    of(broker).add(session);
+    return evict(broker);
+  }
+
+  private List<FetchSession> of(int broker) {
+    return byBroker.computeIfAbsent(broker, _ -> new ArrayList<>());
+  }
+
+  boolean contains(int id) {
+    return byId.containsKey(id);
+  }
+
+  /** Finds a session, and notes its use. */
+  @Nullable FetchSession use(int id) {
+    Entry entry = byId.get(id);
+    if (entry == null) {
+      return null;
+    }
+    List<FetchSession> sessions = of(entry.broker);
+    sessions.remove(entry.session);
+    sessions.add(entry.session);
+    return entry.session;
+  }
+
+  /** Notes a session's new size. Returns how many sessions that evicts, perhaps this one too. */
+  int resize(FetchSession session, long bytes) {
+    Entry entry = byId.get(session.id());
+    if (entry == null || !entry.session.equals(session)) {
+      return 0;
+    }
+    session.countedAs(bytes);
+    return evict(entry.broker);
+  }
+
+  private int evict(int broker) {
+    List<FetchSession> sessions = of(broker);
+    int before = sessions.size();
+    while (sessions.size() > FetchLimits.MAX_SESSIONS_PER_FOLLOWER
+        || sessions.stream().mapToLong(FetchSession::size).sum() > maxBytes) {
+      remove(sessions.getFirst().id());
+    }
+    return before - sessions.size();
+  }
+
+  void remove(int id) {
+    Entry entry = byId.remove(id);
+    if (entry != null) {
+      of(entry.broker).remove(entry.session);
+      closer.accept(entry.session);
+    }
+  }
+}
