@@ -6,6 +6,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The commands that use the nodes of a rehearsal. Each method says whether all of them succeeded.
@@ -20,6 +22,12 @@ record RehearsedClients(String bootstrap, Path directory) {
   static final String CLUSTER_TOPIC = "copied";
 
   private static final int LINES = 2_000;
+
+  /**
+   * The JIT compiler learns that recovering a log is worth its quick compiler, but not its
+   * optimizing one, which would only compete with the recovery.
+   */
+  private static final int MANY_PARTITIONS = 300;
 
   /** The entry of the process of {@link #useNodeFromOutside}. */
   static void main(String[] arguments) throws IOException {
@@ -73,7 +81,9 @@ record RehearsedClients(String bootstrap, Path directory) {
         List.of("cluster", "disks"),
         List.of("topics", "create", "deleted"),
         List.of("topics", "delete", "deleted"),
-        List.of("produce", topic, lines));
+        List.of("produce", topic, lines),
+        List.of("topics", "create", "wide", "-p", Integer.toString(MANY_PARTITIONS)),
+        List.of("produce", "wide", lines, "-k", ":"));
   }
 
   /** Only for the cache of the commands: an idle node must not pay for these classes. */
@@ -96,7 +106,10 @@ record RehearsedClients(String bootstrap, Path directory) {
   }
 
   private String lines() throws IOException {
-    String text = "key:a line of some text\n".repeat(LINES);
+    String text =
+        IntStream.range(0, LINES)
+            .mapToObj(key -> key + ":a line of some text\n")
+            .collect(Collectors.joining());
     return Files.writeString(directory.resolve("lines"), text).toString();
   }
 

@@ -45,6 +45,9 @@ class LauncherTest {
       #!/bin/sh
       here=${0%/jdk*}
       case "$*" in
+        *Main\\ start*) echo "$*" >"$here/options" ;;
+      esac
+      case "$*" in
         *AOTCacheOutput*)
           all=$*
           kind=${all##* rehearse }
@@ -140,6 +143,68 @@ class LauncherTest {
     Result second = run(Map.of(), "topics", "list");
     assertThat(second.errors()).isEmpty();
     assertThat(second.output()).startsWith(" topics list in ");
+  }
+
+  /** The options of a node on a machine with so many processors. */
+  private String nodeOptions(int processors, Map<String, String> environment) throws Exception {
+    script("path/nproc", "#!/bin/sh\necho " + processors + "\n");
+    assertThat(run(environment, "start").exitCode()).isZero();
+    return Files.readString(directory.resolve("options"));
+  }
+
+  /** Lets the launcher see a machine, and a control group within a parent that has these limits. */
+  private void machine(int memoryGiB, String memoryMax, String cpuMax) throws IOException {
+    Path system = directory.resolve("system");
+    script("system/proc/meminfo", "MemTotal:       " + ((long) memoryGiB << 20) + " kB\n");
+    script("system/proc/self/cgroup", "0::/parent/own\n");
+    script("system/sys/fs/cgroup/parent/own/memory.max", "max\n");
+    script("system/sys/fs/cgroup/parent/memory.max", memoryMax + "\n");
+    script("system/sys/fs/cgroup/parent/cpu.max", cpuMax + " 100000\n");
+    String launcher = Files.readString(directory.resolve("barnabas"));
+    script(
+        "barnabas",
+        launcher.replace("/proc/", system + "/proc/").replace("/sys/", system + "/sys/"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // processors, GiB, memory.max, cpu.max, collector, direct MiB
+    "2, 64, max, max, Serial, 384",
+    "16, 8, max, max, Serial, 384",
+    "4, 16, max, max, G1, 1024",
+    "64, 512, max, max, G1, 4096",
+    "64, 512, 34359738368, max, G1, 2048",
+    "64, 512, 1073741824, max, Serial, 384",
+    "64, 512, max, 200000, Serial, 384"
+  })
+  void theMachinesSizeChoosesCollectorAndDirectMemory(
+      int processors,
+      int memoryGiB,
+      String memoryMax,
+      String cpuMax,
+      String collector,
+      int directMiB)
+      throws Exception {
+    machine(memoryGiB, memoryMax, cpuMax);
+
+    List<String> options = List.of(nodeOptions(processors, Map.of()).split(" ", -1));
+
+    assertThat(options)
+        .filteredOn(each -> each.endsWith("GC"))
+        .containsExactly("-XX:+Use" + collector + "GC");
+    assertThat(options)
+        .filteredOn(each -> each.contains("Direct"))
+        .last()
+        .isEqualTo("-XX:MaxDirectMemorySize=" + directMiB + "m");
+  }
+
+  @Test
+  void theOperatorsCollectorIsTheOnlyOne() throws Exception {
+    machine(64, "max", "max");
+
+    assertThat(nodeOptions(32, Map.of("BARNABAS_JVM_OPTIONS", "-XX:+UseZGC")))
+        .containsOnlyOnce("GC")
+        .contains("-Djdk.readPollers=4");
   }
 
   @Test

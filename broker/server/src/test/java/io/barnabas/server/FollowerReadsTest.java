@@ -147,6 +147,31 @@ class FollowerReadsTest {
   }
 
   @Test
+  void aFollowerLearnsTheHighWatermarkQuicklyOnlyOnceItHasConsumers() {
+    run(
+        RACKS,
+        (cluster, topic) -> {
+          try (TestClient leader = cluster.client(1);
+              TestClient follower = cluster.client(2)) {
+            assertThat(msUntilReadable(cluster, leader, follower, topic, 2)).isBetween(50L, 150L);
+            assertThat(isSentTo(2, fetch(leader, topic, "r2"))).isTrue();
+            assertThat(msUntilReadable(cluster, leader, follower, topic, 3)).isLessThan(50);
+          }
+        });
+  }
+
+  /** From the acknowledgement of a record after a quiet time, until the follower returns it. */
+  private static long msUntilReadable(
+      SimulatedCluster cluster, TestClient leader, TestClient follower, Uuid topic, long offset)
+      throws IOException {
+    cluster.world().threads().sleep(1_000 * MILLISECOND_NANOS);
+    assertThat(produced(leader, topic, "next")).isTrue();
+    long beganNanos = cluster.world().clock().nanoTime();
+    assertThat(values(fetch(follower, NEWEST, topic, "r2", from(offset)))).containsExactly("next");
+    return (cluster.world().clock().nanoTime() - beganNanos) / MILLISECOND_NANOS;
+  }
+
+  @Test
   void aSessionHearsItAsOftenAsItAsks() {
     run(
         RACKS,

@@ -53,6 +53,7 @@ record BareReplicas(int replicas, int roundBytes, int files, int groups, int rou
     }
     double seconds = (System.nanoTime() - beganNanos) / 1e9;
     double bytes = (double) roundBytes * rounds * groups;
+    figures.add(figure + ": s", seconds);
     figures.add(figure + ": MB/s", bytes / 1e6 / seconds);
     figures.add(
         figure + ": CPU s/GB", results(cpuNanos).stream().mapToLong(Long::longValue).sum() / bytes);

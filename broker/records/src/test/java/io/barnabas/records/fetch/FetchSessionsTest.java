@@ -56,6 +56,48 @@ class FetchSessionsTest {
     assertThat(open(LONGEST)).isPresent();
   }
 
+  private FetchSession openForFollower(FetchedPartition... partitions) {
+    return sessions.open(List.of(partitions), false, OptionalInt.of(2)).orElseThrow();
+  }
+
+  /** Uses the session, which must not have been used before. */
+  private boolean isOpen(FetchSession session) {
+    FetchMetadata metadata = new FetchMetadata(session.id(), 1);
+    return sessions.context(new RequestedPartitions(metadata, false, Map.of(), List.of()))
+        instanceof FetchContext.Incremental;
+  }
+
+  @Test
+  void aFollowersSessionReplacesOnlyThoseWithWhichItSharesAPartition() {
+    FetchSession first = openForFollower(partition("t", 0), partition("t", 1));
+    FetchSession second = openForFollower(partition("t", 2));
+    FetchSession again = openForFollower(partition("t", 3), partition("t", 1));
+
+    assertThat(List.of(isOpen(first), isOpen(second), isOpen(again)))
+        .containsExactly(false, true, true);
+  }
+
+  @Test
+  void aFollowerWithTooManySessionsLosesTheLeastRecentlyUsed() {
+    FetchSession used = openForFollower(partition("used", 0));
+    FetchSession unused = openForFollower(partition("unused", 0));
+    assertThat(isOpen(used)).isTrue();
+    for (int i = 1; i < FetchLimits.MAX_SESSIONS_PER_FOLLOWER; i++) {
+      openForFollower(partition("t", i));
+    }
+
+    assertThat(isOpen(unused)).isFalse();
+    assertThat(add(used, 2, partition("used", 0))).isInstanceOf(FetchContext.Incremental.class);
+  }
+
+  @Test
+  void theSessionsOfAFollowerShareOneBound() {
+    FetchSession first = openForFollower(partition(LONGEST, 0));
+    FetchSession second = openForFollower(partition(LONGEST, 1));
+
+    assertThat(List.of(isOpen(first), isOpen(second))).containsExactly(false, true);
+  }
+
   @Test
   void theSessionOfAFollowerHasABoundOfItsOwn() {
     OptionalInt broker = OptionalInt.of(2);

@@ -8,6 +8,7 @@ import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationException;
 import io.barnabas.world.simulated.SimulationOptions;
 import io.barnabas.world.simulated.seeds.Seeds;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -51,7 +52,14 @@ abstract class ClusterRun {
     long diskBytes = hasJournals(seed) ? JOURNAL_DISK_BYTES : SMALL_DISK_BYTES;
     SimulationOptions options = seed % 2 == 0 ? QUICK : SLOW_FORCES;
     world = new SimulatedWorld(seed, options.withDiskBytes(diskBytes));
-    nodes = new Nodes(world, nodeCount(seed), diskBytes, settings);
+    Map<String, String> all = new HashMap<>(settings);
+    all.putIfAbsent("num.replica.fetchers", isBusy(seed) ? "2" : "1");
+    nodes = new Nodes(world, nodeCount(seed), diskBytes, all, isBusy(seed) ? 1 : 0);
+  }
+
+  /** Whether nodes have two fetchers per leader, and let requests gather as if they lacked CPU. */
+  private static boolean isBusy(long seed) {
+    return Math.floorMod(seed, 7L) >= 5;
   }
 
   /** Half of the seeds, in rows of 16, so that journals meet all else that a seed chooses. */

@@ -59,6 +59,7 @@ final class Nodes {
 
   private final SimulatedWorld world;
   private final long diskBytes;
+  private final double processorLoad;
   private final SimulatedQuorum quorum;
   private final List<Integer> ids;
   private final Map<Integer, Life> lives = new HashMap<>();
@@ -77,7 +78,13 @@ final class Nodes {
   private boolean powerLost;
   private boolean healed;
 
-  Nodes(SimulatedWorld world, int count, long diskBytes, Map<String, String> settings) {
+  Nodes(
+      SimulatedWorld world,
+      int count,
+      long diskBytes,
+      Map<String, String> settings,
+      double processorLoad) {
+    this.processorLoad = processorLoad;
     this.world = world;
     this.diskBytes = diskBytes;
     special = settings;
@@ -167,6 +174,7 @@ final class Nodes {
     }
     SimulatedMachine present = on(id);
     SimulatedMachine machine = present.isCrashed() ? world.restart(machine(id)) : present;
+    machine.setProcessorLoad(processorLoad);
     Life life = new Life();
     lives.put(id, life);
     machine.threads().startPlatform("node-" + id, () -> live(id, machine, life));

@@ -89,13 +89,25 @@ public class LeaderFetcherTest {
 
   /** Runs a test in which node 1 follows node 2 in all partitions and has asked for all of them. */
   private void run(Body body) {
+    run(
+        leader -> line,
+        (replicas, image) -> {
+          while (wanted().size() < PARTITIONS) {
+            line.asked.complete(List.of());
+            world.threads().sleep(SECOND_NANOS / 100);
+          }
+          body.run(replicas, image);
+        });
+  }
+
+  private void run(LeaderConnector leaders, Body body) {
     RunEnd end =
         world.run(
             () -> {
               ReplicaLinks links =
                   new ReplicaLinks(
                       Optional.empty(),
-                      leader -> line,
+                      leaders,
                       (epoch, proposals) -> new CompletableFuture<>(),
                       DirectoryReporter.none(),
                       LogEnds.none(),
@@ -109,10 +121,6 @@ public class LeaderFetcherTest {
                           world, LogDirectories.of(directory), 1, image -> Map.of(), links)) {
                 ClusterImage image = image();
                 replicas.reconcile(image).join();
-                while (wanted().size() < PARTITIONS) {
-                  line.asked.complete(List.of());
-                  world.threads().sleep(SECOND_NANOS / 100);
-                }
                 body.run(replicas, image);
               }
             });
@@ -138,6 +146,10 @@ public class LeaderFetcherTest {
 
   /** The partitions that the follower has asked for and still wants. */
   private List<TopicIdPartition> wanted() {
+    return wanted(line);
+  }
+
+  private static List<TopicIdPartition> wanted(ScriptedLine line) {
     List<TopicIdPartition> all = new ArrayList<>();
     for (FetchOrder order : line.orders) {
       all.removeAll(order.unwanted());
@@ -180,6 +192,34 @@ public class LeaderFetcherTest {
   private static Fetched failure(int partition) {
     return new Fetched(
         id(partition), Errors.UNKNOWN_TOPIC_ID, NOTHING, -1, -1, Optional.empty(), -1);
+  }
+
+  @Test
+  void severalFetchersShareALeadersPartitionsEvenly() {
+    List<ScriptedLine> lines = new ArrayList<>();
+    LeaderConnector connector =
+        new LeaderConnector() {
+          @Override
+          public Line line(int leader) {
+            lines.add(new ScriptedLine());
+            return lines.getLast();
+          }
+
+          @Override
+          public int linesPerLeader() {
+            return 4;
+          }
+        };
+    run(
+        connector,
+        (replicas, image) -> {
+          for (int round = 0; round < 3; round++) {
+            lines.forEach(each -> each.asked.complete(List.of()));
+            world.threads().sleep(SECOND_NANOS);
+          }
+          assertThat(lines).map(each -> wanted(each).size()).containsExactly(5, 5, 5, 5);
+          assertThat(lines).flatMap(LeaderFetcherTest::wanted).doesNotHaveDuplicates();
+        });
   }
 
   @Test

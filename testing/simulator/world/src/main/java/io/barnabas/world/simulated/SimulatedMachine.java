@@ -119,6 +119,11 @@ public final class SimulatedMachine implements World {
     }
   }
 
+  /** Sets what {@link Threads#processors} says, which is 2 at first. */
+  public void setProcessors(int count) {
+    threads.setProcessors(count);
+  }
+
   /** Sets what {@link Threads#processorLoad} says, which is 0 at first. Threads are no slower. */
   public void setProcessorLoad(double load) {
     threads.setProcessorLoad(load);

@@ -6,9 +6,8 @@ import io.barnabas.world.WorldThread;
 
 /** Threads of one machine; both kinds are the same here. */
 final class SimulatedThreads implements Threads {
-  private static final int PROCESSORS = 2;
-
   private final SimulatedMachine machine;
+  private int processors = 2;
   private double processorLoad;
 
   SimulatedThreads(SimulatedMachine machine) {
@@ -39,12 +38,16 @@ final class SimulatedThreads implements Threads {
 
   @Override
   public int processors() {
-    return PROCESSORS;
+    return processors;
   }
 
   @Override
   public double processorLoad() {
     return processorLoad;
+  }
+
+  void setProcessors(int count) {
+    processors = count;
   }
 
   void setProcessorLoad(double load) {
