@@ -154,7 +154,6 @@ class FollowerReadsTest {
           try (TestClient leader = cluster.client(1);
               TestClient follower = cluster.client(2)) {
             assertThat(msUntilReadable(cluster, leader, follower, topic, 2)).isBetween(50L, 150L);
-            assertThat(isSentTo(2, fetch(leader, topic, "r2"))).isTrue();
             assertThat(msUntilReadable(cluster, leader, follower, topic, 3)).isLessThan(50);
           }
         });
@@ -238,10 +237,11 @@ class FollowerReadsTest {
                               from(0).setCurrentLeaderEpoch(epoch + 1))))
                   .isEqualTo(Errors.UNKNOWN_LEADER_EPOCH);
             }
+            // From the last record, so that the fetch waits for the follower's high watermark.
             assertThat(
                     values(
-                        fetch(follower, NEWEST, topic, "", from(0).setCurrentLeaderEpoch(epoch))))
-                .containsExactly("a", "b");
+                        fetch(follower, NEWEST, topic, "", from(1).setCurrentLeaderEpoch(epoch))))
+                .containsExactly("b");
           }
         });
   }

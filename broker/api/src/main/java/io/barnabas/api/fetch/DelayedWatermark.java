@@ -12,11 +12,8 @@ import java.util.concurrent.locks.ReentrantLock;
  * and bring the high watermark, and a response for it alone would double the rounds. Thread-safe.
  */
 public final class DelayedWatermark {
-  /** Without consumers, a follower needs the high watermark only if it becomes the leader. */
-  private static final long USUAL_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
-  /** The longest extra delay of a record for a consumer that was sent to a follower. */
-  private static final long SHORT_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  /** The longest extra delay of a record for a consumer that reads from a follower. */
+  private static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   private final Clock clock;
   private final ReentrantLock lock = new ReentrantLock();
@@ -24,18 +21,8 @@ public final class DelayedWatermark {
   /** The actions since the last round. Many of them have nothing left to do. */
   private List<Runnable> waiting = new ArrayList<>();
 
-  private volatile long delayNanos = USUAL_DELAY_NANOS;
-
   public DelayedWatermark(Clock clock) {
     this.clock = clock;
-  }
-
-  /**
-   * Notes that a consumer was sent to a follower. That holds from now on, because this node does
-   * not hear when the consumer ends.
-   */
-  public void followersHaveConsumers() {
-    delayNanos = SHORT_DELAY_NANOS;
   }
 
   /** Runs an action soon. It must not block, and may run when it has nothing left to do. */
@@ -44,7 +31,7 @@ public final class DelayedWatermark {
     try {
       waiting.add(action);
       if (waiting.size() == 1) {
-        clock.schedule(delayNanos, this::tellAll);
+        clock.schedule(DELAY_NANOS, this::tellAll);
       }
     } finally {
       lock.unlock();

@@ -142,9 +142,6 @@ public final class FetchHandler extends Handler<FetchRequestData> {
           if (!follower) {
             result.noteIn(call.activity());
           }
-          if (result.hasNearer()) {
-            delayedWatermark.followersHaveConsumers();
-          }
           answer(
               call,
               context,

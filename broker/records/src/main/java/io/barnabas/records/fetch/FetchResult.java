@@ -33,7 +33,6 @@ final class FetchResult implements FetchSource.Result {
   private long bytes;
   private boolean urgent;
   private boolean news;
-  private boolean hasNearer;
   private int known;
 
   /**
@@ -79,13 +78,7 @@ final class FetchResult implements FetchSource.Result {
   void nearer(int place, Replica replica, ReplicaRead read, int broker) {
     found(place, replica, read);
     nearerReplicas[place] = broker;
-    hasNearer = true;
     urgent = true;
-  }
-
-  /** Whether the client is sent to another broker for some partition. */
-  boolean hasNearer() {
-    return hasNearer;
   }
 
   /** The broker that the client should read from, or {@link #NONE_NEARER}. */

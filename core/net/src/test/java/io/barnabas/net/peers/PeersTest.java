@@ -84,6 +84,16 @@ class PeersTest {
     }
 
     @Override
+    public int processors() {
+      return world.threads().processors();
+    }
+
+    @Override
+    public double processorLoad() {
+      return world.threads().processorLoad();
+    }
+
+    @Override
     public Monitor newMonitor() {
       return world.threads().newMonitor();
     }

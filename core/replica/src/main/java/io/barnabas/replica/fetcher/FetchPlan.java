@@ -28,6 +28,12 @@ final class FetchPlan {
    */
   private static final int START_TO_TELL_MS = 10;
 
+  /**
+   * The time limit of the fetch after one with records. If no more follow, its response brings
+   * their high watermark, which this node needs if it becomes the leader or gets a consumer.
+   */
+  private static final int WATERMARK_MS = 100;
+
   private record Asked(FollowedPartition partition, Wanted wanted) {}
 
   private final int maxWaitMs;
@@ -133,6 +139,8 @@ final class FetchPlan {
       boolean hasStartToTell = partition.hasStartToTell();
       if (hasStartToTell) {
         waitMs = Math.min(waitMs, START_TO_TELL_MS);
+      } else if (partition.mustAskForWatermark()) {
+        waitMs = Math.min(waitMs, WATERMARK_MS);
       }
       if (hasStartToTell || partition.isThrottled()) {
         restless.add(id);

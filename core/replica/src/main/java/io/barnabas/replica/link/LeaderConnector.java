@@ -64,7 +64,8 @@ public interface LeaderConnector {
    * @param leaderEpoch the leader epoch in which this node follows
    * @param fetchOffset all records below it are on this node's disk
    * @param lastFetchedEpoch the epoch of the last record below it; -1 if there is none
-   * @param highWatermark the high watermark that this node knows
+   * @param highWatermark the high watermark that this node knows, so that the leader responds soon
+   *     after it has risen; or {@link #NO_HURRY}
    * @param compactedEnd this log is compacted below it; -1 if the topic is not compacted
    */
   record Wanted(
@@ -74,7 +75,10 @@ public interface LeaderConnector {
       int lastFetchedEpoch,
       long logStartOffset,
       long highWatermark,
-      long compactedEnd) {}
+      long compactedEnd) {
+    /** No consumer waits for the high watermark here, so it is not worth a response (KIP-1166). */
+    public static final long NO_HURRY = Long.MAX_VALUE;
+  }
 
   /**
    * The leader's response for one partition.
