@@ -60,7 +60,13 @@ record RehearsedClients(String bootstrap, Path directory) {
                 System.getProperty("java.class.path"),
                 entry.getName()));
     command.addAll(List.of(arguments));
-    return new ProcessBuilder(command).inheritIO().start().waitFor() == 0;
+    ProcessBuilder process = new ProcessBuilder(command).inheritIO();
+    // These may name another collector, and the JVM takes only one.
+    process
+        .environment()
+        .keySet()
+        .removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"));
+    return process.start().waitFor() == 0;
   }
 
   /** The last command leaves records in the journal. */

@@ -205,6 +205,8 @@ class LauncherTest {
     assertThat(nodeOptions(32, Map.of("BARNABAS_JVM_OPTIONS", "-XX:+UseZGC")))
         .containsOnlyOnce("GC")
         .contains("-Djdk.readPollers=4");
+    assertThat(nodeOptions(32, Map.of("JAVA_TOOL_OPTIONS", "-XX:+UseSerialGC")))
+        .doesNotContain("G1GC");
   }
 
   @Test

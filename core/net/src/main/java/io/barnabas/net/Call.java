@@ -40,8 +40,9 @@ public interface Call {
 
   /**
    * Runs an action after the handlers of the Produce requests that have arrived together with this
-   * one, and before the connection waits for anything. So one fsync and one round of replication
-   * serve them all. Only for the handler's own thread, before it returns.
+   * one, so that one fsync and one round of replication serve them all. If one of those handlers
+   * waits, for a disk or a new leader, so does the action. Only for the handler's own thread,
+   * before it returns.
    */
   default void afterBurst(Runnable action) {
     action.run();

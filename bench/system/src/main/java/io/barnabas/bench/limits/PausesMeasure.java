@@ -26,6 +26,10 @@ import org.apache.kafka.clients.admin.NewTopic;
  */
 public final class PausesMeasure implements Measure {
   private static final int LIVE_MIB = 2_048;
+
+  /** The young generation is small, so that it is collected several times during the load. */
+  private static final String HEAP = "-Xms4g -Xmx4g -Xmn48m";
+
   private static final int PARTITIONS = 6;
   private static final Pattern PAUSE = Pattern.compile("Pause .*->(\\d+)M\\S* ([0-9.]+)ms");
 
@@ -41,18 +45,16 @@ public final class PausesMeasure implements Measure {
 
   @Override
   public void take(Turn turn) throws Exception {
-    take(turn, "Serial", "-XX:NewSize=48m -XX:MaxTenuringThreshold=1");
-    take(turn, "G1", "-XX:MaxGCPauseMillis=20 -XX:+ExplicitGCInvokesConcurrent");
+    take(turn, "Serial");
+    take(turn, "G1");
   }
 
-  private static void take(Turn turn, String collector, String options) throws Exception {
+  private static void take(Turn turn, String collector) throws Exception {
     Path folder = Files.createDirectories(turn.directory().resolve(collector)).toAbsolutePath();
     Path log = folder.resolve("gc.log");
-    // The young generation is as small as after a slow growth, so that it is collected during the
-    // load.
     String all =
-        "BARNABAS_JVM_OPTIONS=-XX:+Use%sGC %s -Xms4g -Xmx4g -XX:MaxNewSize=128m -Xlog:gc:file=%s -javaagent:%s=%s"
-            .formatted(collector, options, log, agent(folder), LIVE_MIB);
+        "BARNABAS_JVM_OPTIONS=-XX:+Use%sGC %s -Xlog:gc:file=%s -javaagent:%s=%s"
+            .formatted(collector, HEAP, log, agent(folder), LIVE_MIB);
     String figure = "2 GiB live, " + collector;
     try (BrokerProcess node =
         BrokerProcess.barnabas(List.of("env", all, turn.launcher().toString()), folder, Map.of())) {

@@ -65,8 +65,11 @@ public final class PeerFetch implements LeaderConnector {
 
   @Override
   public Line line(int leader) {
+    // Each line has a buffer for its responses, outside the budgets for requests.
+    Bounds share =
+        new Bounds(bounds.minBytes, bounds.maxBytes / linesPerLeader(), bounds.partitionMaxBytes);
     return new LeaderConnection(
-        world, "barnabas-follow-" + leader, nodeId, () -> address(leader), bounds);
+        world, "barnabas-follow-" + leader, nodeId, () -> address(leader), share);
   }
 
   /**

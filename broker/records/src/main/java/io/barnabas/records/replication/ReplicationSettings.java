@@ -35,7 +35,8 @@ public final class ReplicationSettings {
               HIGH,
               "How many threads fetch from each leader, at least; more than 16 count as 16. A node"
                   + " with many processors and few leaders uses up to four by itself. After a"
-                  + " change, a partition moves to another thread when its leader changes.");
+                  + " change, a partition moves to another thread when its leader changes. Below"
+                  + " barnabas.version 2 there is always one thread.");
 
   static final Setting<Integer> FETCH_MIN_BYTES =
       DECLARE
@@ -53,8 +54,8 @@ public final class ReplicationSettings {
           .ofInt("replica.fetch.response.max.bytes", 10 << 20, between(0, 64 << 20))
           .nearest(given -> Math.min(given, 64 << 20))
           .doc(
-              "How many bytes of all partitions a follower fetches at once; a first batch may be"
-                  + " longer.");
+              "How many bytes of all partitions a follower fetches at once from one leader,"
+                  + " divided among its threads; a first batch may be longer.");
   private static final Setting<Long> LEADER_RATE =
       DECLARE
           .ofLong("leader.replication.throttled.rate", Long.MAX_VALUE, atLeast(0))

@@ -22,6 +22,9 @@ final class Burst {
   /** A request that takes longer is waiting for something else than a processor. */
   private static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
 
+  /** Below this share of the way from busy to saturated, the wait is shorter in proportion. */
+  private static final double FULL_WAIT_PRESSURE = 0.25;
+
   private final World world;
   private final ResponseQueue responses;
   private final ReadPauses pauses;
@@ -53,7 +56,7 @@ final class Burst {
     return !actions.isEmpty();
   }
 
-  /** Runs the actions. Must come before each wait of the reading thread, and before its end. */
+  /** Runs the actions. Must come before the thread waits for a request or a response, or ends. */
   void end() {
     if (isOpen()) {
       runner.accept(actions);
@@ -69,7 +72,8 @@ final class Burst {
     }
     double pressure = (world.threads().processorLoad() - BUSY_LOAD) / (1 - BUSY_LOAD);
     long beganNanos = world.clock().nanoTime();
-    if (pressure > 0 && responses.awaitEmpty(beganNanos + MAX_WAIT_NANOS)) {
+    long limitNanos = (long) (MAX_WAIT_NANOS * Math.min(1, pressure / FULL_WAIT_PRESSURE));
+    if (limitNanos > 0 && responses.awaitEmpty(beganNanos + limitNanos)) {
       long waitedNanos = world.clock().nanoTime() - beganNanos;
       // In proportion to the load, so that the pause shrinks if it leaves processors idle.
       pauses.forNanos((long) (waitedNanos * pressure));

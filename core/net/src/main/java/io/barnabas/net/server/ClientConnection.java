@@ -320,7 +320,9 @@ final class ClientConnection {
   }
 
   private void endBurst() throws IOException {
-    if (frames.couldReadMoreAtOnce()) {
+    // With TLS a read returns one record, however many have gathered.
+    if (frames.couldReadMoreAtOnce()
+        && !(connection instanceof TlsConnection || connection instanceof NodeConnection)) {
       beforeWaiting();
       burst.letNextGather();
     } else {

@@ -195,6 +195,7 @@ class BurstTest {
     // processor load, requests in flight, duration of a round, when the next request is handled
     "0, 2, 10, 1",
     "0.8, 2, 10, 1",
+    "0.81, 2, 10, 6",
     "0.9, 2, 10, 15",
     "1, 2, 10, 20",
     "1, 1, 10, 1",

@@ -5,6 +5,7 @@ import io.barnabas.replica.link.LeaderConnector.FetchOrder;
 import io.barnabas.replica.link.LeaderConnector.Wanted;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,8 +30,8 @@ final class FetchPlan {
   private static final int START_TO_TELL_MS = 10;
 
   /**
-   * The time limit of the fetch after one with records. If no more follow, its response brings
-   * their high watermark, which this node needs if it becomes the leader or gets a consumer.
+   * The time limit of a fetch while this node has records above the high watermark that it knows.
+   * It needs a recent one if it becomes the leader or gets a consumer.
    */
   private static final int WATERMARK_MS = 100;
 
@@ -45,6 +46,9 @@ final class FetchPlan {
 
   /** The partitions to check before every round, because they wait or may have to. */
   private final Set<TopicIdPartition> restless = new LinkedHashSet<>();
+
+  /** The partitions for which fetches are limited to {@link #WATERMARK_MS}. */
+  private final Set<TopicIdPartition> awaitingWatermark = new HashSet<>();
 
   // The changes that the next order contains.
   private final Map<TopicIdPartition, Wanted> changed = new LinkedHashMap<>();
@@ -116,6 +120,9 @@ final class FetchPlan {
     waitMs = maxWaitMs;
     due.forEach(id -> look(id, nowNanos));
     due.clear();
+    if (!awaitingWatermark.isEmpty()) {
+      waitMs = Math.min(waitMs, WATERMARK_MS);
+    }
     return !asked.isEmpty();
   }
 
@@ -139,8 +146,6 @@ final class FetchPlan {
       boolean hasStartToTell = partition.hasStartToTell();
       if (hasStartToTell) {
         waitMs = Math.min(waitMs, START_TO_TELL_MS);
-      } else if (partition.mustAskForWatermark()) {
-        waitMs = Math.min(waitMs, WATERMARK_MS);
       }
       if (hasStartToTell || partition.isThrottled()) {
         restless.add(id);
@@ -151,6 +156,7 @@ final class FetchPlan {
   }
 
   private void rest(TopicIdPartition id) {
+    awaitingWatermark.remove(id);
     if (asked.remove(id) != null) {
       changed.remove(id);
       unwanted.add(id);
@@ -162,6 +168,11 @@ final class FetchPlan {
       raised.add(partition.log());
     }
     Wanted wanted = partition.wanted();
+    if (partition.mustAskForWatermark()) {
+      awaitingWatermark.add(partition.id());
+    } else {
+      awaitingWatermark.remove(partition.id());
+    }
     Asked before = asked.put(partition.id(), new Asked(partition, wanted));
     if (before == null || !before.wanted().equals(wanted)) {
       unwanted.remove(partition.id());

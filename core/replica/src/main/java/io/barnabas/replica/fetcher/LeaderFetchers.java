@@ -56,8 +56,11 @@ final class LeaderFetchers {
     }
   }
 
-  /** As {@link LeaderFetcher#expect}. */
+  /** As {@link LeaderFetcher#expect}, for all fetchers that the new leader will have. */
   void expect() {
+    for (int count = wantedCount.getAsInt(); fetchers.size() < count; ) {
+      fetchers.add(starter.get());
+    }
     fetchers.forEach(LeaderFetcher::expect);
   }
 

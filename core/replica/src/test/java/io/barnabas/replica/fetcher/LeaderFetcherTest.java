@@ -10,6 +10,8 @@ import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.replica.FetchSpec;
+import io.barnabas.replica.ReadLimit;
 import io.barnabas.replica.link.DirectoryReporter;
 import io.barnabas.replica.link.LeaderConnector;
 import io.barnabas.replica.link.LeaderConnector.FetchOrder;
@@ -31,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
@@ -92,12 +95,36 @@ public class LeaderFetcherTest {
     run(
         leader -> line,
         (replicas, image) -> {
-          while (wanted().size() < PARTITIONS) {
-            line.asked.complete(List.of());
-            world.threads().sleep(SECOND_NANOS / 100);
+          awaitAllWanted();
+          // With consumers, its requests show the high watermark that it knows.
+          for (int i = 0; i < PARTITIONS; i++) {
+            consume(replicas, i);
           }
+          world.threads().sleep(SECOND_NANOS);
+          afterAnswer();
           body.run(replicas, image);
         });
+  }
+
+  private void awaitAllWanted() {
+    while (wanted().size() < PARTITIONS) {
+      line.asked.complete(List.of());
+      world.threads().sleep(SECOND_NANOS / 100);
+    }
+  }
+
+  private static void consume(Replicas replicas, int partition) {
+    FetchSpec spec =
+        new FetchSpec(
+            0,
+            1,
+            true,
+            OptionalInt.empty(),
+            OptionalInt.empty(),
+            ReadLimit.HIGH_WATERMARK,
+            false,
+            -1);
+    replicas.require(TOPIC, partition).read(spec).close();
   }
 
   private void run(LeaderConnector leaders, Body body) {
@@ -192,6 +219,26 @@ public class LeaderFetcherTest {
   private static Fetched failure(int partition) {
     return new Fetched(
         id(partition), Errors.UNKNOWN_TOPIC_ID, NOTHING, -1, -1, Optional.empty(), -1);
+  }
+
+  @Test
+  void withoutConsumersTheFollowerAsksForTheHighWatermarkByAShortWait() {
+    run(
+        leader -> line,
+        (replicas, image) -> {
+          awaitAllWanted();
+          FetchOrder withRecord = afterAnswer(withWatermark(record(7, 0).records(), 0));
+          assertThat(withRecord.changed())
+              .map(Wanted::highWatermark)
+              .containsExactly(Wanted.NO_HURRY);
+          assertThat(withRecord.maxWaitMs()).isEqualTo(100);
+          assertThat(afterAnswer().maxWaitMs()).as("while another follower is slow").isEqualTo(100);
+          assertThat(afterAnswer(withWatermark(NOTHING, 1)).maxWaitMs()).isEqualTo(500);
+        });
+  }
+
+  private static Fetched withWatermark(ByteBuffer records, long highWatermark) {
+    return new Fetched(id(7), Errors.NONE, records, highWatermark, 0, Optional.empty(), -1);
   }
 
   @Test

@@ -10,7 +10,8 @@ import java.util.concurrent.TimeUnit;
 /** The JDK's threads. They do not keep the process alive. */
 final class RealThreads implements Threads {
   private final UncaughtExceptionHandler uncaught;
-  private final ProcessorLoad load = new ProcessorLoad(Path.of("/proc/stat"), System.nanoTime());
+  private final RealProcessorLoad load =
+      new RealProcessorLoad(Path.of("/proc/stat"), System.nanoTime());
 
   RealThreads(UncaughtExceptionHandler uncaught) {
     this.uncaught = uncaught;

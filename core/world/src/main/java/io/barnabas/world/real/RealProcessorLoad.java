@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.StringTokenizer;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -14,7 +15,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * are outdated, so an idle node never does. The JDK's own figure would load all of JMX.
  * Thread-safe.
  */
-final class ProcessorLoad {
+final class RealProcessorLoad {
   /** The counters have a hundred ticks per processor and second. */
   private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -25,8 +26,8 @@ final class ProcessorLoad {
    */
   private static final int COLUMNS = 8;
 
-  private static final int IDLE_COLUMN = 3;
-  private static final int IOWAIT_COLUMN = 4;
+  /** Nice, idle and iowait. A process with a lower priority gives way to the node. */
+  private static final Set<Integer> AVAILABLE_COLUMNS = Set.of(1, 3, 4);
 
   private record Ticks(long busy, long all) {
     static final Ticks UNKNOWN = new Ticks(0, 0);
@@ -40,7 +41,7 @@ final class ProcessorLoad {
   private volatile long dueNanos;
   private volatile double load;
 
-  ProcessorLoad(Path counters, long nowNanos) {
+  RealProcessorLoad(Path counters, long nowNanos) {
     this.counters = counters;
     dueNanos = nowNanos;
   }
@@ -85,7 +86,7 @@ final class ProcessorLoad {
     for (int column = 0; column < COLUMNS; column++) {
       long ticks = Long.parseLong(words.nextToken());
       all += ticks;
-      busy += column == IDLE_COLUMN || column == IOWAIT_COLUMN ? 0 : ticks;
+      busy += AVAILABLE_COLUMNS.contains(column) ? 0 : ticks;
     }
     return new Ticks(busy, all);
   }

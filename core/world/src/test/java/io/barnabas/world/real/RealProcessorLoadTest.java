@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The load of the processors, from counters in the form of Linux's. */
-class ProcessorLoadTest {
+class RealProcessorLoadTest {
   private static final long SECOND_NANOS = 1_000_000_000;
 
   @TempDir private Path directory = Path.of("none");
@@ -23,12 +23,12 @@ class ProcessorLoadTest {
 
   @Test
   void itIsTheBusyShareSinceTheLastReading() throws IOException {
-    ProcessorLoad load = new ProcessorLoad(counters("cpu  100 0 100 9000 0 0 0 0 0 0"), 0);
+    RealProcessorLoad load = new RealProcessorLoad(counters("cpu  100 0 100 9000 0 0 0 0 0 0"), 0);
     assertThat(load.at(0)).isZero();
 
     counters("cpu  140 5 115 9015 10 0 5 10 40 0");
     assertThat(load.at(SECOND_NANOS / 10)).as("not read again yet").isZero();
-    assertThat(load.at(SECOND_NANOS)).isEqualTo(0.75);
+    assertThat(load.at(SECOND_NANOS)).isEqualTo(0.7);
 
     counters("cpu  140 5 115 9115 10 0 5 10 40 0");
     assertThat(load.at(2 * SECOND_NANOS)).isZero();
@@ -44,7 +44,7 @@ class ProcessorLoadTest {
         "cpu 1 0 0 0 0 0 0 0"
       })
   void countersThatMakeNoSenseMeanNoLoad(String line) throws IOException {
-    ProcessorLoad load = new ProcessorLoad(counters("cpu  100 0 0 0 0 0 0 0"), 0);
+    RealProcessorLoad load = new RealProcessorLoad(counters("cpu  100 0 0 0 0 0 0 0"), 0);
     assertThat(load.at(0)).isZero();
     counters("cpu  200 0 0 0 0 0 0 0");
     assertThat(load.at(SECOND_NANOS)).isOne();
@@ -55,7 +55,7 @@ class ProcessorLoadTest {
 
   @Test
   void aSystemWithoutTheCountersHasNoLoad() {
-    ProcessorLoad load = new ProcessorLoad(directory.resolve("absent"), 0);
+    RealProcessorLoad load = new RealProcessorLoad(directory.resolve("absent"), 0);
 
     assertThat(load.at(0)).isZero();
     assertThat(load.at(SECOND_NANOS)).isZero();
