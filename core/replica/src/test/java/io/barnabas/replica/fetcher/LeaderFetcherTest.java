@@ -418,8 +418,11 @@ public class LeaderFetcherTest {
                       new MetadataRecord.PartitionChanged(TOPIC, 4, ledBy(1, 1), Causes.UNRECORDED),
                       new MetadataRecord.PartitionChanged(
                           TOPIC, 5, ledBy(2, 1), Causes.UNRECORDED)));
+          line.orders.clear();
           replicas.reconcile(next).join();
-          FetchOrder order = afterAnswer();
+          // The new epoch interrupts the fetch.
+          world.threads().sleep(SECOND_NANOS / 10);
+          FetchOrder order = line.orders.getFirst();
           assertThat(order.unwanted()).containsExactly(id(4));
           assertThat(order.changed()).containsExactly(new Wanted(id(5), 1, 0, -1, 0, 0, -1));
         });
