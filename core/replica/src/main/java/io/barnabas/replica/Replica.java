@@ -44,7 +44,6 @@ public final class Replica {
   private final MissedMarkerCheck missedMarkerCheck = new MissedMarkerCheck();
   private final CompactedEnds compactedEnds;
   private volatile boolean deletable;
-  private volatile boolean wasReadAsFollower;
 
   /** Of sending its records to followers. */
   private final ReplicaThrottle sending;
@@ -124,11 +123,6 @@ public final class Replica {
   /** Whether this node leads the partition in this epoch, even if it stands aside. */
   public boolean leadsIn(int leaderEpoch) {
     return replication.role() instanceof Role.Leader leader && leader.leaderEpoch() == leaderEpoch;
-  }
-
-  /** Whether a consumer has ever read here while another node led. */
-  public boolean wasReadAsFollower() {
-    return wasReadAsFollower;
   }
 
   public int leaderEpoch() {
@@ -261,9 +255,6 @@ public final class Replica {
    */
   public ReplicaRead read(FetchSpec spec) {
     Role role = checkReadable(spec);
-    if (role instanceof Role.Follower) {
-      wasReadAsFollower = true;
-    }
     if (role instanceof Role.Follower && spec.fetchOffset() > log.view().logEndOffset()) {
       // The epoch of the reader's last record must not be compared here: this log may only be
       // behind.

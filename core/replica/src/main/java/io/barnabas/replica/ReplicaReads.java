@@ -27,6 +27,9 @@ final class ReplicaReads {
 
   /** As {@link Replica#read}. */
   ReplicaRead read(Role role, FetchSpec spec) throws IOException {
+    if (role instanceof Role.Follower) {
+      replication.noteReadAsFollower();
+    }
     try {
       ReplicaRead read = read(spec, replication.highWatermark());
       if (read.divergingEpoch().isPresent()) {

@@ -44,6 +44,7 @@ public final class ReplicationState {
   private volatile int epochInDoubt;
 
   private volatile Optional<String> fetchError = Optional.empty();
+  private volatile boolean wasReadAsFollower;
 
   /** Must be taken before the log's own locks, never within them. */
   private final ReentrantLock lock = new ReentrantLock();
@@ -489,6 +490,15 @@ public final class ReplicationState {
 
   public void noteFetchError(Optional<String> error) {
     fetchError = error;
+  }
+
+  /** Whether a consumer has ever read here while another node led. */
+  public boolean wasReadAsFollower() {
+    return wasReadAsFollower;
+  }
+
+  void noteReadAsFollower() {
+    wasReadAsFollower = true;
   }
 
   /** Takes the high watermark of the leader of this epoch. */

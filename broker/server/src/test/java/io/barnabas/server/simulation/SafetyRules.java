@@ -118,7 +118,7 @@ final class SafetyRules {
                     code ->
                         code.invokevirtual(LOG, "view", MethodTypeDesc.of(VIEW))
                             .invokevirtual(VIEW, "logEndOffset", TO_LONG)))
-            .lastFoundBy(255),
+            .lastFoundBy(339),
         rule(
             "A follower tells its leader only of what is on its disk",
             Moment.FETCH,
@@ -196,7 +196,7 @@ final class SafetyRules {
                 Moment.EPOCH,
                 "stale-end|end-back",
                 Mutation.body(REPLICA + "ReplicationState", "isSettled", returning(1)))
-            .lastFoundBy(1525),
+            .lastFoundBy(1693),
         new SafetyRule(
             "A deletion of records is answered only once every in-sync replica has made it",
             new SafetyRule.Guard(
@@ -270,7 +270,7 @@ final class SafetyRules {
                     code ->
                         code.pop()
                             .invokeinterface(stream, "findFirst", MethodTypeDesc.of(OPTIONAL))))
-            .lastFoundBy(1285));
+            .lastFoundBy(1580));
   }
 
   // --- groups
@@ -352,7 +352,7 @@ final class SafetyRules {
                 "A transaction begins in a partition only with the word of its coordinator",
                 "holds up|have compacted|" + WRONG_READ,
                 unaskedCoordinator())
-            .lastFoundBy(156),
+            .lastFoundBy(175),
         ofTransactions(
             "The offsets of a committed transaction count",
             "offsets of",

@@ -112,13 +112,14 @@ final class FollowedPartition {
         view.logEndOffset(),
         log.latestEpoch().value(),
         log.startOnDisk(),
-        replica.wasReadAsFollower() ? replica.highWatermark() : Wanted.NO_HURRY,
+        replica.replication().wasReadAsFollower() ? replica.highWatermark() : Wanted.NO_HURRY,
         log.compactedEnd().orElse(CompactedEnds.NONE));
   }
 
   /** Whether the high watermark will rise without the leader responding for its sake. */
   boolean mustAskForWatermark() {
-    return !replica.wasReadAsFollower() && replica.highWatermark() < log.view().logEndOffset();
+    return !replica.replication().wasReadAsFollower()
+        && replica.highWatermark() < log.view().logEndOffset();
   }
 
   /** Whether the leader does not know this log's start yet, because that is not on disk. */

@@ -26,7 +26,6 @@ import io.barnabas.world.simulated.DiskOperation;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,7 +34,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
@@ -60,36 +58,6 @@ public class LeaderFetcherTest {
     void run(Replicas replicas, ClusterImage image) throws Exception;
   }
 
-  /** The leader, whose answers a test gives one by one. */
-  private static final class ScriptedLine implements LeaderConnector.Line {
-    private final List<FetchOrder> orders = new ArrayList<>();
-    private CompletableFuture<List<Fetched>> asked = new CompletableFuture<>();
-
-    @Override
-    public List<Fetched> fetch(FetchOrder order) throws IOException {
-      orders.add(order);
-      asked = new CompletableFuture<>();
-      try {
-        return asked.join();
-      } catch (CompletionException e) {
-        throw new IOException(e);
-      }
-    }
-
-    @Override
-    public void keepOpen() {}
-
-    @Override
-    public void reset() {
-      asked.completeExceptionally(new IOException("reset"));
-    }
-
-    @Override
-    public void close() {
-      asked.completeExceptionally(new IOException("closed"));
-    }
-  }
-
   /** Runs a test in which node 1 follows node 2 in all partitions and has asked for all of them. */
   private void run(Body body) {
     run(
@@ -108,7 +76,7 @@ public class LeaderFetcherTest {
 
   private void awaitAllWanted() {
     while (wanted().size() < PARTITIONS) {
-      line.asked.complete(List.of());
+      line.respond(List.of());
       world.threads().sleep(SECOND_NANOS / 100);
     }
   }
@@ -178,7 +146,7 @@ public class LeaderFetcherTest {
 
   private static List<TopicIdPartition> wanted(ScriptedLine line) {
     List<TopicIdPartition> all = new ArrayList<>();
-    for (FetchOrder order : line.orders) {
+    for (FetchOrder order : line.orders()) {
       all.removeAll(order.unwanted());
       order.changed().stream().map(Wanted::id).filter(id -> !all.contains(id)).forEach(all::add);
     }
@@ -187,13 +155,13 @@ public class LeaderFetcherTest {
 
   /** Answers, and returns the follower's next request. */
   private FetchOrder afterAnswer(Fetched... answer) {
-    int before = line.orders.size();
-    line.asked.complete(List.of(answer));
-    for (int i = 0; i < 1_000 && line.orders.size() == before; i++) {
+    int before = line.orders().size();
+    line.respond(List.of(answer));
+    for (int i = 0; i < 1_000 && line.orders().size() == before; i++) {
       world.threads().sleep(SECOND_NANOS / 1_000);
     }
-    assertThat(line.orders).hasSize(before + 1);
-    return line.orders.getLast();
+    assertThat(line.orders()).hasSize(before + 1);
+    return line.orders().getLast();
   }
 
   /**
@@ -261,7 +229,7 @@ public class LeaderFetcherTest {
         connector,
         (replicas, image) -> {
           for (int round = 0; round < 3; round++) {
-            lines.forEach(each -> each.asked.complete(List.of()));
+            lines.forEach(each -> each.respond(List.of()));
             world.threads().sleep(SECOND_NANOS);
           }
           assertThat(lines).map(each -> wanted(each).size()).containsExactly(5, 5, 5, 5);
@@ -418,11 +386,11 @@ public class LeaderFetcherTest {
                       new MetadataRecord.PartitionChanged(TOPIC, 4, ledBy(1, 1), Causes.UNRECORDED),
                       new MetadataRecord.PartitionChanged(
                           TOPIC, 5, ledBy(2, 1), Causes.UNRECORDED)));
-          line.orders.clear();
+          int before = line.orders().size();
           replicas.reconcile(next).join();
           // The new epoch interrupts the fetch.
           world.threads().sleep(SECOND_NANOS / 10);
-          FetchOrder order = line.orders.getFirst();
+          FetchOrder order = line.orders().get(before);
           assertThat(order.unwanted()).containsExactly(id(4));
           assertThat(order.changed()).containsExactly(new Wanted(id(5), 1, 0, -1, 0, 0, -1));
         });
@@ -443,12 +411,12 @@ public class LeaderFetcherTest {
     run(
         (replicas, image) -> {
           world.threads().sleep(SECOND_NANOS);
-          int before = line.orders.size();
+          int before = line.orders().size();
           List<Integer> all = IntStream.range(0, PARTITIONS).boxed().toList();
           replicas.reconcile(inNextEpoch(image, all)).join();
           world.threads().sleep(SECOND_NANOS / 20);
-          assertThat(line.orders).hasSize(before + 1);
-          assertThat(line.orders.getLast().changed())
+          assertThat(line.orders()).hasSize(before + 1);
+          assertThat(line.orders().getLast().changed())
               .hasSize(PARTITIONS)
               .allMatch(wanted -> wanted.leaderEpoch() == 1);
         });
@@ -459,16 +427,18 @@ public class LeaderFetcherTest {
     run(
         (replicas, image) -> {
           world.threads().sleep(SECOND_NANOS);
-          int before = line.orders.size();
+          int before = line.orders().size();
           ClusterImage first = inNextEpoch(image, List.of(3));
           replicas.reconcile(first).join();
           world.threads().sleep(SECOND_NANOS / 20);
           replicas.reconcile(inNextEpoch(first, List.of(4))).join();
           world.threads().sleep(SECOND_NANOS / 20);
-          assertThat(line.orders).as("connections made").hasSize(before + 1);
+          assertThat(line.orders()).as("connections made").hasSize(before + 1);
           world.threads().sleep(SECOND_NANOS / 5);
-          assertThat(line.orders).hasSize(before + 2);
-          assertThat(line.orders.getLast().changed()).extracting(Wanted::id).containsExactly(id(4));
+          assertThat(line.orders()).hasSize(before + 2);
+          assertThat(line.orders().getLast().changed())
+              .extracting(Wanted::id)
+              .containsExactly(id(4));
         });
   }
 
