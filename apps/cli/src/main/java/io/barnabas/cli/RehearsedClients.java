@@ -23,10 +23,7 @@ record RehearsedClients(String bootstrap, Path directory) {
 
   private static final int LINES = 2_000;
 
-  /**
-   * The JIT compiler learns that recovering a log is worth its quick compiler, but not its
-   * optimizing one, which would only compete with the recovery.
-   */
+  /** So many that the restarts give the JIT compiler a profile of recovering a log. */
   private static final int MANY_PARTITIONS = 300;
 
   /** The entry of the process of {@link #useNodeFromOutside}. */

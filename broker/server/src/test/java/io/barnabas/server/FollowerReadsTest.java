@@ -237,11 +237,12 @@ class FollowerReadsTest {
                               from(0).setCurrentLeaderEpoch(epoch + 1))))
                   .isEqualTo(Errors.UNKNOWN_LEADER_EPOCH);
             }
-            // From the last record, so that the fetch waits for the follower's high watermark.
+            // A fetch of the last record waits for the follower's high watermark.
+            assertThat(values(fetch(follower, NEWEST, topic, "", from(1)))).containsExactly("b");
             assertThat(
                     values(
-                        fetch(follower, NEWEST, topic, "", from(1).setCurrentLeaderEpoch(epoch))))
-                .containsExactly("b");
+                        fetch(follower, NEWEST, topic, "", from(0).setCurrentLeaderEpoch(epoch))))
+                .containsExactly("a", "b");
           }
         });
   }

@@ -44,7 +44,7 @@ public final class FloorMeasure implements Measure {
     // Each partition is fsynced once while half of the journal fills, eight of them at a time.
     bare(turn, 1, 64_000, turn.sizes().partitions() / 8, 8);
     // A recovery writes and fsyncs each partition once, 64 of them at a time.
-    int files = turn.sizes().veryManyPartitions() / 64;
+    int files = Math.max(1, turn.sizes().veryManyPartitions() / 64);
     new BareReplicas(1, 12_000, files, 64, files)
         .measure(turn.directory(), turn, "no broker, %s files of 12 KB".formatted(64 * files));
     new BareReplicas(3, 1_000, 1, 1, 1_000)

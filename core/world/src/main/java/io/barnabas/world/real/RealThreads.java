@@ -1,5 +1,6 @@
 package io.barnabas.world.real;
 
+import io.barnabas.world.Clock;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.Threads;
 import io.barnabas.world.WorldThread;
@@ -10,11 +11,13 @@ import java.util.concurrent.TimeUnit;
 /** The JDK's threads. They do not keep the process alive. */
 final class RealThreads implements Threads {
   private final UncaughtExceptionHandler uncaught;
-  private final RealProcessorLoad load =
-      new RealProcessorLoad(Path.of("/proc/stat"), System.nanoTime());
+  private final Clock clock;
+  private final RealProcessorLoad load;
 
-  RealThreads(UncaughtExceptionHandler uncaught) {
+  RealThreads(UncaughtExceptionHandler uncaught, Clock clock) {
     this.uncaught = uncaught;
+    this.clock = clock;
+    load = new RealProcessorLoad(Path.of("/proc/stat"), clock.nanoTime());
   }
 
   @Override
@@ -53,7 +56,7 @@ final class RealThreads implements Threads {
 
   @Override
   public double processorLoad() {
-    return load.at(System.nanoTime());
+    return load.at(clock.nanoTime());
   }
 
   /** The program never interrupts a thread, so an interrupt is a defect. */

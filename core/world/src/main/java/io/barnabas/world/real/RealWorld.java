@@ -24,7 +24,7 @@ public final class RealWorld implements World {
 
   private RealWorld(UncaughtExceptionHandler uncaught) {
     clock = new RealClock(uncaught);
-    threads = new RealThreads(uncaught);
+    threads = new RealThreads(uncaught, clock);
   }
 
   /** Halts the process when an exception leaves a thread's body or a timer. */
