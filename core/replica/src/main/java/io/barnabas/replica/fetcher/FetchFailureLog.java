@@ -5,7 +5,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
@@ -14,8 +13,6 @@ import java.util.function.Predicate;
  * fetcher's thread uses this.
  */
 final class FetchFailureLog {
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
-
   private final int leader;
   private final Set<FollowedPartition> untold = new LinkedHashSet<>();
 
@@ -37,7 +34,7 @@ final class FetchFailureLog {
       return Optional.empty();
     }
     untold.removeIf(isFollowed.negate());
-    if (untold.stream().noneMatch(each -> each.badNanos(nowNanos) >= PATIENCE_NANOS)) {
+    if (untold.stream().noneMatch(each -> each.hasLastingFailure(nowNanos))) {
       return Optional.empty();
     }
     List<FollowedPartition> all = new ArrayList<>(untold);

@@ -13,11 +13,13 @@ import io.barnabas.replica.link.LeaderConnector.Wanted;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.Records;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +29,17 @@ final class FollowedPartition {
   private static final Logger LOG = LoggerFactory.getLogger(FollowedPartition.class);
   private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final int MOST_DOUBLINGS = 6;
+  private static final long LASTING_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** Errors that every election and new partition can cause, until both nodes have the image. */
+  private static final Set<Errors> IMAGES_DIFFER =
+      Set.of(
+          Errors.UNKNOWN_LEADER_EPOCH,
+          Errors.FENCED_LEADER_EPOCH,
+          Errors.NOT_LEADER_OR_FOLLOWER,
+          Errors.UNKNOWN_TOPIC_ID,
+          Errors.UNKNOWN_TOPIC_OR_PARTITION,
+          Errors.INCONSISTENT_TOPIC_ID);
 
   private final Replica replica;
   private final PartitionLog log;
@@ -88,9 +101,9 @@ final class FollowedPartition {
     return failure;
   }
 
-  /** The time since the first of the present failures. */
-  long badNanos(long nowNanos) {
-    return nowNanos - badSinceNanos;
+  /** Whether the present failures have lasted longer than a change of the metadata explains. */
+  boolean hasLastingFailure(long nowNanos) {
+    return nowNanos - badSinceNanos >= LASTING_NANOS;
   }
 
   boolean isTold() {
@@ -167,7 +180,6 @@ final class FollowedPartition {
       failures = 0;
       told = false;
     } catch (ApiException e) {
-      // One of the two nodes may not know the newest leadership yet. The next image ends that.
       pause(e, nowNanos);
     } catch (IOException e) {
       LOG.error("Records of {} cannot be written: its data directory has failed", id(), e);
@@ -177,10 +189,12 @@ final class FollowedPartition {
 
   private void pause(Exception reason, long nowNanos) {
     failure = String.valueOf(reason.getMessage());
-    replica.replication().noteFetchError(Optional.of(failure));
     if (failures == 0) {
       badSinceNanos = nowNanos;
     }
+    boolean isExpected =
+        IMAGES_DIFFER.contains(Errors.forException(reason)) && !hasLastingFailure(nowNanos);
+    replica.replication().noteFetchError(isExpected ? Optional.empty() : Optional.of(failure));
     notBeforeNanos = nowNanos + (FIRST_PAUSE_NANOS << Math.min(failures++, MOST_DOUBLINGS));
   }
 

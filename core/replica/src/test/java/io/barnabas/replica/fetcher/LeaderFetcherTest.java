@@ -2,193 +2,31 @@ package io.barnabas.replica.fetcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.log.LogDirectories;
-import io.barnabas.log.LogDirectory;
 import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
-import io.barnabas.metadata.PartitionImage;
-import io.barnabas.replica.FetchSpec;
-import io.barnabas.replica.ReadLimit;
-import io.barnabas.replica.link.DirectoryReporter;
 import io.barnabas.replica.link.LeaderConnector;
 import io.barnabas.replica.link.LeaderConnector.FetchOrder;
 import io.barnabas.replica.link.LeaderConnector.Fetched;
 import io.barnabas.replica.link.LeaderConnector.Wanted;
-import io.barnabas.replica.link.LogEnds;
-import io.barnabas.replica.link.ReplicaLinks;
-import io.barnabas.replica.manager.Replicas;
-import io.barnabas.replica.throttle.ThrottleSettings;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.DiskOperation;
-import io.barnabas.world.simulated.RunEnd;
-import io.barnabas.world.simulated.SimulatedWorld;
-import io.barnabas.world.simulated.SimulationOptions;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
-/** A follower's requests to its leader, round by round, and its log lines about failures. */
-public class LeaderFetcherTest {
-  private static final Uuid TOPIC = new Uuid(1, 1);
-  private static final int PARTITIONS = 20;
-  private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
-  private static final long SECOND_NANOS = 1_000_000_000;
-
-  private final SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
-  private final ScriptedLine line = new ScriptedLine();
-
-  private interface Body {
-    void run(Replicas replicas, ClusterImage image) throws Exception;
-  }
-
-  /** Runs a test in which node 1 follows node 2 in all partitions and has asked for all of them. */
-  private void run(Body body) {
-    run(
-        leader -> line,
-        (replicas, image) -> {
-          awaitAllWanted();
-          // With consumers, its requests show the high watermark that it knows.
-          for (int i = 0; i < PARTITIONS; i++) {
-            consume(replicas, i);
-          }
-          world.threads().sleep(SECOND_NANOS);
-          afterAnswer();
-          body.run(replicas, image);
-        });
-  }
-
-  private void awaitAllWanted() {
-    while (wanted().size() < PARTITIONS) {
-      line.respond(List.of());
-      world.threads().sleep(SECOND_NANOS / 100);
-    }
-  }
-
-  private static void consume(Replicas replicas, int partition) {
-    FetchSpec spec =
-        new FetchSpec(
-            0,
-            1,
-            true,
-            OptionalInt.empty(),
-            OptionalInt.empty(),
-            ReadLimit.HIGH_WATERMARK,
-            false,
-            -1);
-    replicas.require(TOPIC, partition).read(spec).close();
-  }
-
-  private void run(LeaderConnector leaders, Body body) {
-    RunEnd end =
-        world.run(
-            () -> {
-              ReplicaLinks links =
-                  new ReplicaLinks(
-                      Optional.empty(),
-                      leaders,
-                      (epoch, proposals) -> new CompletableFuture<>(),
-                      DirectoryReporter.none(),
-                      LogEnds.none(),
-                      30_000,
-                      500,
-                      ThrottleSettings.none());
-              try (LogDirectory directory =
-                      LogDirectory.open(world, Path.of("/data"), LogDirectoryOptions.defaults());
-                  Replicas replicas =
-                      new Replicas(
-                          world, LogDirectories.of(directory), 1, image -> Map.of(), links)) {
-                ClusterImage image = image();
-                replicas.reconcile(image).join();
-                body.run(replicas, image);
-              }
-            });
-    assertThat(end).isEqualTo(RunEnd.FINISHED);
-  }
-
-  private static ClusterImage image() {
-    List<MetadataRecord> facts = new ArrayList<>();
-    facts.add(new MetadataRecord.TopicCreated("t", TOPIC));
-    for (int i = 0; i < PARTITIONS; i++) {
-      facts.add(new MetadataRecord.PartitionAdded(TOPIC, i, ledBy(2, 0)));
-    }
-    return ClusterImage.empty("c").apply(facts);
-  }
-
-  private static PartitionImage ledBy(int leader, int epoch) {
-    return new PartitionImage(List.of(2, 1), List.of(2, 1), leader, epoch, epoch);
-  }
-
-  private static TopicIdPartition id(int partition) {
-    return new TopicIdPartition(TOPIC, partition, "t");
-  }
-
-  /** The partitions that the follower has asked for and still wants. */
-  private List<TopicIdPartition> wanted() {
-    return wanted(line);
-  }
-
-  private static List<TopicIdPartition> wanted(ScriptedLine line) {
-    List<TopicIdPartition> all = new ArrayList<>();
-    for (FetchOrder order : line.orders()) {
-      all.removeAll(order.unwanted());
-      order.changed().stream().map(Wanted::id).filter(id -> !all.contains(id)).forEach(all::add);
-    }
-    return all;
-  }
-
-  /** Answers, and returns the follower's next request. */
-  private FetchOrder afterAnswer(Fetched... answer) {
-    int before = line.orders().size();
-    line.respond(List.of(answer));
-    for (int i = 0; i < 1_000 && line.orders().size() == before; i++) {
-      world.threads().sleep(SECOND_NANOS / 1_000);
-    }
-    assertThat(line.orders()).hasSize(before + 1);
-    return line.orders().getLast();
-  }
-
-  /**
-   * As {@link #afterAnswer}, after the follower had time to write the start offsets of its logs.
-   */
-  private FetchOrder afterCheckpoint(Fetched... answer) {
-    afterAnswer(answer);
-    world.threads().sleep(SECOND_NANOS);
-    return afterAnswer();
-  }
-
-  private static Fetched record(int partition, long offset) {
-    return record(partition, offset, 0);
-  }
-
-  private static Fetched record(int partition, long offset, int epoch) {
-    ByteBuffer batch =
-        MemoryRecords.withRecords(offset, Compression.NONE, epoch, new SimpleRecord(new byte[1]))
-            .buffer();
-    return new Fetched(id(partition), Errors.NONE, batch, offset + 1, 0, Optional.empty(), -1);
-  }
-
-  private static Fetched failure(int partition) {
-    return new Fetched(
-        id(partition), Errors.UNKNOWN_TOPIC_ID, NOTHING, -1, -1, Optional.empty(), -1);
-  }
-
+/** A follower's requests to its leader, round by round. */
+public class LeaderFetcherTest extends FollowerFixture {
   @Test
   void withoutConsumersTheFollowerAsksForTheHighWatermarkByAShortWait() {
     run(
@@ -440,53 +278,5 @@ public class LeaderFetcherTest {
               .extracting(Wanted::id)
               .containsExactly(id(4));
         });
-  }
-
-  @Test
-  void whatFailsIsLeftOutForAWhile() {
-    run(
-        (replicas, image) -> {
-          FetchOrder without = afterAnswer(failure(3), failure(8));
-          assertThat(without.unwanted()).containsExactly(id(3), id(8));
-          assertThat(without.changed()).isEmpty();
-          assertThat(without.maxWaitMs()).isLessThan(100);
-          world.threads().sleep(SECOND_NANOS / 10);
-          assertThat(afterAnswer().changed())
-              .extracting(Wanted::id)
-              .containsExactlyInAnyOrder(id(3), id(8));
-          assertThat(wanted()).hasSize(PARTITIONS);
-        });
-  }
-
-  @Test
-  void failuresAreToldWhenTheyLastAndAllAtOnce() {
-    run(
-        (replicas, image) -> {
-          FetchFailureLog failureLog = new FetchFailureLog(2);
-          FollowedPartition first = followed(replicas, 1);
-          FollowedPartition second = followed(replicas, 2);
-          FollowedPartition gone = followed(replicas, 3);
-          FollowedPartition recovered = followed(replicas, 4);
-          for (FollowedPartition each : List.of(first, second, gone, recovered)) {
-            each.take(failure(each.id().partition()), 0);
-            failureLog.note(each);
-          }
-          recovered.take(record(4, 0), SECOND_NANOS);
-          failureLog.note(recovered);
-          assertThat(failureLog.lasting(each -> true, SECOND_NANOS)).isEmpty();
-          assertThat(failureLog.lasting(each -> !each.equals(gone), 6 * SECOND_NANOS))
-              .hasValueSatisfying(
-                  text ->
-                      assertThat(text)
-                          .startsWith("2 partitions of node 2 cannot be followed, such as ")
-                          .contains("t-1: "));
-          first.take(failure(1), 7 * SECOND_NANOS);
-          failureLog.note(first);
-          assertThat(failureLog.lasting(each -> true, 60 * SECOND_NANOS)).as("once").isEmpty();
-        });
-  }
-
-  private static FollowedPartition followed(Replicas replicas, int partition) {
-    return new FollowedPartition(replicas.require(new TopicPartition("t", partition)), 0, 0);
   }
 }

@@ -9,7 +9,8 @@ import java.util.OptionalLong;
  * An open replica, as its own node knows it.
  *
  * @param isThrottled whether a replication quota applies to its fetches
- * @param fetchError why the leader's last response to this follower could not be used
+ * @param fetchError why the leader's last response to this follower could not be used. An error
+ *     that an election explains is reported only if it lasts
  * @param followers empty unless it leads
  */
 public record ReplicaReport(
