@@ -51,8 +51,12 @@ final class FollowerSession {
     next = FetchMetadata.INITIAL;
   }
 
-  /** The request for an order that {@link WantedPartitions} has already taken. */
-  FetchRequestData request(FetchOrder order) {
+  /**
+   * The request for an order that {@link WantedPartitions} has already taken.
+   *
+   * @param sharers how many sessions share the limit for the records in a response
+   */
+  FetchRequestData request(FetchOrder order, int sharers) {
     Map<Uuid, FetchTopic> topics = new LinkedHashMap<>();
     for (Wanted each : next.isFull() ? wanted.all() : order.changed()) {
       topics
@@ -72,7 +76,7 @@ final class FollowerSession {
             new ReplicaState().setReplicaId(nodeId).setReplicaEpoch(order.brokerEpoch()))
         .setMaxWaitMs(order.maxWaitMs())
         .setMinBytes(bounds.minBytes())
-        .setMaxBytes(bounds.maxBytes())
+        .setMaxBytes(bounds.maxBytes() / sharers)
         .setSessionId(next.sessionId())
         .setSessionEpoch(next.epoch())
         .setTopics(List.copyOf(topics.values()))

@@ -10,8 +10,10 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -43,15 +45,24 @@ final class LeaderConnection implements LeaderConnector.Line {
   private final WantedPartitions wanted = new WantedPartitions();
   private final FollowerSession session;
 
+  /**
+   * The open connections to this leader. They share the limit for a response, because their buffers
+   * are outside the budgets for requests.
+   */
+  private final Set<LeaderConnection> open;
+
   LeaderConnection(
       World world,
       String purpose,
       int nodeId,
       Supplier<Optional<InetSocketAddress>> endpoint,
-      PeerFetch.Bounds bounds) {
+      PeerFetch.Bounds bounds,
+      Set<LeaderConnection> open) {
     this.endpoint = endpoint;
     line = new PeerLine(world, purpose, LIMITS);
     session = new FollowerSession(nodeId, bounds, wanted);
+    this.open = open;
+    open.add(this);
   }
 
   @Override
@@ -60,9 +71,9 @@ final class LeaderConnection implements LeaderConnector.Line {
     boolean answered = false;
     try {
       InetSocketAddress to = address();
+      FetchRequestData request = session.request(order, Math.max(1, open.size()));
       FetchResponseData answer =
-          (FetchResponseData)
-              line.ask(to, ApiKeys.FETCH, VERSION, session.request(order), order.maxWaitMs());
+          (FetchResponseData) line.ask(to, ApiKeys.FETCH, VERSION, request, order.maxWaitMs());
       List<Fetched> fetched = take(answer);
       answered = true;
       return fetched;
@@ -105,6 +116,7 @@ final class LeaderConnection implements LeaderConnector.Line {
 
   @Override
   public void close() {
+    open.remove(this);
     line.close();
   }
 }

@@ -7,7 +7,10 @@ import io.barnabas.records.fetch.FetchLimits;
 import io.barnabas.replica.link.LeaderConnector;
 import io.barnabas.world.World;
 import java.net.InetSocketAddress;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
@@ -41,6 +44,7 @@ public final class PeerFetch implements LeaderConnector {
   private final String peerListener;
   private final Bounds bounds;
   private final ToIntFunction<ClusterImage> leastLines;
+  private final Map<Integer, Set<LeaderConnection>> openByLeader = new ConcurrentHashMap<>();
 
   /**
    * Opens no connection yet.
@@ -65,11 +69,10 @@ public final class PeerFetch implements LeaderConnector {
 
   @Override
   public Line line(int leader) {
-    // Each line has a buffer for its responses, outside the budgets for requests.
-    Bounds share =
-        new Bounds(bounds.minBytes, bounds.maxBytes / linesPerLeader(), bounds.partitionMaxBytes);
+    Set<LeaderConnection> open =
+        openByLeader.computeIfAbsent(leader, _ -> ConcurrentHashMap.newKeySet());
     return new LeaderConnection(
-        world, "barnabas-follow-" + leader, nodeId, () -> address(leader), share);
+        world, "barnabas-follow-" + leader, nodeId, () -> address(leader), bounds, open);
   }
 
   /**

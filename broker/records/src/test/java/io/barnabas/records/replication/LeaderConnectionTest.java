@@ -13,10 +13,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -32,55 +36,94 @@ class LeaderConnectionTest {
   /** As long as a reply with a batch that only a raised socket.request.max.bytes allows. */
   private static final int LONG_MIB = 150;
 
+  private static final FetchOrder ORDER = new FetchOrder(1, List.of(), List.of(), 500);
+
+  private final SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+  private final Set<LeaderConnection> open = new HashSet<>();
+  private final List<Integer> askedMiB = new ArrayList<>();
+
   @Test
   void anAnswerMayBeAsLongAsTheLongestBatch() {
-    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
         world.run(
             () -> {
-              SimulatedMachine leader = world.machine("n2");
-              Listener listener = leader.network().listen(new InetSocketAddress(PORT));
-              leader.threads().startVirtual("leader", () -> answer(listener));
-              InetSocketAddress address = InetSocketAddress.createUnresolved(leader.name(), PORT);
-              LeaderConnection line =
-                  new LeaderConnection(
-                      world, "test", 1, () -> Optional.of(address), PeerFetch.Bounds.DEFAULTS);
-              assertThat(line.fetch(new FetchOrder(1, List.of(), List.of(), 500))).isEmpty();
+              startLeader(1, LONG_MIB);
+              LeaderConnection line = line();
+              assertThat(line.fetch(ORDER)).isEmpty();
               line.close();
             });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
-  /** Answers with an empty message and very many further bytes, which the parser ignores. */
-  private static void answer(Listener listener) {
+  @Test
+  void theOpenConnectionsToALeaderShareTheResponseLimit() {
+    RunEnd end =
+        world.run(
+            () -> {
+              startLeader(3, 1);
+              LeaderConnection first = line();
+              assertThat(first.fetch(ORDER)).isEmpty();
+              LeaderConnection second = line();
+              assertThat(first.fetch(ORDER)).isEmpty();
+              second.close();
+              assertThat(first.fetch(ORDER)).isEmpty();
+              first.close();
+            });
+    assertThat(end).isEqualTo(RunEnd.FINISHED);
+    assertThat(askedMiB).containsExactly(10, 5, 10);
+  }
+
+  private LeaderConnection line() {
+    InetSocketAddress address = InetSocketAddress.createUnresolved("n2", PORT);
+    return new LeaderConnection(
+        world, "test", 1, () -> Optional.of(address), PeerFetch.Bounds.DEFAULTS, open);
+  }
+
+  private void startLeader(int fetches, int replyMiB) throws IOException {
+    SimulatedMachine leader = world.machine("n2");
+    Listener listener = leader.network().listen(new InetSocketAddress(PORT));
+    leader.threads().startVirtual("leader", () -> serve(listener, fetches, replyMiB));
+  }
+
+  private void serve(Listener listener, int fetches, int replyMiB) {
     try (Connection connection = listener.accept()) {
-      sayVersions(connection, request(connection));
-      RequestHeader header = request(connection);
-      ByteBuffer reply = ByteBuffer.allocate(MIB).putInt(LONG_MIB * MIB - Integer.BYTES);
-      short headVersion = ApiKeys.FETCH.responseHeaderVersion(header.apiVersion());
-      ByteBufferAccessor out = new ByteBufferAccessor(reply);
-      ObjectSerializationCache cache = new ObjectSerializationCache();
-      ResponseHeader head = new ResponseHeader(header.correlationId(), headVersion);
-      head.data().size(cache, headVersion);
-      head.data().write(out, cache, headVersion);
-      FetchResponseData nothing = new FetchResponseData();
-      nothing.size(cache, header.apiVersion());
-      nothing.write(out, cache, header.apiVersion());
-      connection.write(reply.clear());
-      for (int i = 1; i < LONG_MIB; i++) {
-        connection.write(ByteBuffer.allocate(MIB));
+      sayVersions(connection, RequestHeader.parse(request(connection)));
+      for (int i = 0; i < fetches; i++) {
+        answer(connection, replyMiB);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private static RequestHeader request(Connection connection) throws IOException {
+  /** Answers with an empty message and very many further bytes, which the parser ignores. */
+  private void answer(Connection connection, int replyMiB) throws IOException {
+    ByteBuffer frame = request(connection);
+    RequestHeader header = RequestHeader.parse(frame);
+    askedMiB.add(
+        new FetchRequestData(new ByteBufferAccessor(frame), header.apiVersion()).maxBytes() / MIB);
+    ByteBuffer reply = ByteBuffer.allocate(MIB).putInt(replyMiB * MIB - Integer.BYTES);
+    short headVersion = ApiKeys.FETCH.responseHeaderVersion(header.apiVersion());
+    ByteBufferAccessor out = new ByteBufferAccessor(reply);
+    ObjectSerializationCache cache = new ObjectSerializationCache();
+    ResponseHeader head = new ResponseHeader(header.correlationId(), headVersion);
+    head.data().size(cache, headVersion);
+    head.data().write(out, cache, headVersion);
+    FetchResponseData nothing = new FetchResponseData();
+    nothing.size(cache, header.apiVersion());
+    nothing.write(out, cache, header.apiVersion());
+    connection.write(reply.clear());
+    for (int i = 1; i < replyMiB; i++) {
+      connection.write(ByteBuffer.allocate(MIB));
+    }
+  }
+
+  private static ByteBuffer request(Connection connection) throws IOException {
     ByteBuffer length = ByteBuffer.allocate(Integer.BYTES);
     fill(connection, length);
     ByteBuffer frame = ByteBuffer.allocate(length.getInt());
     fill(connection, frame);
-    return RequestHeader.parse(frame);
+    return frame;
   }
 
   private static void sayVersions(Connection connection, RequestHeader header) throws IOException {
