@@ -82,10 +82,13 @@ final class RehearseCommand implements Callable<Integer> {
       }
       System.out.println(ForegroundNode.readyLine(node, settings));
       RehearsedClients clients = new RehearsedClients(bootstrap(node), directory);
-      boolean isWell = kind == Kind.NODE ? clients.useNodeFromOutside() : clients.useNode();
-      if (kind == Kind.COMMANDS) {
-        isWell &= clients.useJson();
-      } else {
+      boolean isWell =
+          switch (kind) {
+            case NODE -> clients.useNodeFromOutside();
+            case COMMANDS -> clients.useNode() && clients.useJson();
+            case SEVERAL -> clients.useNode() && clients.useManyPartitions();
+          };
+      if (kind != Kind.COMMANDS) {
         scrape(started.console().address().orElseThrow());
         copy(data, directory.resolve("crashed"));
       }

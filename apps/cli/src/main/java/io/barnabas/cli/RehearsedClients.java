@@ -29,7 +29,8 @@ record RehearsedClients(String bootstrap, Path directory) {
   /** The entry of the process of {@link #useNodeFromOutside}. */
   static void main(String[] arguments) throws IOException {
     Locale.setDefault(Locale.ROOT);
-    boolean isWell = new RehearsedClients(arguments[0], Path.of(arguments[1])).useNode();
+    RehearsedClients clients = new RehearsedClients(arguments[0], Path.of(arguments[1]));
+    boolean isWell = clients.useNode() && clients.useManyPartitions();
     Runtime.getRuntime().exit(isWell ? 0 : 1);
   }
 
@@ -66,7 +67,6 @@ record RehearsedClients(String bootstrap, Path directory) {
     return process.start().waitFor() == 0;
   }
 
-  /** The last command leaves records in the journal. */
   boolean useNode() throws IOException {
     String lines = lines();
     String topic = NODE_TOPIC;
@@ -84,9 +84,14 @@ record RehearsedClients(String bootstrap, Path directory) {
         List.of("cluster", "disks"),
         List.of("topics", "create", "deleted"),
         List.of("topics", "delete", "deleted"),
-        List.of("produce", topic, lines),
+        List.of("produce", topic, lines));
+  }
+
+  /** Only for the caches of nodes: leaves records of many partitions in the journal. */
+  boolean useManyPartitions() throws IOException {
+    return run(
         List.of("topics", "create", "wide", "-p", Integer.toString(MANY_PARTITIONS)),
-        List.of("produce", "wide", lines, "-k", ":"));
+        List.of("produce", "wide", lines(), "-k", ":"));
   }
 
   /** Only for the cache of the commands: an idle node must not pay for these classes. */

@@ -210,6 +210,16 @@ class LauncherTest {
   }
 
   @Test
+  void otherOptionsAreNoCollectorAndTheOperatorsPauseGoalStays() throws Exception {
+    machine(64, "max", "max");
+    String given = "-XX:+UseContainerSupport -XX:+DisableExplicitGC -XX:MaxGCPauseMillis=200";
+
+    assertThat(nodeOptions(32, Map.of("JAVA_TOOL_OPTIONS", given)))
+        .contains("-XX:+UseG1GC")
+        .doesNotContain("MaxGCPauseMillis");
+  }
+
+  @Test
   void aBuildThatFailsSaysWhy() throws Exception {
     Files.writeString(directory.resolve("broken"), "");
     Result result = run(Map.of(), "start");
