@@ -73,9 +73,12 @@ public final class ControllerEndpoints {
 
   /** The unresolved address of the endpoint with this listener name. */
   public static Optional<InetSocketAddress> address(List<Endpoint> endpoints, String listener) {
-    return endpoints.stream()
-        .filter(each -> each.listener().equals(listener))
-        .findFirst()
-        .map(each -> InetSocketAddress.createUnresolved(each.host(), each.port()));
+    // Not a stream, because followers call this for every fetch.
+    for (Endpoint each : endpoints) {
+      if (each.listener().equals(listener)) {
+        return Optional.of(InetSocketAddress.createUnresolved(each.host(), each.port()));
+      }
+    }
+    return Optional.empty();
   }
 }

@@ -4,19 +4,21 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /** The listeners of a replica. Thread-safe. */
 final class ReplicaListeners {
   private record Listener(Runnable action, boolean ofAppends) {}
 
+  private record Snapshot(List<Runnable> all, List<Runnable> ofAppends) {}
+
   private final ReentrantLock lock = new ReentrantLock();
   private final Map<Long, Listener> listeners = new LinkedHashMap<>();
   private long next;
 
-  /** Counted, so that an append without such listeners costs nothing. */
-  private final AtomicInteger ofAppends = new AtomicInteger();
+  /** Null after a change. Fetch sessions keep their listeners, so most calls need no copy. */
+  private volatile @Nullable Snapshot snapshot;
 
   /**
    * Adds a listener.
@@ -24,58 +26,56 @@ final class ReplicaListeners {
    * @param appends whether to call it for appends too
    */
   Registration add(Runnable action, boolean appends) {
-    Listener listener = new Listener(action, appends);
-    long number;
     lock.lock();
     try {
-      number = next++;
-      listeners.put(number, listener);
-      count(listener, 1);
-    } finally {
-      lock.unlock();
-    }
-    return () -> remove(number, listener);
-  }
-
-  private void remove(long number, Listener listener) {
-    lock.lock();
-    try {
-      if (listeners.remove(number, listener)) {
-        count(listener, -1);
-      }
+      long number = next++;
+      listeners.put(number, new Listener(action, appends));
+      snapshot = null;
+      return () -> remove(number);
     } finally {
       lock.unlock();
     }
   }
 
-  private void count(Listener listener, int change) {
-    if (listener.ofAppends) {
-      ofAppends.addAndGet(change);
+  private void remove(long number) {
+    lock.lock();
+    try {
+      listeners.remove(number);
+      snapshot = null;
+    } finally {
+      lock.unlock();
     }
   }
 
   /** All listeners, in the order in which they were added. */
   List<Runnable> all() {
-    lock.lock();
-    try {
-      return listeners.values().stream().map(Listener::action).toList();
-    } finally {
-      lock.unlock();
-    }
+    return snapshot().all();
   }
 
   List<Runnable> ofAppends() {
-    int count = ofAppends.get();
-    if (count == 0) {
-      return List.of();
+    return snapshot().ofAppends();
+  }
+
+  private Snapshot snapshot() {
+    Snapshot known = snapshot;
+    if (known != null) {
+      return known;
     }
-    List<Runnable> found = new ArrayList<>(count);
     lock.lock();
     try {
-      listeners.values().stream().filter(Listener::ofAppends).forEach(l -> found.add(l.action));
+      List<Runnable> all = new ArrayList<>(listeners.size());
+      List<Runnable> ofAppends = new ArrayList<>(0);
+      for (Listener each : listeners.values()) {
+        all.add(each.action);
+        if (each.ofAppends) {
+          ofAppends.add(each.action);
+        }
+      }
+      Snapshot taken = new Snapshot(List.copyOf(all), List.copyOf(ofAppends));
+      snapshot = taken;
+      return taken;
     } finally {
       lock.unlock();
     }
-    return found;
   }
 }

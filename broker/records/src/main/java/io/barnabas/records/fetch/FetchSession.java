@@ -164,7 +164,9 @@ final class FetchSession {
 
   /** Applies a request's changes. The next request must have the next epoch. */
   void update(Collection<FetchedPartition> asked, Collection<FetchedPartition.Key> forgotten) {
+    List<FetchedPartition.Key> keys = new ArrayList<>(asked.size());
     for (FetchedPartition partition : asked) {
+      keys.add(partition.key());
       FetchedPartition before = partitions.put(partition.key(), partition);
       if (before != null) {
         partition.follows(before);
@@ -172,7 +174,7 @@ final class FetchSession {
         bytes += bytesOf(partition.key());
       }
     }
-    ready.add(asked.stream().map(FetchedPartition::key).toList());
+    ready.add(keys);
     for (FetchedPartition.Key key : forgotten) {
       FetchedPartition before = partitions.remove(key);
       if (before != null) {

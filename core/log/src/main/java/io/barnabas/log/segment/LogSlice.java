@@ -32,7 +32,11 @@ public final class LogSlice implements AutoCloseable {
     this.held = List.copyOf(held);
     this.cut = cut;
     this.aborted = aborted;
-    sizeBytes = regions.stream().mapToInt(FileRegion::length).sum();
+    int bytes = 0;
+    for (FileRegion region : regions) {
+      bytes += region.length();
+    }
+    sizeBytes = bytes;
   }
 
   /** The same batches with their aborted transactions. The result takes the open files over. */
