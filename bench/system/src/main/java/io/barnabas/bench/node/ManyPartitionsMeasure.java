@@ -52,6 +52,9 @@ public final class ManyPartitionsMeasure implements NodeMeasure {
     trial.add(kind + "more memory (RSS) for each, KiB", grownKiB / (topics * PER_TOPIC));
     int opened = ProcessUsage.openFiles(trial.broker().pid()) - filesBefore;
     trial.add(kind + "more open files when idle", opened);
+    double cpuBeforeSeconds = ProcessUsage.of(trial.broker().pid()).cpuSeconds();
+    double cpuSeconds = idle(trial).cpuSeconds() - cpuBeforeSeconds;
+    trial.add(kind + "CPU when idle, % of a processor", 100 * cpuSeconds / IDLE_SECONDS);
     restarts(trial, topics, kind);
     double few = perSecond(trial, "few", FEW, kind);
     trial.add(kind + "written to 1000 at once / to 6", perSecond(trial, "many-0", 0, kind) / few);
