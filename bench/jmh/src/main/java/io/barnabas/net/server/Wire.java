@@ -9,7 +9,7 @@ import java.util.List;
 
 /** What a connection's pieces need around them, with nobody at the other end. */
 final class Wire {
-  final ResponseWriter writer = new ResponseWriter(new Sink(), new SlabPool());
+  final ResponseWriter writer = new ResponseWriter(new Sink(), new SlabPool(/* processors= */ 2));
   final ResponseQueue queue;
   final Session session;
 

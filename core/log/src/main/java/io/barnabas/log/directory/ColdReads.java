@@ -22,9 +22,10 @@ import org.jspecify.annotations.Nullable;
  * would stop all other requests. Thread-safe.
  */
 public final class ColdReads {
-  /** Enough to keep a disk busy and leave it time for writes. */
-  private static final int MAX_THREADS = 4;
+  /** Enough to keep a small machine's disk busy and leave it time for writes. */
+  private static final int LEAST_THREAD_LIMIT = 4;
 
+  private static final int MOST_THREADS = 32;
   private static final int BUFFER_BYTES = 128 * 1024;
 
   /** Finds the batches to read. May wait for the disk. */
@@ -35,6 +36,7 @@ public final class ColdReads {
   private record Task(Search search, CompletableFuture<LogSlice> result) {}
 
   private final World world;
+  private final int threadLimit;
   private final Monitor monitor;
 
   // Under the monitor.
@@ -45,6 +47,7 @@ public final class ColdReads {
 
   ColdReads(World world) {
     this.world = world;
+    threadLimit = Math.clamp(world.threads().processors(), LEAST_THREAD_LIMIT, MOST_THREADS);
     monitor = world.threads().newMonitor();
   }
 
@@ -90,7 +93,7 @@ public final class ColdReads {
       // The queue is bounded: each task has a thread that waits for it, and their number is
       // bounded.
       waiting.add(task);
-      if (waiting.size() > idle && threads.size() < MAX_THREADS) {
+      if (waiting.size() > idle && threads.size() < threadLimit) {
         String name = "barnabas-cold-reads-" + threads.size();
         threads.add(world.threads().startPlatform(name, this::run));
       } else {

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
 
@@ -36,6 +37,7 @@ public final class DirectoryServices {
   private final Journal journal;
   private final Housekeeper housekeeper;
   private final DiskSpaceGuard room;
+  private final AtomicBoolean isCheckpointDue = new AtomicBoolean();
   private volatile LogDirectoryOptions options;
   private volatile Optional<CorruptionListener> corruptionListener = Optional.empty();
 
@@ -187,6 +189,18 @@ public final class DirectoryServices {
   public void checkpoint() throws IOException {
     checkNotFailed();
     reserve.write(() -> files.bounds().write(open));
+  }
+
+  /** Has the housekeeper {@link #checkpoint}, once for all calls until it begins. */
+  public void checkpointSoon() {
+    if (isCheckpointDue.compareAndSet(false, true)) {
+      later(
+          0,
+          () -> {
+            isCheckpointDue.set(false);
+            checkpoint();
+          });
+    }
   }
 
   /**

@@ -16,7 +16,11 @@ import org.jspecify.annotations.Nullable;
  * together durable together.
  */
 public final class Flusher {
-  private static final int MAX_THREADS = 8;
+  /** An fsync mostly waits, and a larger machine has a disk that takes more of them at once. */
+  private static final int THREADS_PER_PROCESSOR = 4;
+
+  private static final int LEAST_THREAD_LIMIT = 8;
+  private static final int MOST_THREADS = 64;
 
   /** One background thread fsyncs up to this many waiting logs in turn. */
   private static final int FEW_LOGS = 8;
@@ -44,6 +48,7 @@ public final class Flusher {
   private final World world;
   private final String name;
   private final int mostInTurn;
+  private final int threadLimit;
   private final Monitor monitor;
   private final Deque<Flushable> queue = new ArrayDeque<>();
   private final List<WorldThread> threads = new ArrayList<>();
@@ -55,6 +60,11 @@ public final class Flusher {
     this.world = world;
     this.name = name;
     this.mostInTurn = mostInTurn;
+    threadLimit =
+        Math.clamp(
+            (long) THREADS_PER_PROCESSOR * world.threads().processors(),
+            LEAST_THREAD_LIMIT,
+            MOST_THREADS);
     monitor = world.threads().newMonitor();
   }
 
@@ -95,7 +105,7 @@ public final class Flusher {
       if (!mayBegin()) {
         return;
       }
-      if (queue.size() > idle && threads.size() < MAX_THREADS && !stopped) {
+      if (queue.size() > idle && threads.size() < threadLimit && !stopped) {
         threads.add(world.threads().startPlatform(name + "-" + threads.size(), this::run));
       } else {
         monitor.signal();

@@ -180,7 +180,7 @@ public final class LogMaintenance {
           0,
           () -> {
             lifecycle.attempt(this::makeRecoverable);
-            log.directory.checkpoint();
+            log.directory.checkpointSoon();
           });
     }
   }

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.world.World;
 import io.barnabas.world.simulated.RunEnd;
+import io.barnabas.world.simulated.SimulatedMachine;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FlusherTest {
   private final SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
@@ -64,5 +67,14 @@ class FlusherTest {
   @Test
   void manyForcesInTheBackgroundRunSideBySide() {
     assertThat(mostForcesAtATime(Flusher::inBackground, 100)).isEqualTo(8);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 8", "8, 32", "128, 64"})
+  void aLargerMachineFsyncsMoreLogsAtOnce(int processors, int fsyncs) {
+    SimulatedMachine machine = world.machine("n1");
+    machine.setProcessors(processors);
+
+    assertThat(mostForcesAtATime(_ -> Flusher.awaited(machine), 100)).isEqualTo(fsyncs);
   }
 }

@@ -2,6 +2,8 @@ package io.barnabas.net.memory;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
@@ -18,15 +20,23 @@ public final class SlabPool {
   };
 
   private static final int GRANULE = 64 * 1024;
-  private static final long MAX_SPARE_BYTES = 4L * 1024 * 1024;
+
+  /** Freeing a slab stops all threads briefly, so there are spares for all that run at a time. */
+  private static final long SPARE_BYTES_PER_PROCESSOR = 2L << 20;
+
+  private static final int LEAST_PROCESSORS = 2;
+  private static final int MOST_PROCESSORS = 16;
 
   private final ReentrantLock lock = new ReentrantLock();
   private final List<Deque<Slab>> spare = new ArrayList<>();
+  private final long maxSpareBytes;
   private long spareBytes;
   private long usedBytes;
   private boolean closed;
 
-  public SlabPool() {
+  public SlabPool(int processors) {
+    maxSpareBytes =
+        SPARE_BYTES_PER_PROCESSOR * Math.clamp(processors, LEAST_PROCESSORS, MOST_PROCESSORS);
     for (int i = 0; i < CAPACITIES.length; i++) {
       spare.add(new ArrayDeque<>());
     }
@@ -97,18 +107,36 @@ public final class SlabPool {
   public void give(Slab slab) {
     int capacity = slab.capacity();
     int index = indexOf(capacity);
+    List<Slab> surplus;
     lock.lock();
     try {
       usedBytes -= capacity;
-      if (!closed && index < CAPACITIES.length && spareBytes + capacity <= MAX_SPARE_BYTES) {
-        spareBytes += capacity;
-        spare.get(index).addLast(slab);
-        return;
-      }
+      surplus = closed || index == CAPACITIES.length ? List.of(slab) : keep(slab, index);
     } finally {
       lock.unlock();
     }
-    slab.free();
+    surplus.forEach(Slab::free);
+  }
+
+  /**
+   * Returns the slabs that make way. They are of the size that has the most bytes, so that the
+   * spares of an earlier load cannot keep all others out.
+   */
+  private List<Slab> keep(Slab slab, int index) {
+    spare.get(index).addLast(slab);
+    spareBytes += slab.capacity();
+    List<Slab> surplus = new ArrayList<>(0);
+    while (spareBytes > maxSpareBytes) {
+      Slab oldest =
+          Collections.max(spare, Comparator.comparingLong(SlabPool::bytesOf)).removeFirst();
+      spareBytes -= oldest.capacity();
+      surplus.add(oldest);
+    }
+    return surplus;
+  }
+
+  private static long bytesOf(Deque<Slab> slabs) {
+    return slabs.isEmpty() ? 0 : (long) slabs.size() * slabs.getFirst().capacity();
   }
 
   public long usedBytes() {

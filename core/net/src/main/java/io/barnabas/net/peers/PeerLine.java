@@ -31,6 +31,9 @@ public final class PeerLine implements AutoCloseable {
    */
   private static final int MAX_SPARE_BYTES = 2 << 20;
 
+  /** Beyond that, the buffer grows in such steps. */
+  private static final long GROWTH_BYTES = 1 << 20;
+
   /** A larger buffer is kept for this long after the last reply that needed it. */
   private static final long KEEP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -241,8 +244,7 @@ public final class PeerLine implements AutoCloseable {
       throw new IOException("a response to no request, or not to the last");
     }
     if (bytes.capacity() < end) {
-      int capacity = end <= MAX_SPARE_BYTES ? 2 * end : end;
-      bytes = ByteBuffer.allocateDirect(capacity).put(bytes.flip());
+      bytes = ByteBuffer.allocateDirect(capacityFor(end)).put(bytes.flip());
       memory = bytes;
     }
     if (end > 2 * MAX_SPARE_BYTES) {
@@ -253,6 +255,13 @@ public final class PeerLine implements AutoCloseable {
       throw new IOException("more than the response to " + exchange);
     }
     return bytes.flip().position(HEAD_BYTES);
+  }
+
+  private static int capacityFor(int bytes) {
+    if (bytes <= MAX_SPARE_BYTES) {
+      return 2 * bytes;
+    }
+    return Math.clamp(Math.ceilDiv(bytes, GROWTH_BYTES) * GROWTH_BYTES, 0, Integer.MAX_VALUE);
   }
 
   /**

@@ -67,7 +67,7 @@ public final class ClientServer implements Closeable {
   private final Map<BoundListeners.Bound, ListenerApis> serving = new LinkedHashMap<>();
   private final Monitor monitor;
   private final ServerResources shared;
-  private final SlabPool pool = new SlabPool();
+  private final SlabPool pool;
   private final List<WorldThread> threads = new ArrayList<>();
   private final Map<ClientConnection, ConnectionTimeouts> connections = new LinkedHashMap<>();
 
@@ -94,6 +94,7 @@ public final class ClientServer implements Closeable {
     this.listeners = listeners;
     this.places = places;
     arrivals = new ConnectionThrottle(world, places.ofNodes(), listeners.ofControllers());
+    pool = new SlabPool(world.threads().processors());
     monitor = world.threads().newMonitor();
     shared =
         new ServerResources(

@@ -122,7 +122,7 @@ class PeerLineTest {
           InetSocketAddress peer = FakePeer.start(world.machine("n1"), longOrShort).address();
           for (int second = 0; second < 20; second++) {
             ask(line, peer, second % 5 == 0 ? "long" : "short");
-            assertThat(line.keptBytes()).isGreaterThan(10 * MIB);
+            assertThat(line.keptBytes()).isEqualTo(11 * MIB);
             world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
           }
           for (int second = 0; second < 10; second++) {

@@ -190,6 +190,14 @@ class BurstTest {
         });
   }
 
+  @Test
+  void aBurstOfRequestsWithoutResponsesIsLimitedToo() {
+    inHandler = Call::answerNothing;
+    int most = ResponseQueue.MAX_WAITING;
+
+    assertThat(eventsOf(produces(most + 1))).isEqualTo("P".repeat(most) + "!".repeat(most) + "P!");
+  }
+
   @ParameterizedTest
   @CsvSource({
     // processor load, requests in flight, duration of a round, when the next request is handled

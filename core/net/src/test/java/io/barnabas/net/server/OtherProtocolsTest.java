@@ -21,7 +21,7 @@ class OtherProtocolsTest {
     FrameReader frames =
         new FrameReader(
             new ScriptedConnection(ByteBuffer.wrap(sent)),
-            new RequestMemory(world, new SlabPool(), limits),
+            new RequestMemory(world, new SlabPool(/* processors= */ 2), limits),
             1 << 20,
             () -> {},
             () -> false);

@@ -47,7 +47,7 @@ class ScarceMemoryTest {
   void noMoreIsTakenThanThereIsAndAllGetTheirTurn() {
     for (long seed : Seeds.atLeast(100)) {
       SimulatedWorld world = new SimulatedWorld(seed, SimulationOptions.defaults());
-      SlabPool pool = new SlabPool();
+      SlabPool pool = new SlabPool(/* processors= */ 2);
       RequestMemory memory = new RequestMemory(world, pool, LIMITS);
       Random random = new Random(seed);
       long[] most = new long[1];
@@ -111,7 +111,7 @@ class ScarceMemoryTest {
   @Test
   void whoGivesUpLetsTheNextOneGo() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
-    RequestMemory memory = new RequestMemory(world, new SlabPool(), LIMITS);
+    RequestMemory memory = new RequestMemory(world, new SlabPool(/* processors= */ 2), LIMITS);
     world.run(
         () -> {
           int filled = RequestMemory.LARGE_BYTES;
