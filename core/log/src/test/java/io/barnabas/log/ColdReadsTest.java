@@ -8,6 +8,7 @@ import io.barnabas.log.directory.ColdReads;
 import io.barnabas.log.segment.LogSlice;
 import io.barnabas.world.WorldThread;
 import io.barnabas.world.simulated.RunEnd;
+import io.barnabas.world.simulated.SimulatedMachine;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Old records are read on a few threads of their own, not on the threads that wait for them. */
@@ -29,14 +31,17 @@ class ColdReadsTest {
     assertThat(world.run(body)).isEqualTo(RunEnd.FINISHED);
   }
 
-  @Test
-  void fewThreadsReadForMany() {
+  @ParameterizedTest
+  @CsvSource({"2, 4", "16, 16", "64, 32"})
+  void fewThreadsReadForMany(int processors, int threads) {
+    SimulatedMachine machine = world.machine("n1");
+    machine.setProcessors(processors);
     run(
         () -> {
-          try (LogDirectory logs = open(world)) {
+          try (LogDirectory logs = open(machine)) {
             Set<Thread> readers = ConcurrentHashMap.newKeySet();
             List<WorldThread> waiting = new ArrayList<>();
-            for (int i = 0; i < 20; i++) {
+            for (int i = 0; i < 100; i++) {
               waiting.add(
                   world
                       .threads()
@@ -44,7 +49,7 @@ class ColdReadsTest {
                           "waits-" + i, () -> read(logs.services().coldReads(), readers)));
             }
             waiting.forEach(WorldThread::join);
-            assertThat(readers).hasSize(4);
+            assertThat(readers).hasSize(threads);
           }
         });
   }
@@ -55,7 +60,7 @@ class ColdReadsTest {
           .read(
               () -> {
                 readers.add(Thread.currentThread());
-                world.threads().sleep(1_000_000);
+                world.threads().sleep(100_000_000);
                 return LogSlice.EMPTY;
               },
               false)
