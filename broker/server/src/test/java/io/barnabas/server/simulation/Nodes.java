@@ -369,7 +369,7 @@ final class Nodes {
       quorum.heal(id);
       on(id).disk().crashAtOperation(-1, CrashMode.KEEP_ALL);
       on(id).resume();
-      if (special.equals(TWO_DIRECTORIES)) {
+      if (special.entrySet().containsAll(TWO_DIRECTORIES.entrySet())) {
         // A directory that has failed is used again only after the next start.
         injected(Fault.CRASH, id);
         on(id).crash(CrashMode.KEEP_ALL);

@@ -6,6 +6,8 @@ import io.barnabas.server.simulation.WholeClusterRun.Result;
 import io.barnabas.world.simulated.seeds.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A whole cluster through crashes, lost power, bad disks and networks, paused nodes and jumping
@@ -34,6 +36,13 @@ class WholeClusterSimulationTest {
           .as("faults after a write to a journal")
           .isGreaterThanOrEqualTo(SEEDS.count() / 50);
     }
+  }
+
+  /** In these runs a node's second data directory fails, and only a restart brings it back. */
+  @ParameterizedTest
+  @ValueSource(longs = {729, 1_497})
+  void seedsThatFoundFaults(long seed) {
+    assertThat(WholeClusterRun.run(seed).acknowledged()).isPositive();
   }
 
   @Test
