@@ -1,5 +1,6 @@
 package io.barnabas.console;
 
+import io.barnabas.metadata.settings.GroupSettings;
 import io.barnabas.metadata.settings.TopicSettings;
 import io.barnabas.settings.KafkaOnly;
 import io.barnabas.settings.SettingCatalog;
@@ -42,6 +43,17 @@ final class SettingsDocs {
       node's matching setting, or else the default below.
 
       """;
+  private static final String GROUPS =
+      """
+
+      ## Of a group
+
+      Each group may have its own, even before it exists: `./barnabas groups config set GROUP name=value`. A group without a value of its
+      own uses the node's setting of the same name after `group.`, or else the default below. Node settings such as
+      `group.share.min.session.timeout.ms` narrow the ranges.
+
+      """;
+
   private static final String KAFKAS =
       """
 
@@ -61,7 +73,7 @@ final class SettingsDocs {
       | setting | default | update mode | meaning |
       | --- | --- | --- | --- |
       """;
-  private static final String TOPIC_COLUMNS =
+  private static final String RESOURCE_COLUMNS =
       """
       | setting | default | meaning |
       | --- | --- | --- |
@@ -77,7 +89,9 @@ final class SettingsDocs {
             catalog.definitions(),
             key -> catalog.isChangeable(key.name) ? "cluster-wide | " : "read-only | ")
         + TOPICS
-        + table(TOPIC_COLUMNS, TopicSettings.definitions(), key -> "")
+        + table(RESOURCE_COLUMNS, TopicSettings.definitions(), key -> "")
+        + GROUPS
+        + table(RESOURCE_COLUMNS, GroupSettings.definitions(), key -> "")
         + ofKafkaAlone(catalog.kafkaOnly());
   }
 

@@ -11,6 +11,7 @@ import io.barnabas.settings.Declarations;
 import io.barnabas.settings.Setting;
 import io.barnabas.settings.SettingsException;
 import io.barnabas.settings.SettingsReader;
+import io.barnabas.settings.ShareSettings;
 import io.barnabas.settings.Values;
 import java.util.concurrent.TimeUnit;
 
@@ -126,6 +127,7 @@ public final class GroupCoordinatorSettings {
         consumers.minHeartbeatIntervalMs(),
         consumers.maxHeartbeatIntervalMs(),
         consumers.heartbeatIntervalMs(),
-        StreamsGroupSettings.limits(values).bounds());
+        StreamsGroupSettings.limits(values).bounds(),
+        ShareSettings.bounds(values));
   }
 }

@@ -218,7 +218,7 @@ class NodeSettingsTest {
   void kafkasOwnFileStarts() throws IOException {
     Map<Use, List<String>> sorted = sorted("shipped.properties");
     assertThat(sorted).containsOnlyKeys(Use.IN_USE, Use.WITHOUT_EFFECT);
-    assertThat(sorted.get(Use.WITHOUT_EFFECT)).hasSize(7).contains("num.io.threads");
+    assertThat(sorted.get(Use.WITHOUT_EFFECT)).hasSize(5).contains("num.io.threads");
   }
 
   @Test

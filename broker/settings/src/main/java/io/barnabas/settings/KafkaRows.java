@@ -35,8 +35,6 @@ final class KafkaRows {
       controller.socket.timeout.ms INT 30000 *
       delete.records.purgatory.purge.interval.requests INT 1 *
       early.start.listeners LIST - *
-      errors.deadletterqueue.auto.create.topics.enable BOOLEAN false * live
-      errors.deadletterqueue.topic.name.prefix STRING dlq. * live
       fetch.purgatory.purge.interval.requests INT 1000 *
       follower.fetch.last.tiered.offset.enable BOOLEAN false * live
       group.consumer.assignor.offload.enable BOOLEAN true * live hidden
@@ -50,30 +48,13 @@ final class KafkaRows {
       group.share.assignment.interval.ms INT 1000 0.. live
       group.share.assignor.offload.enable BOOLEAN true * live hidden
       group.share.assignors LIST simple *
-      group.share.delivery.count.limit INT 5 2..10
       group.share.dlq.manager.class.name STRING \
           org.apache.kafka.server.share.dlq.DefaultShareGroupDLQManager * hidden
-      group.share.heartbeat.interval.ms INT 5000 1..
       group.share.initialize.retry.interval.ms INT 30000 1.. hidden
       group.share.max.assignment.interval.ms INT 15000 0..
-      group.share.max.delivery.count.limit INT 10 5..25
-      group.share.max.heartbeat.interval.ms INT 15000 1..
-      group.share.max.partition.max.record.locks INT 4000 2000..10000
-      group.share.max.record.lock.duration.ms INT 60000 30000..3600000
-      group.share.max.session.timeout.ms INT 60000 1..
-      group.share.max.share.sessions INT 2000 1..
-      group.share.max.size INT 200 1..1000
       group.share.min.assignment.interval.ms INT 0 0..
-      group.share.min.delivery.count.limit INT 2 2..5
-      group.share.min.heartbeat.interval.ms INT 5000 1..
-      group.share.min.partition.max.record.locks INT 100 100..2000
-      group.share.min.record.lock.duration.ms INT 15000 1000..30000
-      group.share.min.session.timeout.ms INT 45000 1..
-      group.share.partition.max.record.locks INT 2000 100..10000
       group.share.persister.class.name STRING \
           org.apache.kafka.server.share.persister.DefaultStatePersister * hidden
-      group.share.record.lock.duration.ms INT 30000 1000..3600000
-      group.share.session.timeout.ms INT 45000 1..
       group.streams.acceptable.recovery.lag LONG 10000 0.. hidden
       group.streams.assignor.offload.enable BOOLEAN true * live hidden
       group.streams.assignors LIST sticky *
@@ -194,16 +175,8 @@ final class KafkaRows {
       share.coordinator.append.linger.ms INT -1 -1..
       share.coordinator.cached.buffer.max.bytes INT 1048588 524288.. live
       share.coordinator.cold.partition.snapshot.interval.ms INT 300000 1.. hidden
-      share.coordinator.load.buffer.size INT 5242880 1..
-      share.coordinator.snapshot.update.records.per.snapshot INT 500 0..500
       share.coordinator.state.topic.compression.codec INT 0 *
-      share.coordinator.state.topic.min.isr SHORT 2 1..
-      share.coordinator.state.topic.num.partitions INT 50 1..
-      share.coordinator.state.topic.prune.interval.ms INT 300000 1.. hidden
-      share.coordinator.state.topic.replication.factor SHORT 3 1..
-      share.coordinator.state.topic.segment.bytes INT 104857600 1..
       share.coordinator.threads INT 1 1..
-      share.coordinator.write.timeout.ms INT 5000 1..
       share.fetch.purgatory.purge.interval.requests INT 1000 *
       socket.connection.setup.timeout.max.ms LONG 30000 *
       socket.connection.setup.timeout.ms LONG 10000 *

@@ -60,6 +60,7 @@ public final class SettingCatalog {
             ClusterSettings.ALL,
             DataPaths.ALL,
             NewTopicSettings.ALL,
+            ShareSettings.ALL,
             Declarations.of(features)));
   }
 

@@ -232,10 +232,10 @@ class ConfigRequestsTest {
 
   /** The names, types, values and synonyms of everything that has no value of its own. */
   @ParameterizedTest
-  @CsvSource({"GROUP, 21", "CLIENT_METRICS, 3"})
-  void whatIsNotSet(ConfigResource.Type type, int settings) throws Exception {
+  @CsvSource({"GROUP, 21, 26", "CLIENT_METRICS, 3, 3"})
+  void whatIsNotSet(ConfigResource.Type type, int inKafka, int inBarnabas) throws Exception {
     List<DescribeConfigsResourceResult> all = describe(type, "never-set").configs();
-    assertThat(all).hasSize(settings);
+    assertThat(all).hasSize(subject.isBarnabas() ? inBarnabas : inKafka);
     assertThat(all)
         .allSatisfy(
             setting -> {

@@ -89,6 +89,7 @@ final class ConfigAlteration {
       apply(op, target, after);
     }
     target.validate(after, changed(before, after));
+    ReleaseLevels.checkShareSettings(image, after);
     if (change.resource().type() == ConfigResource.Type.TOPIC) {
       ReleaseLevels.removeNewer(image, after);
     }

@@ -11,6 +11,7 @@ package io.barnabas.metadata.settings;
  * @param maxHeartbeatIntervalMs group.consumer.max.heartbeat.interval.ms
  * @param heartbeatIntervalMs group.consumer.heartbeat.interval.ms
  * @param streams the bounds for the settings of streams groups
+ * @param share the bounds and defaults for the settings of share groups
  */
 public record GroupBounds(
     int minSessionTimeoutMs,
@@ -19,7 +20,8 @@ public record GroupBounds(
     int minHeartbeatIntervalMs,
     int maxHeartbeatIntervalMs,
     int heartbeatIntervalMs,
-    Streams streams) {
+    Streams streams,
+    Share share) {
   /** From the settings group.streams.min.session.timeout.ms, and so on. */
   public record Streams(
       int minSessionTimeoutMs,
@@ -27,6 +29,18 @@ public record GroupBounds(
       int minHeartbeatIntervalMs,
       int maxHeartbeatIntervalMs,
       int maxStandbyReplicas) {}
+
+  /** A broker's default for a setting, and the range for a group's own value. */
+  public record Bounded(int min, int byDefault, int max) {}
+
+  /** From the settings group.share.min.session.timeout.ms, and so on. */
+  public record Share(
+      Bounded sessionTimeoutMs,
+      Bounded heartbeatIntervalMs,
+      Bounded lockDurationMs,
+      Bounded deliveryCountLimit,
+      Bounded maxRecordLocks,
+      int maxBackoffMs) {}
 
   public static final GroupBounds DEFAULTS =
       new GroupBounds(
@@ -36,5 +50,12 @@ public record GroupBounds(
           5_000,
           15_000,
           5_000,
-          new Streams(45_000, 60_000, 5_000, 15_000, 2));
+          new Streams(45_000, 60_000, 5_000, 15_000, 2),
+          new Share(
+              new Bounded(45_000, 45_000, 60_000),
+              new Bounded(5_000, 5_000, 15_000),
+              new Bounded(15_000, 30_000, 60_000),
+              new Bounded(2, 5, 10),
+              new Bounded(100, 2_000, 4_000),
+              60_000));
 }

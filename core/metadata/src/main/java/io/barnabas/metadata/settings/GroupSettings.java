@@ -8,17 +8,13 @@ import static org.apache.kafka.common.config.ConfigDef.Type.INT;
 import static org.apache.kafka.common.config.ConfigDef.Type.LIST;
 import static org.apache.kafka.common.config.ConfigDef.Type.LONG;
 import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
-import static org.apache.kafka.common.config.ConfigDef.ValidString.in;
 
-import java.time.Duration;
-import java.time.format.DateTimeParseException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
-import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 
@@ -27,13 +23,9 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
  * there yet.
  */
 public final class GroupSettings {
-  private static final String NOT_YET = " Stored only: these groups are not served yet.";
   private static final String NO_EFFECT = " Stored only: it changes nothing here.";
-  private static final String BY_DURATION = "by_duration:";
   private static final Range ANY = new Range(Long.MIN_VALUE, Long.MAX_VALUE);
 
-  private static final Range SESSION_MS = new Range(45_000, 60_000);
-  private static final Range HEARTBEAT_MS = new Range(5_000, 15_000);
   private static final Range ASSIGNMENT_MS = new Range(0, 15_000);
 
   private static final String SESSION = "consumer.session.timeout.ms";
@@ -44,21 +36,15 @@ public final class GroupSettings {
    */
   private static final Map<String, Range> RANGES =
       Map.ofEntries(
-          Map.entry("share.session.timeout.ms", SESSION_MS),
-          Map.entry("share.heartbeat.interval.ms", HEARTBEAT_MS),
           Map.entry("consumer.assignment.interval.ms", ASSIGNMENT_MS),
           Map.entry("share.assignment.interval.ms", ASSIGNMENT_MS),
           Map.entry("streams.assignment.interval.ms", ASSIGNMENT_MS),
-          Map.entry("share.record.lock.duration.ms", new Range(15_000, 60_000)),
-          Map.entry("share.delivery.count.limit", new Range(2, 10)),
-          Map.entry("share.partition.max.record.locks", new Range(100, 4_000)),
           Map.entry("streams.num.warmup.replicas", new Range(0, 20)),
           Map.entry("streams.task.offset.interval.ms", new Range(15_000, Long.MAX_VALUE)));
 
   private static final String TAGS = "streams.rack.aware.assignment.tags";
   private static final String ASSIGNOR = "streams.assignor.name";
   private static final List<String> ASSIGNORS = List.of("sticky");
-  private static final String DEAD_LETTERS = "errors.deadletterqueue.topic.name";
 
   private static final ConfigDef DEFINITIONS = all();
 
@@ -103,25 +89,32 @@ public final class GroupSettings {
         checkRange(key.name, number.longValue(), bounds);
       }
     }
-    checkSession(own, values, bounds);
+    checkGreater(own, SESSION, bounds.sessionTimeoutMs(), HEARTBEAT, bounds.heartbeatIntervalMs());
+    checkGreater(
+        own,
+        ShareGroupSettings.SESSION_MS,
+        bounds.share().sessionTimeoutMs().byDefault(),
+        ShareGroupSettings.HEARTBEAT_MS,
+        bounds.share().heartbeatIntervalMs().byDefault());
+    if (number(own, ShareGroupSettings.TTL_MS, 0) > 0) {
+      // Otherwise every record would expire before its first delivery.
+      checkGreater(own, ShareGroupSettings.TTL_MS, 0, ShareGroupSettings.DELAY_MS, 0);
+    }
   }
 
-  /** A member is heard of more than once in a session. */
-  private static void checkSession(
-      Map<String, String> own, Map<String, Object> values, GroupBounds bounds) {
-    boolean hasNone = !own.containsKey(SESSION) && !own.containsKey(HEARTBEAT);
-    Object session = own.containsKey(SESSION) ? values.get(SESSION) : bounds.sessionTimeoutMs();
-    Object heartbeat =
-        own.containsKey(HEARTBEAT) ? values.get(HEARTBEAT) : bounds.heartbeatIntervalMs();
-    if (hasNone
-        || !(session instanceof Integer longer)
-        || !(heartbeat instanceof Integer shorter)) {
-      return;
-    }
-    if (longer <= shorter) {
+  /** Compares two settings, if the group has at least one of them. */
+  private static void checkGreater(
+      Map<String, String> own, String greater, long greaterDefault, String less, long lessDefault) {
+    if ((own.containsKey(greater) || own.containsKey(less))
+        && number(own, greater, greaterDefault) <= number(own, less, lessDefault)) {
       throw new InvalidConfigurationException(
-          "%s must be greater than %s".formatted(SESSION, HEARTBEAT));
+          "%s must be greater than %s".formatted(greater, less));
     }
+  }
+
+  private static long number(Map<String, String> own, String name, long byDefault) {
+    String value = own.get(name);
+    return value == null ? byDefault : Long.parseLong(value.trim());
   }
 
   private static void checkRange(String name, long value, GroupBounds bounds) {
@@ -146,7 +139,7 @@ public final class GroupSettings {
           "%s '%s' is not a registered task assignor. Registered assignors are: %s."
               .formatted(name, value, ASSIGNORS));
     }
-    if (name.equals(DEAD_LETTERS) && value.startsWith("__")) {
+    if (name.equals(ShareGroupSettings.DEAD_LETTER_TOPIC) && value.startsWith("__")) {
       throw new InvalidConfigurationException(name + ": DLQ topic name must not start with '__'");
     }
     if (name.equals(TAGS)) {
@@ -158,10 +151,15 @@ public final class GroupSettings {
   }
 
   /** Both included. */
-  private record Range(long least, long most) {}
+  private record Range(long least, long most) {
+    Range(GroupBounds.Bounded bounds) {
+      this(bounds.min(), bounds.max());
+    }
+  }
 
   private static Range rangeOf(String name, GroupBounds bounds) {
     GroupBounds.Streams streams = bounds.streams();
+    GroupBounds.Share share = bounds.share();
     return switch (name) {
       case "streams.session.timeout.ms" ->
           new Range(streams.minSessionTimeoutMs(), streams.maxSessionTimeoutMs());
@@ -170,6 +168,13 @@ public final class GroupSettings {
       case "streams.num.standby.replicas" -> new Range(0, streams.maxStandbyReplicas());
       case SESSION -> new Range(bounds.minSessionTimeoutMs(), bounds.maxSessionTimeoutMs());
       case HEARTBEAT -> new Range(bounds.minHeartbeatIntervalMs(), bounds.maxHeartbeatIntervalMs());
+      case ShareGroupSettings.SESSION_MS -> new Range(share.sessionTimeoutMs());
+      case ShareGroupSettings.HEARTBEAT_MS -> new Range(share.heartbeatIntervalMs());
+      case ShareGroupSettings.LOCK_MS -> new Range(share.lockDurationMs());
+      case ShareGroupSettings.DELIVERY_LIMIT -> new Range(share.deliveryCountLimit());
+      case ShareGroupSettings.MAX_LOCKS -> new Range(share.maxRecordLocks());
+      case ShareGroupSettings.BACKOFF_MS, ShareGroupSettings.MAX_BACKOFF_MS ->
+          new Range(1, share.maxBackoffMs());
       default -> RANGES.getOrDefault(name, ANY);
     };
   }
@@ -181,17 +186,21 @@ public final class GroupSettings {
 
   /** The broker's setting that a group's is inherited from, as Kafka names it; else its own. */
   public static String brokerSynonym(String name) {
-    if (name.equals("streams.assignor.name")) {
-      return "group.streams.assignors";
-    }
-    boolean isOwn =
-        name.startsWith("errors.")
-            || List.of(
-                    "share.auto.offset.reset",
-                    "share.isolation.level",
-                    "share.renew.acknowledge.enable")
-                .contains(name);
-    return isOwn ? name : "group." + name;
+    return switch (name) {
+      case ASSIGNOR -> "group.streams.assignors";
+      case ShareGroupSettings.MAX_BACKOFF_MS -> "group.share.max.release.backoff.ms";
+      case ShareGroupSettings.OFFSET_RESET,
+          ShareGroupSettings.ISOLATION,
+          ShareGroupSettings.RENEW,
+          ShareGroupSettings.BACKOFF_MODE,
+          ShareGroupSettings.BACKOFF_MS,
+          ShareGroupSettings.DELAY_MS,
+          ShareGroupSettings.TTL_MS,
+          ShareGroupSettings.DEAD_LETTER_TOPIC,
+          ShareGroupSettings.COPY_RECORD ->
+          name;
+      default -> "group." + name;
+    };
   }
 
   private static ConfigDef all() {
@@ -199,14 +208,12 @@ public final class GroupSettings {
     timing(definitions, "consumer");
     timing(definitions, "share");
     timing(definitions, "streams");
-    share(definitions);
+    ShareGroupSettings.define(definitions);
     streams(definitions);
-    deadLetters(definitions);
     return definitions;
   }
 
   private static void timing(ConfigDef d, String kind) {
-    String notYet = kind.equals("share") ? NOT_YET : "";
     // Defined in the order in which Kafka checks them.
     d.define(
         kind + ".heartbeat.interval.ms",
@@ -214,21 +221,22 @@ public final class GroupSettings {
         5_000,
         atLeast(1),
         MEDIUM,
-        "The heartbeat interval of the group's members." + notYet);
+        "The heartbeat interval of the group's members.");
     d.define(
         kind + ".session.timeout.ms",
         INT,
         45_000,
         atLeast(1),
         MEDIUM,
-        "How long a member may send no heartbeat before it is removed from the group." + notYet);
+        "How long a member may send no heartbeat before it is removed from the group.");
     d.define(
         kind + ".assignment.interval.ms",
         INT,
         1_000,
         atLeast(0),
         MEDIUM,
-        "The minimum time between two assignments of the group's partitions." + notYet);
+        "The minimum time between two assignments of the group's partitions."
+            + (kind.equals("share") ? NO_EFFECT : ""));
     d.defineInternal(
         kind + ".assignor.offload.enable",
         BOOLEAN,
@@ -236,76 +244,6 @@ public final class GroupSettings {
         null,
         MEDIUM,
         "Whether assignments are computed apart from the group's other work." + NO_EFFECT);
-  }
-
-  private static void share(ConfigDef d) {
-    d.define(
-        "share.record.lock.duration.ms",
-        INT,
-        30_000,
-        atLeast(1_000),
-        MEDIUM,
-        "How long a consumer holds the lock on a record before another may acquire it." + NOT_YET);
-    d.define(
-        "share.delivery.count.limit",
-        INT,
-        5,
-        atLeast(2),
-        MEDIUM,
-        "The maximum number of delivery attempts for a record." + NOT_YET);
-    d.define(
-        "share.partition.max.record.locks",
-        INT,
-        2_000,
-        atLeast(100),
-        MEDIUM,
-        "The maximum number of in-flight records of a partition." + NOT_YET);
-    d.define(
-        "share.auto.offset.reset",
-        STRING,
-        "latest",
-        LambdaValidator.with(
-            GroupSettings::checkReset, () -> "[latest, earliest, by_duration:PnDTnHnMn.nS]"),
-        MEDIUM,
-        "Where the group begins to read a partition." + NOT_YET);
-    d.define(
-        "share.isolation.level",
-        STRING,
-        "read_uncommitted",
-        in("read_committed", "read_uncommitted"),
-        MEDIUM,
-        "Whether the group reads only committed transactional records." + NOT_YET);
-    d.define(
-        "share.renew.acknowledge.enable",
-        BOOLEAN,
-        true,
-        null,
-        MEDIUM,
-        "Whether a consumer may renew its lock on a record." + NOT_YET);
-  }
-
-  private static void checkReset(String name, Object value) {
-    String text = String.valueOf(value);
-    if (text.equals("latest") || text.equals("earliest")) {
-      return;
-    }
-    try {
-      if (text.startsWith(BY_DURATION)
-          && !Duration.parse(text.substring(BY_DURATION.length())).isNegative()) {
-        return;
-      }
-    } catch (DateTimeParseException e) {
-      throw wrongReset(name, value);
-    }
-    throw wrongReset(name, value);
-  }
-
-  private static ConfigException wrongReset(String name, Object value) {
-    return new ConfigException(
-        name,
-        value,
-        "The value must be either 'earliest', 'latest' or of the format"
-            + " 'by_duration:<PnDTnHnMn.nS>'.");
   }
 
   private static void streams(ConfigDef d) {
@@ -358,23 +296,5 @@ public final class GroupSettings {
         atLeast(0),
         MEDIUM,
         "The maximum lag at which a standby replica may take over its task." + NO_EFFECT);
-  }
-
-  private static void deadLetters(ConfigDef d) {
-    d.define(
-        "errors.deadletterqueue.topic.name",
-        STRING,
-        "",
-        null,
-        MEDIUM,
-        "The dead-letter topic for records that could not be processed; empty for none." + NOT_YET);
-    d.define(
-        "errors.deadletterqueue.copy.record.enable",
-        BOOLEAN,
-        false,
-        null,
-        MEDIUM,
-        "Whether the dead-letter topic gets the whole record, or only a reference to it."
-            + NOT_YET);
   }
 }

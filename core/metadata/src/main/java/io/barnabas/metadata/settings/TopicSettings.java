@@ -12,6 +12,7 @@ import static org.apache.kafka.common.config.ConfigDef.Type.LONG;
 import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 import static org.apache.kafka.common.config.ConfigDef.ValidString.in;
 
+import io.barnabas.metadata.ShareStateTopic;
 import io.barnabas.metadata.TransactionTopic;
 import java.util.HashMap;
 import java.util.List;
@@ -123,18 +124,26 @@ public final class TopicSettings {
       throw new InvalidConfigurationException(
           "Topic %s must have the setting cleanup.policy=compact".formatted(topic));
     }
+    if (topic.equals(ShareStateTopic.NAME) && !ShareStateTopic.isFit(own)) {
+      throw new InvalidConfigurationException(
+          "Topic %s must have cleanup.policy=delete and retention.ms=-1, and no retention.bytes"
+              .formatted(topic));
+    }
   }
 
   /**
    * The values that a topic of this name inherits. An internal topic is always fsynced before each
-   * acknowledgement.
+   * acknowledgement, and retention never deletes the state of share groups.
    */
   public static Map<String, String> inheritedBy(String topic, Map<String, String> inherited) {
-    if (!Topic.isInternal(topic) || !inherited.containsKey(FLUSH_MESSAGES)) {
+    if (!Topic.isInternal(topic)) {
       return inherited;
     }
     Map<String, String> stronger = new HashMap<>(inherited);
     stronger.remove(FLUSH_MESSAGES);
+    if (topic.equals(ShareStateTopic.NAME)) {
+      stronger.remove("retention.bytes");
+    }
     return stronger;
   }
 
@@ -203,6 +212,7 @@ public final class TopicSettings {
     throttles(definitions);
     compressionLevels(definitions);
     tiers(definitions);
+    ShareGroupSettings.defineForTopics(definitions);
     return definitions;
   }
 
@@ -452,13 +462,6 @@ public final class TopicSettings {
     noTiers(d, "remote.copy.lag.bytes", -1L);
     noTiers(d, "local.retention.ms", -2L);
     noTiers(d, "local.retention.bytes", -2L);
-    d.define(
-        "errors.deadletterqueue.group.enable",
-        BOOLEAN,
-        false,
-        only(false, "there are no share groups yet"),
-        LOW,
-        "Whether share groups may use this topic for dead letters: never.");
   }
 
   private static void noTiers(ConfigDef d, String name, Object value) {

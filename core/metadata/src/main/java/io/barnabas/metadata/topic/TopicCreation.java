@@ -6,6 +6,7 @@ import io.barnabas.metadata.ErrorMessages;
 import io.barnabas.metadata.Features;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.ReleaseLevels;
+import io.barnabas.metadata.ShareStateTopic;
 import io.barnabas.metadata.TransactionTopic;
 import io.barnabas.metadata.partition.Elections;
 import io.barnabas.metadata.settings.TopicSettings;
@@ -43,13 +44,6 @@ final class TopicCreation {
 
   /** More draws than an honest source of ids ever needs. */
   private static final int MAX_DRAWS = 100;
-
-  /**
-   * Topics of coordinators that Barnabas does not have yet. If a client created them, they would
-   * have the client's settings, and lose such a coordinator's records.
-   */
-  private static final Map<String, String> OWNERS_TO_COME =
-      Map.of(Topic.SHARE_GROUP_STATE_TOPIC_NAME, "the coordinator of share groups");
 
   private final ClusterImage image;
   private final CreateTopics command;
@@ -157,10 +151,10 @@ final class TopicCreation {
     if (image.topicIds().containsKey(name)) {
       throw new TopicExistsException("Topic '%s' already exists.".formatted(name));
     }
-    String owner = OWNERS_TO_COME.get(name);
-    if (owner != null) {
+    if (name.equals(ShareStateTopic.NAME) && !ShareStateTopic.mayBeUsed(image)) {
       throw new InvalidRequestException(
-          "Topic '%s' belongs to %s, which Barnabas does not have yet.".formatted(name, owner));
+          "Topic '%s' is for share groups, which begin with level %s of %s."
+              .formatted(name, ShareStateTopic.FIRST_RELEASE, Features.RELEASE));
     }
     if (name.equals(TransactionTopic.NAME) && !TransactionTopic.mayBeUsed(image)) {
       throw new InvalidRequestException(
@@ -188,6 +182,7 @@ final class TopicCreation {
     }
     TopicSettings.validate(topic.name(), values, command.defaults().settings());
     values.replaceAll(TopicSettings::plain);
+    ReleaseLevels.checkShareSettings(image, values);
     ReleaseLevels.removeNewer(image, values);
     return values;
   }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Decision;
+import io.barnabas.metadata.Features;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.config.IncrementalAlterConfigs.Change;
 import io.barnabas.metadata.config.IncrementalAlterConfigs.Op;
@@ -154,7 +155,15 @@ class AlterConfigsTest {
       })
   void timesOfGroupsHaveTheBoundsOfTheNode(String session, String heartbeat, String refusal) {
     bounds =
-        new GroupBounds(6_000, 30_000, 10_000, 500, 20_000, 3_000, GroupBounds.DEFAULTS.streams());
+        new GroupBounds(
+            6_000,
+            30_000,
+            10_000,
+            500,
+            20_000,
+            3_000,
+            GroupBounds.DEFAULTS.streams(),
+            GroupBounds.DEFAULTS.share());
     List<Op> ops = new ArrayList<>();
     if (session != null) {
       ops.add(set("consumer.session.timeout.ms", session));
@@ -172,7 +181,14 @@ class AlterConfigsTest {
   void whatIsStoredAndCannotBeAnyMoreHasToGoTogetherWithWhatChanges() {
     bounds =
         new GroupBounds(
-            12_000, 20_000, 15_000, 2_000, 16_000, 3_000, GroupBounds.DEFAULTS.streams());
+            12_000,
+            20_000,
+            15_000,
+            2_000,
+            16_000,
+            3_000,
+            GroupBounds.DEFAULTS.streams(),
+            GroupBounds.DEFAULTS.share());
     ClusterImage stored =
         image.apply(
             List.of(
@@ -188,6 +204,62 @@ class AlterConfigsTest {
     assertThat(refusal(stored, noHeartbeat))
         .hasValue("consumer.session.timeout.ms must be in the range 12000 to 20000 inclusive.");
     assertThat(refusal(stored, interval, session, noHeartbeat)).isEmpty();
+  }
+
+  private ClusterImage atRelease(int level) {
+    return image.apply(
+        List.of(new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) level)));
+  }
+
+  @Test
+  void settingsOfShareGroupsHaveTheBoundsOfTheNode() {
+    GroupBounds.Bounded wide = new GroupBounds.Bounded(2, 3_000, 9_000);
+    bounds =
+        new GroupBounds(
+            1,
+            9,
+            5,
+            1,
+            9,
+            2,
+            bounds.streams(),
+            new GroupBounds.Share(wide, wide, wide, wide, wide, 500));
+    ClusterImage current = atRelease(2);
+    assertThat(
+            refusal(
+                current,
+                set("share.session.timeout.ms", "100"),
+                set("share.heartbeat.interval.ms", "10"),
+                set("share.record.lock.duration.ms", "1000"),
+                set("share.delivery.count.limit", "25"),
+                set("share.partition.max.record.locks", "9000")))
+        .isEmpty();
+    assertThat(refusal(current, set("share.session.timeout.ms", "3000")))
+        .hasValue("share.session.timeout.ms must be greater than share.heartbeat.interval.ms");
+    assertThat(refusal(current, set("share.release.backoff.ms", "501")))
+        .hasValue("share.release.backoff.ms must be in the range 1 to 500 inclusive.");
+    assertThat(
+            refusal(current, set("share.record.ttl.ms", "5"), set("share.delivery.delay.ms", "5")))
+        .hasValue("share.record.ttl.ms must be greater than share.delivery.delay.ms");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "GROUP, share.release.backoff.mode, fixed",
+    "GROUP, share.release.backoff.ms, 5",
+    "GROUP, share.release.backoff.max.ms, 5",
+    "GROUP, share.delivery.delay.ms, 5",
+    "GROUP, share.record.ttl.ms, 5",
+    "TOPIC, errors.deadletterqueue.group.enable, True"
+  })
+  void settingsThatEarlierReleasesRefuseWaitForTheirLevel(
+      ConfigResource.Type type, String name, String value) {
+    Change change = new Change(new ConfigResource(type, "t"), List.of(set(name, value)));
+    IncrementalAlterConfigs command =
+        new IncrementalAlterConfigs(List.of(change), false, Map.of(), OF_BROKERS, bounds);
+    assertThat(command.decide(atRelease(1), 0).answer().getFirst().message())
+        .hasValue("The setting %s needs level 2 of barnabas.version.".formatted(name));
+    assertThat(command.decide(atRelease(2), 0).records()).hasSize(1);
   }
 
   private Optional<String> refusal(ClusterImage stored, Op... ops) {
