@@ -27,8 +27,9 @@ public record RecordsFeature(
   @Override
   public List<Route<?>> routes() {
     return List.of(
-        Route.local(
-            new ProduceQuotaHandler(quotas, new ProduceHandler(world, replicas, images, verifier))),
+        // The node's own writes have no connection that a quota could pause.
+        Route.local(new ProduceHandler(world, replicas, images, verifier))
+            .onArrival(next -> new ProduceQuotaHandler(quotas, next)),
         Route.local(
             new FetchQuotaHandler(quotas, new FetchHandler(world, replicas, images, limits))),
         Route.local(new ListOffsetsHandler(replicas)),

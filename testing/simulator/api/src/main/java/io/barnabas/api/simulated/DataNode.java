@@ -3,6 +3,7 @@ package io.barnabas.api.simulated;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.api.Feature;
+import io.barnabas.api.Route;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.settings.JournalOptions;
@@ -82,7 +83,11 @@ public final class DataNode {
 
   /** Serves the APIs of a feature, which is not started. */
   public void install(Feature feature) {
-    feature.routes().forEach(route -> handlers.put(route.handler().api(), route.handler()));
+    feature.routes().forEach(this::install);
+  }
+
+  private <Q extends ApiMessage> void install(Route<Q> route) {
+    handlers.put(route.handler().api(), route.arrival().apply(route.handler()));
   }
 
   /** The handler of an installed API, without the pipeline's steps. */

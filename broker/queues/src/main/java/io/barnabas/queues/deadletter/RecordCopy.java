@@ -1,0 +1,33 @@
+package io.barnabas.queues.deadletter;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.header.Header;
+
+/** The parts of a source record that go into its dead letter. */
+record RecordCopy(
+    Optional<ByteBuffer> key,
+    Optional<ByteBuffer> value,
+    List<Header> headers,
+    Optional<Omission> omission) {
+  /** Why a dead letter lacks parts of its record. */
+  enum Omission {
+    /** The dead letter topic or the broker's heap has no room for them. */
+    TOO_LARGE,
+    /** The batch is corrupt. */
+    UNREADABLE,
+    /** Retention, compaction or a truncation has removed the record. */
+    DELETED
+  }
+
+  static RecordCopy omitted(Omission reason) {
+    return new RecordCopy(Optional.empty(), Optional.empty(), List.of(), Optional.of(reason));
+  }
+
+  /** A record whose key and value are too large. */
+  static RecordCopy onlyHeaders(List<Header> headers) {
+    return new RecordCopy(
+        Optional.empty(), Optional.empty(), headers, Optional.of(Omission.TOO_LARGE));
+  }
+}

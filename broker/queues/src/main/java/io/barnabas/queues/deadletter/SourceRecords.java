@@ -1,0 +1,75 @@
+package io.barnabas.queues.deadletter;
+
+import io.barnabas.queues.deadletter.RecordCopy.Omission;
+import io.barnabas.replica.FetchSpec;
+import io.barnabas.replica.ReadLimit;
+import io.barnabas.replica.Replica;
+import io.barnabas.replica.ReplicaRead;
+import io.barnabas.world.FileRegion;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.errors.OffsetOutOfRangeException;
+import org.jspecify.annotations.Nullable;
+
+/** Finds a leader's records at ascending offsets. Holds one batch at a time. For one thread. */
+final class SourceRecords implements AutoCloseable {
+  private final Replica replica;
+  private final BufferLimit limit;
+  private final boolean withPayload;
+  private @Nullable SourceBatch batch;
+
+  SourceRecords(Replica replica, BufferLimit limit, boolean withPayload) {
+    this.replica = replica;
+    this.limit = limit;
+    this.withPayload = withPayload;
+  }
+
+  /**
+   * The record at an offset; empty for a transaction marker. A failed disk is an ApiException and
+   * no omission, because the next leader can read the record.
+   */
+  Optional<RecordCopy> at(long offset) throws BufferLimit.ExceededException {
+    if (batch != null && offset <= batch.lastOffset()) {
+      return batch.at(offset);
+    }
+    close();
+    // A new leader's high watermark may be below records that the previous one has delivered.
+    FetchSpec oneBatch =
+        new FetchSpec(
+            offset, 1, true, OptionalInt.empty(), OptionalInt.empty(), ReadLimit.LOG_END, true, -1);
+    try (ReplicaRead read = replica.read(oneBatch)) {
+      if (read.records().regions().isEmpty()) {
+        return Optional.of(RecordCopy.omitted(Omission.DELETED));
+      }
+      FileRegion region = read.records().regions().getFirst();
+      if (!limit.admits(region.length())) {
+        return Optional.of(RecordCopy.omitted(Omission.TOO_LARGE));
+      }
+      ByteBuffer bytes = ByteBuffer.allocate(region.length());
+      if (region.file().read(bytes, region.position()) < region.length()) {
+        throw new EOFException("The segment was truncated");
+      }
+      batch = new SourceBatch(replica.id().topicPartition(), bytes.flip(), limit, withPayload);
+      return batch.at(offset);
+    } catch (OffsetOutOfRangeException e) {
+      return Optional.of(RecordCopy.omitted(Omission.DELETED));
+    } catch (IOException e) {
+      throw new KafkaStorageException(
+          "Offset %s of %s cannot be read for its dead letter. Check the leader's disk."
+              .formatted(offset, replica.id().topicPartition()),
+          e);
+    }
+  }
+
+  @Override
+  public void close() {
+    if (batch != null) {
+      batch.close();
+      batch = null;
+    }
+  }
+}
