@@ -1,13 +1,19 @@
 package io.barnabas.groups;
 
+import io.barnabas.coordinator.RemoteTasks;
 import io.barnabas.coordinator.group.GroupMachine;
+import io.barnabas.coordinator.group.share.ShareLimits;
 import io.barnabas.coordinator.group.state.GroupCommand;
 import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.coordinator.runtime.CoordinatorLogic;
 import io.barnabas.coordinator.runtime.CoordinatorOptions;
 import io.barnabas.coordinator.runtime.StateMemory;
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.ShareGroupConfig;
+import io.barnabas.settings.ShareSettings;
 import io.barnabas.settings.Values;
 import io.barnabas.world.HeapShare;
 import io.barnabas.world.World;
@@ -28,22 +34,32 @@ public final class GroupCoordination {
 
   /** The coordinator has no groups until it gets an image. */
   public static Coordinator<GroupsState, GroupCommand> of(
-      World world, NodeSettings settings, Replicas replicas) {
-    return of(world, settings, replicas, HeapShare.GROUPS.bytes());
+      World world,
+      NodeSettings settings,
+      Replicas replicas,
+      RemoteTasks<GroupsState, GroupCommand, ?> tasks) {
+    return of(world, settings, replicas, tasks, HeapShare.GROUPS.bytes());
   }
 
   static Coordinator<GroupsState, GroupCommand> of(
-      World world, NodeSettings settings, Replicas replicas, long maxStateBytes) {
+      World world,
+      NodeSettings settings,
+      Replicas replicas,
+      RemoteTasks<GroupsState, GroupCommand, ?> tasks,
+      long maxStateBytes) {
     Values values = settings.values();
     return new Coordinator<>(
         world,
         replicas,
         settings.nodeId(),
-        new GroupMachine(
-            GroupCoordinatorSettings.limits(values),
-            ConsumerGroupSettings.limits(values),
-            StreamsGroupSettings.limits(values),
-            maxStateBytes / HISTORY_DIVISOR / values.get(GroupCoordinatorSettings.PARTITIONS)),
+        new CoordinatorLogic<>(
+            new GroupMachine(
+                GroupCoordinatorSettings.limits(values),
+                ConsumerGroupSettings.limits(values),
+                StreamsGroupSettings.limits(values),
+                (image, group) -> shareLimits(settings, image, group),
+                maxStateBytes / HISTORY_DIVISOR / values.get(GroupCoordinatorSettings.PARTITIONS)),
+            tasks),
         new CoordinatorOptions(
             Topic.GROUP_METADATA_TOPIC_NAME,
             values.get(GroupCoordinatorSettings.COMMIT_TIMEOUT_MS),
@@ -51,5 +67,13 @@ public final class GroupCoordination {
             MAX_QUEUED,
             MAX_BATCH_BYTES,
             new StateMemory(world.clock(), "groups and offsets", maxStateBytes)));
+  }
+
+  private static ShareLimits shareLimits(NodeSettings settings, ClusterImage image, String group) {
+    ShareGroupConfig config = ShareGroupConfig.of(settings, image, group);
+    return new ShareLimits(
+        config.sessionTimeoutMs(),
+        config.heartbeatIntervalMs(),
+        settings.get(ShareSettings.MAX_SIZE));
   }
 }

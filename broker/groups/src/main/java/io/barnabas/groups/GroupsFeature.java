@@ -9,23 +9,27 @@ import io.barnabas.api.audit.Auditor;
 import io.barnabas.api.pipeline.InternalClient;
 import io.barnabas.api.verification.TransactionVerifier;
 import io.barnabas.control.Controller;
+import io.barnabas.coordinator.group.share.ShareStateTasks;
 import io.barnabas.coordinator.group.state.GroupCommand;
 import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.coordinator.share.ShareStateStore;
 import io.barnabas.groups.reports.GroupReporters;
 import io.barnabas.groups.reports.LagSampler;
+import io.barnabas.groups.share.ShareGroups;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.settings.NewTopicSettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.HeapShare;
 import io.barnabas.world.World;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.kafka.common.internals.Topic;
 
-/** Classic, consumer and streams groups, and the offsets that they commit, also in transactions. */
+/** Classic, consumer, streams and share groups, and committed offsets, also in transactions. */
 public final class GroupsFeature implements Feature {
   /** Samples of the lag may take a tenth on top of the heap for groups. */
   private static final int SAMPLES_DIVISOR = 10;
@@ -36,6 +40,7 @@ public final class GroupsFeature implements Feature {
   private final Replicas replicas;
   private final InternalClient client;
   private final TransactionVerifier verifier;
+  private final ShareStateStore shareStates;
   private final Groups groups;
   private final LagSampler lags;
 
@@ -46,16 +51,24 @@ public final class GroupsFeature implements Feature {
       Controller controller,
       Replicas replicas,
       InternalClient client,
-      TransactionVerifier verifier) {
+      TransactionVerifier verifier,
+      ShareStateStore shareStates) {
     this.world = world;
     this.settings = settings;
     this.controller = controller;
     this.replicas = replicas;
     this.client = client;
     this.verifier = verifier;
-    groups = new Groups(GroupCoordination.of(world, settings, replicas));
+    this.shareStates = shareStates;
+    ShareStateTasks tasks = new ShareStateTasks(world.clock(), shareStates);
+    groups = new Groups(GroupCoordination.of(world, settings, replicas, tasks));
     lags =
-        new LagSampler(world, coordinator(), replicas, HeapShare.GROUPS.bytes() / SAMPLES_DIVISOR);
+        new LagSampler(
+            world,
+            coordinator(),
+            replicas,
+            shareStates,
+            HeapShare.GROUPS.bytes() / SAMPLES_DIVISOR);
   }
 
   /** The group coordinator, for metrics and for the markers of transactions. */
@@ -65,6 +78,14 @@ public final class GroupsFeature implements Feature {
 
   @Override
   public List<Route<?>> routes() {
+    List<Route<?>> routes = new ArrayList<>(ownRoutes());
+    routes.addAll(
+        new ShareGroups(coordinator(), controller::image, Groups::client)
+            .routes(shareStates, replicas));
+    return routes;
+  }
+
+  private List<Route<?>> ownRoutes() {
     Supplier<ClusterImage> images = controller::image;
     Auditor auditor = new GroupChanges();
     CoordinatorCheck check = new CoordinatorCheck(world, controller, replicas, settings.nodeId());
@@ -77,6 +98,7 @@ public final class GroupsFeature implements Feature {
         Route.local(new ConsumerGroupDescribeHandler(images, settings, groups)),
         Route.local(new StreamsGroupHeartbeatHandler(images, client, groups)),
         Route.local(new StreamsGroupDescribeHandler(images, groups)),
+        Route.local(new StreamsGroupTopologyDescriptionUpdateHandler(images, groups)),
         Route.local(new DescribeGroupsHandler(groups)),
         Route.local(new ListGroupsHandler(groups)),
         Route.local(new DeleteGroupsHandler(groups)).audited(auditor),

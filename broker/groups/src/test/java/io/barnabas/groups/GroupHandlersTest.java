@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.api.simulated.DataNode;
 import io.barnabas.api.simulated.FakeCall;
+import io.barnabas.coordinator.RemoteTasks;
 import io.barnabas.coordinator.group.state.GroupCommand;
 import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
@@ -41,7 +42,7 @@ class GroupHandlersTest {
         SettingCatalog.of(GroupCoordinatorSettings.ALL)
             .parse(Map.of("log.dirs", "/data", "node.id", "1"));
     try (Coordinator<GroupsState, GroupCommand> groups =
-        GroupCoordination.of(world, settings, node.replicas)) {
+        GroupCoordination.of(world, settings, node.replicas, RemoteTasks.none())) {
       // The replicas do not hear of it, so there is nothing to load from.
       groups.accept(
           node.image()

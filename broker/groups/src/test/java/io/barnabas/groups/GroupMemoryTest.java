@@ -3,6 +3,7 @@ package io.barnabas.groups;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.api.simulated.DataNode;
+import io.barnabas.coordinator.RemoteTasks;
 import io.barnabas.coordinator.group.GroupReads;
 import io.barnabas.coordinator.group.state.GroupCommand;
 import io.barnabas.coordinator.group.state.GroupsState;
@@ -60,7 +61,7 @@ class GroupMemoryTest {
         SettingCatalog.of(GroupCoordinatorSettings.ALL)
             .parse(Map.of("log.dirs", "/data", "node.id", "1"));
     try (Coordinator<GroupsState, GroupCommand> coordinator =
-        GroupCoordination.of(node.world, settings, node.replicas, maxBytes)) {
+        GroupCoordination.of(node.world, settings, node.replicas, RemoteTasks.none(), maxBytes)) {
       coordinator.accept(node.image());
       Groups groups = new Groups(coordinator);
       while (!isLoaded(groups)) {

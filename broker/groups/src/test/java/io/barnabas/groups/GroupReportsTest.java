@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.barnabas.api.Reporter;
 import io.barnabas.api.simulated.DataNode;
 import io.barnabas.api.simulated.FakeCall;
+import io.barnabas.coordinator.RemoteTasks;
 import io.barnabas.coordinator.group.state.GroupCommand;
 import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
@@ -53,7 +54,7 @@ class GroupReportsTest {
   private static final Access NO_SECRETS = (_, _, name) -> !name.contains("secret");
   private static final GroupsQuery ALL = new GroupsQuery(Optional.empty(), Optional.empty());
 
-  private record Fixture(DataNode node, Groups groups, List<Reporter<?, ?>> reporters) {
+  record Fixture(DataNode node, Groups groups, List<Reporter<?, ?>> reporters) {
     <R> R ask(Query<R> query, Access access) {
       Reporter<?, ?> reporter =
           reporters.stream().filter(it -> it.queryType().isInstance(query)).findAny().orElseThrow();
@@ -105,12 +106,13 @@ class GroupReportsTest {
         SettingCatalog.of(GroupCoordinatorSettings.ALL)
             .parse(Map.of("log.dirs", "/data", "node.id", "1"));
     try (Coordinator<GroupsState, GroupCommand> groups =
-        GroupCoordination.of(node.world, settings, node.replicas)) {
+        GroupCoordination.of(node.world, settings, node.replicas, RemoteTasks.none())) {
       groups.accept(node.image());
       while (!isLoaded(groups)) {
         node.world.threads().sleep(1_000_000);
       }
-      LagSampler lags = new LagSampler(node.world, groups, node.replicas, sampleBytes);
+      LagSampler lags =
+          new LagSampler(node.world, groups, node.replicas, new FakeShareStates(), sampleBytes);
       try (var _ = lags.start()) {
         body.accept(
             new Fixture(
@@ -121,7 +123,7 @@ class GroupReportsTest {
     }
   }
 
-  private static void append(DataNode node, TopicIdPartition id, int count) {
+  static void append(DataNode node, TopicIdPartition id, int count) {
     SimpleRecord[] records = new SimpleRecord[count];
     Arrays.fill(records, new SimpleRecord(node.world.clock().wallTimeMillis(), new byte[1]));
     var _ =

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.api.simulated.DataNode;
 import io.barnabas.api.simulated.FakeCall;
 import io.barnabas.api.verification.TransactionVerifier;
+import io.barnabas.coordinator.RemoteTasks;
 import io.barnabas.coordinator.group.GroupReads;
 import io.barnabas.coordinator.group.state.CommittedOffset;
 import io.barnabas.coordinator.group.state.GroupCommand;
@@ -54,7 +55,8 @@ class TxnOffsetCommitTest {
                           SettingCatalog.of(GroupCoordinatorSettings.ALL)
                               .parse(Map.of("log.dirs", "/data", "node.id", "1"));
                       try (Coordinator<GroupsState, GroupCommand> coordinator =
-                          GroupCoordination.of(node.world, settings, node.replicas)) {
+                          GroupCoordination.of(
+                              node.world, settings, node.replicas, RemoteTasks.none())) {
                         coordinator.accept(node.image());
                         Groups groups = new Groups(coordinator);
                         while (commit(node, groups, 5, 99, 0) != Errors.NONE) {

@@ -15,6 +15,7 @@ import io.barnabas.cluster.partitions.PartitionsFeature;
 import io.barnabas.cluster.topics.TopicsFeature;
 import io.barnabas.groups.GroupsFeature;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.queues.state.ShareStateClient;
 import io.barnabas.records.RecordsFeature;
 import io.barnabas.records.fetch.FetchLimits;
 import io.barnabas.security.credentials.StoredCredentials;
@@ -107,7 +108,8 @@ class AuditorsTest {
                   node.controller(),
                   node.replicas(),
                   node.client(),
-                  verifier),
+                  verifier,
+                  new ShareStateClient(node.world(), node::image, node.client())),
               new SecurityFeature(
                   node.world(),
                   node.settings().atStart(),

@@ -2,6 +2,7 @@ package io.barnabas.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.coordinator.RemoteTasks;
 import io.barnabas.coordinator.group.GroupReads;
 import io.barnabas.coordinator.group.state.CommittedOffset;
 import io.barnabas.coordinator.group.state.GroupCommand;
@@ -164,7 +165,7 @@ class TransactionalOffsetsTest {
           NodeCatalog.SETTINGS.parse(Map.of("log.dirs", data.toString(), "node.id", "1"));
       directory = LogDirectory.open(world, data, LogDirectoryOptions.defaults());
       replicas = new Replicas(world, LogDirectories.of(directory), 1, Map.of());
-      groups = GroupCoordination.of(world, settings, replicas);
+      groups = GroupCoordination.of(world, settings, replicas, RemoteTasks.none());
       topic = Objects.requireNonNull(topics.get(TOPIC));
       Uuid offsets = Objects.requireNonNull(topics.get(OFFSETS));
       PartitionImage partition =

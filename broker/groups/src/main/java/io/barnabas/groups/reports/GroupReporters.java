@@ -2,6 +2,7 @@ package io.barnabas.groups.reports;
 
 import io.barnabas.api.Reporter;
 import io.barnabas.coordinator.group.GroupProgress;
+import io.barnabas.coordinator.group.share.ShareReads;
 import io.barnabas.coordinator.group.state.CommittedOffset;
 import io.barnabas.coordinator.group.state.Group;
 import io.barnabas.coordinator.group.state.GroupTimer;
@@ -152,10 +153,16 @@ public final class GroupReporters {
   }
 
   private List<LagSample> samples(GroupsState state, String group, Predicate<String> isVisible) {
-    Set<String> topics = state.offsets().of(group).keySet();
+    Set<String> topics = topicsWithOffsets(state, group);
     return !topics.isEmpty() && topics.stream().allMatch(isVisible)
         ? lags.of(group).samples()
         : List.of();
+  }
+
+  private static NavigableSet<String> topicsWithOffsets(GroupsState state, String group) {
+    NavigableSet<String> topics = new TreeSet<>(state.offsets().of(group).keySet());
+    ShareReads.topics(state, group).values().forEach(topic -> topics.add(topic.name()));
+    return topics;
   }
 
   // --- all groups
@@ -171,7 +178,7 @@ public final class GroupReporters {
             && isVisibleGroup.test(id)
             && recentRebalances(state, id) >= query.minRecentRebalances()) {
           Group group = state.group(id).orElseThrow();
-          NavigableSet<String> topics = new TreeSet<>(state.offsets().of(id).keySet());
+          NavigableSet<String> topics = topicsWithOffsets(state, id);
           group.subscribedTopics().ifPresent(topics::addAll);
           topics.removeIf(isVisibleTopic.negate());
           if (query.topic().map(topics::contains).orElse(true)) {

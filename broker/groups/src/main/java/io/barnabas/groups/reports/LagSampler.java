@@ -1,9 +1,13 @@
 package io.barnabas.groups.reports;
 
 import io.barnabas.coordinator.group.offset.DeletedTopics;
+import io.barnabas.coordinator.group.share.ShareGroup;
+import io.barnabas.coordinator.group.share.ShareReads;
 import io.barnabas.coordinator.group.state.CommittedOffsets;
 import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.coordinator.share.ShareStateStore;
+import io.barnabas.groups.share.SharePositions;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.replica.Replica;
@@ -40,13 +44,22 @@ public final class LagSampler {
   private static final long MAX_PAUSE_MS = 60_000;
   private static final long LEADER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+  /** Bounds how long an unavailable share coordinator delays the samples of other groups. */
+  private static final int MAX_LATE_GROUPS = 3;
+
   private final World world;
   private final Coordinator<GroupsState, ?> coordinator;
   private final Replicas replicas;
+  private final ShareStateStore shareStates;
   private final long maxBytes;
 
   /** Written by the sampling thread. */
   private volatile Map<String, LagSeries> byGroup = Map.of();
+
+  /** The offsets from which the lag of one group counts. */
+  private interface Positions {
+    void forEach(ObjLongConsumer<TopicIdPartition> reader);
+  }
 
   /**
    * Takes no sample before {@link #start}.
@@ -54,10 +67,15 @@ public final class LagSampler {
    * @param maxBytes of the heap. The groups that do not fit have no samples
    */
   public LagSampler(
-      World world, Coordinator<GroupsState, ?> coordinator, Replicas replicas, long maxBytes) {
+      World world,
+      Coordinator<GroupsState, ?> coordinator,
+      Replicas replicas,
+      ShareStateStore shareStates,
+      long maxBytes) {
     this.world = world;
     this.coordinator = coordinator;
     this.replicas = replicas;
+    this.shareStates = shareStates;
     this.maxBytes = maxBytes;
   }
 
@@ -92,20 +110,27 @@ public final class LagSampler {
 
   /** Returns the number of offsets that it looked at. */
   private long sample(Signal signal) {
+    Map<String, Positions> shares = sharePositions(signal);
     List<CommittedOffsets> all = coordinator.readAll(GroupsState::offsets);
     ClusterImage image = coordinator.image();
     Set<TopicIdPartition> partitions = new LinkedHashSet<>();
-    Map<String, CommittedOffsets> groups = new LinkedHashMap<>();
-    all.forEach(offsets -> offsets.byGroup().keySet().forEach(id -> groups.put(id, offsets)));
-    groups.forEach((id, offsets) -> forEach(offsets, id, image, (each, _) -> partitions.add(each)));
+    Map<String, Positions> groups = new LinkedHashMap<>();
+    for (CommittedOffsets offsets : all) {
+      for (String id : offsets.byGroup().keySet()) {
+        groups.put(id, reader -> forEach(offsets, id, image, reader));
+      }
+    }
+    groups.putAll(shares);
+    groups.values().forEach(group -> group.forEach((each, _) -> partitions.add(each)));
     Map<TopicIdPartition, Long> ends = highWatermarks(partitions, image, signal);
     Map<String, LagSeries> next = new HashMap<>();
     long bytes = 0;
     long count = 0;
-    for (Map.Entry<String, CommittedOffsets> group : groups.entrySet()) {
+    for (Map.Entry<String, Positions> group : groups.entrySet()) {
       Sum sum = new Sum(of(group.getKey()), ends, world.clock().wallTimeMillis());
-      forEach(group.getValue(), group.getKey(), image, sum::add);
-      LagSeries series = sum.series();
+      group.getValue().forEach(sum::add);
+      LagSeries series =
+          sum.partitions == 0 && shares.containsKey(group.getKey()) ? sum.before : sum.series();
       count += sum.partitions;
       if (bytes + series.heapBytes(group.getKey()) <= maxBytes) {
         bytes += series.heapBytes(group.getKey());
@@ -114,6 +139,28 @@ public final class LagSampler {
     }
     byGroup = next;
     return count;
+  }
+
+  /**
+   * Asks for one group at a time, so that samples leave the share coordinator room for writes. A
+   * group that is late has no positions, and keeps its samples.
+   */
+  private Map<String, Positions> sharePositions(Signal signal) {
+    List<ShareGroup> all =
+        coordinator.readAll(ShareReads::all).stream().flatMap(List::stream).toList();
+    Map<String, Positions> groups = new LinkedHashMap<>();
+    int late = 0;
+    for (ShareGroup group : all) {
+      Optional<SharePositions> read =
+          late < MAX_LATE_GROUPS
+              ? signal.await(
+                  SharePositions.read(shareStates, group.id(), group.initialized()),
+                  LEADER_WAIT_NANOS)
+              : Optional.empty();
+      late += read.isEmpty() ? 1 : 0;
+      groups.put(group.id(), reader -> read.ifPresent(it -> it.forEach(reader)));
+    }
+    return groups;
   }
 
   private static void forEach(

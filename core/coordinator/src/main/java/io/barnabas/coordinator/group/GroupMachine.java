@@ -23,6 +23,12 @@ import io.barnabas.coordinator.group.history.GroupHistory;
 import io.barnabas.coordinator.group.history.HistoryRecords;
 import io.barnabas.coordinator.group.offset.DeletedTopics;
 import io.barnabas.coordinator.group.offset.OffsetManager;
+import io.barnabas.coordinator.group.share.ShareGroup;
+import io.barnabas.coordinator.group.share.ShareHeartbeats;
+import io.barnabas.coordinator.group.share.ShareLimits;
+import io.barnabas.coordinator.group.share.ShareMembership;
+import io.barnabas.coordinator.group.share.ShareOffsets;
+import io.barnabas.coordinator.group.share.SharePartitions;
 import io.barnabas.coordinator.group.state.ClassicGroup;
 import io.barnabas.coordinator.group.state.ClassicRecords;
 import io.barnabas.coordinator.group.state.Group;
@@ -38,6 +44,7 @@ import io.barnabas.coordinator.group.streams.StreamsHeartbeats;
 import io.barnabas.coordinator.group.streams.StreamsLimits;
 import io.barnabas.coordinator.group.streams.StreamsMembership;
 import io.barnabas.coordinator.group.streams.StreamsResult;
+import io.barnabas.coordinator.group.streams.TopologyDescriptions;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.ErrorMessages;
 import io.barnabas.metadata.Features;
@@ -57,6 +64,8 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   private final GroupLimits limits;
   private final long historyBudgetBytes;
   private final StreamsHeartbeats streams;
+  private final ShareMembership shareMembers;
+  private final ShareHeartbeats shares;
   private final ClassicRebalance rebalance;
   private final ClassicJoins joining;
   private final ClassicMembers members;
@@ -72,8 +81,11 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
 
   /** A machine in which only each group's own limit bounds the histories. */
   public GroupMachine(
-      GroupLimits limits, ConsumerLimits consumerLimits, StreamsLimits streamsLimits) {
-    this(limits, consumerLimits, streamsLimits, Long.MAX_VALUE);
+      GroupLimits limits,
+      ConsumerLimits consumerLimits,
+      StreamsLimits streamsLimits,
+      ShareLimits.Lookup shareLimits) {
+    this(limits, consumerLimits, streamsLimits, shareLimits, Long.MAX_VALUE);
   }
 
   /**
@@ -85,6 +97,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
       GroupLimits limits,
       ConsumerLimits consumerLimits,
       StreamsLimits streamsLimits,
+      ShareLimits.Lookup shareLimits,
       long historyBudgetBytes) {
     this.historyBudgetBytes = historyBudgetBytes;
     this.limits = limits;
@@ -99,7 +112,9 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
     mixedMembers = new MixedMembers(consumers);
     StreamsMembership applications = new StreamsMembership(streamsLimits);
     streams = new StreamsHeartbeats(streamsLimits, applications);
-    memberships = List.of(consumers, applications);
+    shareMembers = new ShareMembership(shareLimits);
+    shares = new ShareHeartbeats(shareLimits, shareMembers);
+    memberships = List.of(consumers, applications, shareMembers);
   }
 
   @Override
@@ -177,6 +192,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
     }
     step.timer(new GroupTimer.Expiry(), limits.expiryIntervalMs());
     DeletedTopics.look(step, image);
+    SharePartitions.loaded(step, image);
     return step.decision();
   }
 
@@ -185,6 +201,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
       GroupsState state, Set<NamedTopic> topics, long nowMs) {
     GroupStep step = new GroupStep(state, nowMs);
     DeletedTopics.deleted(step, topics);
+    SharePartitions.topicsDeleted(step, topics::contains);
     return step.decision();
   }
 
@@ -218,6 +235,22 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
             () -> streams.decide(step, beat, image),
             e -> StreamsResult.refusal(Errors.forException(e), ErrorMessages.messageOf(e)));
       }
+      case GroupCommand.UpdateTopologyDescription update ->
+          step.answer(waiter, TopologyDescriptions.update(step, update));
+      case GroupCommand.ShareHeartbeat beat -> {
+        return heartbeat(
+            step, waiter, () -> shares.decide(step, beat, image), ShareHeartbeats::refusal);
+      }
+      case GroupCommand.ResetShareOffsets reset -> {
+        return change(step, waiter, () -> ShareOffsets.reset(step, reset, image, waiter));
+      }
+      case GroupCommand.DeleteShareOffsets delete -> {
+        return change(step, waiter, () -> ShareOffsets.delete(step, delete, image, waiter));
+      }
+      case GroupCommand.ShareStateChanged outcome -> {
+        shareMembers.stateChanged(step, outcome);
+        step.answer(waiter, Errors.NONE);
+      }
       case GroupCommand.Leave leave ->
           state
               .group(leave.request().groupId(), ConsumerGroup.class)
@@ -226,6 +259,10 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
                   () -> members.leave(step, leave, waiter));
       case GroupCommand.Commit commit -> offsets.commit(step, commit, image, waiter);
       case GroupCommand.DeleteOffsets delete -> offsets.delete(step, delete, waiter);
+      case GroupCommand.DeleteGroup(String id)
+          when state.group(id, ShareGroup.class).isPresent() -> {
+        return change(step, waiter, () -> ShareOffsets.deleteGroup(step, id, waiter));
+      }
       case GroupCommand.DeleteGroup delete -> offsets.deleteGroup(step, delete.group(), waiter);
     }
     return step.decision();
@@ -244,7 +281,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
       return;
     }
     Optional<Group> other = step.state().group(id).filter(it -> !(it instanceof ClassicGroup));
-    if (other.isPresent() && !other.get().isVacant()) {
+    if (other.isPresent() && !(other.get().isVacant() && other.get().takesOffsets())) {
       step.answer(waiter, GroupStep.refusedJoin("", Errors.INCONSISTENT_GROUP_PROTOCOL));
       return;
     }
@@ -252,15 +289,25 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
     joining.decide(step, join, waiter);
   }
 
-  /** A refused heartbeat changes nothing. */
   private static CoordinatorDecision<GroupsState, GroupTimer> heartbeat(
       GroupStep step,
       long waiter,
       Supplier<Object> decide,
       Function<ApiException, Object> refusal) {
+    return refusable(step, waiter, () -> step.answer(waiter, decide.get()), refusal);
+  }
+
+  private static CoordinatorDecision<GroupsState, GroupTimer> change(
+      GroupStep step, long waiter, Runnable decide) {
+    return refusable(step, waiter, decide, Errors::forException);
+  }
+
+  /** A refused command changes nothing. */
+  private static CoordinatorDecision<GroupsState, GroupTimer> refusable(
+      GroupStep step, long waiter, Runnable decide, Function<ApiException, Object> refusal) {
     GroupsState before = step.state();
     try {
-      step.answer(waiter, decide.get());
+      decide.run();
       return step.decision();
     } catch (ApiException e) {
       GroupStep refused = new GroupStep(before, step.nowMs());
@@ -287,6 +334,8 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
           consumers.timedOut(step, id, member, GroupCause.REJOIN_TIMEOUT);
       case GroupTimer.Resync(String id, String member) ->
           consumers.timedOut(step, id, member, GroupCause.SYNC_TIMEOUT);
+      case GroupTimer.ShareWait wait -> SharePartitions.waitTimedOut(step, wait);
+      case GroupTimer.DropShareTopics drop -> SharePartitions.dropTopics(step, drop);
       case GroupTimer.Forget _ -> DeletedTopics.forget(step);
       case GroupTimer.Adopt adopt -> DeletedTopics.adopt(step, adopt);
       case GroupTimer.Expiry _ -> {

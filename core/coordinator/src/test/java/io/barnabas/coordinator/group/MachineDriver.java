@@ -12,6 +12,9 @@ import io.barnabas.coordinator.Producer;
 import io.barnabas.coordinator.group.consumer.ConsumerGroup;
 import io.barnabas.coordinator.group.consumer.ConsumerLimits;
 import io.barnabas.coordinator.group.consumer.OwnedPartitions;
+import io.barnabas.coordinator.group.share.ShareGroup;
+import io.barnabas.coordinator.group.share.ShareLimits;
+import io.barnabas.coordinator.group.share.ShareReads;
 import io.barnabas.coordinator.group.state.ClassicGroup;
 import io.barnabas.coordinator.group.state.ClassicGroup.State;
 import io.barnabas.coordinator.group.state.CommittedOffset;
@@ -41,6 +44,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.pcollections.TreePSet;
 
 /**
  * Runs the state machine by hand: with a clock that goes only when it is told to, timers, answers
@@ -71,6 +75,8 @@ public final class MachineDriver {
   public static final StreamsLimits STREAMS =
       new StreamsLimits(45_000, 5_000, 1_000, 3_000, 0, 10, GroupBounds.DEFAULTS.streams());
 
+  public static final ShareLimits.Lookup SHARES = (_, _) -> new ShareLimits(45_000, 5_000, 10);
+
   public static ConsumerLimits consumers(
       int assignmentIntervalMs, ConsumerLimits.Migration migration) {
     return new ConsumerLimits(
@@ -92,7 +98,7 @@ public final class MachineDriver {
   }
 
   public MachineDriver(GroupLimits limits, ConsumerLimits consumers) {
-    machine = new GroupMachine(limits, consumers, STREAMS);
+    machine = new GroupMachine(limits, consumers, STREAMS, SHARES);
     state = machine.initial();
     take(machine.loaded(state, ClusterImage.empty("c"), nowMs));
   }
@@ -196,6 +202,8 @@ public final class MachineDriver {
             timers.put(key, nowMs + delayMs);
         case Effect.StartTimer<GroupTimer>(GroupTimer key, long delayMs) ->
             timers.putIfAbsent(key, nowMs + delayMs);
+        case Effect.BeginCheckpoint<GroupTimer> _, Effect.EndCheckpoint<GroupTimer> _ ->
+            throw new AssertionError("The topic is compacted");
         case Effect.CancelTimer<GroupTimer>(GroupTimer key) -> timers.remove(key);
         case Effect.Log<GroupTimer> each -> logged.add(each.line().get());
       }
@@ -267,6 +275,9 @@ public final class MachineDriver {
   public void checkRecords() {
     GroupsState replayed = replayed();
     assertThat(replayed.offsets()).isEqualTo(state.offsets());
+    assertThat(replayed.shareTasks().lastStateEpoch())
+        .isEqualTo(state.shareTasks().lastStateEpoch());
+    assertThat(ShareReads.all(replayed)).hasSameSizeAs(ShareReads.all(state));
     if (state.histories().isStored()) {
       assertThat(replayed.histories().byGroup().keySet())
           .isEqualTo(state.histories().byGroup().keySet());
@@ -292,6 +303,9 @@ public final class MachineDriver {
         case StreamsGroup streams ->
             assertThat(replayed.group(group.id(), StreamsGroup.class))
                 .contains(streams.with(StreamsGroup.Passing.NONE));
+        case ShareGroup share ->
+            assertThat(replayed.group(group.id(), ShareGroup.class))
+                .contains(share.withWaiters(TreePSet.empty()));
         default -> throw new AssertionError("no comparison for " + group.type());
       }
     }

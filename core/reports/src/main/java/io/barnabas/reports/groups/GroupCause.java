@@ -20,6 +20,8 @@ public enum GroupCause {
   REVOKE_TIMEOUT,
   /** The group's topics, their partitions or the racks of these changed. */
   TOPICS_CHANGED,
+  /** More partitions of a share group have their state, and can be assigned. */
+  PARTITIONS_INITIALIZED,
   /** The number of standby replicas of a streams group changed. */
   STANDBYS_CHANGED,
   /** A streams application started with another topology. */
@@ -30,6 +32,8 @@ public enum GroupCause {
   REBALANCE_COMPLETED,
   /** An admin client committed offsets, or another client that is no member moved them back. */
   OFFSETS_RESET,
+  /** A client set start offsets of a share group. The earlier offsets are not known. */
+  START_OFFSETS_RESET,
   /** A client that is no member moved offsets forward. It has read those records or skips them. */
   NON_MEMBER_COMMITTED,
   OFFSETS_DELETED,

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -37,7 +38,7 @@ public record GroupEvent(
   public enum Kind {
     /** All members of a classic group have to rejoin. */
     REBALANCE_STARTED,
-    /** A consumer or streams group has a new epoch. */
+    /** A consumer, streams or share group has a new epoch. */
     EPOCH_BUMPED,
     /** A member was removed or replaced, without starting a rebalance of its own. */
     MEMBER_CHANGED,
@@ -52,7 +53,13 @@ public record GroupEvent(
   public record Offset(String topic, int partition, OptionalLong before, OptionalLong after) {
     @Override
     public String toString() {
-      return "%s-%s from %s to %s".formatted(topic, partition, text(before), text(after));
+      return before.isEmpty() && after.isEmpty()
+          ? topic + "-" + partition
+          : "%s-%s from %s to %s".formatted(topic, partition, text(before), text(after));
+    }
+
+    private String destination() {
+      return "%s-%s to %s".formatted(topic, partition, text(after));
     }
 
     private static String text(OptionalLong offset) {
@@ -124,11 +131,13 @@ public record GroupEvent(
               + "did not revoke its partitions within "
               + limit("rebalance timeout");
       case TOPICS_CHANGED -> "The subscribed topics or their partitions changed";
+      case PARTITIONS_INITIALIZED -> "New share partitions were initialized";
       case STANDBYS_CHANGED -> "The number of standby replicas changed";
       case TOPOLOGY_CHANGED -> "Removing member %s, whose topology was replaced".formatted(name);
       case PROTOCOL_CHANGED -> "Only members of the classic protocol are left";
       case REBALANCE_COMPLETED -> "Every member has its assignment";
       case OFFSETS_RESET -> ofOffsets("were reset by " + name);
+      case START_OFFSETS_RESET -> ofOffsets("start", "were reset by " + name, Offset::destination);
       case NON_MEMBER_COMMITTED -> ofOffsets("were set by %s, which is no member".formatted(name));
       case OFFSETS_DELETED -> ofOffsets("were deleted by " + name);
       case OFFSETS_EXPIRED -> ofOffsets("expired");
@@ -142,9 +151,14 @@ public record GroupEvent(
   }
 
   private String ofOffsets(String change) {
-    String some = String.join(", ", offsets.stream().map(Offset::toString).toList());
-    return "The committed offsets of %s %s%s"
+    return ofOffsets("committed", change, Offset::toString);
+  }
+
+  private String ofOffsets(String adjective, String change, Function<Offset, String> text) {
+    String some = String.join(", ", offsets.stream().map(text).toList());
+    return "The %s offsets of %s %s%s"
         .formatted(
+            adjective,
             counted("partition"),
             change,
             offsets.isEmpty() ? "" : ": " + some + (offsets.size() < count ? ", ..." : ""));

@@ -10,13 +10,10 @@ import io.barnabas.coordinator.group.epoch.EpochRecords;
 import io.barnabas.coordinator.group.state.ClassicMember.Protocol;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 
@@ -100,25 +97,9 @@ final class ConsumerRecords extends EpochRecords<ConsumerGroup, ConsumerMember, 
     return new MemberMetadata.Classic(sessionTimeoutMs, protocols);
   }
 
-  private static FieldWriter strings(FieldWriter out, Collection<String> strings) {
-    out.compactCount(strings.size());
-    strings.forEach(out::compactString);
-    return out;
-  }
-
-  private static SortedSet<String> strings(FieldReader in) {
-    SortedSet<String> strings = new TreeSet<>();
-    for (int left = in.count(); left > 0; left--) {
-      strings.add(in.string());
-    }
-    return strings;
-  }
-
   @Override
   protected void writeTarget(FieldWriter out, Set<PartitionId> target) {
-    SortedMap<Uuid, List<Integer>> byTopic = PartitionId.byTopic(target);
-    out.compactCount(byTopic.size());
-    byTopic.forEach((topic, numbers) -> out.uuid(topic).compactInts(numbers).varint(0));
+    writePartitions(out, target);
   }
 
   @Override
@@ -131,12 +112,7 @@ final class ConsumerRecords extends EpochRecords<ConsumerGroup, ConsumerMember, 
 
   @Override
   protected SortedMap<PartitionId, Integer> readWork(FieldReader in, int otherwise) {
-    SortedMap<PartitionId, Integer> partitions = new TreeMap<>();
-    for (int left = in.count(); left > 0; left--) {
-      Uuid topic = in.uuid();
-      readNumbers(in, otherwise, (n, epoch) -> partitions.put(new PartitionId(topic, n), epoch));
-    }
-    return partitions;
+    return readPartitions(in, otherwise);
   }
 
   /** The record of the topics that a regular expression matches. */

@@ -4,6 +4,7 @@ import io.barnabas.coordinator.Bytes;
 import io.barnabas.coordinator.CoordinatorRecord;
 import io.barnabas.coordinator.FieldReader;
 import io.barnabas.coordinator.FieldWriter;
+import io.barnabas.coordinator.assignor.PartitionId;
 import io.barnabas.coordinator.group.epoch.CurrentAssignment.State;
 import io.barnabas.coordinator.group.state.Group;
 import io.barnabas.coordinator.group.state.GroupsState;
@@ -16,10 +17,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 
 /**
  * Writes and replays the records of one type of {@link EpochGroup}, in version 0 of Kafka's
@@ -93,6 +98,11 @@ public abstract class EpochRecords<G extends EpochGroup<G, M, W>, M extends Epoc
   /** Replays the record that only this type has. The key is read up to the group's id. */
   protected abstract G replayOwn(G group, FieldReader key, Optional<ByteBuffer> value);
 
+  /** Whether a member's record lists the work that it must give up. */
+  protected boolean hasRevocations() {
+    return true;
+  }
+
   public Optional<G> find(GroupsState state, String id) {
     return state.group(id, groupType);
   }
@@ -131,7 +141,9 @@ public abstract class EpochRecords<G extends EpochGroup<G, M, W>, M extends Epoc
           out.int32(current.epoch()).int32(current.previousEpoch());
           out.int8(stableNumber + STATES.indexOf(current.state()));
           writeAssigned(out, current.assigned());
-          writeAssigned(out, current.revoking());
+          if (hasRevocations()) {
+            writeAssigned(out, current.revoking());
+          }
           out.varint(0);
         });
   }
@@ -180,6 +192,26 @@ public abstract class EpochRecords<G extends EpochGroup<G, M, W>, M extends Epoc
       FieldWriter out, List<Integer> numbers, IntFunction<W> unit, Map<W, Integer> work) {
     List<Integer> epochs = numbers.stream().map(unit::apply).map(work::get).toList();
     out.compactInts(numbers).onlyTagged(TAG, new FieldWriter().compactInts(epochs).written());
+  }
+
+  protected static void writePartitions(FieldWriter out, Set<PartitionId> target) {
+    SortedMap<Uuid, List<Integer>> byTopic = PartitionId.byTopic(target);
+    out.compactCount(byTopic.size());
+    byTopic.forEach((topic, numbers) -> out.uuid(topic).compactInts(numbers).varint(0));
+  }
+
+  protected static FieldWriter strings(FieldWriter out, Collection<String> strings) {
+    out.compactCount(strings.size());
+    strings.forEach(out::compactString);
+    return out;
+  }
+
+  protected static SortedSet<String> strings(FieldReader in) {
+    SortedSet<String> strings = new TreeSet<>();
+    for (int left = in.count(); left > 0; left--) {
+      strings.add(in.string());
+    }
+    return strings;
   }
 
   // --- replaying
@@ -253,7 +285,20 @@ public abstract class EpochRecords<G extends EpochGroup<G, M, W>, M extends Epoc
     int index = in.int8() - stableNumber;
     State state = index >= 0 && index < STATES.size() ? STATES.get(index) : State.UNKNOWN;
     return new CurrentAssignment<>(
-        epoch, previousEpoch, state, readWork(in, epoch), readWork(in, epoch));
+        epoch,
+        previousEpoch,
+        state,
+        readWork(in, epoch),
+        hasRevocations() ? readWork(in, epoch) : new TreeMap<>());
+  }
+
+  protected static SortedMap<PartitionId, Integer> readPartitions(FieldReader in, int otherwise) {
+    SortedMap<PartitionId, Integer> partitions = new TreeMap<>();
+    for (int left = in.count(); left > 0; left--) {
+      Uuid topic = in.uuid();
+      readNumbers(in, otherwise, (n, epoch) -> partitions.put(new PartitionId(topic, n), epoch));
+    }
+    return partitions;
   }
 
   /** Passes on each number that {@link #writeNumbers} wrote, with its epoch. */

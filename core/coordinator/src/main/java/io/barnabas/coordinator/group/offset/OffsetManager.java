@@ -104,6 +104,9 @@ public final class OffsetManager {
               : Errors.GROUP_ID_NOT_FOUND;
       return _ -> command.request().generationIdOrMemberEpoch() < 0 ? Errors.NONE : missing;
     }
+    if (!known.get().takesOffsets()) {
+      return _ -> Errors.GROUP_ID_NOT_FOUND;
+    }
     // Old producers do not know for which member they commit.
     return command.transaction().isPresent() && !command.namesMember()
         ? _ -> Errors.NONE
@@ -159,7 +162,7 @@ public final class OffsetManager {
     OffsetDeleteRequestData request = command.request();
     List<GroupEvent.Offset> lost = new ArrayList<>();
     OffsetDeleteResponseData answer = new OffsetDeleteResponseData();
-    Optional<Group> group = step.state().group(request.groupId());
+    Optional<Group> group = step.state().group(request.groupId()).filter(Group::takesOffsets);
     Optional<Set<String>> subscribed = group.flatMap(Group::subscribedTopics);
     if (group.isEmpty()) {
       answer.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code());
@@ -283,6 +286,7 @@ public final class OffsetManager {
 
   private static boolean isOver(Group group) {
     return group.isVacant()
+        && group.takesOffsets()
         && !(group instanceof ClassicGroup classic && !classic.pendingJoin().isEmpty());
   }
 

@@ -28,6 +28,11 @@ public interface Group {
   /** Whether the group has no members. Then it may be deleted, or change its type. */
   boolean isVacant();
 
+  /** Whether the group may have committed offsets. If not, it never expires or changes its type. */
+  default boolean takesOffsets() {
+    return true;
+  }
+
   /** The topics that the members read; empty if they are not known. */
   Optional<Set<String>> subscribedTopics();
 

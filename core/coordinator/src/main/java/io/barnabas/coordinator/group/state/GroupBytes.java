@@ -82,7 +82,14 @@ public final class GroupBytes {
           growth(beat.request().groupId(), before, after);
       case GroupCommand.StreamsHeartbeat beat when beat.request().memberEpoch() >= 0 ->
           growth(beat.request().groupId(), before, after);
+      case GroupCommand.UpdateTopologyDescription update -> growth(update.group(), before, after);
+      case GroupCommand.ShareHeartbeat beat when beat.request().memberEpoch() >= 0 ->
+          growth(beat.request().groupId(), before, after);
+      case GroupCommand.ResetShareOffsets reset -> growth(reset.group(), before, after);
+      case GroupCommand.ShareStateChanged outcome -> growth(outcome.task().group(), before, after);
       case GroupCommand.ConsumerHeartbeat _,
+          GroupCommand.ShareHeartbeat _,
+          GroupCommand.DeleteShareOffsets _,
           GroupCommand.StreamsHeartbeat _,
           GroupCommand.Heartbeat _,
           GroupCommand.Leave _,

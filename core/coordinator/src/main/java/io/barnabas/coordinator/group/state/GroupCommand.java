@@ -1,20 +1,27 @@
 package io.barnabas.coordinator.group.state;
 
+import io.barnabas.coordinator.Bytes;
 import io.barnabas.coordinator.OpenTransaction;
+import io.barnabas.coordinator.assignor.PartitionId;
 import io.barnabas.coordinator.group.history.Trigger;
 import io.barnabas.coordinator.group.streams.StreamsChecks;
 import io.barnabas.coordinator.group.streams.StreamsResult;
 import io.barnabas.coordinator.topology.Topology;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.reports.groups.MemberName;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.Predicate;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 
@@ -68,6 +75,34 @@ public sealed interface GroupCommand {
    */
   record StreamsHeartbeat(
       StreamsGroupHeartbeatRequestData request, Optional<Topology> topology, Client client)
+      implements GroupCommand {}
+
+  /** Stores the description of a streams group's topology; answered with an {@code ApiError}. */
+  record UpdateTopologyDescription(
+      String group, String memberId, int topologyEpoch, Bytes description)
+      implements GroupCommand {}
+
+  /**
+   * Joins a share group, stays in it or leaves it; answered with a ShareGroupHeartbeatResponseData.
+   */
+  record ShareHeartbeat(ShareGroupHeartbeatRequestData request, Client client)
+      implements GroupCommand {}
+
+  /** Sets start offsets of a share group; answered with the {@code Errors}. */
+  record ResetShareOffsets(String group, SortedMap<PartitionId, Long> startOffsets, Client client)
+      implements GroupCommand {}
+
+  /** Deletes a share group's state of some topics; answered with the {@code Errors}. */
+  record DeleteShareOffsets(String group, List<Uuid> topics, Client client)
+      implements GroupCommand {}
+
+  /**
+   * The outcome of a task; answered with {@code Errors.NONE}.
+   *
+   * @param storedEpochs for each change that the share coordinator has decided: its state epoch, or
+   *     the higher one that fenced it
+   */
+  record ShareStateChanged(ShareTask task, Map<PartitionId, Integer> storedEpochs)
       implements GroupCommand {}
 
   /** Brings or fetches assignments; answered with a SyncGroupResponseData. */

@@ -109,6 +109,15 @@ public final class GroupStep {
     return changed;
   }
 
+  public void keepShareTasks(ShareTasks changed) {
+    state = state.with(changed);
+  }
+
+  public void writeShareTasks(ShareTasks changed, CoordinatorRecord record) {
+    keepShareTasks(changed);
+    add(record);
+  }
+
   /** Forgets a group for good; its offsets stay. */
   public void forget(String group) {
     Group known = state.groups().get(group);

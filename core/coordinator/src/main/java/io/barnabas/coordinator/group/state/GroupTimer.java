@@ -1,5 +1,6 @@
 package io.barnabas.coordinator.group.state;
 
+import java.util.List;
 import org.apache.kafka.common.Uuid;
 
 /** The timers of groups. */
@@ -34,6 +35,12 @@ public sealed interface GroupTimer {
    * @param release the level of {@code barnabas.version} for which they are written
    */
   record Adopt(String topic, Uuid id, short release) implements GroupTimer {}
+
+  /** How long a command waits for the share coordinator. */
+  record ShareWait(String group, long waiter) implements GroupTimer {}
+
+  /** When to drop deleted topics from a share group. */
+  record DropShareTopics(String group, List<Uuid> topics) implements GroupTimer {}
 
   /** When to look for expired offsets and groups. */
   record Expiry() implements GroupTimer {}

@@ -29,7 +29,8 @@ public record GroupsState(
     PendingOffsets pending,
     PSet<NamedTopic> deleted,
     PMap<Uuid, String> heldNames,
-    GroupHistories histories) {
+    GroupHistories histories,
+    ShareTasks shareTasks) {
   public static final GroupsState EMPTY =
       new GroupsState(
           HashTreePMap.empty(),
@@ -37,7 +38,8 @@ public record GroupsState(
           PendingOffsets.NONE,
           HashTreePSet.empty(),
           HashTreePMap.empty(),
-          GroupHistories.NONE);
+          GroupHistories.NONE,
+          ShareTasks.NONE);
 
   /** A group that has members, had some, or has offsets. */
   public Optional<Group> group(String id) {
@@ -67,11 +69,18 @@ public record GroupsState(
 
   public GroupsState with(Group group) {
     return new GroupsState(
-        groups.plus(group.id(), group), offsets, pending, deleted, heldNames, histories);
+        groups.plus(group.id(), group),
+        offsets,
+        pending,
+        deleted,
+        heldNames,
+        histories,
+        shareTasks);
   }
 
   public GroupsState without(String group) {
-    return new GroupsState(groups.minus(group), offsets, pending, deleted, heldNames, histories);
+    return new GroupsState(
+        groups.minus(group), offsets, pending, deleted, heldNames, histories, shareTasks);
   }
 
   /** An offset that counts at once, in place of all earlier ones. */
@@ -82,7 +91,8 @@ public record GroupsState(
         pending.overwritten(new Place(group, partition), Long.MAX_VALUE),
         deleted,
         heldNames,
-        histories);
+        histories,
+        shareTasks);
   }
 
   /** No offset any more, in a transaction or not. */
@@ -93,7 +103,8 @@ public record GroupsState(
         pending.without(new Place(group, partition)),
         deleted,
         heldNames,
-        histories);
+        histories,
+        shareTasks);
   }
 
   /** An offset that counts if the transaction commits. */
@@ -105,7 +116,8 @@ public record GroupsState(
         pending.with(producerId, new Place(group, partition), offset),
         deleted,
         heldNames,
-        histories);
+        histories,
+        shareTasks);
   }
 
   /** The state after the end of a producer's transaction. */
@@ -121,18 +133,22 @@ public record GroupsState(
         left = left.overwritten(place, counts.get().number());
       }
     }
-    return new GroupsState(groups, committed, left, deleted, heldNames, histories);
+    return new GroupsState(groups, committed, left, deleted, heldNames, histories, shareTasks);
   }
 
   public GroupsState with(GroupHistories changed) {
-    return new GroupsState(groups, offsets, pending, deleted, heldNames, changed);
+    return new GroupsState(groups, offsets, pending, deleted, heldNames, changed, shareTasks);
+  }
+
+  public GroupsState with(ShareTasks changed) {
+    return new GroupsState(groups, offsets, pending, deleted, heldNames, histories, changed);
   }
 
   GroupsState withDeleted(PSet<NamedTopic> topics) {
-    return new GroupsState(groups, offsets, pending, topics, heldNames, histories);
+    return new GroupsState(groups, offsets, pending, topics, heldNames, histories, shareTasks);
   }
 
   GroupsState withHeldNames(PMap<Uuid, String> names) {
-    return new GroupsState(groups, offsets, pending, deleted, names, histories);
+    return new GroupsState(groups, offsets, pending, deleted, names, histories, shareTasks);
   }
 }

@@ -354,7 +354,9 @@ class PendingOffsetsTest {
   }
 
   private Map<TopicPartition, Long> replayed(List<Entry> log) {
-    GroupMachine machine = new GroupMachine(LIMITS, MachineDriver.CONSUMERS, MachineDriver.STREAMS);
+    GroupMachine machine =
+        new GroupMachine(
+            LIMITS, MachineDriver.CONSUMERS, MachineDriver.STREAMS, MachineDriver.SHARES);
     GroupsState state = machine.initial();
     for (Entry entry : log) {
       state =

@@ -40,7 +40,8 @@ class StreamsRecordsTest {
       new GroupMachine(
           new GroupLimits(6_000, 60_000, 0, 3, 10, 1_000, 1_000),
           MachineDriver.CONSUMERS,
-          MachineDriver.STREAMS);
+          MachineDriver.STREAMS,
+          MachineDriver.SHARES);
 
   private static CoordinatorRecord record(ApiMessage key, ApiMessage value) {
     return new CoordinatorRecord(
@@ -172,7 +173,11 @@ class StreamsRecordsTest {
             .setRepartitionSinkTopics(List.of("out"))
             .setStateChangelogTopics(
                 List.of(StreamsRequests.topic("log").setTopicConfigs(List.of(config))));
-    assertThat(StreamsRecords.topology("g", StreamsRequests.topology(part).setEpoch(4)))
+    assertThat(
+            StreamsRecords.topology(
+                "g",
+                StreamsRecords.serialize(StreamsRequests.topology(part).setEpoch(4)),
+                Optional.empty()))
         .isEqualTo(topology());
   }
 

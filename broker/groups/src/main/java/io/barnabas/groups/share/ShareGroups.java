@@ -1,0 +1,64 @@
+package io.barnabas.groups.share;
+
+import io.barnabas.api.AccessChecks;
+import io.barnabas.api.Futures;
+import io.barnabas.api.Route;
+import io.barnabas.api.audit.Auditor;
+import io.barnabas.coordinator.group.state.GroupCommand;
+import io.barnabas.coordinator.group.state.GroupsState;
+import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.coordinator.share.ShareStateStore;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Features;
+import io.barnabas.net.Call;
+import io.barnabas.replica.manager.Replicas;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * The handlers' access to the coordinator of share groups.
+ *
+ * @param clients names the sender of a request
+ */
+public record ShareGroups(
+    Coordinator<GroupsState, GroupCommand> coordinator,
+    Supplier<ClusterImage> images,
+    Function<Call, GroupCommand.Client> clients) {
+  public List<Route<?>> routes(ShareStateStore store, Replicas replicas) {
+    Auditor auditor = new ShareOffsetChanges();
+    return List.of(
+        Route.local(new ShareGroupHeartbeatHandler(this)),
+        Route.local(new ShareGroupDescribeHandler(this)),
+        Route.local(new DescribeShareGroupOffsetsHandler(this, store, replicas)),
+        Route.local(new AlterShareGroupOffsetsHandler(this)).audited(auditor),
+        Route.local(new DeleteShareGroupOffsetsHandler(this)).audited(auditor));
+  }
+
+  /** The error that refuses a request about a group before the coordinator sees it, or NONE. */
+  Errors check(Call call, AclOperation operation, String group) {
+    if (Features.shareVersion(images.get()) < 1) {
+      return Errors.UNSUPPORTED_VERSION;
+    } else if (!AccessChecks.allowsGroup(call, operation, group)) {
+      return Errors.GROUP_AUTHORIZATION_FAILED;
+    }
+    return group.isEmpty() ? Errors.INVALID_GROUP_ID : Errors.NONE;
+  }
+
+  /** Submits a change of offsets, and sends the response if it succeeds. */
+  void change(
+      Call call,
+      String group,
+      GroupCommand command,
+      ApiMessage response,
+      Function<Errors, ApiMessage> refusal) {
+    CompletableFuture<Errors> decided = coordinator.submit(group, command);
+    call.onDrain(() -> decided.complete(Errors.COORDINATOR_NOT_AVAILABLE));
+    Futures.answer(
+        call, decided, error -> error == Errors.NONE ? response : refusal.apply(error), refusal);
+  }
+}
