@@ -28,6 +28,7 @@
     <module>broker/records</module>
     <module>broker/groups</module>
     <module>broker/transactions</module>
+    <module>broker/queues</module>
     <module>broker/cluster</module>
     <module>broker/security</module>
     <module>broker/diagnostics</module>
@@ -173,6 +174,11 @@
       <dependency>
         <groupId>io.barnabas</groupId>
         <artifactId>barnabas-transactions</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.barnabas</groupId>
+        <artifactId>barnabas-queues</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

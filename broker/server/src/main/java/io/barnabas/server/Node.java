@@ -39,6 +39,8 @@ import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.net.peers.PeerLimits;
 import io.barnabas.net.peers.Peers;
 import io.barnabas.net.server.ClientServer;
+import io.barnabas.queues.QueuesFeature;
+import io.barnabas.queues.state.ShareStateFeature;
 import io.barnabas.quorum.Quorum;
 import io.barnabas.records.RecordsFeature;
 import io.barnabas.records.fetch.FetchLimits;
@@ -171,7 +173,7 @@ public final class Node implements AutoCloseable {
     diagnostics =
         new DiagnosticsFeature(
             world, live, controller, new Storage(replicas, directories, DiskHealth.HUNG_NANOS));
-    List<Feature> features = startFeatures(server);
+    Started features = startFeatures(server);
     membership = join(self);
     // Must follow the registration: until then the image describes the previous start.
     ready = reconciler.carriedOut();
@@ -184,8 +186,10 @@ public final class Node implements AutoCloseable {
     progress.logEnd(ready, replicas);
   }
 
+  private record Started(List<Feature> all, QueuesFeature queues) {}
+
   /** Builds all features, then starts them in the order of the list. */
-  private List<Feature> startFeatures(ClientServer server) {
+  private Started startFeatures(ClientServer server) {
     Supplier<ClusterImage> images = controller::image;
     MetadataWriter writer =
         new MetadataWriter(world, controller, () -> replicas.reconciled(DiskHealth.HUNG_NANOS));
@@ -198,8 +202,11 @@ public final class Node implements AutoCloseable {
     TransactionVerifier verifier = new TransactionVerifier(world, coordinators);
     FetchLimits fetchLimits = FetchLimits.of(settings, security.listenersForNodes());
     Optional<MembershipRequests> members = sessions.map(MemberSessions::requests);
+    QueuesFeature queues =
+        new QueuesFeature(
+            world, live, images, replicas, client, quotas, fetchLimits.fetchMaxBytes());
     GroupsFeature groups =
-        new GroupsFeature(world, settings, controller, replicas, client, verifier);
+        new GroupsFeature(world, settings, controller, replicas, client, verifier, queues.store());
     OffsetMarkers offsets = groups.coordinator()::endTransaction;
     List<Feature> features =
         List.of(
@@ -213,6 +220,8 @@ public final class Node implements AutoCloseable {
             new QuorumFeature(world, settings, controller, members),
             new TelemetryFeature(world, settings, images, watch.clientMetrics()),
             security.feature(controller, writer, audit),
+            new ShareStateFeature(world, settings, controller, replicas),
+            queues,
             groups,
             new TransactionsFeature(
                 world, settings, controller, replicas, client, coordinators, offsets),
@@ -226,8 +235,15 @@ public final class Node implements AutoCloseable {
     features.forEach(feature -> feature.start(lifecycle));
     watch.has(
         new NodeParts(
-            controller, replicas, directories, groups.coordinator(), server, quotas, security));
-    return features;
+            controller,
+            replicas,
+            directories,
+            groups.coordinator(),
+            queues.stats(),
+            server,
+            quotas,
+            security));
+    return new Started(features, queues);
   }
 
   /** Empty on a lone node. */
@@ -263,14 +279,17 @@ public final class Node implements AutoCloseable {
     return Optional.of(member);
   }
 
-  private void serve(ClientServer server, List<Feature> features) {
+  private void serve(ClientServer server, Started features) {
     // Added again, so that it stops before the coordinators and replicas that its requests use.
     lifecycle.add("The server", server);
-    features.forEach(feature -> feature.startTasks(lifecycle));
+    features.all().forEach(feature -> feature.startTasks(lifecycle));
     server.open(
         pipeline.byListener(
             nodeId(), security.listenersForNodes(), settings.controllerListenerName()),
-        client -> sessions.ifPresent(each -> each.connectionGone(client.connectionId())));
+        client -> {
+          sessions.ifPresent(each -> each.connectionGone(client.connectionId()));
+          features.queues().connectionGone(client.connectionId());
+        });
   }
 
   private QuorumFactory.Opened openQuorum(DataDirectories data, QuorumFactory quorums)

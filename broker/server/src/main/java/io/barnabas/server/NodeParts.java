@@ -8,6 +8,7 @@ import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.net.server.ClientServer;
 import io.barnabas.replica.manager.Replicas;
+import io.barnabas.reports.queues.QueueStats;
 import io.barnabas.security.NodeSecurity;
 import io.barnabas.server.membership.DiskHealth;
 
@@ -23,6 +24,7 @@ public record NodeParts(
     Replicas replicas,
     LogDirectories directories,
     Coordinator<GroupsState, GroupCommand> groups,
+    QueueStats queues,
     ClientServer clients,
     Quotas quotas,
     NodeSecurity security) {

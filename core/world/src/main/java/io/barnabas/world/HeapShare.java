@@ -10,6 +10,14 @@ public enum HeapShare {
   GROUPS(14),
   /** Transactional ids, with the partitions of their transactions. */
   TRANSACTIONS(5),
+
+  /**
+   * Share sessions, and the share partitions that this node leads, with their unfinished records.
+   */
+  QUEUES(3),
+
+  /** The states of share partitions in the share coordinator. */
+  SHARE_STATE(2),
   /** Topics and partitions in the metadata image, and the node's own replicas. */
   PARTITIONS(20),
   /** Configs, ACLs, SCRAM credentials and quotas in the metadata image. */

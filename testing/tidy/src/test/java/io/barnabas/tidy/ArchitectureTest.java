@@ -40,7 +40,15 @@ class ArchitectureTest {
   private static final Set<String> BELOW_FEATURES = union(CORE, Set.of("settings", "api"));
 
   private static final Set<String> FEATURES =
-      Set.of("records", "cluster", "groups", "transactions", "security", "diagnostics", "balancer");
+      Set.of(
+          "records",
+          "cluster",
+          "groups",
+          "transactions",
+          "security",
+          "diagnostics",
+          "balancer",
+          "queues");
 
   /** Each module that is not a feature, with the modules that it may use. */
   private static final Map<String, Set<String>> MODULES =

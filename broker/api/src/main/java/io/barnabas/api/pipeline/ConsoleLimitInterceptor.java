@@ -47,6 +47,8 @@ final class ConsoleLimitInterceptor<Q extends ApiMessage> extends Handler<Q> {
           DESCRIBE_GROUPS,
           CONSUMER_GROUP_DESCRIBE,
           STREAMS_GROUP_DESCRIBE,
+          SHARE_GROUP_DESCRIBE,
+          DESCRIBE_SHARE_GROUP_OFFSETS,
           LIST_TRANSACTIONS,
           DESCRIBE_TRANSACTIONS,
           DESCRIBE_PRODUCERS,

@@ -109,7 +109,7 @@ final class PendingCall implements Call {
     queuedNanos = waitedNanos;
     memory = account;
     queued = queueOf(account);
-    if (api == ApiKeys.FETCH) {
+    if (api == ApiKeys.FETCH || api == ApiKeys.SHARE_FETCH) {
       hold(requestBytes);
     }
   }
@@ -125,13 +125,14 @@ final class PendingCall implements Call {
 
   /**
    * The coordinator counts JoinGroup and SyncGroup itself. These requests can wait for minutes, and
-   * must not keep others out. Nor may clients keep out the requests by which nodes change an ISR or
-   * end a transaction; these need ClusterAction.
+   * must not keep others out. Nor may clients keep out the requests by which nodes change an ISR,
+   * end a transaction or store acknowledgements; these need ClusterAction.
    */
   private WaitingMemory.@Nullable Queued queueOf(WaitingMemory.Account account) {
     return switch (api) {
-      case FETCH, JOIN_GROUP, SYNC_GROUP -> null;
-      case ALTER_PARTITION, ASSIGN_REPLICAS_TO_DIRS, WRITE_TXN_MARKERS -> null;
+      case FETCH, SHARE_FETCH, JOIN_GROUP, SYNC_GROUP -> null;
+      case ALTER_PARTITION, ASSIGN_REPLICAS_TO_DIRS, WRITE_TXN_MARKERS, WRITE_SHARE_GROUP_STATE ->
+          null;
       case PRODUCE -> requestBytes > WaitingMemory.LIGHT_WRITE_BYTES ? account.writes() : null;
       default -> requestBytes > WaitingMemory.LIGHT_BYTES ? account.requests() : null;
     };

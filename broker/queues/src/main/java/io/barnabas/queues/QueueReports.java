@@ -1,0 +1,118 @@
+package io.barnabas.queues;
+
+import io.barnabas.api.AccessChecks;
+import io.barnabas.net.Access;
+import io.barnabas.queues.fetch.FetchParts;
+import io.barnabas.queues.partition.SharePartition;
+import io.barnabas.queues.window.Acknowledgement;
+import io.barnabas.reports.Query;
+import io.barnabas.reports.json.Json;
+import io.barnabas.reports.queues.QueuePartition;
+import io.barnabas.reports.queues.QueueStats;
+import io.barnabas.reports.queues.QueuesQuery;
+import io.barnabas.reports.queues.QueuesReport;
+import io.barnabas.world.World;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** Describes the node's share partitions to administrators and to the metrics. */
+final class QueueReports implements QueueStats {
+  private static final long CONFIRM_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Empty until a share consumer has come. */
+  private final Supplier<Optional<FetchParts>> node;
+
+  QueueReports(Supplier<Optional<FetchParts>> node) {
+    this.node = node;
+  }
+
+  CompletableFuture<QueuesReport> report(World world, QueuesQuery query, Access access) {
+    List<SharePartition> asked =
+        loaded()
+            .filter(each -> query.group().map(each.key().group()::equals).orElse(true))
+            .filter(
+                each -> access.shows(AclOperation.DESCRIBE, ResourceType.GROUP, each.key().group()))
+            .toList();
+    return CompletableFuture.supplyAsync(
+        () -> {
+          confirmUnused(asked, world.clock().nanoTime() + CONFIRM_NANOS);
+          List<QueuePartition> all =
+              asked.stream()
+                  .flatMap(each -> each.report().stream())
+                  .filter(each -> AccessChecks.showsTopic(access, each.topic()))
+                  .toList();
+          List<QueuePartition> fitting = Json.fitting(all, Query.MAX_REPORT_BYTES / 2);
+          return new QueuesReport(fitting, fitting.size() < all.size());
+        },
+        work -> world.threads().startVirtual("barnabas-queue-report", work));
+  }
+
+  /**
+   * A group without members may have been reset or deleted. A state write then ends its partitions.
+   */
+  private static void confirmUnused(List<SharePartition> partitions, long deadlineNanos) {
+    Map<SharePartition, Long> tickets = new LinkedHashMap<>();
+    partitions.stream()
+        .filter(each -> !each.hasMembers())
+        .forEach(each -> tickets.put(each, each.confirm()));
+    tickets.forEach((partition, ticket) -> partition.awaitDurable(ticket, deadlineNanos));
+  }
+
+  private Stream<SharePartition> loaded() {
+    return node.get().stream().flatMap(parts -> parts.partitions().all().stream());
+  }
+
+  private long count(ToLongFunction<FetchParts> counter) {
+    return node.get().map(counter::applyAsLong).orElse(0L);
+  }
+
+  @Override
+  public List<QueuePartition> partitions() {
+    return loaded().flatMap(each -> each.report().stream()).toList();
+  }
+
+  @Override
+  public int sessions() {
+    return (int) count(parts -> parts.sessions().size());
+  }
+
+  @Override
+  public int sessionPartitions() {
+    return (int) count(parts -> parts.sessions().partitionCount());
+  }
+
+  @Override
+  public long acknowledged(byte type) {
+    return count(
+        parts -> parts.context().counters().acknowledged(Acknowledgement.Type.of(type)).sum());
+  }
+
+  @Override
+  public long lockTimeouts() {
+    return count(parts -> parts.context().counters().lockTimeouts().sum());
+  }
+
+  @Override
+  public long partitionLoads() {
+    return count(parts -> parts.context().counters().loads().sum());
+  }
+
+  @Override
+  public long heapBytes() {
+    return count(parts -> parts.context().memory().usedBytes());
+  }
+
+  @Override
+  public int waitingFetches() {
+    return (int) count(parts -> parts.waitingFetches().sum());
+  }
+}

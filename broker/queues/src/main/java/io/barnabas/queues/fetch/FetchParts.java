@@ -1,0 +1,79 @@
+package io.barnabas.queues.fetch;
+
+import io.barnabas.api.AccessChecks;
+import io.barnabas.api.CurrentLeaders;
+import io.barnabas.coordinator.share.SharePartitionKey;
+import io.barnabas.net.Call;
+import io.barnabas.queues.partition.QueueContext;
+import io.barnabas.queues.partition.SharePartitions;
+import io.barnabas.replica.manager.Replicas;
+import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The parts of a node that ShareFetch and ShareAcknowledge use.
+ *
+ * @param waitingFetches counts the fetches that have no response yet
+ */
+public record FetchParts(
+    QueueContext context,
+    SharePartitions partitions,
+    ShareSessions sessions,
+    Replicas replicas,
+    LongAdder waitingFetches) {
+  private static final Logger LOG = LoggerFactory.getLogger(FetchParts.class);
+
+  /**
+   * The name of a topic that the client may read.
+   *
+   * @throws ApiException UNKNOWN_TOPIC_ID or TOPIC_AUTHORIZATION_FAILED
+   */
+  String readableTopic(SharePartitionKey key, Call call) {
+    String topic =
+        context
+            .images()
+            .get()
+            .topicById(key.topicId())
+            .orElseThrow(Errors.UNKNOWN_TOPIC_ID::exception)
+            .name();
+    AccessChecks.require(call.access(), AclOperation.READ, topic);
+    return topic;
+  }
+
+  /** The leader that a client should turn to after an error. */
+  Optional<CurrentLeaders.Leader> redirect(SharePartitionKey key, Errors error, Call call) {
+    return error == Errors.NOT_LEADER_OR_FOLLOWER || error == Errors.FENCED_LEADER_EPOCH
+        ? Optional.of(
+            new CurrentLeaders(context.images(), replicas::standsAside)
+                .leader(key.topicId(), "", key.partition(), call.client().listenerName()))
+        : Optional.empty();
+  }
+
+  /**
+   * Responds from a thread of its own, so that the connection's thread notices if the client goes.
+   */
+  void respondLater(Call call, Supplier<ApiMessage> work) {
+    context
+        .world()
+        .threads()
+        .startVirtual(
+            "barnabas-share-request",
+            () -> {
+              ApiMessage response;
+              try {
+                response = work.get();
+              } catch (RuntimeException | LinkageError | StackOverflowError e) {
+                LOG.error("A defect: a share consumer's request has failed", e);
+                call.close("The response could not be built");
+                return;
+              }
+              call.answerHere(response);
+            });
+  }
+}

@@ -1,0 +1,202 @@
+package io.barnabas.queues.fetch;
+
+import io.barnabas.coordinator.share.SharePartitionKey;
+import io.barnabas.net.Call;
+import io.barnabas.queues.partition.Delivery;
+import io.barnabas.queues.partition.SharePartition;
+import io.barnabas.queues.partition.Turn;
+import io.barnabas.queues.window.Acquisition;
+import io.barnabas.world.Clock;
+import io.barnabas.world.Signal;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.errors.ReplicaNotAvailableException;
+
+/**
+ * One ShareFetch's search for records: it waits in the lines of its session's partitions until one
+ * delivers. For one thread at a time.
+ */
+final class RecordSearch {
+  /**
+   * A fetch with a shorter MaxWaitMs still waits so long for a state write; it would never get
+   * records otherwise.
+   */
+  private static final long CONFIRMATION_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  /** The limits of the request. */
+  record Wanted(Acquisition.Limits records, int minBytes, int maxBytes, int maxWaitMs) {}
+
+  private final FetchParts parts;
+  private final ShareSession session;
+  private final Call call;
+  private final Wanted wanted;
+  private final ShareFetchResponseBuilder response;
+  private final Clock clock;
+  private final Signal signal;
+  private final long deadlineNanos;
+  private final Map<SharePartitionKey, Turn> turns = new LinkedHashMap<>();
+  private final Set<SharePartitionKey> reloaded = new HashSet<>();
+  private boolean hasError;
+
+  RecordSearch(
+      FetchParts parts,
+      ShareSession session,
+      Call call,
+      Wanted wanted,
+      ShareFetchResponseBuilder response) {
+    this.parts = parts;
+    this.session = session;
+    this.call = call;
+    this.wanted = wanted;
+    this.response = response;
+    clock = parts.context().world().clock();
+    signal = new Signal(parts.context().world());
+    deadlineNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(wanted.maxWaitMs());
+  }
+
+  /**
+   * Finds the partitions. Called before the request's acknowledgements are applied, so that their
+   * writes count for the turns.
+   */
+  void begin() {
+    List<SharePartitionKey> keys = session.beginFetch(signal);
+    call.onDisconnect(signal::close);
+    call.onDrain(signal::close);
+    if (wanted.records().maxRecords() > 0 && wanted.maxBytes() > 0) {
+      keys.forEach(this::open);
+    } else {
+      signal.close();
+    }
+    if (keys.isEmpty()) {
+      signal.close();
+    }
+  }
+
+  /** Starts the state writes of the first partitions that can fill the response. */
+  void requestConfirmations() {
+    long missing = wanted.records().maxRecords();
+    for (Turn turn : turns.values()) {
+      long found = missing > 0 ? turn.partition().acquirable() : 0;
+      if (found > 0) {
+        turn.requestConfirmation();
+        missing -= found;
+      }
+    }
+  }
+
+  /** Adds records and errors to the response, and waits for them as long as the client allows. */
+  void run() {
+    parts.waitingFetches().increment();
+    try {
+      // Otherwise the partition whose records the member has just acknowledged would always win.
+      turns.values().forEach(Turn::awaitConfirmation);
+      awaitMinBytes();
+      turns.values().forEach(Turn::enter);
+      while (!signal.isClosed()) {
+        List.copyOf(turns.values()).forEach(this::visit);
+        long pauseNanos = pauseNanos();
+        if (response.records() > 0 || hasError || pauseNanos <= 0) {
+          return;
+        }
+        boolean _ = signal.pause(pauseNanos);
+      }
+    } catch (RuntimeException e) {
+      response.discard();
+      throw e;
+    } finally {
+      turns.values().forEach(Turn::close);
+      parts.waitingFetches().decrement();
+    }
+  }
+
+  private long pauseNanos() {
+    long leftNanos = deadlineNanos - clock.nanoTime();
+    if (leftNanos > 0 || leftNanos < -CONFIRMATION_NANOS) {
+      return leftNanos;
+    }
+    return turns.values().stream().anyMatch(Turn::awaitsConfirmation) ? POLL_NANOS : 0;
+  }
+
+  /** Waits outside the lines, where it would hold up fetches that take less. */
+  private void awaitMinBytes() {
+    while (wanted.minBytes() > 1 && !hasError && !signal.isClosed()) {
+      long bytes = 0;
+      for (Turn turn : turns.values()) {
+        bytes +=
+            turn.partition().ended().isPresent()
+                ? wanted.minBytes()
+                : turn.partition().acquirableBytes();
+      }
+      long leftNanos = deadlineNanos - clock.nanoTime();
+      if (bytes >= wanted.minBytes() || leftNanos <= 0) {
+        return;
+      }
+      boolean _ = signal.pause(Math.min(leftNanos, POLL_NANOS));
+    }
+  }
+
+  private Optional<Turn> open(SharePartitionKey key) {
+    try {
+      String _ = parts.readableTopic(key, call);
+      SharePartition partition = parts.partitions().open(key);
+      Turn turn = partition.newTurn(signal);
+      turns.put(key, turn);
+      if (session.join(partition)) {
+        // Loads the state, or discovers that the offsets were reset while the group was empty.
+        turn.requestConfirmation();
+      }
+      return Optional.of(turn);
+    } catch (ApiException e) {
+      fail(key, e);
+      return Optional.empty();
+    }
+  }
+
+  private void visit(Turn turn) {
+    SharePartitionKey key = turn.partition().key();
+    try {
+      String topic = parts.readableTopic(key, call);
+      Optional<ApiException> ended = turn.partition().ended();
+      if (ended.isEmpty()) {
+        acquire(turn).ifPresent(delivery -> response.delivered(key, topic, delivery));
+      } else if (ended.get() instanceof NotLeaderOrFollowerException && reloaded.add(key)) {
+        // This broker may still lead, with another leader epoch or state epoch.
+        turn.close();
+        open(key).ifPresent(Turn::enter);
+        signal.wake();
+      } else {
+        fail(key, ended.get());
+      }
+    } catch (ApiException e) {
+      fail(key, e);
+    }
+  }
+
+  private Optional<Delivery> acquire(Turn turn) {
+    Acquisition.Limits all = wanted.records();
+    int records = all.maxRecords() - response.records();
+    int bytes = wanted.maxBytes() - response.sizeBytes();
+    return records <= 0 || bytes <= 0
+        ? Optional.empty()
+        : turn.acquire(
+            session.key().member(),
+            new Acquisition.Limits(records, all.wholeBatches(), all.batchSize()),
+            bytes,
+            response.records() == 0);
+  }
+
+  private void fail(SharePartitionKey key, ApiException failure) {
+    response.failed(key, failure);
+    // Clients fetch again at once, which does not help while the heap is used up.
+    hasError |= !(failure instanceof ReplicaNotAvailableException);
+  }
+}

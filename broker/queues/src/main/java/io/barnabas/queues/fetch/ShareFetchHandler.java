@@ -1,0 +1,220 @@
+package io.barnabas.queues.fetch;
+
+import io.barnabas.api.Futures;
+import io.barnabas.api.Handler;
+import io.barnabas.api.quotas.Quota;
+import io.barnabas.api.quotas.QuotaKind;
+import io.barnabas.api.quotas.Quotas;
+import io.barnabas.coordinator.share.SharePartitionKey;
+import io.barnabas.net.Call;
+import io.barnabas.queues.window.Acquisition;
+import io.barnabas.world.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * ShareFetch, versions 1 and 2: acknowledges records, and acquires the next ones. Version 2 has the
+ * acquire mode record_limit (KIP-1206), and can renew locks (KIP-1222).
+ *
+ * <p>The records count against consumer_byte_rate as those of Fetch do. A throttled fetch acquires
+ * none, so no lock runs while its member pauses.
+ */
+public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
+  private static final byte BATCH_OPTIMIZED = 0;
+  private static final byte RECORD_LIMIT = 1;
+
+  private final Supplier<FetchParts> node;
+  private final Quotas quotas;
+  private final int fetchMaxBytes;
+
+  public ShareFetchHandler(Supplier<FetchParts> node, Quotas quotas, int fetchMaxBytes) {
+    super(ApiKeys.SHARE_FETCH, 1, 2);
+    this.node = node;
+    this.quotas = quotas;
+    this.fetchMaxBytes = fetchMaxBytes;
+  }
+
+  @Override
+  public void handle(ShareFetchRequestData request, Call call) {
+    FetchParts parts = node.get();
+    ShareFetchResponseBuilder response = new ShareFetchResponseBuilder(parts, call);
+    ShareSession session;
+    try {
+      session = session(parts.sessions(), request, call);
+    } catch (ApiException e) {
+      refuse(parts, e, request.maxWaitMs(), call);
+      return;
+    }
+    if (request.shareSessionEpoch() == ShareSessions.OPENING_EPOCH) {
+      named(request, session).forEach(response::partition);
+    }
+    long connectionId = call.client().connectionId();
+    Optional<Quota> quota =
+        quotas.find(QuotaKind.FETCH, call).filter(_ -> request.maxRecords() > 0);
+    long owedNanos = quota.map(each -> each.claimTurn(connectionId)).orElse(0L);
+    boolean closes = request.shareSessionEpoch() == ShareSessions.CLOSING_EPOCH;
+    int allowedBytes =
+        closes || owedNanos > 0
+            ? 0
+            : quota.map(each -> (int) Math.ceil(each.perSecond())).orElse(fetchMaxBytes);
+    RecordSearch search =
+        new RecordSearch(parts, session, call, wanted(request, allowedBytes), response);
+    search.begin();
+    Acknowledgements acknowledgements = acknowledge(parts, request, session, call);
+    search.requestConfirmations();
+    if (closes) {
+      parts.sessions().close(session);
+    }
+    parts.respondLater(
+        call,
+        () -> {
+          acknowledgements.await().forEach(response::acknowledged);
+          search.run();
+          long pauseNanos =
+              quota
+                  .map(
+                      each ->
+                          each.pause(
+                              owedNanos > 0
+                                  ? owedNanos
+                                  : each.takeInTurn(connectionId, response.sizeBytes())))
+                  .orElse(0L);
+          if (pauseNanos > 0) {
+            call.holdFor(pauseNanos);
+          }
+          return response
+              .build(session.lockDurationMs())
+              .setThrottleTimeMs((int) TimeUnit.NANOSECONDS.toMillis(pauseNanos));
+        });
+  }
+
+  private static ShareSession session(
+      ShareSessions sessions, ShareFetchRequestData request, Call call) {
+    ShareSession.Key key = sessions.admit(request.groupId(), request.memberId(), call);
+    check(request);
+    int epoch = request.shareSessionEpoch();
+    ShareSession session =
+        epoch == ShareSessions.OPENING_EPOCH
+            ? sessions.open(key, call.client().connectionId())
+            : sessions.next(key, epoch);
+    List<SharePartitionKey> forgotten = new ArrayList<>();
+    request
+        .forgottenTopicsData()
+        .forEach(
+            topic ->
+                topic
+                    .partitions()
+                    .forEach(each -> forgotten.add(session.keyOf(topic.topicId(), each))));
+    if (epoch != ShareSessions.CLOSING_EPOCH
+        && !session.update(named(request, session), forgotten)) {
+      sessions.close(session);
+      throw Errors.SHARE_SESSION_LIMIT_REACHED.exception(
+          "The broker's heap has no space for this share session.");
+    }
+    return session;
+  }
+
+  private static void check(ShareFetchRequestData request) {
+    if (request.shareAcquireMode() != BATCH_OPTIMIZED
+        && request.shareAcquireMode() != RECORD_LIMIT) {
+      throw new InvalidRequestException(
+          "There is no acquire mode %s.".formatted(request.shareAcquireMode()));
+    }
+    if (request.isRenewAck()
+        && (request.maxBytes() != 0
+            || request.minBytes() != 0
+            || request.maxRecords() != 0
+            || request.maxWaitMs() != 0)) {
+      throw new InvalidRequestException(
+          "With IsRenewAck, MaxBytes, MinBytes, MaxRecords and MaxWaitMs must be 0.");
+    }
+    if (request.shareSessionEpoch() == ShareSessions.OPENING_EPOCH
+        && request.topics().stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .anyMatch(each -> !each.acknowledgementBatches().isEmpty())) {
+      throw new InvalidRequestException(
+          "A request that opens a share session cannot acknowledge records.");
+    }
+  }
+
+  private static List<SharePartitionKey> named(
+      ShareFetchRequestData request, ShareSession session) {
+    List<SharePartitionKey> keys = new ArrayList<>();
+    request
+        .topics()
+        .forEach(
+            topic ->
+                topic
+                    .partitions()
+                    .forEach(
+                        each -> keys.add(session.keyOf(topic.topicId(), each.partitionIndex()))));
+    return keys;
+  }
+
+  private RecordSearch.Wanted wanted(ShareFetchRequestData request, int allowedBytes) {
+    int maxBytes = Math.clamp(request.maxBytes(), 0, Math.min(allowedBytes, fetchMaxBytes));
+    return new RecordSearch.Wanted(
+        new Acquisition.Limits(
+            request.maxRecords(),
+            request.shareAcquireMode() == BATCH_OPTIMIZED,
+            request.batchSize()),
+        Math.min(request.minBytes(), maxBytes),
+        maxBytes,
+        Math.max(0, request.maxWaitMs()));
+  }
+
+  private static Acknowledgements acknowledge(
+      FetchParts parts, ShareFetchRequestData request, ShareSession session, Call call) {
+    Acknowledgements acknowledgements =
+        new Acknowledgements(parts, session.key().member(), call, request.isRenewAck());
+    for (var topic : request.topics()) {
+      for (var partition : topic.partitions()) {
+        if (!partition.acknowledgementBatches().isEmpty()) {
+          acknowledgements.apply(
+              session.keyOf(topic.topicId(), partition.partitionIndex()),
+              partition.acknowledgementBatches().stream()
+                  .map(
+                      each ->
+                          new Acknowledgements.Batch(
+                              each.firstOffset(), each.lastOffset(), each.acknowledgeTypes()))
+                  .toList());
+        }
+      }
+    }
+    return acknowledgements;
+  }
+
+  /** A client that gets no session asks again at once, so it hears of that only after its wait. */
+  private static void refuse(FetchParts parts, ApiException reason, int maxWaitMs, Call call) {
+    Errors error = Errors.forException(reason);
+    var response =
+        new ShareFetchResponseData()
+            .setErrorCode(error.code())
+            .setErrorMessage(reason.getMessage());
+    if (error != Errors.SHARE_SESSION_LIMIT_REACHED) {
+      call.answer(response);
+      return;
+    }
+    CompletableFuture<ApiMessage> later = new CompletableFuture<>();
+    Clock.Timer timer =
+        parts
+            .context()
+            .world()
+            .clock()
+            .schedule(TimeUnit.MILLISECONDS.toNanos(maxWaitMs), () -> later.complete(response));
+    call.onDisconnect(timer::cancel);
+    call.onDrain(() -> later.complete(response));
+    Futures.answer(call, later);
+  }
+}

@@ -1,0 +1,165 @@
+package io.barnabas.queues.fetch;
+
+import io.barnabas.coordinator.share.SharePartitionKey;
+import io.barnabas.queues.partition.QueueContext;
+import io.barnabas.queues.partition.QueueMemory;
+import io.barnabas.queues.partition.SharePartition;
+import io.barnabas.queues.partition.SharePartitions;
+import io.barnabas.settings.ShareGroupConfig;
+import io.barnabas.world.HeapShare;
+import io.barnabas.world.Monitor;
+import io.barnabas.world.Signal;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
+
+/** The partitions that one member fetches from this broker. Thread-safe. */
+final class ShareSession {
+  /** With the thread of a waiting fetch. */
+  private static final int SESSION_BYTES = 2_048;
+
+  /** With its part of a waiting fetch. */
+  private static final int PARTITION_BYTES = 400;
+
+  /** A member of a group. */
+  record Key(String group, String member) {}
+
+  private final Key key;
+  private final long connectionId;
+  private final SharePartitions partitions;
+  private final QueueMemory memory;
+  private final Supplier<ShareGroupConfig> config;
+  private final Monitor lock;
+
+  // Under the lock.
+  /** With the share partition that counts the member, once a fetch has found it. */
+  private final LinkedHashMap<SharePartitionKey, Optional<SharePartition>> fetched =
+      new LinkedHashMap<>();
+
+  private Optional<Signal> waitingFetch = Optional.empty();
+  private int nextEpoch = 1;
+  private long chargedBytes;
+  private boolean closed;
+
+  ShareSession(Key key, long connectionId, QueueContext context, SharePartitions partitions) {
+    this.key = key;
+    this.connectionId = connectionId;
+    this.partitions = partitions;
+    memory = context.memory();
+    config = context.configOf(key.group());
+    lock = context.world().threads().newMonitor();
+  }
+
+  Key key() {
+    return key;
+  }
+
+  long connectionId() {
+    return connectionId;
+  }
+
+  int lockDurationMs() {
+    return config.get().lockDurationMs();
+  }
+
+  SharePartitionKey keyOf(Uuid topicId, int partition) {
+    return new SharePartitionKey(key.group(), topicId, partition);
+  }
+
+  int size() {
+    return lock.locked(fetched::size);
+  }
+
+  /** Counts a request; false unless it has the next epoch. */
+  boolean advance(int epoch) {
+    return lock.locked(
+        () -> {
+          if (epoch != nextEpoch) {
+            return false;
+          }
+          nextEpoch = epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
+          return true;
+        });
+  }
+
+  /**
+   * Adds and removes partitions. If the heap has no space for them, the caller must close the
+   * session.
+   */
+  boolean update(List<SharePartitionKey> added, List<SharePartitionKey> forgotten) {
+    return lock.locked(
+        () -> {
+          if (closed) {
+            return true;
+          }
+          added.forEach(each -> fetched.putIfAbsent(each, Optional.empty()));
+          for (SharePartitionKey each : forgotten) {
+            fetched
+                .getOrDefault(each, Optional.empty())
+                .ifPresent(joined -> joined.leave(key.member(), false));
+            fetched.remove(each);
+          }
+          long moreBytes =
+              SESSION_BYTES
+                  + HeapShare.bytesOf(key.group())
+                  + (long) PARTITION_BYTES * fetched.size()
+                  - chargedBytes;
+          if (moreBytes < 0) {
+            memory.add(moreBytes);
+          } else if (moreBytes > 0 && !partitions.reserve(moreBytes)) {
+            return false;
+          }
+          chargedBytes += moreBytes;
+          return true;
+        });
+  }
+
+  /**
+   * Ends the wait of the previous fetch, and returns the partitions, each time with another one
+   * first.
+   */
+  List<SharePartitionKey> beginFetch(Signal fetch) {
+    return lock.locked(
+        () -> {
+          waitingFetch.ifPresent(Signal::close);
+          waitingFetch = Optional.of(fetch);
+          List<SharePartitionKey> order = List.copyOf(fetched.keySet());
+          if (order.size() > 1) {
+            fetched.putLast(
+                order.getFirst(), fetched.getOrDefault(order.getFirst(), Optional.empty()));
+          }
+          return order;
+        });
+  }
+
+  /** Makes the member known to a share partition, and tells whether it is new there. */
+  boolean join(SharePartition partition) {
+    return lock.locked(
+        () -> {
+          Optional<SharePartition> joined = Optional.of(partition);
+          boolean isNew = !fetched.getOrDefault(partition.key(), joined).equals(joined);
+          if (isNew) {
+            fetched.put(partition.key(), joined);
+            partition.join(key.member());
+          }
+          return isNew;
+        });
+  }
+
+  /** Ends the session, and perhaps releases the member's records. */
+  void close(boolean release) {
+    lock.runLocked(
+        () -> {
+          closed = true;
+          waitingFetch.ifPresent(Signal::close);
+          fetched
+              .values()
+              .forEach(each -> each.ifPresent(joined -> joined.leave(key.member(), release)));
+          fetched.clear();
+          memory.add(-chargedBytes);
+          chargedBytes = 0;
+        });
+  }
+}

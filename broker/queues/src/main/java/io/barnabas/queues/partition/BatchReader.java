@@ -1,0 +1,173 @@
+package io.barnabas.queues.partition;
+
+import io.barnabas.log.batch.BatchCursor;
+import io.barnabas.log.batch.BatchFormat;
+import io.barnabas.net.StoredRecords;
+import io.barnabas.queues.window.LogBatch;
+import io.barnabas.replica.FetchSpec;
+import io.barnabas.replica.ReadLimit;
+import io.barnabas.replica.Replica;
+import io.barnabas.replica.ReplicaRead;
+import io.barnabas.world.FileRegion;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.KafkaStorageException;
+
+/**
+ * Offers a window the batches that it asks for, and collects those from which it acquires records.
+ * Only headers are read; the records go from their files to the connection. For one fetch.
+ */
+final class BatchReader {
+  private static final int READ_BYTES = 1 << 20;
+  private static final int HEADER_CHUNK_BYTES = 2 << 10;
+
+  /** Bounds a turn's work where records are scattered or skipped. */
+  private static final int MAX_READS = 64;
+
+  /** The delivery window, as one fetch sees it. */
+  interface Taker {
+    /** The next offset that it wants from this one on; beyond any log if there is none. */
+    long nextOffset(long from);
+
+    /**
+     * Offers the first batch that the log has from an offset on, and tells whether records were
+     * acquired.
+     */
+    boolean take(long from, LogBatch batch);
+  }
+
+  private final Replica replica;
+  private final ReadLimit upTo;
+  private final Taker taker;
+  private final List<FileRegion> regions = new ArrayList<>();
+  private final List<ReplicaRead> reads = new ArrayList<>();
+  private int sizeBytes;
+
+  BatchReader(Replica replica, ReadLimit upTo, Taker taker) {
+    this.replica = replica;
+    this.upTo = upTo;
+    this.taker = taker;
+  }
+
+  /**
+   * Reads once. The caller takes the result over.
+   *
+   * @throws ApiException if the log cannot be read and nothing was acquired
+   */
+  StoredRecords read(int leaderEpoch, int maxBytes, boolean atLeastOneBatch) {
+    try {
+      long next = taker.nextOffset(0);
+      while (reads.size() < MAX_READS && next < replica.readableEnd(upTo)) {
+        int roomBytes = Math.max(0, maxBytes - sizeBytes);
+        ReplicaRead read =
+            replica.read(
+                new FetchSpec(
+                    next,
+                    Math.min(roomBytes, READ_BYTES),
+                    true,
+                    OptionalInt.of(leaderEpoch),
+                    OptionalInt.empty(),
+                    upTo,
+                    true,
+                    -1));
+        reads.add(read);
+        if (read.records().sizeBytes() > roomBytes && (sizeBytes > 0 || !atLeastOneBatch)) {
+          break;
+        }
+        next = offer(read, next);
+      }
+    } catch (RuntimeException e) {
+      // Acquired records must reach their member. The next fetch meets the failure again.
+      if (sizeBytes == 0 || !(e instanceof ApiException)) {
+        release();
+        throw e;
+      }
+    }
+    return new StoredRecords(regions, sizeBytes, this::release);
+  }
+
+  private void release() {
+    reads.forEach(ReplicaRead::close);
+  }
+
+  /** Offers batches for as long as each next one is wanted, and returns the next wanted offset. */
+  private long offer(ReplicaRead read, long from) {
+    if (read.records().regions().isEmpty()) {
+      // Compaction has removed all the rest.
+      boolean _ = taker.take(from, new LogBatch(from, read.readableEnd() - 1, -1, false));
+      return Long.MAX_VALUE;
+    }
+    long next = from;
+    for (FileRegion region : read.records().regions()) {
+      int position = (int) region.position();
+      int end = position + region.length();
+      BatchCursor cursor = new BatchCursor(region.file(), position, end, HEADER_CHUNK_BYTES);
+      for (; position < end; position += cursor.size()) {
+        LogBatch batch = advance(cursor, next, read);
+        if (taker.take(next, batch)) {
+          keep(new FileRegion(region.file(), position, cursor.size()));
+        }
+        next = taker.nextOffset(batch.lastOffset() + 1);
+        if (next != batch.lastOffset() + 1) {
+          return next;
+        }
+      }
+    }
+    return next;
+  }
+
+  private LogBatch advance(BatchCursor cursor, long from, ReplicaRead read) {
+    try {
+      if (!cursor.advance()
+          || !cursor.isPlausible(0)
+          || cursor.lastOffset() < from
+          || cursor.lastOffset() >= read.readableEnd()) {
+        replica.log().verify(from, 1);
+        throw new IOException("no valid batch");
+      }
+    } catch (IOException e) {
+      throw new KafkaStorageException(
+          "Offset %s of %s cannot be read.".formatted(from, replica.id().topicPartition()), e);
+    }
+    ByteBuffer header = cursor.header();
+    int attributes = BatchFormat.attributes(header, cursor.at());
+    boolean isDeliverable =
+        (attributes & BatchFormat.CONTROL) == 0
+            && cursor.size() > BatchFormat.HEADER_BYTES
+            && ((attributes & BatchFormat.TRANSACTIONAL) == 0
+                || !isHidden(
+                    header.getLong(cursor.at() + BatchFormat.PRODUCER_ID),
+                    cursor.baseOffset(),
+                    read));
+    return new LogBatch(
+        cursor.baseOffset(), cursor.lastOffset(), cursor.maxTimestamp(), isDeliverable);
+  }
+
+  private boolean isHidden(long producerId, long offset, ReplicaRead read) {
+    return upTo == ReadLimit.LAST_STABLE_OFFSET
+        && read.records().abortedTransactions().stream()
+            .anyMatch(
+                each ->
+                    each.producerId() == producerId
+                        && each.firstOffset() <= offset
+                        && offset <= each.lastOffset());
+  }
+
+  private void keep(FileRegion batch) {
+    sizeBytes += batch.length();
+    FileRegion last = regions.isEmpty() ? null : regions.getLast();
+    if (last != null
+        && last.file().equals(batch.file())
+        && last.position() + last.length() == batch.position()) {
+      regions.set(
+          regions.size() - 1,
+          new FileRegion(last.file(), last.position(), last.length() + batch.length()));
+    } else {
+      regions.add(batch);
+    }
+  }
+}

@@ -1,0 +1,111 @@
+package io.barnabas.queues.partition;
+
+import io.barnabas.coordinator.share.SharePartitionKey;
+import io.barnabas.coordinator.share.StateRange;
+import io.barnabas.replica.Replica;
+import io.barnabas.settings.ShareGroupConfig;
+import io.barnabas.world.Printable;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.errors.ApiException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Writes the dead letters of one share partition, for as long as it takes. Thread-safe. */
+final class DeadLetterSender {
+  private static final Logger LOG = LoggerFactory.getLogger(DeadLetterSender.class);
+  private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  /** The share partition. It is called on the sender's thread. */
+  interface Owner {
+    ShareGroupConfig config();
+
+    /**
+     * The next ranges to write. After an empty list, the owner starts the sender again when it has
+     * more.
+     */
+    List<StateRange> archiving();
+
+    /** As {@link DeliveryWindow#archive}. */
+    void archive(List<StateRange> ranges, long lastOffset, boolean written);
+  }
+
+  private final QueueContext context;
+  private final SharePartitionKey key;
+  private final Replica source;
+  private final StateWriter writer;
+  private final Owner owner;
+  private volatile Optional<String> problem = Optional.empty();
+
+  DeadLetterSender(
+      QueueContext context,
+      SharePartitionKey key,
+      Replica source,
+      StateWriter writer,
+      Owner owner) {
+    this.context = context;
+    this.key = key;
+    this.source = source;
+    this.writer = writer;
+    this.owner = owner;
+  }
+
+  void start() {
+    context.world().threads().startVirtual("barnabas-dead-letters", this::run);
+  }
+
+  Optional<String> problem() {
+    return problem;
+  }
+
+  private void run() {
+    long pauseNanos = FIRST_PAUSE_NANOS;
+    for (List<StateRange> ranges = owner.archiving();
+        !ranges.isEmpty();
+        ranges = owner.archiving()) {
+      // Until the state is stored, a new leader may deliver the records, and a member accept them.
+      if (!writer.await(
+          writer.flush(), context.world().clock().nanoTime() + MAX_PAUSE_NANOS * 30)) {
+        continue;
+      }
+      try {
+        send(ranges);
+        problem = Optional.empty();
+        pauseNanos = FIRST_PAUSE_NANOS;
+      } catch (RuntimeException e) {
+        report(e);
+        context.world().threads().sleep(pauseNanos);
+        pauseNanos = Math.min(2 * pauseNanos, MAX_PAUSE_NANOS);
+      }
+    }
+  }
+
+  private void send(List<StateRange> ranges) {
+    ShareGroupConfig config = owner.config();
+    if (config.deadLetterTopic().isPresent()) {
+      owner.archive(ranges, context.deadLetters().write(key, source, config, ranges), true);
+    } else {
+      owner.archive(ranges, Long.MAX_VALUE, false);
+    }
+  }
+
+  private void report(RuntimeException failure) {
+    boolean isFirst = problem.isEmpty();
+    String reason =
+        failure instanceof ApiException
+            ? String.valueOf(failure.getMessage())
+            : "A defect; see the leader's log.";
+    problem = Optional.of(reason);
+    if (isFirst) {
+      LOG.atWarn()
+          .setCause(failure instanceof ApiException ? null : failure)
+          .log(
+              "Dead letters of group {} from {} wait, and are retried: {}",
+              Printable.line(key.group()),
+              source.id().topicPartition(),
+              Printable.line(reason));
+    }
+  }
+}

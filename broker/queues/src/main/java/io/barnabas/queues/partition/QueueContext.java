@@ -1,0 +1,24 @@
+package io.barnabas.queues.partition;
+
+import io.barnabas.coordinator.share.ShareStateStore;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.queues.deadletter.DeadLetters;
+import io.barnabas.settings.ShareGroupConfig;
+import io.barnabas.world.Memo;
+import io.barnabas.world.World;
+import java.util.function.Supplier;
+
+/** The parts of a node that all its share partitions use. */
+public record QueueContext(
+    World world,
+    Memo<ClusterImage, String, ShareGroupConfig> configs,
+    Supplier<ClusterImage> images,
+    ShareStateStore store,
+    DeadLetters deadLetters,
+    QueueMemory memory,
+    QueueCounters counters) {
+  /** A group's present settings. */
+  public Supplier<ShareGroupConfig> configOf(String group) {
+    return () -> configs.get(images.get(), group);
+  }
+}

@@ -1,0 +1,513 @@
+package io.barnabas.queues.partition;
+
+import io.barnabas.coordinator.share.SharePartitionKey;
+import io.barnabas.coordinator.share.StateRange;
+import io.barnabas.coordinator.share.StateWrite;
+import io.barnabas.coordinator.share.StoredState;
+import io.barnabas.log.LogView;
+import io.barnabas.net.StoredRecords;
+import io.barnabas.queues.window.Acknowledgement;
+import io.barnabas.queues.window.Acquisition;
+import io.barnabas.queues.window.DeliveryWindow;
+import io.barnabas.queues.window.LogBatch;
+import io.barnabas.queues.window.Now;
+import io.barnabas.replica.ReadLimit;
+import io.barnabas.replica.Registration;
+import io.barnabas.replica.Replica;
+import io.barnabas.reports.queues.QueuePartition;
+import io.barnabas.settings.ShareGroupConfig;
+import io.barnabas.world.Clock;
+import io.barnabas.world.Monitor;
+import io.barnabas.world.Signal;
+import io.barnabas.world.World;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.InvalidRecordStateException;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.errors.OffsetOutOfRangeException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One partition for one share group, within one leader epoch. It runs the steps of a {@link
+ * DeliveryWindow} under a lock, and then starts what they call for: a state write, dead letters,
+ * the timer and the next fetch. No I/O happens under the lock. Thread-safe.
+ */
+public final class SharePartition {
+  /** So many records may be unfinished even if the node's heap for queues is used up. */
+  static final int RESERVED_RECORDS = 8;
+
+  private static final int DEAD_LETTER_RANGES = 500;
+
+  /** A write at this interval discovers that the group was deleted or reset. */
+  private static final long CHECK_INTERVAL_MS = 60_000;
+
+  private static final long MAX_IDLE_MS = 600_000;
+
+  private final QueueContext context;
+  private final SharePartitionKey key;
+  private final Replica replica;
+  private final int leaderEpoch;
+  private final Supplier<ShareGroupConfig> config;
+  private final Consumer<SharePartition> onEnd;
+  private final StateWriter writer;
+  private final DeadLetterSender sender;
+  private final FetchLine line = new FetchLine();
+  private final Monitor lock;
+  private volatile @Nullable ApiException ended;
+
+  // Under the lock.
+  private final FairParts parts = new FairParts();
+
+  /** Null until it is loaded. */
+  private @Nullable DeliveryWindow window;
+
+  private Registration listener = () -> {};
+  private Clock.Timer timer = () -> {};
+  private long timerDueMs = Long.MAX_VALUE;
+  private long nextCheckMs;
+  private long lastUsedMs;
+  private long chargedRecords;
+  private boolean sending;
+
+  SharePartition(
+      QueueContext context,
+      SharePartitionKey key,
+      Replica replica,
+      Consumer<SharePartition> onEnd) {
+    this.context = context;
+    this.key = key;
+    this.replica = replica;
+    this.onEnd = onEnd;
+    leaderEpoch = replica.leaderEpoch();
+    config = context.configOf(key.group());
+    lock = context.world().threads().newMonitor();
+    Background background = new Background();
+    writer = new StateWriter(context, key, leaderEpoch, background);
+    sender = new DeadLetterSender(context, key, replica, writer, background);
+  }
+
+  void start() {
+    lock.runLocked(
+        () -> {
+          listener = replica.onHighWatermark(this::replicaChanged);
+          lastUsedMs = now().monotonicMs();
+          nextCheckMs = lastUsedMs + CHECK_INTERVAL_MS;
+          setTimer(nextCheckMs, lastUsedMs);
+        });
+    replicaChanged();
+  }
+
+  public SharePartitionKey key() {
+    return key;
+  }
+
+  /** Why it serves no more requests. */
+  public Optional<ApiException> ended() {
+    return Optional.ofNullable(ended);
+  }
+
+  boolean leads() {
+    return replica.leadsIn(leaderEpoch) && replica.isLeader();
+  }
+
+  /** Counts a member among those that share the records. */
+  public void join(String member) {
+    lock.runLocked(() -> parts.join(member));
+  }
+
+  /** Counts a member no more. Unless its records are released, it may still acknowledge them. */
+  public void leave(String member, boolean release) {
+    lock.runLocked(
+        () -> {
+          parts.leave(member);
+          lastUsedMs = now().monotonicMs();
+          if (release) {
+            change((state, now) -> state.releaseAll(member, now));
+          }
+        });
+  }
+
+  /** For a fetch that has just arrived. */
+  public Turn newTurn(Signal fetch) {
+    return new Turn(this, writer, line, fetch);
+  }
+
+  /**
+   * Applies all acknowledgements or none.
+   *
+   * @return the ticket for {@link #awaitDurable}
+   * @throws ApiException if they are refused
+   */
+  public long acknowledge(String member, List<Acknowledgement> acknowledgements) {
+    return lock.locked(
+        () -> {
+          DeliveryWindow state = window;
+          if (state == null || ended != null) {
+            throw ended().orElseGet(SharePartition::noLocks);
+          }
+          Now now = now();
+          state.acknowledge(member, acknowledgements, now);
+          long done = 0;
+          for (Acknowledgement each : acknowledgements) {
+            context.counters().acknowledged(each.type()).add(each.size());
+            done += each.type() == Acknowledgement.Type.RENEW ? 0 : each.size();
+          }
+          parts.acknowledged(member, done, now.monotonicMs());
+          long ticket = writer.flush();
+          followUp(state, now);
+          return ticket;
+        });
+  }
+
+  /** The refusal of acknowledgements for records that an earlier leader has delivered. */
+  public static ApiException noLocks() {
+    return new InvalidRecordStateException("The member has acquired no records from this leader.");
+  }
+
+  /**
+   * Has the share coordinator confirm the state, and returns the ticket for {@link #awaitDurable}.
+   */
+  public long confirm() {
+    return writer.flush();
+  }
+
+  /** Waits for a ticket's write. After an error, the changes may or may not be stored. */
+  public Optional<ApiException> awaitDurable(long ticket, long deadlineNanos) {
+    return writer.await(ticket, deadlineNanos)
+        ? Optional.empty()
+        : ended()
+            .or(
+                () ->
+                    Optional.of(
+                        new TimeoutException(
+                            "The share coordinator has not stored the acknowledgements yet.")));
+  }
+
+  /** How many records fetches may acquire now. */
+  public long acquirable() {
+    ShareGroupConfig settings = config.get();
+    return lock.locked(
+        () -> {
+          if (window == null || ended != null) {
+            return 0L;
+          }
+          account(window);
+          return window.acquirable(replica.readableEnd(readLimit(settings)), settings);
+        });
+  }
+
+  /** An estimate of their size, from the average record in the log. */
+  public long acquirableBytes() {
+    long next =
+        lock.locked(() -> window == null ? Long.MAX_VALUE : window.nextOffset(0, config.get()));
+    LogView view = replica.view();
+    long recordBytes =
+        Math.ceilDiv(
+            replica.log().sizeBytes(), Math.max(1, view.logEndOffset() - view.logStartOffset()));
+    return Math.max(0, replica.readableEnd(readLimit(config.get())) - next) * recordBytes;
+  }
+
+  /** For the first fetch in the line. */
+  Optional<Delivery> acquire(
+      String member, Acquisition.Limits limits, int maxBytes, boolean atLeastOneBatch) {
+    Now began = now();
+    long acquirable = acquirable();
+    Acquisition acquisition =
+        new Acquisition(
+            member,
+            limits,
+            lock.locked(
+                () -> parts.of(member, began.config().maxRecordLocks(), acquirable, line.size())));
+    try {
+      StoredRecords batches =
+          new BatchReader(replica, readLimit(began.config()), new Acquirer(acquisition, began))
+              .read(leaderEpoch, maxBytes, atLeastOneBatch);
+      if (acquisition.records() == 0) {
+        batches.close();
+        return Optional.empty();
+      }
+      lock.runLocked(() -> parts.acquired(member, began.monotonicMs()));
+      return Optional.of(new Delivery(acquisition.ranges(), acquisition.records(), batches));
+    } catch (OffsetOutOfRangeException e) {
+      // Retention has overtaken the read. The fetch is woken, and begins at the new log start.
+      return Optional.empty();
+    } finally {
+      change((_, _) -> {});
+    }
+  }
+
+  /** Empty unless it is loaded. */
+  public Optional<QueuePartition> report() {
+    ShareGroupConfig settings = config.get();
+    return lock.locked(
+        () -> {
+          if (window == null || ended != null) {
+            return Optional.empty();
+          }
+          DeliveryWindow.Counts counts = window.counts();
+          long from = Math.max(window.endOffset(), replica.view().logStartOffset());
+          long waiting =
+              Math.max(0, replica.readableEnd(readLimit(settings)) - from)
+                  + counts.returned()
+                  + counts.backingOff();
+          return Optional.of(
+              new QueuePartition(
+                  key.group(),
+                  replica.id().topic(),
+                  key.partition(),
+                  window.startOffset(),
+                  waiting,
+                  counts.acquired(),
+                  counts.backingOff(),
+                  counts.archiving(),
+                  counts.redelivered(),
+                  counts.deadLetters(),
+                  counts.discarded(),
+                  parts.members(),
+                  settings.maxRecordLocks(),
+                  window.isFull(settings),
+                  window.oldestHolder(),
+                  window.oldestDeliveryCount(),
+                  writer.problem().or(sender::problem)));
+        });
+  }
+
+  public boolean hasMembers() {
+    return lock.locked(() -> parts.members() > 0);
+  }
+
+  /** Ends it if nothing would be lost but its counters. */
+  void endIfIdle() {
+    lock.runLocked(
+        () -> {
+          if (parts.members() == 0
+              && !sending
+              && (window == null || (window.counts().acquired() == 0 && writer.isIdle()))) {
+            end(notLeader());
+          }
+        });
+  }
+
+  /** Refuses all requests from now on, also those that wait. Safe to repeat. */
+  void end(ApiException reason) {
+    lock.runLocked(
+        () -> {
+          if (ended == null) {
+            onEnd.accept(this);
+            ended = reason;
+            listener.cancel();
+            timer.cancel();
+            writer.close();
+            context.memory().add(-chargedRecords * QueueMemory.RECORD_BYTES);
+            line.wakeAll();
+          }
+        });
+  }
+
+  ApiException notLeader() {
+    return new NotLeaderOrFollowerException(
+        "This broker no longer serves %s to the group.".formatted(replica.id().topicPartition()));
+  }
+
+  /** Runs on the replica's threads, so it must not take the lock. */
+  private void replicaChanged() {
+    if (leads()) {
+      line.wakeFirst();
+    } else {
+      context.world().threads().startVirtual("barnabas-share-end", () -> end(notLeader()));
+    }
+  }
+
+  private void change(BiConsumer<DeliveryWindow, Now> step) {
+    lock.runLocked(
+        () -> {
+          DeliveryWindow state = window;
+          if (state != null && ended == null) {
+            Now now = now();
+            step.accept(state, now);
+            if (state.hasChanges()) {
+              long _ = writer.flush();
+            }
+            followUp(state, now);
+          }
+        });
+  }
+
+  private void followUp(DeliveryWindow state, Now now) {
+    account(state);
+    if (!sending && state.counts().archiving() > 0) {
+      sending = true;
+      sender.start();
+    }
+    setTimer(state.nextDueMs(), now.monotonicMs());
+    if (line.size() > 0 && acquirable() > 0) {
+      line.wakeFirst();
+    }
+  }
+
+  private void account(DeliveryWindow state) {
+    long records = state.unfinishedRecords();
+    if (records != chargedRecords) {
+      context.memory().add((records - chargedRecords) * QueueMemory.RECORD_BYTES);
+      chargedRecords = records;
+    }
+    state.afford(Math.max(RESERVED_RECORDS, records + context.memory().freeRecords()));
+  }
+
+  private void setTimer(long dueMs, long nowMs) {
+    if (dueMs < timerDueMs && ended == null) {
+      World world = context.world();
+      timer.cancel();
+      timerDueMs = dueMs;
+      timer =
+          world
+              .clock()
+              .schedule(
+                  TimeUnit.MILLISECONDS.toNanos(dueMs - nowMs),
+                  () ->
+                      world
+                          .threads()
+                          .startVirtual(
+                              "barnabas-share-timer", () -> lock.runLocked(this::timerExpired)));
+    }
+  }
+
+  private void timerExpired() {
+    timerDueMs = Long.MAX_VALUE;
+    change((state, now) -> context.counters().lockTimeouts().add(state.advance(now)));
+    long nowMs = now().monotonicMs();
+    if (nowMs >= nextCheckMs) {
+      if (nowMs - lastUsedMs >= MAX_IDLE_MS) {
+        endIfIdle();
+      }
+      nextCheckMs = nowMs + CHECK_INTERVAL_MS;
+      long _ = writer.flush();
+    }
+    setTimer(nextCheckMs, nowMs);
+  }
+
+  private Now now() {
+    Clock clock = context.world().clock();
+    return new Now(
+        Math.floorDiv(clock.nanoTime(), 1_000_000), clock.wallTimeMillis(), config.get());
+  }
+
+  private static ReadLimit readLimit(ShareGroupConfig settings) {
+    return settings.readCommitted() ? ReadLimit.LAST_STABLE_OFFSET : ReadLimit.HIGH_WATERMARK;
+  }
+
+  /** Takes the lock for each batch, so that acknowledgements never wait for the disk. */
+  private final class Acquirer implements BatchReader.Taker {
+    private final Acquisition acquisition;
+    private final Now began;
+
+    Acquirer(Acquisition acquisition, Now began) {
+      this.acquisition = acquisition;
+      this.began = began;
+    }
+
+    @Override
+    public long nextOffset(long from) {
+      return lock.locked(
+          () -> {
+            if (window == null || acquisition.isComplete() || !parts.has(acquisition.member())) {
+              return Long.MAX_VALUE;
+            }
+            if (from == 0) {
+              window.skip(0, replica.view().logStartOffset() - 1);
+            }
+            return window.nextOffset(from, began.config());
+          });
+    }
+
+    @Override
+    public boolean take(long from, LogBatch batch) {
+      int before = acquisition.records();
+      lock.runLocked(
+          () -> {
+            if (window != null && ended == null && parts.has(acquisition.member())) {
+              window.skip(from, batch.firstOffset() - 1);
+              window.acquire(acquisition, batch, began);
+            }
+          });
+      return acquisition.records() > before;
+    }
+  }
+
+  /** The steps that the state writer and the dead letter sender take. */
+  private final class Background implements StateWriter.Owner, DeadLetterSender.Owner {
+    @Override
+    public void loaded(StoredState stored) {
+      StoredState state =
+          stored.startOffset() >= 0
+              ? stored
+              : new StoredState(stored.stateEpoch(), resetOffset(), List.of());
+      context.counters().loads().increment();
+      lock.runLocked(() -> window = new DeliveryWindow(state, now()));
+      change((_, _) -> {});
+    }
+
+    /**
+     * By share.auto.offset.reset. The end is read first, so that no record falls between the two.
+     */
+    private long resetOffset() {
+      Now now = now();
+      long end = offsetAt(ListOffsetsRequest.LATEST_TIMESTAMP);
+      long found = offsetAt(now.config().offsetReset().timestampMs(now.wallMs()));
+      return found < 0 ? end : found;
+    }
+
+    private long offsetAt(long timestampMs) {
+      return replica
+          .listOffset(timestampMs, ReadLimit.HIGH_WATERMARK, OptionalInt.of(leaderEpoch))
+          .offset();
+    }
+
+    @Override
+    public StateWrite takeChanges(List<StateRange> unwritten) {
+      return lock.locked(() -> Objects.requireNonNull(window).takeChanges(leaderEpoch, unwritten));
+    }
+
+    @Override
+    public void confirmed() {
+      if (line.size() > 0 && acquirable() > 0) {
+        line.wakeFirst();
+      }
+    }
+
+    @Override
+    public void end(ApiException reason) {
+      SharePartition.this.end(reason);
+    }
+
+    @Override
+    public ShareGroupConfig config() {
+      return config.get();
+    }
+
+    @Override
+    public List<StateRange> archiving() {
+      return lock.locked(
+          () -> {
+            List<StateRange> ranges =
+                window == null || ended != null ? List.of() : window.archiving(DEAD_LETTER_RANGES);
+            sending = !ranges.isEmpty();
+            return ranges;
+          });
+    }
+
+    @Override
+    public void archive(List<StateRange> ranges, long lastOffset, boolean written) {
+      change((state, _) -> state.archive(ranges, lastOffset, written));
+    }
+  }
+}

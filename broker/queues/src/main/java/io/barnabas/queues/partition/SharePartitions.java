@@ -1,0 +1,133 @@
+package io.barnabas.queues.partition;
+
+import io.barnabas.coordinator.share.SharePartitionKey;
+import io.barnabas.replica.Replica;
+import io.barnabas.replica.manager.Replicas;
+import io.barnabas.world.HeapShare;
+import io.barnabas.world.Monitor;
+import io.barnabas.world.RareLog;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.errors.ReplicaNotAvailableException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The share partitions that this node has loaded. A fetch loads one. Thread-safe. */
+public final class SharePartitions implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(SharePartitions.class);
+  private static final int PARTITION_BYTES =
+      2_048 + SharePartition.RESERVED_RECORDS * QueueMemory.RECORD_BYTES;
+  private static final String NO_HEAP =
+      "The broker's heap has no space for another share partition; give it a larger heap.";
+
+  private final QueueContext context;
+  private final Replicas replicas;
+  private final RareLog evictions;
+  private final RareLog warnings;
+  private final Map<SharePartitionKey, SharePartition> loaded =
+      new ConcurrentSkipListMap<>(
+          Comparator.comparing(SharePartitionKey::group)
+              .thenComparing(SharePartitionKey::topicId)
+              .thenComparingInt(SharePartitionKey::partition));
+
+  /** Held to add a partition. One that ends removes itself without it. */
+  private final Monitor adding;
+
+  private boolean closed;
+
+  public SharePartitions(QueueContext context, Replicas replicas) {
+    this.context = context;
+    this.replicas = replicas;
+    adding = context.world().threads().newMonitor();
+    evictions = new RareLog(context.world().clock(), TimeUnit.SECONDS.toNanos(1), 1);
+    warnings = new RareLog(context.world().clock(), TimeUnit.MINUTES.toNanos(1), 1);
+  }
+
+  /**
+   * The share partition, if it is loaded.
+   *
+   * @throws ApiException unless this node leads the partition
+   */
+  public Optional<SharePartition> find(SharePartitionKey key) {
+    SharePartition known = loaded.get(key);
+    if (known != null) {
+      if (known.leads()) {
+        return Optional.of(known);
+      }
+      known.end(known.notLeader());
+    }
+    Replica _ = leader(key);
+    return Optional.empty();
+  }
+
+  /**
+   * The share partition, which may have yet to load its state.
+   *
+   * @throws ApiException as {@link #find}; REPLICA_NOT_AVAILABLE if the heap is used up
+   */
+  public SharePartition open(SharePartitionKey key) {
+    return find(key).orElseGet(() -> adding.locked(() -> find(key).orElseGet(() -> add(key))));
+  }
+
+  public List<SharePartition> all() {
+    return List.copyOf(loaded.values());
+  }
+
+  private SharePartition add(SharePartitionKey key) {
+    if (closed) {
+      throw new NotLeaderOrFollowerException("The broker is stopping.");
+    }
+    Replica replica = leader(key);
+    long bytes = PARTITION_BYTES + HeapShare.bytesOf(key.group());
+    if (!reserve(bytes)) {
+      throw new ReplicaNotAvailableException(NO_HEAP);
+    }
+    SharePartition partition =
+        new SharePartition(
+            context,
+            key,
+            replica,
+            ended -> {
+              loaded.remove(key, ended);
+              context.memory().add(-bytes);
+            });
+    loaded.put(key, partition);
+    partition.start();
+    return partition;
+  }
+
+  /** Takes heap for a partition or a session, and unloads idle partitions if it must. */
+  public boolean reserve(long bytes) {
+    if (context.memory().tryTake(bytes)) {
+      return true;
+    }
+    if (evictions.isDue("")) {
+      all().forEach(SharePartition::endIfIdle);
+    }
+    boolean taken = context.memory().tryTake(bytes);
+    if (!taken && warnings.isDue("")) {
+      LOG.warn(NO_HEAP);
+    }
+    return taken;
+  }
+
+  private Replica leader(SharePartitionKey key) {
+    Replica replica = replicas.require(key.topicId(), key.partition());
+    if (!replica.isLeader()) {
+      throw new NotLeaderOrFollowerException(
+          "This broker does not lead %s.".formatted(replica.id().topicPartition()));
+    }
+    return replica;
+  }
+
+  @Override
+  public void close() {
+    adding.runLocked(() -> closed = true);
+    all().forEach(each -> each.end(each.notLeader()));
+  }
+}

@@ -1,0 +1,192 @@
+package io.barnabas.queues.partition;
+
+import io.barnabas.control.FutureFailures;
+import io.barnabas.coordinator.share.SharePartitionKey;
+import io.barnabas.coordinator.share.ShareStateStore;
+import io.barnabas.coordinator.share.StateRange;
+import io.barnabas.coordinator.share.StateWrite;
+import io.barnabas.coordinator.share.StoredState;
+import io.barnabas.world.Monitor;
+import io.barnabas.world.World;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Loads one share partition's state, and then stores its changes: one write at a time, which takes
+ * all changes so far. The changes of a failed write join the next one, so nothing is ever rolled
+ * back. Thread-safe.
+ *
+ * <p>Writes are numbered. A <em>ticket</em> is the number of the next write. Once that write is
+ * confirmed, all earlier changes are durable, and this node still owned the state when the ticket
+ * was drawn.
+ */
+final class StateWriter {
+  private static final Logger LOG = LoggerFactory.getLogger(StateWriter.class);
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** The share partition. It is called on the writer's thread, without the writer's lock. */
+  interface Owner {
+    /** Takes the stored state, or throws an {@link ApiException} to get it again later. */
+    void loaded(StoredState state);
+
+    StateWrite takeChanges(List<StateRange> unwritten);
+
+    void confirmed();
+
+    void end(ApiException reason);
+  }
+
+  private final World world;
+  private final ShareStateStore store;
+  private final SharePartitionKey key;
+  private final int leaderEpoch;
+  private final Owner owner;
+  private final Monitor monitor;
+  private volatile Optional<String> problem = Optional.empty();
+
+  private volatile long busySinceNanos;
+
+  // Written under the monitor.
+  private volatile long begun;
+  private volatile long confirmed;
+
+  private volatile boolean closed;
+  private long wanted;
+  private boolean running;
+
+  StateWriter(QueueContext context, SharePartitionKey key, int leaderEpoch, Owner owner) {
+    world = context.world();
+    store = context.store();
+    this.key = key;
+    this.leaderEpoch = leaderEpoch;
+    this.owner = owner;
+    monitor = world.threads().newMonitor();
+  }
+
+  long ticket() {
+    return begun + 1;
+  }
+
+  /** Has all changes so far written, and returns their ticket. */
+  long flush() {
+    long ticket = ticket();
+    request(ticket);
+    return ticket;
+  }
+
+  /** Has a ticket's write made, even if there are no changes. */
+  void request(long ticket) {
+    monitor.runLocked(
+        () -> {
+          wanted = Math.max(wanted, ticket);
+          if (!running && !closed && wanted > begun) {
+            running = true;
+            busySinceNanos = world.clock().nanoTime();
+            world.threads().startVirtual("barnabas-share-state", this::run);
+          }
+        });
+  }
+
+  boolean isConfirmed(long ticket) {
+    return confirmed >= ticket;
+  }
+
+  /** Waits for a requested ticket; false after the deadline or {@link #close}. */
+  boolean await(long ticket, long deadlineNanos) {
+    return monitor.locked(
+        () -> {
+          boolean waiting = true;
+          while (!isConfirmed(ticket) && !closed && waiting) {
+            waiting = monitor.awaitUntil(deadlineNanos);
+          }
+          return isConfirmed(ticket);
+        });
+  }
+
+  /** Since when it has tried to write without success. */
+  long busySinceNanos() {
+    return busySinceNanos;
+  }
+
+  boolean isIdle() {
+    return monitor.locked(() -> !running);
+  }
+
+  Optional<String> problem() {
+    return problem;
+  }
+
+  void close() {
+    monitor.update(() -> closed = true);
+  }
+
+  private void run() {
+    try {
+      boolean isLoaded = begun > 0;
+      while (!isLoaded && !closed) {
+        isLoaded = attempt(() -> owner.loaded(store.read(key, leaderEpoch).join()));
+      }
+      List<StateRange> unwritten = List.of();
+      while (beginWrite()) {
+        StateWrite write = owner.takeChanges(unwritten);
+        if (attempt(() -> store.write(key, write).join())) {
+          busySinceNanos = world.clock().nanoTime();
+          monitor.update(() -> confirmed = begun);
+          owner.confirmed();
+          unwritten = List.of();
+        } else {
+          unwritten = write.ranges();
+          request(ticket());
+        }
+      }
+    } catch (RuntimeException e) {
+      LOG.error("A defect: a share partition is loaded again", e);
+      owner.end(Errors.UNKNOWN_SERVER_ERROR.exception());
+    }
+  }
+
+  private boolean beginWrite() {
+    return monitor.locked(
+        () -> {
+          running = !closed && wanted > begun;
+          if (running) {
+            begun = ticket();
+          }
+          return running;
+        });
+  }
+
+  private boolean attempt(Runnable request) {
+    try {
+      request.run();
+      problem = Optional.empty();
+      return true;
+    } catch (CompletionException | ApiException e) {
+      failed(Errors.forException(FutureFailures.cause(e)));
+      return false;
+    }
+  }
+
+  private void failed(Errors error) {
+    switch (error) {
+      case FENCED_LEADER_EPOCH, FENCED_STATE_EPOCH ->
+          owner.end(
+              new NotLeaderOrFollowerException(
+                  "The partition has a new leader, or the group's offsets were changed."));
+      case UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID ->
+          owner.end(error.exception("The share group has no state for this partition."));
+      default -> {
+        problem =
+            Optional.of("The state cannot be stored in __share_group_state: %s.".formatted(error));
+        world.threads().sleep(RETRY_NANOS);
+      }
+    }
+  }
+}

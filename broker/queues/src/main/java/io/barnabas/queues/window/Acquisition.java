@@ -1,0 +1,76 @@
+package io.barnabas.queues.window;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.message.ShareFetchResponseData.AcquiredRecords;
+
+/** The offsets that one fetch acquires from one partition, in ascending order. */
+public final class Acquisition {
+  /**
+   * A fetch's wishes.
+   *
+   * @param wholeBatches whether maxRecords is rounded up to the end of a batch
+   * @param batchSize with whole batches, the size from which a new range begins in the response
+   */
+  public record Limits(int maxRecords, boolean wholeBatches, int batchSize) {}
+
+  private final String member;
+  private final Limits limits;
+  private final long fairPart;
+  private final List<AcquiredRecords> ranges = new ArrayList<>();
+  private int records;
+  private boolean ended;
+
+  /** Acquires at most {@code fairPart} records, even if that splits a batch. */
+  public Acquisition(String member, Limits limits, long fairPart) {
+    this.member = member;
+    this.limits = limits;
+    this.fairPart = fairPart;
+  }
+
+  public String member() {
+    return member;
+  }
+
+  public int records() {
+    return records;
+  }
+
+  public List<AcquiredRecords> ranges() {
+    return ranges;
+  }
+
+  /** Whether it takes no further batch. */
+  public boolean isComplete() {
+    return room() <= 0 || records >= limits.maxRecords();
+  }
+
+  /** How many more records of the present batch it takes. */
+  long room() {
+    long most = limits.wholeBatches() ? fairPart : Math.min(fairPart, limits.maxRecords());
+    return ended ? 0 : most - records;
+  }
+
+  void end() {
+    ended = true;
+  }
+
+  void add(Range range) {
+    records += (int) range.size();
+    if (!ranges.isEmpty() && continues(ranges.getLast(), range)) {
+      ranges.getLast().setLastOffset(range.last());
+    } else {
+      ranges.add(
+          new AcquiredRecords()
+              .setFirstOffset(range.first())
+              .setLastOffset(range.last())
+              .setDeliveryCount((short) range.deliveryCount()));
+    }
+  }
+
+  private boolean continues(AcquiredRecords last, Range range) {
+    return last.lastOffset() + 1 == range.first()
+        && last.deliveryCount() == range.deliveryCount()
+        && (!limits.wholeBatches() || range.first() - last.firstOffset() < limits.batchSize());
+  }
+}

@@ -1,0 +1,388 @@
+package io.barnabas.queues.window;
+
+import io.barnabas.coordinator.share.DeadLetterCause;
+import io.barnabas.coordinator.share.DeliveryState;
+import io.barnabas.coordinator.share.StateRange;
+import io.barnabas.coordinator.share.StateWrite;
+import io.barnabas.coordinator.share.StoredState;
+import io.barnabas.queues.window.Range.Status;
+import io.barnabas.settings.ShareGroupConfig;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.errors.InvalidRecordStateException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+
+/**
+ * The delivery state of one partition for one share group. Only unfinished records take memory: any
+ * other offset below the end offset is finished. For one thread at a time.
+ *
+ * <pre>
+ * available   → acquired     a fetch
+ * available   → archiving    older than the time to live
+ * available   → finished     not in the log, a marker, or aborted
+ * acquired    → finished     accepted, or a gap
+ * acquired    → archiving    rejected, or returned at the delivery limit
+ * acquired    → backing off  released, or the lock timed out
+ * acquired    → available    the same without a back-off, or the share session ended
+ * backing off → available    in time
+ * archiving   → finished     its dead letter is acknowledged; at once without a dead letter topic
+ * </pre>
+ */
+public final class DeliveryWindow {
+  /** Keeps the share coordinator's snapshot of a partition within one batch. */
+  static final int MAX_UNFINISHED = 10_000;
+
+  /** Keeps the count of finished records within the protocol's 32 bits. */
+  static final int MAX_SPAN = 100_000_000;
+
+  private static final int UNFINISHED_PER_LOCK = 4;
+
+  /** A delayed batch is examined again this often, as the clock or the delay may change. */
+  private static final long DELAY_CHECK_MS = 5_000;
+
+  private static final long NEVER = Long.MAX_VALUE;
+
+  /**
+   * The window in numbers. The last three count from its creation.
+   *
+   * @param returned available records below the end offset
+   */
+  public record Counts(
+      long returned,
+      int acquired,
+      int backingOff,
+      int archiving,
+      long redelivered,
+      long deadLetters,
+      long discarded) {}
+
+  private final UnfinishedRanges unfinished = new UnfinishedRanges();
+  private final StateChanges changes = new StateChanges();
+  private final int stateEpoch;
+
+  /** No record from this offset on has been delivered. */
+  private long endOffset;
+
+  /** While the batch at the end offset is delayed, when to examine it again. */
+  private long delayedUntilMs = NEVER;
+
+  private long affordableRecords = MAX_UNFINISHED;
+  private long redelivered;
+  private long deadLetters;
+  private long discarded;
+
+  /** Continues from a stored state, which has a start offset and no locks. */
+  public DeliveryWindow(StoredState stored, Now now) {
+    stateEpoch = stored.stateEpoch();
+    endOffset = stored.startOffset();
+    for (StateRange each : stored.ranges()) {
+      if (each.firstOffset() > endOffset) {
+        put(Range.available(endOffset, each.firstOffset() - 1, 0));
+      }
+      Range range = Range.available(each.firstOffset(), each.lastOffset(), each.deliveryCount());
+      long waitMs = Redelivery.remainingMs(each.notBeforeMs(), now);
+      switch (each.state()) {
+        case AVAILABLE, ACQUIRED ->
+            put(waitMs > 0 ? range.backingOff(now.monotonicMs() + waitMs) : range);
+        case ARCHIVING -> put(range.archiving(each.cause()));
+        case ACKNOWLEDGED, ARCHIVED -> endOffset = range.last() + 1;
+      }
+    }
+  }
+
+  /** Lowers the bound on unfinished records to what the node's heap allows. */
+  public void afford(long records) {
+    affordableRecords = Math.min(records, MAX_UNFINISHED);
+  }
+
+  /**
+   * The first offset from this one on that a fetch may acquire; beyond any log if there is none.
+   */
+  public long nextOffset(long from, ShareGroupConfig config) {
+    return freeLocks(config) <= 0
+        ? Long.MAX_VALUE
+        : candidate(from, config).map(Range::first).orElse(Long.MAX_VALUE);
+  }
+
+  /** How many records fetches may acquire now, if the log ends at this offset. */
+  public long acquirable(long logEnd, ShareGroupConfig config) {
+    if (nextOffset(0, config) >= logEnd) {
+      return 0;
+    }
+    long fresh =
+        delayedUntilMs == NEVER ? Math.clamp(logEnd - endOffset, 0L, freshRoom(config)) : 0;
+    return unfinished.records(Status.AVAILABLE) + fresh;
+  }
+
+  /** Acquires the available records of a batch, as far as the limits allow. */
+  public void acquire(Acquisition into, LogBatch batch, Now now) {
+    if (!batch.isDeliverable()) {
+      skip(batch.firstOffset(), batch.lastOffset());
+      return;
+    }
+    ShareGroupConfig config = now.config();
+    boolean hasTime = batch.maxTimestampMs() >= 0;
+    long ageMs = now.wallMs() - batch.maxTimestampMs();
+    while (into.room() > 0 && nextOffset(batch.firstOffset(), config) <= batch.lastOffset()) {
+      Range found = candidate(batch.firstOffset(), config).orElseThrow();
+      Range range = found.at(found.first(), Math.min(found.last(), batch.lastOffset()));
+      if (hasTime && config.ttlMs() > 0 && ageMs >= config.ttlMs()) {
+        giveUp(range, DeadLetterCause.EXPIRED, config);
+      } else if (hasTime
+          && config.deliveryDelayMs() > 0
+          && ageMs < config.deliveryDelayMs()
+          && range.first() == endOffset) {
+        long waitMs = Math.min(config.deliveryDelayMs() - Math.max(0, ageMs), DELAY_CHECK_MS);
+        delayedUntilMs = now.monotonicMs() + waitMs;
+      } else {
+        lock(into, range, now);
+      }
+    }
+  }
+
+  private void lock(Acquisition into, Range range, Now now) {
+    ShareGroupConfig config = now.config();
+    long size = Math.min(range.size(), Math.min(into.room(), freeLocks(config)));
+    if (Redelivery.isSuspect(range, config)) {
+      into.end();
+      if (into.records() > 0) {
+        return;
+      }
+      size = Math.min(size, Redelivery.together(range, config));
+    }
+    Range locked =
+        range
+            .at(range.first(), range.first() + size - 1)
+            .acquired(into.member(), range.deliveryCount() + 1, lockEndMs(now));
+    put(locked);
+    into.add(locked);
+    redelivered += range.deliveryCount() > 0 ? size : 0;
+  }
+
+  /** Finishes the available offsets of a stretch that has no records to deliver. */
+  public void skip(long first, long last) {
+    if (first > last) {
+      return;
+    }
+    Optional<Range> next = unfinished.availableFrom(first);
+    while (next.isPresent() && next.get().first() <= last) {
+      Range range = next.get();
+      finish(range.at(range.first(), Math.min(last, range.last())), DeliveryState.ARCHIVED);
+      next = unfinished.availableFrom(first);
+    }
+    if (first <= endOffset && endOffset <= last) {
+      finish(Range.available(endOffset, last, 0), DeliveryState.ARCHIVED);
+    }
+  }
+
+  /**
+   * Applies all acknowledgements or none.
+   *
+   * @param acknowledgements ascending and disjoint
+   * @throws ApiException if the member does not hold all of the offsets
+   */
+  public void acknowledge(String member, List<Acknowledgement> acknowledgements, Now now) {
+    acknowledgements.forEach(each -> check(member, each, now.config()));
+    for (Acknowledgement each : acknowledgements) {
+      for (Range range : unfinished.between(each.firstOffset(), each.lastOffset())) {
+        switch (each.type()) {
+          case ACCEPT -> finish(range, DeliveryState.ACKNOWLEDGED);
+          case GAP -> finish(range, DeliveryState.ARCHIVED);
+          case REJECT -> giveUp(range, DeadLetterCause.REJECTED, now.config());
+          case RELEASE -> release(range, Redelivery.backoffMs(range.deliveryCount(), now), now);
+          case RENEW -> put(range.acquired(member, range.deliveryCount(), lockEndMs(now)));
+        }
+      }
+    }
+  }
+
+  private void check(String member, Acknowledgement each, ShareGroupConfig config) {
+    if (each.type() == Acknowledgement.Type.RENEW && !config.renewEnabled()) {
+      throw new InvalidRecordStateException("The group's share.renew.acknowledge.enable is false.");
+    }
+    long held = 0;
+    for (Range range : unfinished.between(each.firstOffset(), each.lastOffset())) {
+      held += range.holder().equals(member) ? range.size() : 0;
+    }
+    if (each.lastOffset() >= endOffset && unfinished.records() > 0) {
+      throw new InvalidRequestException(
+          "This leader has not delivered offset %s.".formatted(each.lastOffset()));
+    }
+    if (held != each.size()) {
+      throw new InvalidRecordStateException(
+          "The member does not hold all of the offsets %s to %s; its locks may have timed out."
+              .formatted(each.firstOffset(), each.lastOffset()));
+    }
+  }
+
+  /** Releases the records of a member whose share session has ended. The delivery counts. */
+  public void releaseAll(String member, Now now) {
+    unfinished.heldBy(member).forEach(range -> release(range, 0, now));
+  }
+
+  /**
+   * Ends the locks, back-offs and delays that are due, and returns how many records lost their
+   * lock.
+   */
+  public long advance(Now now) {
+    if (delayedUntilMs <= now.monotonicMs()) {
+      delayedUntilMs = NEVER;
+    }
+    long timedOut = 0;
+    while (nextDueMs() <= now.monotonicMs()) {
+      Range range = unfinished.firstDue().orElseThrow();
+      if (range.status() == Status.ACQUIRED) {
+        timedOut += range.size();
+        release(range, Redelivery.backoffMs(range.deliveryCount(), now), now);
+      } else {
+        put(Range.available(range.first(), range.last(), range.deliveryCount()));
+      }
+    }
+    return timedOut;
+  }
+
+  /** When {@link #advance} has something to do. */
+  public long nextDueMs() {
+    return Math.min(delayedUntilMs, unfinished.firstDue().map(Range::dueMs).orElse(NEVER));
+  }
+
+  /** The first ranges that wait for their dead letters. */
+  public List<StateRange> archiving(int maxRanges) {
+    return unfinished
+        .archiving()
+        .limit(maxRanges)
+        .map(range -> range.stored(DeliveryState.ARCHIVING, 0))
+        .toList();
+  }
+
+  /**
+   * Finishes ranges from {@link #archiving}, up to an offset.
+   *
+   * @param written false if the group no longer has a dead letter topic
+   */
+  public void archive(List<StateRange> ranges, long lastOffset, boolean written) {
+    for (StateRange each : ranges) {
+      if (each.firstOffset() <= lastOffset) {
+        Range range =
+            Range.available(
+                each.firstOffset(), Math.min(lastOffset, each.lastOffset()), each.deliveryCount());
+        finish(range, DeliveryState.ARCHIVED);
+        deadLetters += written ? range.size() : 0;
+        discarded += written ? 0 : range.size();
+      }
+    }
+  }
+
+  public boolean hasChanges() {
+    return !changes.isEmpty();
+  }
+
+  /** Removes the changes since the last call, and adds them to those of a write that has failed. */
+  public StateWrite takeChanges(int leaderEpoch, List<StateRange> unwritten) {
+    if (!unwritten.isEmpty()) {
+      changes.restore(unwritten);
+    }
+    long start = startOffset();
+    int complete = Math.clamp(endOffset - start - unfinished.records(), 0, Integer.MAX_VALUE);
+    return new StateWrite(stateEpoch, leaderEpoch, start, complete, changes.drain(start));
+  }
+
+  /** All records below this offset are finished. */
+  public long startOffset() {
+    return unfinished.first().map(Range::first).orElse(endOffset);
+  }
+
+  public long endOffset() {
+    return endOffset;
+  }
+
+  public long unfinishedRecords() {
+    return unfinished.records();
+  }
+
+  /** Whether a bound stops the delivery of new records. */
+  public boolean isFull(ShareGroupConfig config) {
+    return freeLocks(config) <= 0 || freshRoom(config) == 0;
+  }
+
+  /** The member that holds the record at the start offset. */
+  public Optional<String> oldestHolder() {
+    return unfinished.first().map(Range::holder).filter(holder -> !holder.isEmpty());
+  }
+
+  public int oldestDeliveryCount() {
+    return unfinished.first().map(Range::deliveryCount).orElse(0);
+  }
+
+  public Counts counts() {
+    return new Counts(
+        unfinished.records(Status.AVAILABLE),
+        (int) unfinished.records(Status.ACQUIRED),
+        (int) unfinished.records(Status.BACKING_OFF),
+        (int) unfinished.records(Status.ARCHIVING),
+        redelivered,
+        deadLetters,
+        discarded);
+  }
+
+  /** Returned records come before new ones. */
+  private Optional<Range> candidate(long from, ShareGroupConfig config) {
+    Optional<Range> returned = unfinished.availableFrom(from);
+    if (returned.isPresent() || from > endOffset || delayedUntilMs != NEVER) {
+      return returned;
+    }
+    long room = freshRoom(config);
+    return room == 0
+        ? Optional.empty()
+        : Optional.of(Range.available(endOffset, endOffset + room - 1, 0));
+  }
+
+  private long freeLocks(ShareGroupConfig config) {
+    return config.maxRecordLocks() - unfinished.records(Status.ACQUIRED);
+  }
+
+  private long freshRoom(ShareGroupConfig config) {
+    long maxUnfinished =
+        Math.min((long) UNFINISHED_PER_LOCK * config.maxRecordLocks(), affordableRecords);
+    return Math.max(
+        0, Math.min(maxUnfinished - unfinished.records(), MAX_SPAN - (endOffset - startOffset())));
+  }
+
+  private static long lockEndMs(Now now) {
+    return now.monotonicMs() + now.config().lockDurationMs();
+  }
+
+  private void release(Range range, long backoffMs, Now now) {
+    if (range.deliveryCount() >= now.config().deliveryCountLimit()) {
+      giveUp(range, DeadLetterCause.DELIVERY_LIMIT, now.config());
+    } else if (backoffMs > 0) {
+      put(range.backingOff(now.monotonicMs() + backoffMs));
+      changes.add(range.stored(DeliveryState.AVAILABLE, now.wallMs() + backoffMs));
+    } else {
+      put(Range.available(range.first(), range.last(), range.deliveryCount()));
+      changes.add(range.stored(DeliveryState.AVAILABLE, 0));
+    }
+  }
+
+  private void giveUp(Range range, DeadLetterCause cause, ShareGroupConfig config) {
+    if (config.deadLetterTopic().isPresent()) {
+      Range archiving = range.archiving(cause);
+      put(archiving);
+      changes.add(archiving.stored(DeliveryState.ARCHIVING, 0));
+    } else {
+      discarded += range.size();
+      finish(range, DeliveryState.ARCHIVED);
+    }
+  }
+
+  private void put(Range range) {
+    unfinished.put(range);
+    endOffset = Math.max(endOffset, range.last() + 1);
+  }
+
+  private void finish(Range range, DeliveryState state) {
+    unfinished.remove(range.first(), range.last());
+    changes.add(range.stored(state, 0));
+    endOffset = Math.max(endOffset, range.last() + 1);
+  }
+}

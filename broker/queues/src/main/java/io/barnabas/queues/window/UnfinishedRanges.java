@@ -1,0 +1,120 @@
+package io.barnabas.queues.window;
+
+import io.barnabas.queues.window.Range.Status;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Disjoint ranges, indexed so that no step of the window scans them all. */
+final class UnfinishedRanges {
+  private final TreeMap<Long, Range> all = new TreeMap<>();
+  private final TreeMap<Long, Range> available = new TreeMap<>();
+  private final TreeMap<Long, Range> archiving = new TreeMap<>();
+  private final TreeSet<Range> timed =
+      new TreeSet<>(Comparator.comparingLong(Range::dueMs).thenComparingLong(Range::first));
+  private final Map<Status, Long> records = new EnumMap<>(Status.class);
+  private long totalRecords;
+
+  /** Replaces the state of the range's offsets. */
+  void put(Range range) {
+    remove(range.first(), range.last());
+    Map.Entry<Long, Range> before = all.lowerEntry(range.first());
+    if (before != null && before.getValue().equals(range.at(before.getKey(), range.first() - 1))) {
+      unlink(before.getValue());
+      link(range.at(before.getKey(), range.last()));
+    } else {
+      link(range);
+    }
+  }
+
+  void remove(long first, long last) {
+    for (Range range : overlapping(all, first, last)) {
+      unlink(range);
+      if (range.first() < first) {
+        link(range.at(range.first(), first - 1));
+      }
+      if (range.last() > last) {
+        link(range.at(last + 1, range.last()));
+      }
+    }
+  }
+
+  /** The parts of ranges between two offsets, both included. */
+  List<Range> between(long first, long last) {
+    List<Range> found = overlapping(all, first, last);
+    found.replaceAll(
+        range -> range.at(Math.max(first, range.first()), Math.min(last, range.last())));
+    return found;
+  }
+
+  /** The first available records at or above an offset. */
+  Optional<Range> availableFrom(long offset) {
+    Map.Entry<Long, Range> floor = available.floorEntry(offset);
+    if (floor != null && floor.getValue().last() >= offset) {
+      return Optional.of(floor.getValue().at(offset, floor.getValue().last()));
+    }
+    return Optional.ofNullable(available.higherEntry(offset)).map(Map.Entry::getValue);
+  }
+
+  Optional<Range> first() {
+    return Optional.ofNullable(all.firstEntry()).map(Map.Entry::getValue);
+  }
+
+  /** The range whose lock or back-off ends first. */
+  Optional<Range> firstDue() {
+    return timed.isEmpty() ? Optional.empty() : Optional.of(timed.first());
+  }
+
+  List<Range> heldBy(String member) {
+    return timed.stream().filter(range -> range.holder().equals(member)).toList();
+  }
+
+  Stream<Range> archiving() {
+    return archiving.values().stream();
+  }
+
+  long records(Status status) {
+    return records.getOrDefault(status, 0L);
+  }
+
+  long records() {
+    return totalRecords;
+  }
+
+  private static List<Range> overlapping(TreeMap<Long, Range> ranges, long first, long last) {
+    Map.Entry<Long, Range> floor = ranges.floorEntry(first);
+    long from = floor != null && floor.getValue().last() >= first ? floor.getKey() : first;
+    return new ArrayList<>(ranges.subMap(from, true, last, true).values());
+  }
+
+  private void link(Range range) {
+    all.put(range.first(), range);
+    switch (range.status()) {
+      case AVAILABLE -> available.put(range.first(), range);
+      case ARCHIVING -> archiving.put(range.first(), range);
+      case ACQUIRED, BACKING_OFF -> timed.add(range);
+    }
+    count(range.status(), range.size());
+  }
+
+  private void unlink(Range range) {
+    all.remove(range.first());
+    switch (range.status()) {
+      case AVAILABLE -> available.remove(range.first());
+      case ARCHIVING -> archiving.remove(range.first());
+      case ACQUIRED, BACKING_OFF -> timed.remove(range);
+    }
+    count(range.status(), -range.size());
+  }
+
+  private void count(Status status, long more) {
+    records.merge(status, more, Long::sum);
+    totalRecords += more;
+  }
+}
