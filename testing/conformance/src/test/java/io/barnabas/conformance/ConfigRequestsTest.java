@@ -51,7 +51,10 @@ class ConfigRequestsTest {
 
   /** What the subjects are started with, of what groups inherit. */
   private static final Set<String> GIVEN_TO_GROUPS =
-      Set.of("consumer.session.timeout.ms", "consumer.heartbeat.interval.ms");
+      Set.of(
+          "consumer.session.timeout.ms",
+          "consumer.heartbeat.interval.ms",
+          "share.heartbeat.interval.ms");
 
   private final Subject subject;
   private final RawClient client;
