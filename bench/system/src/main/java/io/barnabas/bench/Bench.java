@@ -22,6 +22,7 @@ import io.barnabas.bench.node.ScrapeMeasure;
 import io.barnabas.bench.node.SearchMeasure;
 import io.barnabas.bench.node.SecurityMeasure;
 import io.barnabas.bench.node.StartMeasure;
+import io.barnabas.bench.queues.QueueMeasure;
 import io.barnabas.bench.transactions.TransactionMeasure;
 import io.barnabas.bench.trial.Contender;
 import io.barnabas.bench.trial.Fault;
@@ -80,7 +81,7 @@ public final class Bench implements Runnable {
               + " security, scrape, search, cluster-produce, cluster-librdkafka, cluster-paced,"
               + " failover, cluster-restart, groups,"
               + " transactions, cluster-transactions, transactional-ids,"
-              + " cluster-transactional-ids."
+              + " cluster-transactional-ids, queues, cluster-queues, queue-memory."
               + " By default all but security.")
   private List<String> measures = List.of();
 
@@ -118,6 +119,9 @@ public final class Bench implements Runnable {
       names = "--transaction-seconds",
       description = "Length of each load of transactions, seconds.")
   private int transactionSeconds;
+
+  @Option(names = "--queue-seconds", description = "Length of each load of queues, seconds.")
+  private int queueSeconds;
 
   @Option(names = "--output", hidden = true, required = true)
   private Path output = Path.of("");
@@ -200,7 +204,8 @@ public final class Bench implements Runnable {
         pairedSeconds > 0 ? pairedSeconds : usual.pairedSeconds(),
         transactionSeconds > 0 ? transactionSeconds : usual.transactionSeconds(),
         usual.countedWords(),
-        usual.transactionalIds());
+        usual.transactionalIds(),
+        queueSeconds > 0 ? queueSeconds : usual.queueSeconds());
   }
 
   private void takeTurn(Measure measure, Contender contender, Results results) throws Exception {
@@ -241,6 +246,9 @@ public final class Bench implements Runnable {
         TransactionMeasure.ofLoads("transactions", /* isCluster= */ false),
         TransactionMeasure.ofLoads("cluster-transactions", /* isCluster= */ true),
         TransactionMeasure.ofIds("transactional-ids", /* isCluster= */ false),
-        TransactionMeasure.ofIds("cluster-transactional-ids", /* isCluster= */ true));
+        TransactionMeasure.ofIds("cluster-transactional-ids", /* isCluster= */ true),
+        QueueMeasure.ofLoads("queues", /* isCluster= */ false),
+        QueueMeasure.ofLoads("cluster-queues", /* isCluster= */ true),
+        QueueMeasure.ofMemory("queue-memory"));
   }
 }

@@ -1,6 +1,7 @@
 package io.barnabas.bench.transactions;
 
 import io.barnabas.bench.client.Deadline;
+import io.barnabas.bench.trial.NodesTrial;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +23,7 @@ final class CommittedReader implements AutoCloseable {
   private final String topic;
   private final KafkaConsumer<byte[], byte[]> consumer;
 
-  CommittedReader(TransactionTrial trial, String topic) {
+  CommittedReader(NodesTrial trial, String topic) {
     this.topic = topic;
     consumer = trial.consumer(Map.of());
     List<TopicPartition> partitions =

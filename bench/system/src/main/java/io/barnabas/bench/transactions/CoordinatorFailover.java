@@ -1,6 +1,7 @@
 package io.barnabas.bench.transactions;
 
 import io.barnabas.bench.client.Deadline;
+import io.barnabas.bench.trial.NodesTrial;
 import io.barnabas.harness.BrokerProcess;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -24,8 +25,8 @@ final class CoordinatorFailover {
    *
    * @return the transactions of each new coordinator
    */
-  static Map<BrokerProcess, List<RawTransaction>> run(
-      TransactionTrial trial, List<RawTransaction> open) throws IOException, InterruptedException {
+  static Map<BrokerProcess, List<RawTransaction>> run(NodesTrial trial, List<RawTransaction> open)
+      throws IOException, InterruptedException {
     Collection<List<RawTransaction>> byPartition =
         open.stream()
             .collect(
@@ -95,6 +96,6 @@ final class CoordinatorFailover {
     return answer.transactionState().equals("Ongoing")
         && answer.producerId() == transaction.producerId()
         && answer.topics().stream().mapToInt(topic -> topic.partitions().size()).sum()
-            == TransactionTrial.PARTITIONS;
+            == NodesTrial.PARTITIONS;
   }
 }

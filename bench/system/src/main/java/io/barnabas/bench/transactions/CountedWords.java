@@ -2,6 +2,7 @@ package io.barnabas.bench.transactions;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.barnabas.bench.trial.NodesTrial;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -32,9 +33,9 @@ final class CountedWords {
     this.reader = reader;
   }
 
-  static void run(TransactionTrial trial) throws Exception {
-    trial.topics().create(LINES, TransactionTrial.PARTITIONS);
-    trial.topics().create(COUNTS, TransactionTrial.PARTITIONS);
+  static void run(NodesTrial trial) throws Exception {
+    trial.topics().create(LINES, NodesTrial.PARTITIONS);
+    trial.topics().create(COUNTS, NodesTrial.PARTITIONS);
     int lines = trial.sizes().countedWords() / WORDS_IN_LINE;
     int words = lines * WORDS_IN_LINE;
     try (var _ = new WordCountProcess(trial, LINES, COUNTS);
@@ -71,7 +72,7 @@ final class CountedWords {
       written.merge(word, 1L, Long::sum);
       text.add(word);
     }
-    int partition = line % TransactionTrial.PARTITIONS;
+    int partition = line % NodesTrial.PARTITIONS;
     var _ =
         producer.send(
             new ProducerRecord<>(LINES, partition, null, text.toString().getBytes(UTF_8)));

@@ -1,5 +1,6 @@
 package io.barnabas.bench.transactions;
 
+import io.barnabas.bench.trial.NodesTrial;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -21,7 +22,7 @@ final class NumberedRecords {
 
   /** Numbers that follow each other go to the partitions in turn. */
   static ProducerRecord<byte[], byte[]> to(String topic, int number) {
-    int partition = Math.floorMod(number, TransactionTrial.PARTITIONS);
+    int partition = Math.floorMod(number, NodesTrial.PARTITIONS);
     return new ProducerRecord<>(topic, partition, null, value(number));
   }
 
@@ -30,7 +31,7 @@ final class NumberedRecords {
   }
 
   /** Fails unless the topic's committed records have each number below {@code count} once. */
-  static void check(TransactionTrial trial, String topic, int count) throws IOException {
+  static void check(NodesTrial trial, String topic, int count) throws IOException {
     try (CommittedReader reader = new CommittedReader(trial, topic)) {
       read(reader, count, _ -> {});
     }

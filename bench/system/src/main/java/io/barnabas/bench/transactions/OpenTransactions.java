@@ -1,12 +1,13 @@
 package io.barnabas.bench.transactions;
 
-import static io.barnabas.bench.transactions.TransactionTrial.PARTITIONS;
+import static io.barnabas.bench.trial.NodesTrial.PARTITIONS;
 
 import io.barnabas.bench.client.Deadline;
 import io.barnabas.bench.client.Endpoint;
 import io.barnabas.bench.client.RawConnection;
 import io.barnabas.bench.client.Workers;
 import io.barnabas.bench.meter.LiveHeap;
+import io.barnabas.bench.trial.NodesTrial;
 import io.barnabas.harness.BrokerProcess;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -36,17 +37,17 @@ final class OpenTransactions {
         throws IOException, InterruptedException;
   }
 
-  private final TransactionTrial trial;
+  private final NodesTrial trial;
   private final BrokerProcess node;
   private final List<Integer> partitions;
 
-  private OpenTransactions(TransactionTrial trial, BrokerProcess node, List<Integer> partitions) {
+  private OpenTransactions(NodesTrial trial, BrokerProcess node, List<Integer> partitions) {
     this.trial = trial;
     this.node = node;
     this.partitions = partitions;
   }
 
-  static void run(TransactionTrial trial) throws Exception {
+  static void run(NodesTrial trial) throws Exception {
     BrokerProcess node = trial.nodes().getFirst();
     trial.topics().create(TOPIC, PARTITIONS * trial.nodes().size());
     OpenTransactions measure = new OpenTransactions(trial, node, ledBy(trial, node));
@@ -61,7 +62,7 @@ final class OpenTransactions {
     NumberedRecords.check(trial, TOPIC, all.size() * PARTITIONS);
   }
 
-  private static List<Integer> ledBy(TransactionTrial trial, BrokerProcess node) throws Exception {
+  private static List<Integer> ledBy(NodesTrial trial, BrokerProcess node) throws Exception {
     try (Admin admin = trial.admin()) {
       TopicDescription topic =
           Objects.requireNonNull(

@@ -1,6 +1,7 @@
 package io.barnabas.bench.transactions;
 
 import io.barnabas.bench.client.Workers;
+import io.barnabas.bench.trial.NodesTrial;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,16 +23,16 @@ final class TransactionRates implements AutoCloseable {
   /** The warm-up lasts as long as so many loads. */
   private static final int WARM_UP_LOADS = 4;
 
-  private final TransactionTrial trial;
+  private final NodesTrial trial;
   private final List<Producer<byte[], byte[]>> producers = new ArrayList<>();
   private final AtomicInteger nextNumber = new AtomicInteger();
 
-  private TransactionRates(TransactionTrial trial) {
+  private TransactionRates(NodesTrial trial) {
     this.trial = trial;
   }
 
-  static void run(TransactionTrial trial) throws Exception {
-    trial.topics().create(TOPIC, TransactionTrial.PARTITIONS);
+  static void run(NodesTrial trial) throws Exception {
+    trial.topics().create(TOPIC, NodesTrial.PARTITIONS);
     try (TransactionRates rates = new TransactionRates(trial)) {
       rates.startProducers();
       rates.load(

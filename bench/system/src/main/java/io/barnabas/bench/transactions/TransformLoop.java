@@ -4,6 +4,7 @@ import io.barnabas.bench.client.Deadline;
 import io.barnabas.bench.client.Latencies;
 import io.barnabas.bench.client.PacedProducer;
 import io.barnabas.bench.client.Workers;
+import io.barnabas.bench.trial.NodesTrial;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -30,9 +31,9 @@ final class TransformLoop {
 
   private TransformLoop() {}
 
-  static void run(TransactionTrial trial) throws Exception {
-    trial.topics().create(INPUT, TransactionTrial.PARTITIONS);
-    trial.topics().create(OUTPUT, TransactionTrial.PARTITIONS);
+  static void run(NodesTrial trial) throws Exception {
+    trial.topics().create(INPUT, NodesTrial.PARTITIONS);
+    trial.topics().create(OUTPUT, NodesTrial.PARTITIONS);
     int warmUp = trial.sizes().fixedRateSeconds() * PER_SECOND / 3;
     int records = warmUp + trial.sizes().fixedRateSeconds() * PER_SECOND;
     Latencies latencies = new Latencies(records);

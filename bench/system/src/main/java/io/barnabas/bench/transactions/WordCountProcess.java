@@ -1,6 +1,7 @@
 package io.barnabas.bench.transactions;
 
 import io.barnabas.bench.trial.ClusterTrial;
+import io.barnabas.bench.trial.NodesTrial;
 import io.barnabas.harness.JavaProcess;
 import java.io.File;
 import java.io.IOException;
@@ -19,7 +20,7 @@ final class WordCountProcess implements AutoCloseable {
   private final Process process;
   private final Thread atExit;
 
-  WordCountProcess(TransactionTrial trial, String from, String to) throws IOException {
+  WordCountProcess(NodesTrial trial, String from, String to) throws IOException {
     Path state = Files.createDirectories(trial.turn().directory().resolve("word-count"));
     List<String> jvm =
         List.of(

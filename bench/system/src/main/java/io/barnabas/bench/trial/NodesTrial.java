@@ -1,10 +1,7 @@
-package io.barnabas.bench.transactions;
+package io.barnabas.bench.trial;
 
 import io.barnabas.bench.meter.Figures;
 import io.barnabas.bench.meter.ProcessUsage;
-import io.barnabas.bench.trial.ClusterMeasure;
-import io.barnabas.bench.trial.Sizes;
-import io.barnabas.bench.trial.Turn;
 import io.barnabas.harness.BrokerProcess;
 import java.io.IOException;
 import java.util.HashMap;
@@ -18,28 +15,28 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * One contender's turn at transactions, on one node or on three.
+ * One contender's turn on one node or on three.
  *
  * @param nodes the running nodes; the last one was the active controller after the start
  * @param turn names the contender and takes the values
  */
-record TransactionTrial(List<BrokerProcess> nodes, Topics topics, Turn turn) implements Figures {
-  static final int PARTITIONS = ClusterMeasure.PARTITIONS;
+public record NodesTrial(List<BrokerProcess> nodes, Topics topics, Turn turn) implements Figures {
+  public static final int PARTITIONS = ClusterMeasure.PARTITIONS;
 
   /** Creates empty topics with a replica on each node, and waits for their leaders. */
-  interface Topics {
+  public interface Topics {
     void create(String name, int partitions) throws IOException, InterruptedException;
   }
 
-  TransactionTrial {
+  public NodesTrial {
     nodes = List.copyOf(nodes);
   }
 
-  boolean isCluster() {
+  public boolean isCluster() {
     return nodes.size() > 1;
   }
 
-  Sizes sizes() {
+  public Sizes sizes() {
     return turn.sizes();
   }
 
@@ -49,12 +46,12 @@ record TransactionTrial(List<BrokerProcess> nodes, Topics topics, Turn turn) imp
   }
 
   /** User and system time of all nodes so far. */
-  double cpuSeconds() throws IOException {
+  public double cpuSeconds() throws IOException {
     return ProcessUsage.cpuSeconds(nodes.stream().map(BrokerProcess::pid).toList());
   }
 
   /** The addresses of the nodes that run now. */
-  String bootstrapServers() {
+  public String bootstrapServers() {
     return nodes.stream()
         .filter(BrokerProcess::isAlive)
         .map(BrokerProcess::bootstrapServers)
@@ -62,13 +59,13 @@ record TransactionTrial(List<BrokerProcess> nodes, Topics topics, Turn turn) imp
   }
 
   /** Kafka's Java producer, which the caller closes. */
-  KafkaProducer<byte[], byte[]> producer(Map<String, String> settings) {
+  public KafkaProducer<byte[], byte[]> producer(Map<String, String> settings) {
     return new KafkaProducer<>(
         connected(settings), new ByteArraySerializer(), new ByteArraySerializer());
   }
 
   /** Kafka's Java consumer, which reads committed records from the start. The caller closes it. */
-  KafkaConsumer<byte[], byte[]> consumer(Map<String, String> settings) {
+  public KafkaConsumer<byte[], byte[]> consumer(Map<String, String> settings) {
     Map<String, Object> all = connected(settings);
     all.put("isolation.level", "read_committed");
     all.put("auto.offset.reset", "earliest");
@@ -77,11 +74,12 @@ record TransactionTrial(List<BrokerProcess> nodes, Topics topics, Turn turn) imp
   }
 
   /** Kafka's admin client, which the caller closes. */
-  Admin admin() {
+  public Admin admin() {
     return Admin.create(connected(Map.of()));
   }
 
-  private Map<String, Object> connected(Map<String, String> settings) {
+  /** A client's settings with the addresses of the nodes. */
+  public Map<String, Object> connected(Map<String, String> settings) {
     Map<String, Object> all = new HashMap<>(settings);
     all.put("bootstrap.servers", bootstrapServers());
     return all;
