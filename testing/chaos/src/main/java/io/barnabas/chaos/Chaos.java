@@ -1,5 +1,6 @@
 package io.barnabas.chaos;
 
+import io.barnabas.chaos.clients.QueueRun;
 import io.barnabas.chaos.plan.Fault;
 import io.barnabas.chaos.run.FaultRun;
 import io.barnabas.chaos.run.Outcome;
@@ -45,7 +46,7 @@ public final class Chaos implements Callable<Integer> {
   private static final long BYTES_PER_RECORD = 400;
 
   /** The same with a record's output, and its share of markers and coordinators' records. */
-  private static final long BYTES_PER_TRANSACTIONAL_RECORD = 1_200;
+  private static final long BYTES_PER_COORDINATED_RECORD = 1_200;
 
   private static final long LEAST_DISK_MIB = 768;
 
@@ -101,6 +102,11 @@ public final class Chaos implements Callable<Integer> {
   private boolean transactions;
 
   @Option(
+      names = "--queues",
+      description = "A share group with a dead letter topic also consumes all records.")
+  private boolean queues;
+
+  @Option(
       names = {"-o", "--setting"},
       description = "A setting of every node, NAME=VALUE.")
   private Map<String, String> settings = new LinkedHashMap<>();
@@ -125,12 +131,12 @@ public final class Chaos implements Callable<Integer> {
     if (nodes < REPLICAS || nodes > 5 || seconds < 1 || rate < 1) {
       throw new IllegalArgumentException("Three to five nodes, some seconds, some records");
     }
-    if (secured && broker != Broker.BARNABAS) {
-      System.err.println("--secured works with Barnabas only. Leave out --broker.");
+    if ((secured || queues) && broker != Broker.BARNABAS) {
+      System.err.println("--secured and --queues work with Barnabas only. Leave out --broker.");
       return CommandLine.ExitCode.USAGE;
     }
-    if (secured && transactions) {
-      System.err.println("--secured and --transactions do not work together. Leave out one.");
+    if (Stream.of(secured, transactions, queues).filter(chosen -> chosen).count() > 1) {
+      System.err.println("--secured, --transactions and --queues exclude each other. Choose one.");
       return CommandLine.ExitCode.USAGE;
     }
     try {
@@ -148,11 +154,23 @@ public final class Chaos implements Callable<Integer> {
     Path directory = locations.output().resolve("nodes").toAbsolutePath();
     Directories.delete(directory);
     Files.createDirectories(directory);
-    long recordBytes = transactions ? BYTES_PER_TRANSACTIONAL_RECORD : BYTES_PER_RECORD;
+    long recordBytes = transactions || queues ? BYTES_PER_COORDINATED_RECORD : BYTES_PER_RECORD;
     int diskMiB = (int) (LEAST_DISK_MIB + ((rate * (long) seconds * recordBytes) >> 20));
     RunPlan plan =
         new RunPlan(
-            broker.toString(), nodes, seconds, 1, seed, chosen, 3, 4, 3, 3, rate, transactions);
+            broker.toString(),
+            nodes,
+            seconds,
+            1,
+            seed,
+            chosen,
+            3,
+            4,
+            3,
+            3,
+            rate,
+            transactions,
+            queues);
     Optional<Disks.Kind> disks =
         needs.contains(Fault.Needs.DISK) ? Optional.of(Disks.Kind.lazy(diskMiB)) : Optional.empty();
     try (Site site = Site.create(directory, nodes, needs.contains(Fault.Needs.NETWORK), disks)) {
@@ -201,6 +219,9 @@ public final class Chaos implements Callable<Integer> {
   private Map<String, String> settings(int node, Optional<SecuredSetup> setup) {
     Map<String, String> all = new LinkedHashMap<>();
     setup.ifPresent(each -> all.putAll(each.nodeSettings(node)));
+    if (queues) {
+      all.putAll(QueueRun.NODE_SETTINGS);
+    }
     all.putAll(settings);
     return all;
   }

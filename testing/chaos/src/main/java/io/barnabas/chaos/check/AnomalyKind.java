@@ -48,6 +48,20 @@ public enum AnomalyKind {
   WRONG_GROUP_OFFSET(true, "a group's offset that is not right after its last transformed input"),
   /** Readers of committed records would wait for ever. */
   HANGING_TRANSACTION(true, "a last stable offset that stands still after all was healed"),
+  /** The share group skipped the record, or did not get that far. */
+  UNPROCESSED(true, "a record that was neither accepted nor written as a dead letter"),
+  /** Both members had their acknowledgements confirmed. */
+  HELD_TWICE(true, "a record that two members of the share group held at once"),
+  /** The share group's state went back. */
+  DELIVERED_AGAIN(true, "a record that a member held after a confirmed accept or reject"),
+  /** Also a dead letter without the record's value. */
+  LOST_DEAD_LETTER(true, "a confirmed reject without a dead letter"),
+  /** The workers' acknowledgements contradict it. */
+  FALSE_DEAD_LETTER(true, "a dead letter of an accepted record, or with a wrong cause"),
+  /** Dead letters are written at least once. */
+  REPEATED_DEAD_LETTER(false, "a further dead letter of the same record"),
+  /** The outcome was not known to the worker. */
+  UNCERTAIN_ACCEPT(false, "an accept that failed at the worker, and finished its record"),
   /** SCRAM keeps one password for a user, and nodes and clients cannot change it at one instant. */
   PASSWORD_RACE(false, "a login that was refused while its user's password was being changed"),
   /** A node cannot do without its metadata log, nor that without room. */
@@ -90,6 +104,15 @@ public enum AnomalyKind {
     return switch (this) {
       case LOST_COMMIT, ABORTED_READ, TORN_TRANSACTION, NOT_FENCED, HANGING_TRANSACTION -> true;
       case TRANSFORMED_TWICE, NEVER_TRANSFORMED, WRONG_GROUP_OFFSET -> true;
+      default -> false;
+    };
+  }
+
+  /** Whether only a run with queue workers looks for it. */
+  public boolean needsQueues() {
+    return switch (this) {
+      case UNPROCESSED, HELD_TWICE, DELIVERED_AGAIN, UNCERTAIN_ACCEPT -> true;
+      case LOST_DEAD_LETTER, FALSE_DEAD_LETTER, REPEATED_DEAD_LETTER -> true;
       default -> false;
     };
   }

@@ -3,6 +3,7 @@ package io.barnabas.chaos.clients;
 import io.barnabas.chaos.check.EndWatch;
 import io.barnabas.chaos.check.Findings;
 import io.barnabas.chaos.check.PartitionHistory;
+import io.barnabas.chaos.check.QueueHistory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +26,11 @@ public final class Parts {
         String name = id.toString();
         Part part =
             new Part(
-                all.size(), id, new PartitionHistory(name, findings), new EndWatch(name, findings));
+                all.size(),
+                id,
+                new PartitionHistory(name, findings),
+                new EndWatch(name, findings),
+                new QueueHistory(name, findings));
         all.add(part);
         byId.put(id, part);
       }

@@ -68,15 +68,21 @@ public final class Reader implements Runnable {
 
   /** The settings of a consumer without a group, in a map that the caller may add to. */
   static Map<String, Object> config(Clients clients, IsolationLevel isolation) {
-    Map<String, Object> config = clients.settings(User.READER);
+    Map<String, Object> config = connection(clients);
     config.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, isolation.toString());
     config.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
     config.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
+    config.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 5_000);
+    return config;
+  }
+
+  /** The settings that all kinds of consumers have, in such a map. */
+  static Map<String, Object> connection(Clients clients) {
+    Map<String, Object> config = clients.settings(User.READER);
     config.put(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, 3_000);
     config.put(ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, 5_000);
     config.put(ConsumerConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG, 200);
     config.put(ConsumerConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, 2_000);
-    config.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 5_000);
     return config;
   }
 

@@ -12,6 +12,7 @@ import io.barnabas.chaos.clients.Clients;
 import io.barnabas.chaos.clients.EndReader;
 import io.barnabas.chaos.clients.FinalReading;
 import io.barnabas.chaos.clients.Parts;
+import io.barnabas.chaos.clients.QueueRun;
 import io.barnabas.chaos.clients.Reader;
 import io.barnabas.chaos.clients.TransactionRun;
 import io.barnabas.chaos.clients.Workload;
@@ -62,6 +63,7 @@ public final class FaultRun {
   private final Optional<SecuredRun> secured;
   private final Workload work;
   private final Optional<TransactionRun> transactions;
+  private final Optional<QueueRun> queues;
 
   /**
    * A run that has not begun.
@@ -92,6 +94,7 @@ public final class FaultRun {
             new AtomicBoolean());
     this.transactions =
         plan.transactions() ? Optional.of(new TransactionRun(work)) : Optional.empty();
+    this.queues = plan.queues() ? Optional.of(new QueueRun(work)) : Optional.empty();
   }
 
   /** Does it all; the nodes have ended at its end. */
@@ -100,6 +103,9 @@ public final class FaultRun {
       createTopics(admin);
       if (secured.isPresent()) {
         secured.get().begin(admin, work.parts().topics());
+      }
+      if (queues.isPresent()) {
+        queues.get().start(admin);
       }
       Nemesis nemesis = new Nemesis(cluster, site, admin, work, topics());
       ClientThreads clients = startClients();
@@ -116,6 +122,9 @@ public final class FaultRun {
       tell("final reading");
       Map<TopicPartition, Long> ends =
           transactions.isPresent() ? transactions.get().finish(admin) : readAll(admin);
+      if (queues.isPresent()) {
+        queues.get().finish(admin, ends);
+      }
       secured.ifPresent(SecuredRun::checkRelogins);
       cluster.close();
       tell("comparing replicas");
@@ -125,6 +134,9 @@ public final class FaultRun {
     } finally {
       if (transactions.isPresent()) {
         transactions.get().stopTransformers();
+      }
+      if (queues.isPresent()) {
+        queues.get().stopWorkers();
       }
     }
   }
@@ -156,6 +168,9 @@ public final class FaultRun {
     if (transactions.isPresent()) {
       topics.addAll(TransactionRun.INTERNAL_TOPICS);
     }
+    if (queues.isPresent()) {
+      topics.addAll(QueueRun.TOPICS);
+    }
     return topics;
   }
 
@@ -166,7 +181,8 @@ public final class FaultRun {
   private void createTopics(Admin admin)
       throws IOException, InterruptedException, ExecutionException {
     List<NewTopic> topics =
-        work.parts().topics().stream()
+        topics().stream()
+            .filter(name -> !name.startsWith("__"))
             .map(
                 name ->
                     new NewTopic(name, plan.partitions(), (short) REPLICAS).configs(TOPIC_SETTINGS))

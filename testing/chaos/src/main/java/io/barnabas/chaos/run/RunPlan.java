@@ -18,6 +18,7 @@ import java.util.List;
  * @param readers threads with a consumer
  * @param perSecond records of all writers together, at most
  * @param transactions whether the writers use transactions; needs at least two topics
+ * @param queues whether a share group consumes all topics; not together with transactions
  */
 public record RunPlan(
     String broker,
@@ -31,4 +32,5 @@ public record RunPlan(
     int writers,
     int readers,
     int perSecond,
-    boolean transactions) {}
+    boolean transactions,
+    boolean queues) {}

@@ -1,10 +1,13 @@
 package io.barnabas.chaos.run;
 
 import io.barnabas.chaos.check.AnomalyKind;
+import io.barnabas.chaos.check.Delivery;
 import io.barnabas.chaos.check.Findings;
 import io.barnabas.chaos.check.PartitionHistory;
+import io.barnabas.chaos.check.QueueHistory;
 import io.barnabas.chaos.check.Transaction;
 import io.barnabas.chaos.clients.Acks;
+import io.barnabas.chaos.clients.Part;
 import io.barnabas.chaos.clients.Parts;
 import io.barnabas.chaos.nemesis.FaultInterval;
 import io.barnabas.chaos.plan.Fault;
@@ -14,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 
 /** The figures of a run, as lines of Markdown tables. */
@@ -39,7 +43,7 @@ public final class Summary {
         secured().isPresent() ? " secured" : "",
         plan.seed(),
         plan.seconds(),
-        plan.transactions() ? ", with transactions" : "");
+        plan.transactions() ? ", with transactions" : plan.queues() ? ", with queues" : "");
   }
 
   private Optional<SecuredRun> secured() {
@@ -60,7 +64,20 @@ public final class Summary {
         .map(SecuredRun::figures)
         .orElse(Map.of())
         .forEach((name, value) -> rows.add(List.of(name, number(value))));
+    if (outcome.plan().queues()) {
+      rows.add(ofQueues("deliveries to queue workers", queue -> queue.count(_ -> true)));
+      rows.add(ofQueues("with a confirmed commit", queue -> queue.count(Delivery::confirmed)));
+      for (String cause : List.of(QueueHistory.REJECTED, QueueHistory.DELIVERY_LIMIT)) {
+        rows.add(ofQueues("dead letters, " + cause, queue -> queue.deadLetters(cause)));
+      }
+    }
     return rows;
+  }
+
+  private List<String> ofQueues(String name, ToLongFunction<QueueHistory> count) {
+    return List.of(
+        name,
+        number(outcome.work().parts().all().stream().map(Part::queue).mapToLong(count).sum()));
   }
 
   private List<List<String>> figuresOfLoad() {
@@ -101,7 +118,8 @@ public final class Summary {
 
   private boolean isLookedFor(AnomalyKind kind) {
     return (!kind.needsSecurity() || secured().isPresent())
-        && (!kind.needsTransactions() || outcome.plan().transactions());
+        && (!kind.needsTransactions() || outcome.plan().transactions())
+        && (!kind.needsQueues() || outcome.plan().queues());
   }
 
   /** For each way in which transactions ended: how many did, and with how many records. */

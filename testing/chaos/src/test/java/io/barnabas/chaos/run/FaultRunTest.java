@@ -30,7 +30,19 @@ class FaultRunTest {
             List.of());
     RunPlan plan =
         new RunPlan(
-            "BARNABAS", 3, 1, 2, 7, List.of(Fault.KILL, Fault.PAUSE), 1, 3, 1, 1, 300, false);
+            "BARNABAS",
+            3,
+            1,
+            2,
+            7,
+            List.of(Fault.KILL, Fault.PAUSE),
+            1,
+            3,
+            1,
+            1,
+            300,
+            false,
+            false);
     try (Site site = Site.create(directory, 3, false, Optional.empty());
         ClusterProcess cluster =
             ClusterProcess.barnabas(launcher, directory, 3, _ -> Map.of(), site::host)) {

@@ -1,0 +1,174 @@
+package io.barnabas.chaos.clients;
+
+import io.barnabas.chaos.check.AnomalyKind;
+import io.barnabas.chaos.check.Delivery;
+import io.barnabas.harness.Until;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+
+/** A share group that works on all topics of a run, and its dead letters. */
+public final class QueueRun {
+  public static final String DEAD_LETTERS = "dlq.chaos";
+
+  /** The topics that the group needs besides those that it consumes. */
+  public static final List<String> TOPICS =
+      List.of(DEAD_LETTERS, "__share_group_state", "__consumer_offsets");
+
+  /** These allow the group's short times. */
+  public static final Map<String, String> NODE_SETTINGS =
+      Map.of(
+          "group.share.min.record.lock.duration.ms", "1000",
+          "group.share.min.heartbeat.interval.ms", "1000",
+          "group.share.min.session.timeout.ms", "6000");
+
+  static final String GROUP = "workers";
+  static final int LOCK_MS = 3_000;
+
+  private static final Map<String, String> GROUP_SETTINGS =
+      Map.of(
+          "share.auto.offset.reset", "earliest",
+          "share.record.lock.duration.ms", Integer.toString(LOCK_MS),
+          "share.heartbeat.interval.ms", "1000",
+          "share.session.timeout.ms", "6000",
+          "share.release.backoff.mode", "fixed",
+          "share.release.backoff.ms", "100",
+          "errors.deadletterqueue.topic.name", DEAD_LETTERS,
+          "errors.deadletterqueue.copy.record.enable", "true");
+  private static final Duration LIMIT = Duration.ofMillis(Until.LIMIT_MS);
+
+  private final Workload work;
+  private final AtomicBoolean stopped = new AtomicBoolean();
+  private final ClientThreads workers;
+
+  public QueueRun(Workload work) {
+    this.work = work;
+    this.workers = new ClientThreads(stopped, work.findings());
+  }
+
+  /** Starts more workers than partitions, so that they compete for records. */
+  public void start(Admin admin) throws IOException, InterruptedException {
+    set(
+        admin,
+        new ConfigResource(ConfigResource.Type.TOPIC, DEAD_LETTERS),
+        Map.of("errors.deadletterqueue.group.enable", "true"));
+    set(admin, new ConfigResource(ConfigResource.Type.GROUP, GROUP), GROUP_SETTINGS);
+    List<String> topics = work.parts().topics();
+    for (int i = 0; i < work.parts().all().size() + topics.size(); i++) {
+      workers.start(new QueueWorker(work, i, topics.get(i % topics.size()), stopped::get));
+    }
+    Until.holds(
+        "the coordinators' topics exist",
+        () -> admin.describeTopics(TOPICS).allTopicNames().get().size() == TOPICS.size());
+  }
+
+  private static void set(Admin admin, ConfigResource resource, Map<String, String> settings)
+      throws IOException, InterruptedException {
+    List<AlterConfigOp> changes = new ArrayList<>();
+    settings.forEach(
+        (name, value) ->
+            changes.add(new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET)));
+    Until.holds(
+        resource.name() + " has its settings",
+        () -> {
+          admin.incrementalAlterConfigs(Map.of(resource, changes)).all().get();
+          return true;
+        });
+  }
+
+  public void stopWorkers() throws InterruptedException {
+    workers.stop();
+  }
+
+  /** Lets the workers catch up with the final reading, reads the dead letters, and judges. */
+  public void finish(Admin admin, Map<TopicPartition, Long> ends) throws InterruptedException {
+    try {
+      Until.holds("the share group has finished all records", () -> hasReached(admin, ends));
+    } catch (IOException e) {
+      work.findings().add(AnomalyKind.NOT_WELL, e.getMessage() + ": " + e.getCause());
+    }
+    stopWorkers();
+    readDeadLetters();
+    for (Part part : work.parts().all()) {
+      part.history().finalReading().offsets().forEach(part.queue()::check);
+      // Most checks rest on confirmations.
+      if (part.queue().count(Delivery::confirmed) == 0) {
+        work.findings().add(AnomalyKind.NOT_WELL, part.id() + ": no worker's commit was confirmed");
+      }
+    }
+  }
+
+  /** Throws instead of returning false, so that the report names the partition. */
+  private static boolean hasReached(Admin admin, Map<TopicPartition, Long> ends)
+      throws IOException, InterruptedException, ExecutionException {
+    var starts =
+        admin
+            .listShareGroupOffsets(Map.of(GROUP, new ListShareGroupOffsetsSpec()))
+            .partitionsToOffsetInfo(GROUP)
+            .get();
+    for (Map.Entry<TopicPartition, Long> end : ends.entrySet()) {
+      var start = starts.get(end.getKey());
+      if (start == null || start.startOffset() < end.getValue()) {
+        throw new IOException(
+            "%s ends at %s, and the group is at %s".formatted(end.getKey(), end.getValue(), start));
+      }
+    }
+    return true;
+  }
+
+  private void readDeadLetters() {
+    try (KafkaConsumer<byte[], byte[]> consumer =
+        Reader.consumer(Reader.config(work.clients(), IsolationLevel.READ_UNCOMMITTED))) {
+      List<TopicPartition> ids =
+          consumer.partitionsFor(DEAD_LETTERS, LIMIT).stream()
+              .map(each -> new TopicPartition(DEAD_LETTERS, each.partition()))
+              .toList();
+      consumer.assign(ids);
+      ids.forEach(id -> consumer.seek(id, 0));
+      Map<TopicPartition, Long> ends = consumer.endOffsets(ids, LIMIT);
+      while (ends.entrySet().stream()
+          .anyMatch(end -> consumer.position(end.getKey(), LIMIT) < end.getValue())) {
+        ConsumerRecords<byte[], byte[]> letters = consumer.poll(LIMIT);
+        if (letters.isEmpty()) {
+          work.findings()
+              .add(AnomalyKind.NOT_WELL, "the dead letters cannot be read up to " + ends);
+          return;
+        }
+        letters.forEach(this::note);
+      }
+    }
+  }
+
+  private void note(ConsumerRecord<byte[], byte[]> letter) {
+    int partition = Integer.parseInt(header(letter, "partition"));
+    Part part = work.parts().of(new TopicPartition(header(letter, "topic"), partition));
+    long offset = Long.parseLong(header(letter, "offset"));
+    part.queue().deadLetter(offset, header(letter, "cause"));
+    if (letter.value() == null) {
+      work.findings()
+          .add(AnomalyKind.LOST_DEAD_LETTER, part.id() + ": no copy of offset " + offset);
+    } else {
+      part.history().session("a dead letter").read(offset, Reader.value(letter));
+    }
+  }
+
+  private static String header(ConsumerRecord<?, ?> letter, String name) {
+    return new String(
+        letter.headers().lastHeader("__dlq.errors." + name).value(), StandardCharsets.UTF_8);
+  }
+}
