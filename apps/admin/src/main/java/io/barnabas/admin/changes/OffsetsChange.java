@@ -83,8 +83,8 @@ public record OffsetsChange(String group, List<Move> partitions) {
     Map<String, TopicDescription> topics = new HashMap<>();
     partitions.forEach(it -> Topics.requireSame(describe(admin, topics, it.topic()), it.topicId()));
     GroupReset reset =
-        new GroupReset(group, false, partitions.stream().map(OffsetsChange::planned).toList());
-    reset.requireUnchanged(admin);
+        GroupReset.ifUnchanged(
+            admin, group, partitions.stream().map(OffsetsChange::planned).toList());
     var _ = reset.execute(admin);
   }
 

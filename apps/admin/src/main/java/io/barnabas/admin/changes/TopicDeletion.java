@@ -2,6 +2,8 @@ package io.barnabas.admin.changes;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
+import io.barnabas.admin.Outcomes;
+import io.barnabas.admin.queues.ShareOffsets;
 import io.barnabas.admin.topics.Topics;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +21,7 @@ import org.apache.kafka.clients.admin.ListGroupsOptions;
 import org.apache.kafka.clients.admin.ListGroupsResult;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.Uuid;
@@ -66,7 +69,9 @@ public record TopicDeletion(
     boolean isComplete = Blocking.await(listed.errors()).isEmpty();
     for (int i = 0; i < all.size(); i += GROUPS_AT_ONCE) {
       List<GroupListing> some = all.subList(i, Math.min(all.size(), i + GROUPS_AT_ONCE));
-      isComplete &= addReaders(admin, name, some, readers);
+      isComplete &=
+          addReaders(admin, name, some.stream().filter(it -> !isShare(it)).toList(), readers);
+      isComplete &= addShareGroups(admin, name, some, readers);
     }
     return new TopicDeletion(
         name,
@@ -112,6 +117,30 @@ public record TopicDeletion(
         // The group is gone or hidden, or its members are not consumers.
       } catch (ApiException e) {
         isComplete = false;
+      }
+    }
+    return isComplete;
+  }
+
+  private static boolean isShare(GroupListing group) {
+    return group.type().equals(Optional.of(GroupType.SHARE));
+  }
+
+  /** Returns whether all coordinators have responded. */
+  private static boolean addShareGroups(
+      Admin admin, String topic, List<GroupListing> groups, Set<String> readers) {
+    List<String> ids =
+        groups.stream().filter(TopicDeletion::isShare).map(GroupListing::groupId).toList();
+    Outcomes<ShareOffsets> offsets = ShareOffsets.ask(admin, ids);
+    boolean isComplete = true;
+    for (String id : ids) {
+      try {
+        if (offsets.await(id).partitions().stream().anyMatch(it -> it.topic().equals(topic))) {
+          readers.add(id);
+        }
+      } catch (ApiException e) {
+        // A hidden group does not count.
+        isComplete &= e instanceof GroupAuthorizationException;
       }
     }
     return isComplete;

@@ -11,14 +11,18 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
+import org.apache.kafka.clients.admin.DescribeShareGroupsOptions;
 import org.apache.kafka.clients.admin.MemberAssignment;
 import org.apache.kafka.clients.admin.MemberDescription;
+import org.apache.kafka.clients.admin.ShareGroupDescription;
+import org.apache.kafka.clients.admin.ShareMemberDescription;
 import org.apache.kafka.clients.admin.StreamsGroupDescription;
 import org.apache.kafka.clients.admin.StreamsGroupMemberAssignment;
 import org.apache.kafka.clients.admin.StreamsGroupMemberDescription;
 import org.apache.kafka.clients.admin.StreamsGroupSubtopologyDescription;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -37,15 +41,52 @@ final class GroupDescriptions {
     try {
       return Blocking.await(admin.describeConsumerGroups(asked).describedGroups(), name);
     } catch (GroupIdNotFoundException ofConsumers) {
-      try {
-        StreamsGroupDescription group =
-            Blocking.await(admin.describeStreamsGroups(asked).describedGroups(), name);
-        return asConsumers(group, inputs(admin, group));
-      } catch (UnsupportedVersionException e) {
-        // This cluster has no streams groups.
-        throw ofConsumers;
-      }
+      DescribeShareGroupsOptions options =
+          new DescribeShareGroupsOptions().includeAuthorizedOperations(true);
+      return find(admin.describeStreamsGroups(asked).describedGroups(), name)
+          .map(group -> asConsumers(group, inputs(admin, group)))
+          .or(
+              () ->
+                  find(admin.describeShareGroups(asked, options).describedGroups(), name)
+                      .map(GroupDescriptions::ofShareGroup))
+          .orElseThrow(() -> ofConsumers);
     }
+  }
+
+  /** Empty if the group is not of the asked type, or the cluster has no groups of that type. */
+  private static <T> Optional<T> find(Map<String, KafkaFuture<T>> responses, String name) {
+    try {
+      return Optional.of(Blocking.await(responses, name));
+    } catch (GroupIdNotFoundException | UnsupportedVersionException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static ConsumerGroupDescription ofShareGroup(ShareGroupDescription group) {
+    return new ConsumerGroupDescription(
+        group.groupId(),
+        false,
+        group.members().stream().map(GroupDescriptions::ofShareMember).toList(),
+        "",
+        GroupType.SHARE,
+        group.groupState(),
+        group.coordinator(),
+        group.authorizedOperations(),
+        Optional.of(group.groupEpoch()),
+        Optional.of(group.targetAssignmentEpoch()));
+  }
+
+  private static MemberDescription ofShareMember(ShareMemberDescription member) {
+    return new MemberDescription(
+        member.consumerId(),
+        Optional.empty(),
+        member.rackId(),
+        member.clientId(),
+        member.host(),
+        new MemberAssignment(member.assignment().topicPartitions()),
+        Optional.empty(),
+        Optional.of(member.memberEpoch()),
+        Optional.empty());
   }
 
   private static ConsumerGroupDescription asConsumers(

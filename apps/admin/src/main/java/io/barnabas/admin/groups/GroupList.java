@@ -2,10 +2,12 @@ package io.barnabas.admin.groups;
 
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.Outcomes;
 import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.queues.ShareOffsets;
 import io.barnabas.reports.groups.GroupsQuery;
 import io.barnabas.reports.groups.GroupsReport;
 import io.barnabas.reports.groups.LagTrend;
@@ -85,6 +87,10 @@ public record GroupList(int total, List<Row> groups, int omitted, List<MissingNo
     String group() {
       return summary.group();
     }
+
+    boolean isShare() {
+      return GroupType.parse(summary.type()) == GroupType.SHARE;
+    }
   }
 
   public static GroupList read(Admin admin, NodeClient client, Reports reports, Page page) {
@@ -118,20 +124,46 @@ public record GroupList(int total, List<Row> groups, int omitted, List<MissingNo
   private static List<Row> rows(
       Admin admin, NodeClient client, List<Listed> groups, Optional<String> topic) {
     Map<String, ListConsumerGroupOffsetsSpec> specs = new HashMap<>();
-    groups.forEach(each -> specs.put(each.group(), new ListConsumerGroupOffsetsSpec()));
+    groups.stream()
+        .filter(each -> !each.isShare())
+        .forEach(each -> specs.put(each.group(), new ListConsumerGroupOffsetsSpec()));
     ListConsumerGroupOffsetsResult responses = admin.listConsumerGroupOffsets(specs);
+    Map<String, ShareOffsets> queues = queues(admin, groups);
     Map<String, Map<TopicPartition, Long>> committed = new HashMap<>();
     Map<TopicPartition, Long> lowest = new HashMap<>();
     for (Listed each : groups) {
-      Map<TopicPartition, Long> offsets = committed(responses, each.group());
+      Map<TopicPartition, Long> offsets =
+          each.isShare()
+              ? new HashMap<>(queues.getOrDefault(each.group(), ShareOffsets.NONE).starts())
+              : committed(responses, each.group());
       topic.ifPresent(name -> offsets.keySet().removeIf(id -> !id.topic().equals(name)));
       offsets.forEach((id, offset) -> lowest.merge(id, offset, Math::min));
       committed.put(each.group(), offsets);
     }
     UnreadRecords unread = UnreadRecords.read(admin, client, lowest.keySet(), Set.of(), lowest);
     return groups.stream()
-        .map(each -> row(each, committed.getOrDefault(each.group(), Map.of()), unread))
+        .map(
+            each ->
+                row(
+                    each,
+                    committed.getOrDefault(each.group(), Map.of()),
+                    queues.getOrDefault(each.group(), ShareOffsets.NONE),
+                    unread))
         .toList();
+  }
+
+  private static Map<String, ShareOffsets> queues(Admin admin, List<Listed> groups) {
+    List<String> names = groups.stream().filter(Listed::isShare).map(Listed::group).toList();
+    Outcomes<ShareOffsets> responses = ShareOffsets.ask(admin, names);
+    Map<String, ShareOffsets> queues = new HashMap<>();
+    for (String name : names) {
+      try {
+        queues.put(name, responses.await(name));
+      } catch (ApiException e) {
+        // A coordinator has gone meanwhile. The group's row has no lag.
+      }
+    }
+    return queues;
   }
 
   private static Map<TopicPartition, Long> committed(
@@ -148,7 +180,11 @@ public record GroupList(int total, List<Row> groups, int omitted, List<MissingNo
     }
   }
 
-  private static Row row(Listed listed, Map<TopicPartition, Long> committed, UnreadRecords unread) {
+  private static Row row(
+      Listed listed,
+      Map<TopicPartition, Long> committed,
+      ShareOffsets queue,
+      UnreadRecords unread) {
     GroupsReport.Summary summary = listed.summary();
     return new Row(
         summary.group(),
@@ -158,7 +194,9 @@ public record GroupList(int total, List<Row> groups, int omitted, List<MissingNo
         summary.members(),
         summary.topics(),
         committed.keySet().stream()
-            .flatMapToLong(id -> unread.count(id, committed).stream())
+            .flatMapToLong(
+                id ->
+                    unread.count(id, committed).stream().map(count -> queue.unfinished(id, count)))
             .reduce(Long::sum),
         summary.trend(),
         summary.lastRebalanceMs(),

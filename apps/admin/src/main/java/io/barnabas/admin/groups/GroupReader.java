@@ -1,8 +1,12 @@
 package io.barnabas.admin.groups;
 
 import io.barnabas.admin.client.Answers;
+import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.queues.DeadLetterTopic;
+import io.barnabas.admin.queues.QueueProgress;
+import io.barnabas.admin.queues.QueueView;
 import io.barnabas.admin.topics.LedPartitions;
 import io.barnabas.admin.topics.PartitionOffsets;
 import io.barnabas.admin.transactions.TransactionSummary;
@@ -11,6 +15,7 @@ import io.barnabas.reports.groups.GroupReport;
 import io.barnabas.reports.groups.LagSample;
 import io.barnabas.reports.groups.LagTrend;
 import io.barnabas.reports.groups.RecordTimesQuery;
+import io.barnabas.reports.queues.QueuePartition;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,11 +25,14 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
 
 /** Joins the responses of a group's coordinator and of its partitions' leaders to a view. */
 final class GroupReader {
@@ -34,6 +42,7 @@ final class GroupReader {
   private final Answers<GroupReport> answers;
   private final Map<TopicPartition, Long> committed;
   private final UnreadRecords unread;
+  private final Optional<QueueProgress> queue;
   private final Map<TopicPartition, String> owners = new HashMap<>();
   private final Map<TopicPartition, GroupReport.Commit> commits = new HashMap<>();
   private final Map<String, GroupReport.Member> reported = new HashMap<>();
@@ -46,12 +55,20 @@ final class GroupReader {
     for (MemberDescription member : group.members()) {
       member.assignment().topicPartitions().forEach(id -> owners.put(id, member.consumerId()));
     }
-    Map<TopicPartition, OffsetAndMetadata> offsets = GroupView.answers(admin, group.groupId());
-    committed = GroupView.offsets(offsets);
+    Set<TopicPartition> known = new HashSet<>(owners.keySet());
+    if (group.type() == GroupType.SHARE) {
+      QueueProgress progress = QueueProgress.read(admin, reports, group.groupId());
+      queue = Optional.of(progress);
+      committed = progress.offsets().starts();
+      known.addAll(progress.offsets().partitions());
+    } else {
+      queue = Optional.empty();
+      Map<TopicPartition, OffsetAndMetadata> offsets = GroupView.answers(admin, group.groupId());
+      committed = GroupView.offsets(offsets);
+      // Some clients commit a negative offset. Kafka's client reports such a partition without one.
+      known.addAll(offsets.keySet());
+    }
     answers = reports.ask(group.coordinator().id(), new GroupQuery(group.groupId()));
-    // Some clients commit a negative offset. Kafka's client then reports the partition without one.
-    Set<TopicPartition> known = new HashSet<>(offsets.keySet());
-    known.addAll(owners.keySet());
     Set<String> topics = new HashSet<>();
     known.forEach(id -> topics.add(id.topic()));
     for (GroupReport report : answers.byNode().values()) {
@@ -97,24 +114,58 @@ final class GroupReader {
         samples.stream().map(each -> new GroupView.Sample(each.timeMs(), each.lag())).toList(),
         TransactionSummary.holdingUp(admin, mayBeHeld),
         GroupRebalance.of(group.groupId(), report.map(GroupReport::events).orElse(List.of())),
-        answers.missing(),
+        missing(),
+        queue.map(progress -> queueView(progress, partitions)),
         report);
   }
 
+  private List<MissingNode> missing() {
+    Map<Integer, MissingNode> byNode = new TreeMap<>();
+    queue.ifPresent(progress -> progress.missing().forEach(each -> byNode.put(each.node(), each)));
+    answers.missing().forEach(each -> byNode.put(each.node(), each));
+    return List.copyOf(byNode.values());
+  }
+
+  private QueueView queueView(QueueProgress progress, List<GroupView.Partition> partitions) {
+    // A request without this operation would be refused, and audited as a refusal.
+    Set<AclOperation> allowed = group.authorizedOperations();
+    boolean seesSettings = allowed != null && allowed.contains(AclOperation.DESCRIBE_CONFIGS);
+    return QueueView.of(
+        partitions.stream().map(each -> queuePartition(progress, each)).toList(),
+        seesSettings ? DeadLetterTopic.of(admin, group.groupId()) : Optional.empty(),
+        progress.isComplete());
+  }
+
+  private QueueView.Partition queuePartition(
+      QueueProgress progress, GroupView.Partition partition) {
+    Optional<QueuePartition> loaded = Optional.ofNullable(progress.loaded().get(partition.id()));
+    int taken = loaded.map(it -> it.inFlight() + it.pendingDeadLetters()).orElse(0);
+    boolean hasOldest = partition.lag().orElse(0) > 0;
+    return new QueueView.Partition(
+        partition.id(),
+        partition.lag().stream().map(lag -> Math.max(0, lag - taken)).findFirst(),
+        hasOldest ? OptionalLong.of(unread.next(partition.id(), committed)) : OptionalLong.empty(),
+        hasOldest ? partition.lagMs() : OptionalLong.empty(),
+        loaded);
+  }
+
   private long unreadIn(TopicPartition id) {
-    return unread.count(id, committed).orElse(0);
+    long count = unread.count(id, committed).orElse(0);
+    return queue.map(progress -> progress.offsets().unfinished(id, count)).orElse(count);
   }
 
   private GroupView.Partition partition(TopicPartition id, Map<TopicPartition, Long> agesMs) {
     OptionalLong lag =
-        committed.containsKey(id) ? unread.count(id, committed) : OptionalLong.empty();
+        committed.containsKey(id) && unread.ends().containsKey(id)
+            ? OptionalLong.of(unreadIn(id))
+            : OptionalLong.empty();
     GroupReport.Commit commit = commits.get(id);
     return new GroupView.Partition(
         id,
         PartitionOffsets.of(id, committed),
         PartitionOffsets.of(id, unread.ends()),
         lag,
-        Optional.ofNullable(owners.get(id)),
+        Optional.ofNullable(owners.get(id)).filter(_ -> queue.isEmpty()),
         PartitionOffsets.of(id, unread.starts()),
         lag.equals(OptionalLong.of(0)) ? lag : PartitionOffsets.of(id, agesMs),
         lastCommitMs(id),

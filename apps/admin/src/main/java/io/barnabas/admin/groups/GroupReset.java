@@ -1,6 +1,7 @@
 package io.barnabas.admin.groups;
 
 import io.barnabas.admin.AdminException;
+import io.barnabas.admin.queues.ShareOffsets;
 import io.barnabas.admin.topics.OffsetReset;
 import io.barnabas.admin.topics.OffsetTarget;
 import io.barnabas.admin.topics.PartitionChoice;
@@ -10,16 +11,20 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
-/** New offsets for a group, planned or committed. */
-public record GroupReset(String group, boolean isExecuted, List<Partition> partitions) {
+/** New offsets for a group, planned or committed. Those of a share group are start offsets. */
+public record GroupReset(
+    String group, @Json.Ignore boolean isShare, boolean isExecuted, List<Partition> partitions) {
   /** The committed offset of a partition, and the offset that replaces it. */
   public record Partition(
       @Json.Inline TopicPartition id, OptionalLong committed, long then, long end) {}
@@ -33,8 +38,8 @@ public record GroupReset(String group, boolean isExecuted, List<Partition> parti
    */
   public static GroupReset plan(
       Admin admin, String group, List<String> choices, String choicesName, OffsetReset reset) {
-    refuseMembers(admin, group);
-    Map<TopicPartition, Long> committed = GroupView.committed(admin, group);
+    boolean isShare = isShareWithoutMembers(admin, group).orElse(false);
+    Map<TopicPartition, Long> committed = offsets(admin, group, isShare);
     if (choices.isEmpty() && committed.isEmpty()) {
       throw new AdminException(
           "The group %s has committed nothing: say which topics with %s."
@@ -48,40 +53,67 @@ public record GroupReset(String group, boolean isExecuted, List<Partition> parti
           new Partition(
               each.id(), PartitionOffsets.of(each.id(), committed), each.then(), each.end()));
     }
-    return new GroupReset(group, false, partitions);
+    return new GroupReset(group, isShare, false, partitions);
   }
 
-  private static void refuseMembers(Admin admin, String group) {
+  /**
+   * The same plan, which creates a share group if the group is missing.
+   *
+   * @throws AdminException if the group exists with another type
+   */
+  public GroupReset ofShareGroup(Admin admin) {
+    if (!isShareWithoutMembers(admin, group).orElse(true)) {
+      throw new AdminException("The group %s is not a share group.".formatted(group));
+    }
+    return new GroupReset(group, true, isExecuted, partitions);
+  }
+
+  private static Map<TopicPartition, Long> offsets(Admin admin, String group, boolean isShare) {
+    return isShare ? ShareOffsets.read(admin, group).starts() : GroupView.committed(admin, group);
+  }
+
+  /** Whether it is a share group; empty if it is missing. Refuses a group with members. */
+  private static Optional<Boolean> isShareWithoutMembers(Admin admin, String group) {
     try {
-      GroupState state = GroupDescriptions.of(admin, group).groupState();
+      ConsumerGroupDescription described = GroupDescriptions.of(admin, group);
+      GroupState state = described.groupState();
       if (state != GroupState.EMPTY && state != GroupState.DEAD) {
         throw new AdminException(GroupErrors.hasMembers(group));
       }
+      return Optional.of(described.type() == GroupType.SHARE);
     } catch (GroupIdNotFoundException e) {
       // Setting the offsets creates the group.
+      return Optional.empty();
     }
   }
 
   /**
-   * Returns if the group is as it was when this was planned.
+   * An earlier plan, if the group is still as it was then.
    *
    * @throws AdminException if it has members, or other committed offsets
    */
-  public void requireUnchanged(Admin admin) {
-    refuseMembers(admin, group);
-    Map<TopicPartition, Long> now = GroupView.committed(admin, group);
+  public static GroupReset ifUnchanged(Admin admin, String group, List<Partition> partitions) {
+    boolean isShare = isShareWithoutMembers(admin, group).orElse(false);
+    Map<TopicPartition, Long> now = offsets(admin, group, isShare);
     for (Partition each : partitions) {
       if (!PartitionOffsets.of(each.id(), now).equals(each.committed())) {
         throw new AdminException(
             "The group's offset in %s has changed meanwhile: start again.".formatted(each.id()));
       }
     }
+    return new GroupReset(group, isShare, false, partitions);
   }
 
   public GroupReset execute(Admin admin) {
-    Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
-    partitions.forEach(each -> offsets.put(each.id(), new OffsetAndMetadata(each.then())));
-    GroupErrors.await(group, admin.alterConsumerGroupOffsets(group, offsets).all());
-    return new GroupReset(group, true, partitions);
+    if (isShare) {
+      Map<TopicPartition, Long> starts = new HashMap<>();
+      partitions.forEach(each -> starts.put(each.id(), each.then()));
+      GroupErrors.await(group, admin.alterShareGroupOffsets(group, starts).all());
+    } else {
+      Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+      partitions.forEach(each -> offsets.put(each.id(), new OffsetAndMetadata(each.then())));
+      GroupErrors.await(group, admin.alterConsumerGroupOffsets(group, offsets).all());
+    }
+    return new GroupReset(group, isShare, true, partitions);
   }
 }

@@ -4,6 +4,7 @@ import io.barnabas.admin.AdminException;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.queues.QueueView;
 import io.barnabas.admin.transactions.TransactionSummary;
 import io.barnabas.reports.groups.GroupReport;
 import io.barnabas.reports.groups.LagTrend;
@@ -31,7 +32,9 @@ import org.apache.kafka.common.TopicPartition;
  * @param samples the last hour of the lag in offsets, oldest first
  * @param transactions those that hold up partitions with unread records
  * @param rebalances the recent ones, newest first
- * @param missing the coordinator, if it gave no report. Only Kafka's own facts are known then
+ * @param missing the nodes that gave no report. Only Kafka's own facts are known of them
+ * @param queue of a share group. Its start offsets count as committed, its lag is its unfinished
+ *     records, and its partitions have no owner
  */
 public record GroupView(
     String group,
@@ -50,6 +53,7 @@ public record GroupView(
     List<TransactionSummary> transactions,
     List<GroupRebalance> rebalances,
     List<MissingNode> missing,
+    @Json.OmitEmpty Optional<QueueView> queue,
     @Json.Ignore Optional<GroupReport> report) {
   /**
    * A member.

@@ -1,5 +1,6 @@
 package io.barnabas.admin.groups;
 
+import io.barnabas.admin.queues.QueueView;
 import io.barnabas.admin.transactions.TransactionSummary;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.reports.groups.GroupReport;
@@ -10,6 +11,10 @@ import java.util.Locale;
 public final class GroupWords {
   /** A transaction that is open for less than this is the ordinary work of its producer. */
   public static final long LONG_TRANSACTION_MS = 5_000;
+
+  public static final String INCOMPLETE_QUEUE =
+      "The numbers of some partitions are missing: a share coordinator did not respond, or a"
+          + " leader's report was truncated.";
 
   private GroupWords() {}
 
@@ -23,6 +28,20 @@ public final class GroupWords {
             Amounts.count(group.members().size(), "member"),
             Amounts.count(group.lag()),
             group.coordinator());
+  }
+
+  public static String unfinished(QueueView queue) {
+    return "%s waiting%s, and %s in flight.%s"
+        .formatted(
+            Amounts.countIs(queue.waiting(), "record"),
+            queue.backingOff() == 0
+                ? ""
+                : " (%s in a back-off)".formatted(Amounts.count(queue.backingOff())),
+            Amounts.count(queue.inFlight()),
+            queue.pendingDeadLetters() == 0
+                ? ""
+                : " %s not written yet."
+                    .formatted(Amounts.countIs(queue.pendingDeadLetters(), "dead letter")));
   }
 
   public static String oldestUnread(long lagMs) {

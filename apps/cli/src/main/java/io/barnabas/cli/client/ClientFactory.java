@@ -9,12 +9,15 @@ import io.barnabas.admin.topics.ReplicaProbe;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.consumer.ShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.Node;
@@ -30,6 +33,20 @@ public final class ClientFactory {
   private static final int CALL_LIMIT_MS = 10_000;
   private static final String REQUEST_LIMIT = "request.timeout.ms";
   private static final String CALL_LIMIT = "default.api.timeout.ms";
+
+  /** A share consumer refuses these, but the client's file may have them for other consumers. */
+  private static final List<String> NOT_FOR_SHARE_CONSUMERS =
+      List.of(
+          "auto.offset.reset",
+          "enable.auto.commit",
+          "group.instance.id",
+          "group.protocol",
+          "group.remote.assignor",
+          "heartbeat.interval.ms",
+          "interceptor.classes",
+          "isolation.level",
+          "partition.assignment.strategy",
+          "session.timeout.ms");
 
   @Option(
       names = {"-b", "--bootstrap", "--bootstrap-server"},
@@ -163,6 +180,16 @@ public final class ClientFactory {
     config.putIfAbsent(CALL_LIMIT, Integer.toString(CALL_LIMIT_MS));
     config.putAll(settings);
     return new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+  }
+
+  /** As {@link #consumer}, for a member of a share group. */
+  public ShareConsumer<byte[], byte[]> shareConsumer(Map<String, String> settings) {
+    Properties config = config();
+    NOT_FOR_SHARE_CONSUMERS.forEach(config::remove);
+    config.putIfAbsent(CALL_LIMIT, Integer.toString(CALL_LIMIT_MS));
+    config.putAll(settings);
+    return new KafkaShareConsumer<>(
+        config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
   }
 
   /**

@@ -21,15 +21,19 @@ final class GroupText {
     if (withMembers && !group.members().isEmpty()) {
       out.line(members(group));
     }
-    if (!group.partitions().isEmpty()) {
+    if (group.queue().isPresent()) {
+      QueueText.print(out, group.queue().get());
+    } else if (!group.partitions().isEmpty()) {
       out.line(partitions(group));
     }
     if (group.recordsWithoutCommit() > 0) {
       out.line(
-          "The lag leaves out %s in partitions without a committed offset."
-              .formatted(Amounts.count(group.recordsWithoutCommit(), "record")));
+          "The lag leaves out %s in partitions without a %s offset."
+              .formatted(
+                  Amounts.count(group.recordsWithoutCommit(), "record"),
+                  group.queue().isPresent() ? "start" : "committed"));
     }
-    if (group.lagMs().orElse(0) > 0) {
+    if (group.lagMs().orElse(0) > 0 && group.queue().isEmpty()) {
       out.line(GroupWords.oldestUnread(group.lagMs().getAsLong()));
     }
     group

@@ -35,11 +35,12 @@ import picocli.CommandLine.Parameters;
 /** {@code barnabas groups}. */
 @Command(
     name = "groups",
-    description = "List, describe, reset, configure and delete consumer groups.",
+    description = "List, describe, reset, configure and delete consumer and share groups.",
     subcommands = {
       GroupsCommand.Show.class,
       GroupsCommand.Describe.class,
       GroupsCommand.Reset.class,
+      GroupsRedrive.class,
       GroupsConfig.class,
       GroupsCommand.Delete.class
     })
@@ -58,7 +59,7 @@ public final class GroupsCommand extends CommandGroup {
         names = "--type",
         paramLabel = "TYPE",
         split = ",",
-        description = "Only groups of this type, such as Classic or Consumer. May be repeated.")
+        description = "Only groups of this type, such as Consumer or Share. May be repeated.")
     private List<String> types = List.of();
 
     @Mixin private WatchOption watch = new WatchOption();
@@ -108,7 +109,11 @@ public final class GroupsCommand extends CommandGroup {
 
   @Command(
       name = "describe",
-      description = "Show groups: the owner, the committed offset and the lag of each partition.")
+      description = {
+        "Show groups: the owner, the committed offset and the lag of each partition.",
+        "For a share group: the records that wait, are in flight, were redelivered or became dead"
+            + " letters."
+      })
   static final class Describe extends ClientCommand {
     @Parameters(paramLabel = "GROUP", arity = "1..*", description = "The groups.")
     private List<String> names = List.of();
@@ -169,6 +174,9 @@ public final class GroupsCommand extends CommandGroup {
         description = "Add this number to the committed offsets. It may be negative.")
     private @Nullable Long shift;
 
+    @Option(names = "--share", description = "Create a missing group as a share group.")
+    private boolean share;
+
     @Option(names = "--execute", description = "Make the changes. Default: only show them.")
     private boolean execute;
 
@@ -181,13 +189,21 @@ public final class GroupsCommand extends CommandGroup {
           where == null
               ? new OffsetReset.By(Objects.requireNonNull(shift))
               : new OffsetReset.To(LogPosition.parse(where));
-      GroupReset plan = GroupReset.plan(admin, group, topics, "--topic", reset);
-      out.show(execute ? plan.execute(admin) : plan, () -> print(out, plan.partitions()));
+      GroupReset found = GroupReset.plan(admin, group, topics, "--topic", reset);
+      GroupReset plan = share ? found.ofShareGroup(admin) : found;
+      out.show(execute ? plan.execute(admin) : plan, () -> print(out, plan));
     }
 
-    private void print(Output out, List<GroupReset.Partition> rows) {
-      Table table = new Table("TOPIC", ">PARTITION", ">COMMITTED", ">THEN", ">END", ">LAG THEN");
-      for (GroupReset.Partition row : rows) {
+    private void print(Output out, GroupReset plan) {
+      Table table =
+          new Table(
+              "TOPIC",
+              ">PARTITION",
+              plan.isShare() ? ">START" : ">COMMITTED",
+              ">THEN",
+              ">END",
+              ">LAG THEN");
+      for (GroupReset.Partition row : plan.partitions()) {
         table.add(
             row.id().topic(),
             row.id().partition(),
@@ -197,6 +213,10 @@ public final class GroupsCommand extends CommandGroup {
             Amounts.count(row.end() - row.then()));
       }
       out.line(table);
+      if (plan.isShare()) {
+        out.line(
+            "The group gets all records from the new offsets on, also those that it has finished.");
+      }
       out.line(execute ? "It is done." : "Nothing is changed yet. Do it with --execute.");
     }
   }

@@ -67,6 +67,20 @@ public final class ConsumeCommand extends ClientCommand {
   private @Nullable String group;
 
   @Option(
+      names = "--share",
+      description = {
+        "The group is a share group: acknowledge each printed record, and stop when the group has"
+            + " finished the records that the topic has now."
+      })
+  private boolean share;
+
+  @Option(
+      names = "--ack",
+      paramLabel = "HOW",
+      description = "With --share: accept, release or reject the records. Default: accept.")
+  private QueueWorker.@Nullable Ack ack;
+
+  @Option(
       names = "--from",
       paramLabel = "WHERE",
       description = {
@@ -74,7 +88,7 @@ public final class ConsumeCommand extends ClientCommand {
         "a time such as 2026-11-21T13:00:00Z, or a duration such as 1h30m or 7d for the records"
             + " that have come since then. Default: beginning."
       })
-  private String from = "beginning";
+  private @Nullable String from;
 
   @Option(names = "--from-beginning", description = "The same as --from beginning.")
   private boolean fromBeginning;
@@ -120,7 +134,12 @@ public final class ConsumeCommand extends ClientCommand {
 
   @Override
   protected void run(ClientFactory cluster, Output out) {
-    LogPosition start = LogPosition.parse(from);
+    RecordPrinter printer = new RecordPrinter(offsets, timestamps, headers, keys, out);
+    if (share || ack != null) {
+      queueWorker().run(cluster, printer);
+      return;
+    }
+    LogPosition start = from == null ? new LogPosition.Beginning() : LogPosition.parse(from);
     if (fromBeginning && !(start instanceof LogPosition.Beginning)) {
       throw new InvalidArgumentException(
           "Say where to begin either with --from or --from-beginning.");
@@ -132,7 +151,6 @@ public final class ConsumeCommand extends ClientCommand {
     if (group != null) {
       settings.putAll(groupSettings(group, start));
     }
-    RecordPrinter printer = new RecordPrinter(offsets, timestamps, headers, keys, out);
     Search search = new Search(filter, Progress.besideOutput());
     Consumer<byte[], byte[]> consumer = cluster.consumer(settings);
     try {
@@ -150,7 +168,7 @@ public final class ConsumeCommand extends ClientCommand {
         seek(consumer, start, logEnds);
         ends.putAll(offsets(consumer, stop, logEnds));
       } else {
-        consumer.subscribe(List.of(topic), new Share(consumer, stop, ends));
+        consumer.subscribe(List.of(topic), new AssignedEnds(consumer, stop, ends));
       }
       print(consumer, ends, printer, search);
     } catch (OffsetOutOfRangeException e) {
@@ -163,6 +181,20 @@ public final class ConsumeCommand extends ClientCommand {
     if (until != null || !filter.isEmpty()) {
       search.report(out);
     }
+  }
+
+  private QueueWorker queueWorker() {
+    refuseConflicts(filters.filter());
+    if (!share || group == null) {
+      throw new InvalidArgumentException("Name the share group with --group NAME --share.");
+    }
+    if (from != null || fromBeginning || until != null || committed || !partitions.isEmpty()) {
+      throw new InvalidArgumentException(
+          "A share group chooses its records itself: leave out --from, --until, --partition and"
+              + " --committed. See 'barnabas groups reset --help', and the group settings"
+              + " share.auto.offset.reset and share.isolation.level.");
+    }
+    return new QueueWorker(group, topic, ack == null ? QueueWorker.Ack.accept : ack, max, follow);
   }
 
   private void refuseConflicts(RecordFilter filter) {
@@ -203,7 +235,7 @@ public final class ConsumeCommand extends ClientCommand {
   }
 
   /** Keeps the ends of the partitions that the group has given to this member. */
-  private record Share(
+  private record AssignedEnds(
       Consumer<byte[], byte[]> consumer, LogPosition stop, Map<TopicPartition, Long> ends)
       implements ConsumerRebalanceListener {
     @Override

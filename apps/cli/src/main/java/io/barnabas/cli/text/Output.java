@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class Output {
   private static final int BUFFER_BYTES = 1 << 16;
 
+  private final OutputStream target;
   private final PrintStream out;
   private final boolean isJson;
   private final boolean isTerminal = Progress.isOutTerminal();
@@ -28,6 +29,7 @@ public final class Output {
         new PrintStream(
             new BufferedOutputStream(stream, BUFFER_BYTES), false, StandardCharsets.UTF_8);
     this.isJson = isJson;
+    this.target = stream;
   }
 
   public boolean isJson() {
@@ -99,6 +101,7 @@ public final class Output {
    * @return false if the output is closed
    */
   public boolean flush() {
-    return !out.checkError();
+    // A print stream, such as standard output, keeps its failures to itself.
+    return !out.checkError() && !(target instanceof PrintStream printed && printed.checkError());
   }
 }

@@ -23,7 +23,8 @@ final class GroupEndpoints {
             GroupEndpoints::list),
         Endpoint.state(
             "/group",
-            "Shows a group's members, its lag in records and in time, and its rebalances.",
+            "Shows a group's members, its lag in records and in time, and its rebalances."
+                + " A share group also has a queue.",
             Name.class,
             GroupView.class,
             GroupEndpoints::group));

@@ -5,6 +5,7 @@ import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.groups.GroupView;
 import io.barnabas.admin.groups.GroupWords;
+import io.barnabas.admin.queues.QueueView;
 import io.barnabas.admin.transactions.HeldUpPartition;
 import io.barnabas.admin.transactions.TransactionSummary;
 import io.barnabas.admin.units.Amounts;
@@ -181,14 +182,15 @@ final class DeliveryFindings {
         group.partitions().stream().flatMapToLong(it -> it.lastCommitMs().stream()).max();
     // Consumers that assign their own partitions commit without being members.
     boolean hasOutsiders = commitMs.orElse(0) > Math.max(changedMs, evidence.nowMs() - RECENT_MS);
-    if (!group.members().isEmpty() || group.lag() == 0 || hasOutsiders) {
+    long unread = group.queue().map(QueueView::waiting).orElse(group.lag());
+    if (!group.members().isEmpty() || unread == 0 || hasOutsiders) {
       return Optional.empty();
     }
     Finding finding =
         Finding.of(
                 GroupProblem.NO_MEMBERS,
                 "The group has no members, and %s to read."
-                    .formatted(Amounts.count(group.lag(), "record")))
+                    .formatted(Amounts.count(unread, "record")))
             .step("Start its consumers, or delete the group if it is no longer needed.");
     return Optional.of(
         evidence.events().reversed().stream()
@@ -214,7 +216,9 @@ final class DeliveryFindings {
               .step("Check the names, or create the topics.", ShellCommand.of("topics list")));
     }
     if (group.state() == GroupState.STABLE && !group.partitions().isEmpty()) {
-      idleMembers(group).ifPresent(findings::add);
+      if (group.queue().isEmpty()) {
+        idleMembers(group).ifPresent(findings::add);
+      }
       atEnd(evidence).ifPresent(findings::add);
     }
     return findings;
@@ -283,8 +287,11 @@ final class DeliveryFindings {
             ? finding.because("The group's topics are empty.")
             : finding
                 .because(
-                    "The committed offsets are at the end. The group has read everything, or it"
-                        + " started at the end with auto.offset.reset=latest.")
+                    group.queue().isPresent()
+                        ? "The group has finished all records, or it started at the end with"
+                            + " share.auto.offset.reset=latest."
+                        : "The committed offsets are at the end. The group has read everything, or"
+                            + " it started at the end with auto.offset.reset=latest.")
                 .step(reread, reset));
   }
 }

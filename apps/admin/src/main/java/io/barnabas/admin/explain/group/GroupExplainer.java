@@ -12,6 +12,7 @@ import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.explain.Unknown;
 import io.barnabas.admin.groups.GroupView;
 import io.barnabas.admin.groups.GroupWords;
+import io.barnabas.admin.queues.QueueView;
 import io.barnabas.admin.units.Times;
 import io.barnabas.reports.clients.ClientsQuery;
 import io.barnabas.reports.groups.GroupEvent;
@@ -72,11 +73,18 @@ public final class GroupExplainer {
   /** Lag has a finding of its own only if nothing else explains it. */
   private static List<Finding> findings(GroupEvidence evidence) {
     List<Finding> findings = new ArrayList<>(DeliveryFindings.obstacles(evidence));
-    RebalanceFindings.waiting(evidence).ifPresent(findings::add);
-    if (findings.stream().noneMatch(Finding::isProblem)) {
-      LagFindings.stuck(evidence).or(() -> LagFindings.growing(evidence)).ifPresent(findings::add);
+    Optional<QueueView> queue = evidence.group().queue();
+    if (queue.isPresent()) {
+      findings.addAll(QueueFindings.of(evidence, queue.get()));
+    } else {
+      RebalanceFindings.waiting(evidence).ifPresent(findings::add);
+      if (findings.stream().noneMatch(Finding::isProblem)) {
+        LagFindings.stuck(evidence)
+            .or(() -> LagFindings.growing(evidence))
+            .ifPresent(findings::add);
+      }
+      OffsetFindings.outOfRange(evidence).ifPresent(findings::add);
     }
-    OffsetFindings.outOfRange(evidence).ifPresent(findings::add);
     findings.addAll(DeliveryFindings.nothingToRead(evidence));
     return findings;
   }
@@ -138,6 +146,10 @@ public final class GroupExplainer {
   private static void addFacts(
       Explanation.Builder explanation, GroupView group, List<Finding> findings) {
     explanation.fact(GroupWords.summary(group) + ".").unknowns(Unknown.of(group.missing()));
+    group.queue().map(GroupWords::unfinished).ifPresent(explanation::fact);
+    if (group.queue().filter(queue -> !queue.isComplete()).isPresent()) {
+      explanation.unknown(Unknown.Reason.NO_RESPONSE, GroupWords.INCOMPLETE_QUEUE);
+    }
     if (group.lagMs().orElse(0) > 0) {
       explanation.fact(GroupWords.oldestUnread(group.lagMs().getAsLong()));
     }

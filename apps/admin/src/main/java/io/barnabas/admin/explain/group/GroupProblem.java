@@ -26,7 +26,13 @@ public enum GroupProblem implements Cause {
   OFFSETS_RESET(Severity.NOTE),
   NON_MEMBER_COMMITTED(Severity.NOTE),
   OFFSETS_DELETED(Severity.NOTE),
-  OFFSETS_EXPIRED(Severity.NOTE);
+  OFFSETS_EXPIRED(Severity.NOTE),
+  DEAD_LETTERS_FAILING(Severity.ERROR),
+  SHARE_STATE_FAILING(Severity.ERROR),
+  WINDOW_FULL(Severity.WARNING),
+  RECORDS_DISCARDED(Severity.WARNING),
+  SLOW_RECORD(Severity.NOTE),
+  DEAD_LETTERS_WRITTEN(Severity.NOTE);
 
   private final Severity severity;
 

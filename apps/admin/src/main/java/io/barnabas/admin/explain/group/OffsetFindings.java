@@ -37,7 +37,8 @@ final class OffsetFindings {
   private static Finding change(String group, GroupEvent event) {
     String what = event.reason(group) + ".";
     return switch (event.cause()) {
-      case OFFSETS_RESET -> Finding.of(GroupProblem.OFFSETS_RESET, what).because(effect(event));
+      case OFFSETS_RESET, START_OFFSETS_RESET ->
+          Finding.of(GroupProblem.OFFSETS_RESET, what).because(effect(event));
       case NON_MEMBER_COMMITTED ->
           Finding.of(GroupProblem.NON_MEMBER_COMMITTED, what)
               .because(

@@ -168,6 +168,7 @@ class GroupFindingsTest {
             List.of(),
             List.of(),
             List.of(),
+            Optional.empty(),
             Optional.of(report)),
         List.of(),
         NOW_MS);

@@ -21,6 +21,7 @@ import {
   useApi,
 } from '../../kit.js';
 import { GroupState } from './group-state.js';
+import { QueuePartitions, QueueSummary } from './queue.js';
 
 const SHOWN_REBALANCES = 12;
 const AWAITED = {
@@ -53,15 +54,15 @@ export function GroupPage({ group, actions }) {
       ${() =>
         html`<${Explain} subject="group" params=${{ group }} state=${[data.state, data.generation]} />
           <${MissingNodes} nodes=${data.missing} />
-          <${Summary} group=${data} />
+          <${data.queue ? QueueSummary : Summary} group=${data} />
           <${Chart}
             title="Lag in records, last hour"
             times=${data.samples.map((each) => each.timeMs)}
             series=${[{ label: 'Lag', values: data.samples.map((each) => each.lag) }]}
           />
           ${data.transactions.length > 0 && html`<${Transactions} transactions=${data.transactions} />`}
-          <${Members} members=${data.members} />
-          <${Partitions} group=${data} />
+          <${Members} members=${data.members} commits=${!data.queue} />
+          <${data.queue ? QueuePartitions : Partitions} group=${data} />
           <${Rebalances} group=${group} rebalances=${data.rebalances} />`}
     <//>
   <//>`;
@@ -140,7 +141,7 @@ function assignmentOf({ owns }) {
   );
 }
 
-function Members({ members }) {
+function Members({ members, commits }) {
   const idOf = ({ instance, member }) =>
     html`<bdi class="truncate mono muted" title=${member}>${instance ?? member}</bdi>`;
   const columns = [
@@ -156,7 +157,7 @@ function Members({ members }) {
     { key: 'host', title: 'Host', sort: true },
     { key: 'owns', title: 'Assignment', cell: assignmentOf },
     ago('lastHeartbeatMs', 'Last heartbeat'),
-    ago('lastCommitMs', 'Last commit'),
+    commits && ago('lastCommitMs', 'Last commit'),
     { key: 'member', title: 'Member id', cell: idOf },
   ];
   return html`<${Section} title="Members">

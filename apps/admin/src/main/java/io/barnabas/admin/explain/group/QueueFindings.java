@@ -1,0 +1,191 @@
+package io.barnabas.admin.explain.group;
+
+import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.Severity;
+import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.admin.groups.GroupWords;
+import io.barnabas.admin.queues.DeadLetterTopic;
+import io.barnabas.admin.queues.QueueView;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.reports.queues.QueuePartition;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
+
+/** Why the records of a share group wait, come again or are given up. */
+final class QueueFindings {
+  /** The default duration of a lock. */
+  private static final long SLOW_MS = 30_000;
+
+  private final GroupEvidence evidence;
+  private final QueueView queue;
+  private final String group;
+
+  private QueueFindings(GroupEvidence evidence, QueueView queue) {
+    this.evidence = evidence;
+    this.queue = queue;
+    group = evidence.group().group();
+  }
+
+  static List<Finding> of(GroupEvidence evidence, QueueView queue) {
+    return new QueueFindings(evidence, queue).all();
+  }
+
+  private List<Finding> all() {
+    return Stream.of(
+            where(it -> it.problem().isPresent() && it.pendingDeadLetters() > 0)
+                .map(this::failingDeadLetters),
+            where(it -> it.problem().isPresent() && it.pendingDeadLetters() == 0)
+                .map(QueueFindings::failingState),
+            where(it -> it.full() && it.members() > 0 && it.waiting() > 0).map(this::full),
+            where(it -> it.discarded() > 0).map(this::discarded),
+            where(this::hasSlowRecord).map(all -> slowRecord(all.getFirst())),
+            where(it -> it.deadLetters() > 0).map(this::deadLetters))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  /** The matching partitions, if there are any. */
+  private Optional<List<QueuePartition>> where(Predicate<QueuePartition> matches) {
+    List<QueuePartition> found =
+        queue.partitions().stream().flatMap(it -> it.loaded().stream()).filter(matches).toList();
+    return found.isEmpty() ? Optional.empty() : Optional.of(found);
+  }
+
+  private Finding failingDeadLetters(List<QueuePartition> partitions) {
+    long pending = partitions.stream().mapToLong(QueuePartition::pendingDeadLetters).sum();
+    return Finding.of(
+            GroupProblem.DEAD_LETTERS_FAILING,
+            "%s of %s cannot be written."
+                .formatted(Amounts.count(pending, "dead letter"), names(partitions)))
+        .because(problem(partitions))
+        .step(
+            "Remove the cause. The leader keeps the records and retries by itself.",
+            ShellCommand.of("groups config get", group).flag("--own"));
+  }
+
+  private static Finding failingState(List<QueuePartition> partitions) {
+    return Finding.of(
+            GroupProblem.SHARE_STATE_FAILING,
+            "The group's state in %s cannot be stored, so its members get no records there."
+                .formatted(names(partitions)))
+        .because(problem(partitions))
+        .step(
+            "Check the topic that stores it.",
+            ShellCommand.of("explain topic", Topic.SHARE_GROUP_STATE_TOPIC_NAME));
+  }
+
+  private Finding full(List<QueuePartition> partitions) {
+    QueuePartition first = partitions.getFirst();
+    Finding finding =
+        Finding.of(
+                GroupProblem.WINDOW_FULL,
+                "No new records of %s are delivered until earlier ones are finished."
+                    .formatted(names(partitions)))
+            .because(
+                "%s has %s of at most %s in flight, %s in a back-off, and %s."
+                    .formatted(
+                        id(first),
+                        Amounts.count(first.inFlight()),
+                        Amounts.count(first.maxInFlight(), "record"),
+                        Amounts.count(first.backingOff()),
+                        Amounts.count(first.pendingDeadLetters(), "pending dead letter")));
+    return first.inFlight() < first.maxInFlight()
+        ? finding.step(
+            "Find out why the records from offset %s on are not finished."
+                .formatted(first.startOffset()),
+            showOldest(first))
+        : finding.step(
+            "Acknowledge sooner, add partitions, or raise share.partition.max.record.locks.",
+            ShellCommand.of("groups config get", group, "share.partition.max.record.locks"));
+  }
+
+  private Finding discarded(List<QueuePartition> partitions) {
+    Finding finding =
+        Finding.of(
+                GroupProblem.RECORDS_DISCARDED,
+                "The group has discarded %s of %s."
+                    .formatted(Amounts.count(queue.discarded(), "record"), names(partitions)))
+            .because(
+                "Without a dead letter topic, a record is discarded when it is rejected, reaches"
+                    + " the delivery limit or expires.");
+    if (queue.deadLetterTopic().isPresent()) {
+      return finding.as(Severity.NOTE);
+    }
+    String topic = "dlq." + partitions.getFirst().topic();
+    return finding
+        .step(
+            "Create a dead letter topic.",
+            ShellCommand.of("topics create", topic)
+                .option("-c", "errors.deadletterqueue.group.enable=true"))
+        .step(
+            "Give it to the group.",
+            ShellCommand.of("groups config set", group, DeadLetterTopic.SETTING + "=" + topic));
+  }
+
+  /** Age alone says nothing: in a backlog all records are old. */
+  private boolean hasSlowRecord(QueuePartition partition) {
+    boolean isOldAndOvertaken =
+        evidence
+            .partition(id(partition))
+            .filter(it -> it.lagMs().orElse(0) >= SLOW_MS)
+            .filter(
+                it ->
+                    it.end().orElse(0) - partition.startOffset() - it.lag().orElse(0)
+                        > partition.inFlight())
+            .isPresent();
+    return partition.oldestHolder().isPresent()
+        && (partition.oldestDeliveryCount() > 1 || isOldAndOvertaken);
+  }
+
+  private Finding slowRecord(QueuePartition partition) {
+    String holder = partition.oldestHolder().orElseThrow();
+    String name =
+        evidence.group().members().stream()
+            .filter(it -> it.member().equals(holder))
+            .map(GroupWords::name)
+            .findFirst()
+            .orElse("member " + holder);
+    return Finding.of(
+            GroupProblem.SLOW_RECORD,
+            "The record at offset %s of %s takes longer than others."
+                .formatted(partition.startOffset(), id(partition)))
+        .because(
+            "It is held by %s, in delivery %s.".formatted(name, partition.oldestDeliveryCount()))
+        .step("Look at the record.", showOldest(partition))
+        .step(
+            "If its work outlasts the lock, renew the lock or raise"
+                + " share.record.lock.duration.ms.");
+  }
+
+  private Finding deadLetters(List<QueuePartition> partitions) {
+    return Finding.of(
+            GroupProblem.DEAD_LETTERS_WRITTEN,
+            "The group has written %s for %s."
+                .formatted(Amounts.count(queue.deadLetters(), "dead letter"), names(partitions)))
+        .step("See which can be sent back.", ShellCommand.of("groups redrive", group));
+  }
+
+  private static ShellCommand showOldest(QueuePartition partition) {
+    return ShellCommand.of("consume", partition.topic())
+        .option("--partition", partition.partition())
+        .option("--from", partition.startOffset())
+        .option("--max", 1);
+  }
+
+  private static String problem(List<QueuePartition> partitions) {
+    return ErrorMessages.sentence(partitions.getFirst().problem().orElseThrow());
+  }
+
+  private static String names(List<QueuePartition> partitions) {
+    return Amounts.some(partitions.stream().map(QueueFindings::id).toList());
+  }
+
+  private static TopicPartition id(QueuePartition partition) {
+    return new TopicPartition(partition.topic(), partition.partition());
+  }
+}

@@ -1,0 +1,170 @@
+package io.barnabas.admin.queues;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.Blocking;
+import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.topics.PartitionOffsets;
+import io.barnabas.admin.topics.Topics;
+import io.barnabas.admin.units.Amounts;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+
+/**
+ * Sends a share group's dead letters back to their source partitions. It sends one record at a
+ * time, so a failure leaves an exact place to resume at. That place is the start offset of a second
+ * share group, because the committed offsets of a consumer group would expire.
+ */
+public final class Redriver {
+  private static final int MAX_NAMED_SKIPPED = 20;
+
+  /** A killed process repeats at most so many records. */
+  private static final int MAX_UNSAVED_RECORDS = 100;
+
+  private final Admin admin;
+  private final String group;
+  private final String progressGroup;
+  private final Optional<Producer<byte[], byte[]>> producer;
+  private final Map<TopicPartition, Long> counts = new TreeMap<>(PartitionOffsets.ORDER);
+  private final List<Redrive.Skipped> firstSkipped = new ArrayList<>();
+  private long records;
+  private long skipped;
+
+  private Redriver(Admin admin, String group, Optional<Producer<byte[], byte[]>> producer) {
+    this.admin = admin;
+    this.group = group;
+    this.producer = producer;
+    progressGroup = group + ".redrive";
+  }
+
+  /**
+   * Redrives the dead letters that exist now, and that no earlier redrive has passed.
+   *
+   * @param consumers makes a consumer with the given settings
+   * @param producer empty for a preview, which changes nothing
+   */
+  public static Redrive run(
+      Admin admin,
+      String group,
+      Function<Map<String, String>, Consumer<byte[], byte[]>> consumers,
+      Optional<Producer<byte[], byte[]>> producer) {
+    String topic =
+        DeadLetterTopic.of(admin, group)
+            .orElseThrow(
+                () ->
+                    new AdminException(
+                        "The group %s has no dead letter topic: %s is not set."
+                            .formatted(group, DeadLetterTopic.SETTING)));
+    try (OffsetReader letters = new OffsetReader(consumers.apply(OffsetReader.SETTINGS));
+        OffsetReader sources = new OffsetReader(consumers.apply(OffsetReader.SETTINGS))) {
+      return new Redriver(admin, group, producer)
+          .redriveTopic(topic, letters, new SourceRecords(admin, sources));
+    }
+  }
+
+  private Redrive redriveTopic(String topic, OffsetReader letters, SourceRecords sources) {
+    Map<TopicPartition, Long> ends = new TreeMap<>(PartitionOffsets.ORDER);
+    for (TopicPartitionInfo each : Topics.describe(admin, topic).partitions()) {
+      TopicPartition id = new TopicPartition(topic, each.partition());
+      ends.put(id, letters.highWatermark(id));
+    }
+    ShareOffsets progress = ShareOffsets.read(admin, progressGroup, ends.keySet());
+    if (!progress.partitions().containsAll(ends.keySet())) {
+      throw new AdminException(
+          "The progress of earlier redrives cannot be read from the share group %s. Nothing was sent."
+              .formatted(progressGroup));
+    }
+    ends.forEach(
+        (id, end) -> {
+          long from = progress.starts().getOrDefault(id, 0L);
+          if (from < end) {
+            redrivePartition(id, from, end, letters, sources);
+          }
+        });
+    return new Redrive(
+        group,
+        topic,
+        progressGroup,
+        producer.isPresent(),
+        records,
+        counts.entrySet().stream()
+            .map(it -> new Redrive.Partition(it.getKey(), it.getValue()))
+            .toList(),
+        skipped,
+        List.copyOf(firstSkipped));
+  }
+
+  private void redrivePartition(
+      TopicPartition id, long from, long end, OffsetReader letters, SourceRecords sources) {
+    // If the progress cannot be saved, this fails before a record is sent.
+    save(id, from);
+    long next = from;
+    try {
+      for (var found = letters.first(id, next, end);
+          found.isPresent();
+          found = letters.first(id, next, end)) {
+        DeadLetter letter = new DeadLetter(found.get());
+        next = letter.record().offset();
+        boolean isSent = letter.isOf(group) && send(id, next, sources.restore(letter));
+        next++;
+        if (isSent && records % MAX_UNSAVED_RECORDS == 0) {
+          save(id, next);
+        }
+      }
+      next = end;
+    } catch (KafkaException e) {
+      throw new AdminException(
+          "The redrive stopped at offset %s of %s, with %s sent back and %s skipped. %s"
+              .formatted(
+                  next,
+                  id,
+                  Amounts.count(producer.isPresent() ? records : 0, "record"),
+                  Amounts.count(skipped),
+                  ErrorMessages.of(e)),
+          e);
+    } finally {
+      save(id, next);
+    }
+  }
+
+  /** Returns whether the dead letter at this place has a record to send. */
+  private boolean send(TopicPartition id, long offset, SourceRecords.Outcome outcome) {
+    return switch (outcome) {
+      case SourceRecords.Restored(var record) -> {
+        producer.ifPresent(it -> Blocking.await(it.send(record)));
+        counts.merge(new TopicPartition(record.topic(), record.partition()), 1L, Long::sum);
+        records++;
+        yield true;
+      }
+      case SourceRecords.Lost(String reason) -> {
+        if (skipped++ < MAX_NAMED_SKIPPED) {
+          firstSkipped.add(new Redrive.Skipped(id, offset, reason));
+        }
+        yield false;
+      }
+    };
+  }
+
+  private void save(TopicPartition id, long next) {
+    if (producer.isEmpty()) {
+      return;
+    }
+    try {
+      Blocking.await(admin.alterShareGroupOffsets(progressGroup, Map.of(id, next)).all());
+    } catch (KafkaException e) {
+      throw new AdminException(
+          "The redrive has reached offset %s of %s, but cannot save that in the share group %s. %s"
+              .formatted(next, id, progressGroup, ErrorMessages.of(e)),
+          e);
+    }
+  }
+}

@@ -1,0 +1,76 @@
+package io.barnabas.admin.queues;
+
+import io.barnabas.admin.topics.LedPartitions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
+
+/** Restores the records that dead letters stand for. Not thread-safe. */
+final class SourceRecords {
+  sealed interface Outcome {}
+
+  /** The record has no timestamp: with its old one, a time to live would expire it again. */
+  record Restored(ProducerRecord<byte[], byte[]> record) implements Outcome {}
+
+  record Lost(String reason) implements Outcome {}
+
+  private final Admin admin;
+  private final OffsetReader reader;
+  private final Map<String, TopicDescription> topics = new HashMap<>();
+  private final Map<TopicPartition, Long> ends = new HashMap<>();
+
+  SourceRecords(Admin admin, OffsetReader reader) {
+    this.admin = admin;
+    this.reader = reader;
+  }
+
+  Outcome restore(DeadLetter letter) {
+    return letter
+        .source()
+        .map(source -> restore(letter, source))
+        .orElseGet(() -> new Lost("Its headers name no source record."));
+  }
+
+  private Outcome restore(DeadLetter letter, DeadLetter.Source source) {
+    TopicPartition id = source.id();
+    Optional<TopicDescription> topic = describe(id.topic());
+    if (topic.isEmpty() || id.partition() >= topic.get().partitions().size()) {
+      return new Lost("Its partition %s no longer exists.".formatted(id));
+    }
+    if (letter.isCopy()) {
+      return restored(id, letter.record(), letter.ownHeaders());
+    }
+    String notCopied = "Its key and value were not copied, and ";
+    if (!source.topicId().stream().allMatch(topic.get().topicId().toString()::equals)) {
+      return new Lost(notCopied + id.topic() + " was deleted and created again.");
+    }
+    long end = Math.min(source.offset() + 1, ends.computeIfAbsent(id, reader::highWatermark));
+    return reader
+        .first(id, source.offset(), end)
+        .map(record -> restored(id, record, record.headers()))
+        .orElseGet(
+            () ->
+                new Lost(notCopied + "%s no longer has offset %s.".formatted(id, source.offset())));
+  }
+
+  private static Outcome restored(
+      TopicPartition id, ConsumerRecord<byte[], byte[]> content, Iterable<Header> headers) {
+    return new Restored(
+        new ProducerRecord<>(id.topic(), id.partition(), content.key(), content.value(), headers));
+  }
+
+  private Optional<TopicDescription> describe(String name) {
+    if (!topics.containsKey(name)) {
+      LedPartitions.existing(admin.describeTopics(List.of(name)).topicNameValues().values())
+          .forEach(topic -> topics.put(name, topic));
+    }
+    return Optional.ofNullable(topics.get(name));
+  }
+}

@@ -1,0 +1,85 @@
+package io.barnabas.cli.groups;
+
+import io.barnabas.admin.queues.Redrive;
+import io.barnabas.admin.queues.Redriver;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.cli.client.ClientCommand;
+import io.barnabas.cli.client.ClientFactory;
+import io.barnabas.cli.text.Output;
+import io.barnabas.cli.text.Table;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.producer.Producer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code barnabas groups redrive}. */
+@Command(
+    name = "redrive",
+    description = {
+      "Count the dead letters of a share group; --execute sends them back.",
+      "Each record is appended to its source partition again, so all groups of the topic get it.",
+      "The share group GROUP.redrive keeps the progress: the next run sends only newer dead"
+          + " letters."
+    })
+final class GroupsRedrive extends ClientCommand {
+  /** The topics decide how large a record may be. It may have fitted only in compressed form. */
+  private static final Map<String, String> PRODUCER_SETTINGS =
+      Map.of(
+          "acks", "all",
+          "enable.idempotence", "true",
+          "compression.type", "gzip",
+          "linger.ms", "0",
+          "buffer.memory", Integer.toString(128 << 20),
+          "max.request.size", Integer.toString(128 << 20));
+
+  @Parameters(paramLabel = "GROUP", description = "The share group.")
+  private String group = "";
+
+  @Option(names = "--execute", description = "Send the records. Default: only count them.")
+  private boolean execute;
+
+  @Override
+  protected void run(ClientFactory cluster, Output out) {
+    try (Admin admin = cluster.admin();
+        Producer<byte[], byte[]> producer = execute ? cluster.producer(PRODUCER_SETTINGS) : null) {
+      Redrive redrive =
+          Redriver.run(admin, group, cluster::consumer, Optional.ofNullable(producer));
+      out.show(redrive, () -> print(out, redrive));
+    }
+  }
+
+  private void print(Output out, Redrive redrive) {
+    if (redrive.records() + redrive.skipped() == 0) {
+      out.line("%s has no new dead letters of %s.".formatted(redrive.deadLetterTopic(), group));
+      return;
+    }
+    if (redrive.records() > 0) {
+      Table table = new Table("TOPIC", ">PARTITION", ">RECORDS");
+      redrive
+          .partitions()
+          .forEach(
+              it -> table.add(it.id().topic(), it.id().partition(), Amounts.count(it.records())));
+      out.line(table);
+      out.line("The records get new offsets, so other groups of these topics see them again too.");
+    }
+    if (redrive.skipped() > 0) {
+      out.line(Amounts.count(redrive.skipped(), "dead letter") + " cannot be restored:");
+      for (Redrive.Skipped each : redrive.firstSkipped()) {
+        out.line("  %s, offset %s: %s".formatted(each.id(), each.offset(), each.reason()));
+      }
+      if (redrive.skipped() > redrive.firstSkipped().size()) {
+        out.line(
+            "  and %s more."
+                .formatted(Amounts.count(redrive.skipped() - redrive.firstSkipped().size())));
+      }
+    }
+    out.line(
+        execute
+            ? "Sent %s back from %s."
+                .formatted(Amounts.count(redrive.records(), "record"), redrive.deadLetterTopic())
+            : "Nothing is changed yet. Do it with --execute.");
+  }
+}

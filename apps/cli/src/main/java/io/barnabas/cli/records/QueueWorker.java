@@ -1,0 +1,140 @@
+package io.barnabas.cli.records;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.admin.queues.ShareOffsets;
+import io.barnabas.admin.topics.LogPosition;
+import io.barnabas.admin.topics.OffsetReset;
+import io.barnabas.admin.topics.OffsetTarget;
+import io.barnabas.admin.topics.PartitionChoice;
+import io.barnabas.admin.topics.Topics;
+import io.barnabas.cli.client.ClientFactory;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.stream.StreamSupport;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.ShareConsumer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Prints records as a member of a share group, and acknowledges each after it is printed.
+ *
+ * @param maxRecords {@link Long#MAX_VALUE} for no limit
+ * @param follows whether it goes on after the group has finished the topic's present records
+ */
+record QueueWorker(String group, String topic, Ack ack, long maxRecords, boolean follows) {
+  private static final Duration POLL_LIMIT = Duration.ofMillis(200);
+
+  /** As users write them. */
+  enum Ack {
+    accept(AcknowledgeType.ACCEPT),
+    release(AcknowledgeType.RELEASE),
+    reject(AcknowledgeType.REJECT);
+
+    private final AcknowledgeType type;
+
+    Ack(AcknowledgeType type) {
+      this.type = type;
+    }
+  }
+
+  void run(ClientFactory cluster, RecordPrinter printer) {
+    try (Admin admin = cluster.admin()) {
+      List<OffsetTarget> logs =
+          OffsetTarget.read(
+              admin,
+              new OffsetReset.To(new LogPosition.End()),
+              new PartitionChoice(topic, List.of()).of(Topics.describe(admin, topic)),
+              Map.of());
+      Set<TopicPartition> started = ShareOffsets.read(admin, group).starts().keySet();
+      ShareConsumer<byte[], byte[]> consumer = cluster.shareConsumer(settings());
+      try {
+        consumer.subscribe(List.of(topic));
+        long printed = work(consumer, printer, () -> isFinished(admin, logs));
+        if (printed == 0
+            && logs.stream().anyMatch(it -> it.start() < it.end() && !started.contains(it.id()))) {
+          ShellCommand reset =
+              ShellCommand.of("groups reset", group)
+                  .option("--topic", topic)
+                  .option("--to", "beginning");
+          printer
+              .out()
+              .warn(
+                  "A share group starts at the end, unless share.auto.offset.reset is set. For the"
+                      + " earlier records: "
+                      + cluster.withOptions(reset));
+        }
+      } finally {
+        consumer.close(ClientFactory.closeLimit());
+      }
+    }
+  }
+
+  private Map<String, String> settings() {
+    return Map.of(
+        "group.id",
+        group,
+        "allow.auto.create.topics",
+        "false",
+        "share.acknowledgement.mode",
+        "explicit",
+        "share.acquire.mode",
+        "record_limit",
+        "fetch.max.wait.ms",
+        Long.toString(POLL_LIMIT.toMillis()),
+        // A record that is acquired but not printed would lose one of its deliveries.
+        "max.poll.records",
+        maxRecords == Long.MAX_VALUE ? "500" : "1");
+  }
+
+  /** Returns the number of printed records. */
+  private long work(
+      ShareConsumer<byte[], byte[]> consumer, RecordPrinter printer, BooleanSupplier isFinished) {
+    long printed = 0;
+    while (printed < maxRecords) {
+      ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL_LIMIT);
+      List<ConsumerRecord<byte[], byte[]>> wanted =
+          StreamSupport.stream(records.spliterator(), false).limit(maxRecords - printed).toList();
+      wanted.forEach(printer::print);
+      printed += wanted.size();
+      if (!printer.out().flush()) {
+        break;
+      }
+      wanted.forEach(record -> consumer.acknowledge(record, ack.type));
+      consumer.commitSync().forEach(QueueWorker::requireConfirmed);
+      if (!follows && isFinished.getAsBoolean()) {
+        break;
+      }
+    }
+    return printed;
+  }
+
+  private static void requireConfirmed(TopicIdPartition id, Optional<KafkaException> failure) {
+    if (failure.isPresent()) {
+      throw new AdminException(
+          "The acknowledgements for %s failed, so the last printed records may be delivered again. %s"
+              .formatted(id.topicPartition(), ErrorMessages.of(failure.get())),
+          failure.get());
+    }
+  }
+
+  /** An empty poll proves nothing: the member may lack its assignment, or records may back off. */
+  private boolean isFinished(Admin admin, List<OffsetTarget> logs) {
+    Map<TopicPartition, Long> starts = ShareOffsets.read(admin, group).starts();
+    return logs.stream()
+        .allMatch(
+            log ->
+                starts.containsKey(log.id())
+                    && Math.max(log.start(), starts.get(log.id())) >= log.end());
+  }
+}

@@ -1,0 +1,314 @@
+package io.barnabas.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.barnabas.admin.changes.OffsetsChange;
+import io.barnabas.admin.changes.TopicDeletion;
+import io.barnabas.admin.client.NodeClient;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.groups.GroupList;
+import io.barnabas.admin.topics.OffsetReset;
+import io.barnabas.console.ConsoleSettings;
+import io.barnabas.server.Node;
+import io.barnabas.world.real.RealWorld;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Properties;
+import java.util.Random;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands and the console's views for share groups, on one node. */
+@Timeout(120)
+@Tag("slow")
+class QueueCommandsTest {
+  private static final String TAKES_DEAD_LETTERS = "errors.deadletterqueue.group.enable=true";
+  private static final String COPIES = "errors.deadletterqueue.copy.record.enable=true";
+
+  @TempDir private static Path directory;
+  private static Node node;
+  private static String address;
+  private static Terminal terminal;
+  private static Producer<String, String> producer;
+
+  @BeforeAll
+  static void start() throws Exception {
+    Map<String, String> settings =
+        Map.of(
+            "listeners", "PLAINTEXT://127.0.0.1:0",
+            "log.dirs", directory.resolve("data").toString(),
+            "offsets.topic.num.partitions", "1",
+            "share.coordinator.state.topic.num.partitions", "1",
+            "group.share.min.heartbeat.interval.ms", "100",
+            "group.share.heartbeat.interval.ms", "100");
+    node = Node.start(RealWorld.create(), ConsoleSettings.CATALOG.parse(settings));
+    assertThat(node.awaitReady()).isTrue();
+    address = "127.0.0.1:" + node.addresses().getFirst().getPort();
+    terminal = new Terminal("-b " + address);
+    producer = new KafkaProducer<>(client(), new StringSerializer(), new StringSerializer());
+  }
+
+  @AfterAll
+  static void stop() {
+    producer.close();
+    node.close();
+  }
+
+  private static Properties client() {
+    Properties properties = new Properties();
+    properties.put("bootstrap.servers", address);
+    return properties;
+  }
+
+  /** A topic with these values in the second of its partitions, and a share group of its name. */
+  private static void queue(String name, String... values) throws Exception {
+    terminal.output("topics create -p 2 " + name);
+    terminal.output("groups reset %s --share -t %s --to end --execute".formatted(name, name));
+    send(name, values);
+  }
+
+  private static void send(String topic, String... values) throws Exception {
+    List<Header> headers = List.of(new RecordHeader("trace", new byte[] {'7'}));
+    for (Future<?> sent :
+        Stream.of(values)
+            .map(value -> producer.send(new ProducerRecord<>(topic, 1, "k", value, headers)))
+            .toList()) {
+      sent.get();
+    }
+  }
+
+  private static void withDeadLetters(String name) {
+    terminal.output("topics create dlq.%s -c %s".formatted(name, TAKES_DEAD_LETTERS));
+    set(name, "errors.deadletterqueue.topic.name=dlq." + name);
+  }
+
+  private static void set(String group, String settings) {
+    terminal.output("groups config set %s %s".formatted(group, settings));
+  }
+
+  private static String work(String name, String options) {
+    return terminal.output("consume %s -g %s --share %s".formatted(name, name, options).strip());
+  }
+
+  private static String explain(String group) {
+    return terminal.run("explain group --json " + group).output();
+  }
+
+  @Test
+  void aQueueIsDescribedWorkedResetAndDeleted() throws Exception {
+    queue("jobs", "a", "b", "c");
+    assertThat(terminal.output("groups list --type share")).containsPattern("jobs +Share");
+    assertThat(terminal.output("groups describe jobs"))
+        .contains("lag 3")
+        .containsPattern("jobs +1 +3 +- +- +- +0 +\\d+ s");
+    assertThat(explain("jobs")).contains("NO_MEMBERS");
+
+    assertThat(work("jobs", "--max 1")).isEqualTo("a\n");
+    assertThat(terminal.output("groups describe jobs --json"))
+        .contains(
+            "\"committed\":1,\"end\":3,\"lag\":2",
+            "\"queue\":{\"waiting\":2,\"inFlight\":0",
+            "\"oldestOffset\":1");
+    assertThat(work("jobs", "")).isEqualTo("b\nc\n");
+    assertThat(terminal.output("groups describe jobs"))
+        .containsPattern("jobs +1 +0 +0 +0 +0 +- +-");
+
+    terminal.output("groups reset jobs --shift-by -1 --execute");
+    assertThat(terminal.output("groups describe jobs")).contains("1 record is waiting");
+    assertThat(work("jobs", "")).isEqualTo("c\n");
+    terminal.output("groups delete jobs");
+    assertThat(terminal.errors(1, "groups describe jobs")).contains("There is no group jobs.");
+  }
+
+  @Test
+  void aNewGroupStartsAtTheEndAndSaysSo() throws Exception {
+    queue("late", "a");
+    Terminal.Result result = terminal.run("consume late -g newcomers --share");
+    assertThat(result.exitCode()).isZero();
+    assertThat(result.output()).isEmpty();
+    assertThat(result.errors()).contains("groups reset newcomers --topic late --to beginning");
+  }
+
+  @Test
+  void recordsForAClosedOutputAreNotAccepted() throws Exception {
+    queue("piped", "a");
+    PrintStream usual = System.out;
+    PrintStream closed = new PrintStream(OutputStream.nullOutputStream());
+    closed.close();
+    System.setOut(closed);
+    try {
+      Commands.run(("consume piped -g piped --share -b " + address).split(" ", -1));
+    } finally {
+      System.setOut(usual);
+    }
+    assertThat(work("piped", "")).isEqualTo("a\n");
+  }
+
+  @Test
+  void retriedRecordsBecomeDeadLettersAndAreSentBackOnce() throws Exception {
+    queue("mail", "a");
+    withDeadLetters("mail");
+    set(
+        "mail",
+        "share.delivery.count.limit=2 share.release.backoff.mode=fixed"
+            + " share.release.backoff.ms=10");
+    assertThat(work("mail", "--ack release")).isEqualTo("a\na\n");
+    set("mail", COPIES);
+    send("mail", "b");
+    work("mail", "--ack reject");
+    set("others", "share.auto.offset.reset=earliest errors.deadletterqueue.topic.name=dlq.mail");
+    terminal.output("consume mail -g others --share --ack reject");
+    assertThat(terminal.output("groups describe mail"))
+        .containsPattern("mail +1 +0 +0 +1 +2 ")
+        .contains("Dead letters go to dlq.mail.");
+
+    assertThat(terminal.output("groups redrive mail"))
+        .containsPattern("mail +1 +2\n")
+        .contains("other groups", "Nothing is changed yet");
+    assertThat(terminal.output("groups list")).doesNotContain("mail.redrive");
+    assertThat(terminal.output("groups redrive mail --execute")).contains("Sent 2 records");
+    assertThat(terminal.output("groups redrive mail --execute")).contains("no new dead letters");
+    assertThat(work("mail", "--offsets --headers --keys"))
+        .isEqualTo("1\t2\ttrace=7\tk\ta\n1\t3\ttrace=7\tk\tb\n");
+  }
+
+  @Test
+  void aRedriveNamesWhatItCannotRestore() throws Exception {
+    queue("old", "a", "b");
+    withDeadLetters("old");
+    work("old", "--ack reject");
+    ProducerRecord<String, String> stray = new ProducerRecord<>("dlq.old", "x");
+    stray.headers().add("__dlq.errors.group", "old".getBytes(StandardCharsets.UTF_8));
+    producer.send(stray).get();
+    terminal.output("topics trim old:1 --before 1 --execute");
+    assertThat(terminal.output("groups redrive old"))
+        .containsPattern("old +1 +1\n")
+        .contains(
+            "2 dead letters cannot be restored", "old-1 no longer has offset 0", "name no source");
+    terminal.output("topics delete old");
+    assertThat(terminal.output("groups redrive old")).contains("old-1 no longer exists");
+    terminal.output("topics create old -p 2");
+    assertThat(terminal.output("groups redrive old --execute --json"))
+        .contains("\"records\":0", "\"skipped\":3", "deleted and created again");
+  }
+
+  @Test
+  void aRedriveResumesAtTheRecordThatWasRefused() throws Exception {
+    String large = new BigInteger(4_000, new Random(1)).toString();
+    queue("sized", "a", large, "c");
+    withDeadLetters("sized");
+    work("sized", "--ack reject");
+    terminal.output("topics config set sized max.message.bytes=300");
+    assertThat(terminal.errors(1, "groups redrive sized --execute"))
+        .contains("offset 1 of dlq.sized-0, with 1 record sent back", "MESSAGE_TOO_LARGE");
+    terminal.output("topics config unset sized max.message.bytes");
+    terminal.output("groups redrive sized --execute");
+    assertThat(terminal.output("consume sized -p 1 --from 3").lines())
+        .containsExactly("a", large, "c");
+  }
+
+  @Test
+  void discardedRecordsAndFailingDeadLettersAreExplained() throws Exception {
+    queue("bad", "a", "b");
+    work("bad", "--ack reject --max 1");
+    assertThat(explain("bad")).contains("RECORDS_DISCARDED", "topics create dlq.bad");
+    withDeadLetters("bad");
+    terminal.output("topics delete dlq.bad");
+    work("bad", "--ack reject --max 1");
+    terminal.await("explain group bad --json", text -> text.contains("DEAD_LETTERS_FAILING"));
+    assertThat(terminal.output("groups describe bad"))
+        .contains("0 records are waiting", "1 dead letter is not written yet");
+    withDeadLetters("bad");
+    terminal.await("explain group bad --json", text -> text.contains("DEAD_LETTERS_WRITTEN"));
+  }
+
+  @Test
+  void aFullWindowAndASlowRecordAreExplained() throws Exception {
+    queue("busy", Collections.nCopies(150, "a").toArray(String[]::new));
+    set(
+        "busy",
+        "share.partition.max.record.locks=100 share.record.lock.duration.ms=1m"
+            + " share.delivery.count.limit=10");
+    work("busy", "--ack release --max 1");
+    Properties settings = client();
+    settings.putAll(
+        Map.of("group.id", "busy", "client.id", "snail", "share.acknowledgement.mode", "explicit"));
+    try (var member =
+        new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+      member.subscribe(List.of("busy"));
+      assertThat(member.poll(Duration.ofMinutes(1)).count()).isEqualTo(100);
+      assertThat(terminal.output("groups describe busy --members"))
+          .contains("snail", "50 records are waiting, and 100 in flight.");
+      assertThat(explain("busy"))
+          .contains("WINDOW_FULL", "SLOW_RECORD", "offset 0 of busy-1", "in delivery 2");
+      assertThat(terminal.errors(1, "groups reset busy --to end")).contains("has members");
+      assertThat(terminal.errors(1, "groups delete busy")).contains("has members");
+      List.of(
+              "cluster status",
+              "explain cluster",
+              "explain topic busy",
+              "explain client snail",
+              "events --group busy")
+          .forEach(terminal::output);
+    }
+  }
+
+  @Test
+  void theConsolesViewsHaveShareGroupsBesideConsumerGroups() throws Exception {
+    queue("both", "a", "b", "c");
+    terminal.output("groups reset readers -t both --to beginning --execute");
+    assertThat(terminal.errors(1, "groups reset readers --share --to end"))
+        .contains("is not a share group");
+    assertThat(terminal.output("groups describe readers --json")).doesNotContain("queue");
+    try (Admin admin = Admin.create(client());
+        NodeClient nodes = new NodeClient(client(), true);
+        Reports reports = new Reports(client())) {
+      OffsetsChange.plan(admin, "both", List.of(), new OffsetReset.By(1)).confirm(admin);
+      GroupList.Page page =
+          new GroupList.Page(
+              Optional.empty(),
+              Optional.of("both"),
+              Optional.of(GroupList.Order.NAME),
+              OptionalInt.empty(),
+              OptionalInt.empty());
+      assertThat(GroupList.read(admin, nodes, reports, page).groups())
+          .extracting(row -> row.group() + " " + row.lag().orElseThrow())
+          .containsExactly("both 2", "readers 3");
+      assertThat(TopicDeletion.plan(admin, "both").groups()).containsExactly("both", "readers");
+    }
+  }
+
+  @Test
+  void mistakesAreRefusedWithAdvice() {
+    assertThat(terminal.errors(2, "consume t --share")).contains("--group NAME --share");
+    assertThat(terminal.errors(2, "consume t -g g --ack reject")).contains("--group NAME --share");
+    assertThat(terminal.errors(2, "consume t -g g --share --from end"))
+        .contains("share.auto.offset.reset");
+    assertThat(terminal.errors(1, "consume t -g g --share")).contains("There is no topic t.");
+    assertThat(terminal.errors(1, "groups redrive g")).contains("has no dead letter topic");
+  }
+}

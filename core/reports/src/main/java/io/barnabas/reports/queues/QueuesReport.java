@@ -1,0 +1,11 @@
+package io.barnabas.reports.queues;
+
+import java.util.List;
+
+/**
+ * The loaded share partitions of one leader. A share partition stays loaded for ten minutes after
+ * its last share session, and while dead letters are pending.
+ *
+ * @param truncated whether further ones did not fit into the report
+ */
+public record QueuesReport(List<QueuePartition> partitions, boolean truncated) {}
