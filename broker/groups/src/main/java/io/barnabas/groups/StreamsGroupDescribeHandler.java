@@ -3,10 +3,12 @@ package io.barnabas.groups;
 import io.barnabas.api.AccessChecks;
 import io.barnabas.api.AuthorizedOperations;
 import io.barnabas.api.Handler;
+import io.barnabas.coordinator.Bytes;
 import io.barnabas.coordinator.group.GroupReads;
 import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.group.streams.StreamsChecks;
 import io.barnabas.coordinator.group.streams.StreamsReads;
+import io.barnabas.coordinator.group.streams.TopologyDescriptions;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Features;
 import io.barnabas.net.Access;
@@ -25,12 +27,25 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * StreamsGroupDescribe, versions 0 and 1: streams groups with their topologies and members, and the
  * present and target tasks of each. Version 1 has the assignor's name. It may also ask for a
- * description of the topology's processors, which is not stored here. A group that is named twice
- * is described once.
+ * description of the topology's processors. Its status is ERROR if the client may not see one of
+ * its topics, or if the response has too many descriptions already. A group that is named twice is
+ * described once.
  */
 final class StreamsGroupDescribeHandler extends Handler<StreamsGroupDescribeRequestData> {
   private static final int FIRST_WITH_ASSIGNOR = 1;
   private static final byte DESCRIPTION_NOT_STORED = 1;
+  private static final byte DESCRIPTION_ERROR = 2;
+  private static final byte DESCRIPTION_AVAILABLE = 3;
+
+  /** For the descriptions in one response. Parsed, they take many times their size. */
+  private static final int MAX_DESCRIPTIONS_BYTES = 2 * TopologyDescriptions.MAX_BYTES;
+
+  /** A group, and the serialized description of its topology. */
+  private record Found(DescribedGroup group, Optional<Bytes> description) {
+    Found(DescribedGroup refusal) {
+      this(refusal, Optional.empty());
+    }
+  }
 
   private final Supplier<ClusterImage> images;
   private final Groups groups;
@@ -44,14 +59,17 @@ final class StreamsGroupDescribeHandler extends Handler<StreamsGroupDescribeRequ
   @Override
   public void handle(StreamsGroupDescribeRequestData request, Call call) {
     StreamsGroupDescribeResponseData answer = new StreamsGroupDescribeResponseData();
+    long descriptionsBytes = 0;
     for (String group : new LinkedHashSet<>(request.groupIds())) {
-      DescribedGroup described = describe(group, call);
+      Found found = find(group, call);
+      DescribedGroup described = found.group();
       if (described.errorCode() == Errors.NONE.code()) {
         if (request.includeAuthorizedOperations()) {
           described.setAuthorizedOperations(AuthorizedOperations.onGroup(call.access(), group));
         }
         if (request.includeTopologyDescription()) {
-          described.setTopologyDescriptionStatus(DESCRIPTION_NOT_STORED);
+          descriptionsBytes += found.description().map(Bytes::size).orElse(0);
+          addDescription(found, descriptionsBytes <= MAX_DESCRIPTIONS_BYTES, call.access());
         }
         if (call.version() >= FIRST_WITH_ASSIGNOR) {
           described.setAssignorName("sticky");
@@ -62,18 +80,35 @@ final class StreamsGroupDescribeHandler extends Handler<StreamsGroupDescribeRequ
     call.answer(answer);
   }
 
-  private DescribedGroup describe(String group, Call call) {
+  private static void addDescription(Found found, boolean fits, Access access) {
+    DescribedGroup group = found.group();
+    group.setTopologyDescriptionStatus(
+        found.description().isEmpty() ? DESCRIPTION_NOT_STORED : DESCRIPTION_ERROR);
+    if (fits && found.description().isPresent()) {
+      var parsed = TopologyDescriptions.parse(found.description().get());
+      if (TopologyDescriptions.topics(parsed).allMatch(it -> AccessChecks.showsTopic(access, it))) {
+        group.setTopologyDescription(parsed).setTopologyDescriptionStatus(DESCRIPTION_AVAILABLE);
+      }
+    }
+  }
+
+  private Found find(String group, Call call) {
     if (!images.get().features().containsKey(Features.STREAMS_VERSION)) {
-      return refused(group, Errors.UNSUPPORTED_VERSION);
+      return new Found(refused(group, Errors.UNSUPPORTED_VERSION));
     } else if (!AccessChecks.allowsGroup(call, AclOperation.DESCRIBE, group)) {
-      return refused(group, Errors.GROUP_AUTHORIZATION_FAILED);
+      return new Found(refused(group, Errors.GROUP_AUTHORIZATION_FAILED));
     } else if (group.isEmpty() || group.length() > StreamsChecks.MAX_ID_CHARACTERS) {
-      return refused(group, Errors.INVALID_GROUP_ID);
+      return new Found(refused(group, Errors.INVALID_GROUP_ID));
     }
     try {
-      return groups.read(group, state -> describe(state, group, call.access()));
+      return groups.read(
+          group,
+          state ->
+              new Found(
+                  describe(state, group, call.access()),
+                  TopologyDescriptions.stored(state, group)));
     } catch (ApiException e) {
-      return refused(group, Errors.forException(e));
+      return new Found(refused(group, Errors.forException(e)));
     }
   }
 

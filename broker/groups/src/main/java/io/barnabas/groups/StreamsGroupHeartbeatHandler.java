@@ -6,6 +6,7 @@ import io.barnabas.api.pipeline.InternalClient;
 import io.barnabas.coordinator.group.state.GroupCommand;
 import io.barnabas.coordinator.group.streams.StreamsChecks;
 import io.barnabas.coordinator.group.streams.StreamsResult;
+import io.barnabas.coordinator.group.streams.TopologyDescriptions;
 import io.barnabas.coordinator.topology.Topology;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.ErrorMessages;
@@ -21,14 +22,18 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
 
 /**
  * StreamsGroupHeartbeat, versions 0 and 1: a thread of Kafka Streams joins its group with the
  * application's topology (KIP-1071), reports its tasks, learns its assignment, or leaves. Answers
  * when the decision is replicated. Version 1 has the acceptable lag of a warm-up task. It also lets
- * a broker ask for a description of the topology, which this one does not do.
+ * a broker ask for a description of the topology. Each member that joins is asked, because an
+ * application can change its processors and keep its topics.
  */
 final class StreamsGroupHeartbeatHandler extends Handler<StreamsGroupHeartbeatRequestData> {
+  private static final int FIRST_WITH_DESCRIPTION = 1;
+
   private final Supplier<ClusterImage> images;
   private final Groups groups;
   private final StreamsTopics topics;
@@ -51,14 +56,25 @@ final class StreamsGroupHeartbeatHandler extends Handler<StreamsGroupHeartbeatRe
           StreamsResult.refusal(Errors.forException(e), ErrorMessages.messageOf(e)).response());
       return;
     }
+    boolean asks =
+        call.version() >= FIRST_WITH_DESCRIPTION
+            && request.topology() != null
+            && TopologyDescriptions.areStored(images.get());
     groups.<StreamsGroupHeartbeatResponseData>answer(
         call,
         groups
             .coordinator()
             .<StreamsResult>submit(request.groupId(), command)
             .thenApply(answer -> topics.create(request.groupId(), answer, call)),
-        response -> response,
+        response -> response.setTopologyDescriptionRequired(asks && runsTopology(response)),
         error -> StreamsResult.refusal(error, error.message()).response());
+  }
+
+  /** Whether the member is in the group, and has the group's topology. */
+  private static boolean runsTopology(StreamsGroupHeartbeatResponseData response) {
+    return response.errorCode() == Errors.NONE.code()
+        && response.status().stream()
+            .noneMatch(it -> it.statusCode() == Status.STALE_TOPOLOGY.code());
   }
 
   /** Checks all that needs no state here, so that the coordinator's thread has less to do. */

@@ -34,13 +34,15 @@ class AuditedApisTest {
   /** A new API belongs into one of these three lists, or into {@link ChangingRequests}. */
   private static final String READING =
       "ApiVersions SaslHandshake SaslAuthenticate Fetch OffsetFetch OffsetForLeaderEpoch"
-          + " ConsumerGroupDescribe StreamsGroupDescribe Describe.* List.*";
+          + " ConsumerGroupDescribe StreamsGroupDescribe ShareGroupDescribe Describe.* List.*";
 
   /** The ordinary work of producers, consumers and nodes. */
   private static final String ROUTINE =
       "Produce AddPartitionsToTxn AddOffsetsToTxn TxnOffsetCommit EndTxn JoinGroup"
           + " SyncGroup Heartbeat LeaveGroup ConsumerGroupHeartbeat GetTelemetrySubscriptions"
           + " PushTelemetry Envelope BrokerRegistration BrokerHeartbeat ControllerRegistration"
+          + " StreamsGroupTopologyDescriptionUpdate ShareGroupHeartbeat ShareFetch"
+          + " ShareAcknowledge .*ShareGroupState ReadShareGroupStateSummary"
           + " AlterPartition AllocateProducerIds AssignReplicasToDirs";
 
   /** Each of these has a test below. */

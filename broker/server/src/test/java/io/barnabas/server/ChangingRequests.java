@@ -16,6 +16,9 @@ import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.Re
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDir;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialDeletion;
 import org.apache.kafka.common.message.CreateAclsRequestData;
@@ -30,6 +33,8 @@ import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData.DeleteShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
@@ -39,6 +44,7 @@ import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
 import org.apache.kafka.common.message.RenewDelegationTokenRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
+import org.apache.kafka.common.message.UnregisterControllerRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -53,6 +59,17 @@ final class ChangingRequests {
   private static final byte TOPIC = ConfigResource.Type.TOPIC.id();
 
   private ChangingRequests() {}
+
+  private static ApiMessage resetOfShareGroup() {
+    var request = new AlterShareGroupOffsetsRequestData().setGroupId("q");
+    request
+        .topics()
+        .add(
+            new AlterShareGroupOffsetsRequestTopic()
+                .setTopicName("t")
+                .setPartitions(List.of(new AlterShareGroupOffsetsRequestPartition())));
+    return request;
+  }
 
   static List<ApiMessage> all() {
     return Stream.of(ofData(), ofSettings(), ofUsers(), ofNodes(), ofTopics())
@@ -103,6 +120,10 @@ final class ChangingRequests {
     return List.of(
         new DeleteRecordsRequestData().setTopics(List.of(records)),
         offsets,
+        resetOfShareGroup(),
+        new DeleteShareGroupOffsetsRequestData()
+            .setGroupId("q")
+            .setTopics(List.of(new DeleteShareGroupOffsetsRequestTopic().setTopicName("t"))),
         new DeleteGroupsRequestData().setGroupsNames(List.of("g")),
         directories,
         new WriteTxnMarkersRequestData().setMarkers(List.of(marker)));
@@ -175,6 +196,7 @@ final class ChangingRequests {
     return List.of(
         features,
         new UnregisterBrokerRequestData().setBrokerId(9),
+        new UnregisterControllerRequestData().setControllerId(9),
         new AddRaftVoterRequestData().setVoterId(9),
         new RemoveRaftVoterRequestData().setVoterId(9));
   }

@@ -52,8 +52,10 @@ import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
+import org.apache.kafka.common.message.UnregisterControllerRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -266,6 +268,8 @@ final class AclProbes {
     add(
         ApiKeys.STREAMS_GROUP_DESCRIBE,
         new StreamsGroupDescribeRequestData().setGroupIds(List.of(GROUP)));
+    var update = new StreamsGroupTopologyDescriptionUpdateRequestData().setGroupId(GROUP);
+    add(ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE, update.setMemberId("x"));
   }
 
   private OffsetFetchRequestData fetchOffsets(boolean ofTopic) {
@@ -421,6 +425,8 @@ final class AclProbes {
         new ListPartitionReassignmentsRequestData().setTopics(null));
     add(ApiKeys.UPDATE_FEATURES, new UpdateFeaturesRequestData().setValidateOnly(true));
     add(ApiKeys.UNREGISTER_BROKER, new UnregisterBrokerRequestData().setBrokerId(NOWHERE));
+    var unregister = new UnregisterControllerRequestData().setControllerId(NOWHERE);
+    add(ApiKeys.UNREGISTER_CONTROLLER, unregister);
     add(
         ApiKeys.DESCRIBE_QUORUM,
         new DescribeQuorumRequestData()

@@ -15,6 +15,7 @@ import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.DescribeStreamsGroupsOptions;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
 import org.apache.kafka.clients.admin.StreamsGroupDescription;
@@ -36,6 +37,11 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Subtopol
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskIds;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TopicInfo;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData.TopologyDescriptionGlobalStore;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData.TopologyDescriptionNode;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData.TopologyDescriptionSubtopology;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
@@ -184,6 +190,82 @@ class StreamsGroupsTest {
             StreamsGroupDescribeResponseData.class)
         .groups()
         .getFirst();
+  }
+
+  private static TopologyDescriptionNode node(String name, int type, String... successors) {
+    return new TopologyDescriptionNode()
+        .setName(name)
+        .setNodeType((byte) type)
+        .setSuccessors(List.of(successors));
+  }
+
+  private StreamsGroupTopologyDescriptionUpdateRequestData description() {
+    var request =
+        new StreamsGroupTopologyDescriptionUpdateRequestData().setGroupId(group).setMemberId("a");
+    var nodes =
+        List.of(
+            node("read", 1, "count").setSourceTopics(List.of(input.name())),
+            node("count", 2, "write").setStores(List.of("counts")),
+            node("write", 3).setSinkTopic("out"));
+    var global =
+        new TopologyDescriptionGlobalStore()
+            .setSource(node("table", 1, "fill").setSourceTopics(List.of("rates")))
+            .setProcessor(node("fill", 2).setStores(List.of("rates")));
+    request
+        .topologyDescription()
+        .setSubtopologies(
+            List.of(new TopologyDescriptionSubtopology().setSubtopologyId("0").setNodes(nodes)))
+        .setGlobalStores(List.of(global));
+    return request;
+  }
+
+  private Errors update(StreamsGroupTopologyDescriptionUpdateRequestData request)
+      throws IOException {
+    return Errors.forCode(
+        client
+            .call(
+                ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
+                0,
+                request,
+                StreamsGroupTopologyDescriptionUpdateResponseData.class)
+            .errorCode());
+  }
+
+  @Test
+  void aMemberIsAskedForItsTopologyDescriptionAndAnAdminReadsIt() throws Exception {
+    var joined = send(join("a", reader()), 1);
+    assertThat(joined.topologyDescriptionRequired()).isTrue();
+    assertThat(update(description())).isEqualTo(Errors.NONE);
+    assertThat(send(heartbeat("a", joined.memberEpoch()), 1).topologyDescriptionRequired())
+        .isFalse();
+    assertThat(describe(1).topologyDescription())
+        .hasToString(description().topologyDescription().toString());
+    try (Admin admin = subject.admin()) {
+      var options = new DescribeStreamsGroupsOptions().includeTopologyDescription(true);
+      assertThat(admin.describeStreamsGroups(List.of(group), options).all().get())
+          .hasEntrySatisfying(group, it -> assertThat(it.topologyDescription()).isPresent());
+    }
+  }
+
+  @Test
+  void wrongTopologyDescriptionsAreRefused() throws Exception {
+    assertThat(update(description())).isEqualTo(Errors.GROUP_ID_NOT_FOUND);
+    assertThat(errorOf(join("a", reader()))).isEqualTo(Errors.NONE);
+    assertThat(update(description().setMemberId("b"))).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+    var unknownType = description();
+    unknownType.topologyDescription().subtopologies().getFirst().setNodes(List.of(node("x", 4)));
+    var sinkAsSource = description();
+    sinkAsSource.topologyDescription().globalStores().getFirst().setSource(node("x", 3));
+    for (var wrong :
+        List.of(
+            description().setGroupId(""),
+            description().setMemberId(""),
+            description().setTopologyEpoch(1),
+            unknownType,
+            sinkAsSource)) {
+      assertThat(update(wrong)).as(wrong.toString()).isEqualTo(Errors.INVALID_REQUEST);
+    }
+    assertThat(describe(1).topologyDescription()).isNull();
   }
 
   @ParameterizedTest

@@ -12,12 +12,14 @@ import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
 import org.apache.kafka.common.message.RemoveRaftVoterResponseData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerResponseData;
+import org.apache.kafka.common.message.UnregisterControllerRequestData;
+import org.apache.kafka.common.message.UnregisterControllerResponseData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Lists changes of voters, brokers and feature levels for the audit. */
+/** Lists changes of voters, brokers, controllers and feature levels for the audit. */
 final class QuorumChanges implements Auditor {
   @Override
   public boolean covers(ApiMessage request, Call call) {
@@ -42,6 +44,12 @@ final class QuorumChanges implements Auditor {
               new Change(
                   Deed.REMOVE,
                   "broker " + ((UnregisterBrokerRequestData) request).brokerId(),
+                  it.errorCode()));
+      case UnregisterControllerResponseData it ->
+          Stream.of(
+              new Change(
+                  Deed.REMOVE,
+                  "controller " + ((UnregisterControllerRequestData) request).controllerId(),
                   it.errorCode()));
       case AddRaftVoterResponseData it ->
           Stream.of(

@@ -55,6 +55,7 @@ public record QuorumFeature(
                 Route.forwarded(new AddRaftVoterHandler(world, controller)).audited(auditor),
                 Route.forwarded(new RemoveRaftVoterHandler(world, controller)).audited(auditor),
                 Route.forwarded(new UnregisterBrokerHandler(controller)).audited(auditor),
+                Route.forwarded(new UnregisterControllerHandler(controller)).audited(auditor),
                 Route.forwarded(new UpdateFeaturesHandler(world, controller, settings.nodeId()))
                     .audited(auditor)));
     if (members.isPresent()) {

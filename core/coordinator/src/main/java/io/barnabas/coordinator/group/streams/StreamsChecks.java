@@ -19,7 +19,7 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskIds;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.jspecify.annotations.Nullable;
 
-/** Checks heartbeats of streams groups. Each refusal is an exception with the client's code. */
+/** Checks requests of streams groups. Each refusal is an exception with the client's code. */
 public final class StreamsChecks {
   /** A topology's record must leave room in its batch. */
   static final int MAX_JOIN_BYTES = 400 * 1024;
@@ -57,8 +57,7 @@ public final class StreamsChecks {
 
   /** Refuses a request that is wrong whatever the group's state. */
   public static void check(StreamsGroupHeartbeatRequestData request) {
-    require(!request.memberId().isBlank(), "The member id must not be empty.");
-    require(!request.groupId().isBlank(), "The group id must not be empty.");
+    checkIds(request.groupId(), request.memberId());
     require(!isBlank(request.instanceId()), "The instance id must not be empty.");
     require(!isBlank(request.rackId()), "The rack id must not be empty.");
     int epoch = request.memberEpoch();
@@ -83,10 +82,7 @@ public final class StreamsChecks {
 
   /** Refuses a request with more than a group can keep. */
   public static void checkSize(StreamsGroupHeartbeatRequestData request) {
-    require(
-        texts(request).allMatch(text -> text.length() <= MAX_ID_CHARACTERS),
-        "The ids of a streams group and its members may have %s characters at most."
-            .formatted(MAX_ID_CHARACTERS));
+    checkLengths(texts(request));
     require(
         request.clientTags() == null || request.clientTags().size() <= MAX_TAGS,
         "A member may have %s client tags at most.".formatted(MAX_TAGS));
@@ -95,11 +91,23 @@ public final class StreamsChecks {
         "A topology and a member's tags may have %s bytes at most.".formatted(MAX_JOIN_BYTES));
   }
 
+  static void checkIds(String group, String member) {
+    require(!member.isBlank(), "The member id must not be empty.");
+    require(!group.isBlank(), "The group id must not be empty.");
+  }
+
+  static void checkLengths(Stream<String> ids) {
+    require(
+        ids.allMatch(text -> text.length() <= MAX_ID_CHARACTERS),
+        "The ids of a streams group and its members may have %s characters at most."
+            .formatted(MAX_ID_CHARACTERS));
+  }
+
   private static boolean isBlank(@Nullable String text) {
     return text != null && text.isBlank();
   }
 
-  private static void require(boolean holds, String sentence) {
+  static void require(boolean holds, String sentence) {
     if (!holds) {
       throw new InvalidRequestException(sentence);
     }

@@ -7,6 +7,7 @@ import static io.barnabas.coordinator.group.state.GroupBytes.ofText;
 import static io.barnabas.coordinator.group.state.GroupBytes.ofTexts;
 import static io.barnabas.world.HeapShare.bytesOf;
 
+import io.barnabas.coordinator.Bytes;
 import io.barnabas.coordinator.CoordinatorRecord;
 import io.barnabas.coordinator.group.epoch.EpochGroup;
 import io.barnabas.coordinator.group.epoch.EpochMember;
@@ -45,8 +46,21 @@ public record StreamsGroup(
   /** A parsed topology with short names takes so many times the size of its record. */
   private static final int TOPOLOGY_FACTOR = 32;
 
-  /** The group's topology, and the size of its record. */
-  record Application(Topology topology, int bytes) {}
+  /**
+   * The group's topology.
+   *
+   * @param serialized the value of its record, without the description
+   * @param description see {@link TopologyDescriptions}
+   */
+  record Application(Topology topology, Bytes serialized, Optional<Bytes> description) {
+    Application with(Bytes newDescription) {
+      return new Application(topology, serialized, Optional.of(newDescription));
+    }
+
+    long heapBytes() {
+      return (TOPOLOGY_FACTOR + 1L) * serialized.size() + description.map(Bytes::size).orElse(0);
+    }
+  }
 
   /**
    * The tasks of the group's epoch.
@@ -116,7 +130,7 @@ public record StreamsGroup(
   @Override
   public long heapBytes() {
     long bytes = ofTargets(core.targets().values());
-    bytes += application.map(known -> (long) known.bytes() * TOPOLOGY_FACTOR).orElse(0L);
+    bytes += application.map(Application::heapBytes).orElse(0L);
     for (StreamsMember member : members().values()) {
       StreamsMember.Metadata sent = member.metadata();
       bytes += ofOwner(member.id()) + ofText(sent.instanceId()) + bytesOf(sent.client().id());

@@ -1,6 +1,6 @@
 package io.barnabas.coordinator.group.streams;
 
-import io.barnabas.coordinator.CoordinatorRecord;
+import io.barnabas.coordinator.Bytes;
 import io.barnabas.coordinator.group.epoch.EpochMember;
 import io.barnabas.coordinator.group.state.GroupCommand;
 import io.barnabas.coordinator.group.state.GroupStep;
@@ -92,11 +92,10 @@ public final class StreamsHeartbeats {
     if (!running.equals(Optional.of(sent))) {
       if (running.isEmpty() || before.isStopped()) {
         group = members.removeAll(step, group);
-        CoordinatorRecord record =
-            StreamsRecords.topology(group.id(), command.request().topology());
-        int bytes = record.value().orElseThrow().size();
-        group = group.running(Optional.of(new StreamsGroup.Application(sent, bytes)));
-        step.write(group, record);
+        Bytes serialized = StreamsRecords.serialize(command.request().topology());
+        var application = new StreamsGroup.Application(sent, serialized, Optional.empty());
+        group = group.running(Optional.of(application));
+        step.write(group, StreamsRecords.topology(group.id(), serialized, Optional.empty()));
       } else if (sent.epoch() >= running.get().epoch()) {
         throw new InvalidRequestException(
             "The group runs another topology: stop all its members before you start this one.");

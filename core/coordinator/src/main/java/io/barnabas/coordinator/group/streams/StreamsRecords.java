@@ -19,6 +19,7 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * Streams groups as records, in Kafka's formats StreamsGroupMetadata, StreamsGroupTopology,
@@ -29,6 +30,7 @@ final class StreamsRecords extends EpochRecords<StreamsGroup, StreamsMember, Tas
   private static final KeyTypes KEYS = new KeyTypes(17, 19, 20, 21, 22, 23);
   private static final int PRESENT = 1;
   private static final int ABSENT = -1;
+  private static final int DESCRIPTION_TAG = 10_000;
 
   static final StreamsRecords FORMAT = new StreamsRecords();
 
@@ -151,8 +153,19 @@ final class StreamsRecords extends EpochRecords<StreamsGroup, StreamsMember, Tas
     return tasks;
   }
 
-  static CoordinatorRecord topology(String group, StreamsGroupHeartbeatRequestData.Topology sent) {
-    Bytes value = Bytes.of(MessageUtil.toVersionPrefixedBytes(VERSION, sent));
+  /** The copy has none of the sender's tagged fields, so none can pass for a description. */
+  static Bytes serialize(StreamsGroupHeartbeatRequestData.Topology sent) {
+    return Bytes.of(MessageUtil.toVersionPrefixedBytes(VERSION, sent.duplicate()));
+  }
+
+  static CoordinatorRecord topology(String group, Bytes serialized, Optional<Bytes> description) {
+    Bytes value = serialized;
+    if (description.isPresent()) {
+      var sent = parse(ByteBuffer.wrap(value.array()).position(Short.BYTES));
+      sent.unknownTaggedFields()
+          .add(new RawTaggedField(DESCRIPTION_TAG, description.get().array()));
+      value = Bytes.of(MessageUtil.toVersionPrefixedBytes(VERSION, sent));
+    }
     return new CoordinatorRecord(key(KEYS.own(), group), Optional.of(value));
   }
 
@@ -167,13 +180,22 @@ final class StreamsRecords extends EpochRecords<StreamsGroup, StreamsMember, Tas
    * groups of the partition. The group's members join again, and hear the reason then.
    */
   private static Optional<StreamsGroup.Application> application(ByteBuffer value) {
-    var sent =
-        new StreamsGroupHeartbeatRequestData.Topology(new ByteBufferAccessor(value), VERSION);
+    var sent = parse(value);
+    Optional<Bytes> description =
+        sent.unknownTaggedFields().stream()
+            .filter(field -> field.tag() == DESCRIPTION_TAG)
+            .map(field -> Bytes.of(field.data()))
+            .findFirst();
     try {
-      return Optional.of(new StreamsGroup.Application(Topology.of(sent), value.limit()));
+      return Optional.of(
+          new StreamsGroup.Application(Topology.of(sent), serialize(sent), description));
     } catch (ApiException e) {
       return Optional.empty();
     }
+  }
+
+  private static StreamsGroupHeartbeatRequestData.Topology parse(ByteBuffer fields) {
+    return new StreamsGroupHeartbeatRequestData.Topology(new ByteBufferAccessor(fields), VERSION);
   }
 
   List<CoordinatorRecord> tombstones(StreamsGroup group) {

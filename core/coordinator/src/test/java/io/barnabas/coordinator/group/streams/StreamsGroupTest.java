@@ -8,6 +8,7 @@ import static io.barnabas.coordinator.group.streams.StreamsRequests.tasks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.coordinator.Bytes;
 import io.barnabas.coordinator.group.MachineDriver;
 import io.barnabas.coordinator.group.Topics;
 import io.barnabas.coordinator.group.state.GroupCommand;
@@ -33,6 +34,8 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.KeyValue
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Subtopology;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -98,6 +101,28 @@ class StreamsGroupTest {
             driver.ask(new GroupCommand.Commit(request, 9, Optional.empty())),
             OffsetCommitResponseData.class);
     return Errors.forCode(answer.topics().getFirst().partitions().getFirst().errorCode());
+  }
+
+  @Test
+  void aDescriptionLastsAsLongAsItsTopology() {
+    var _ = start(join("a", READER));
+    long bytesBefore = group().heapBytes();
+    Bytes description = Bytes.of(new byte[100]);
+    for (Bytes each : List.of(Bytes.of(new byte[7]), description)) {
+      long waiter = driver.ask(new GroupCommand.UpdateTopologyDescription(GROUP, "a", 0, each));
+      assertThat(driver.answered(waiter, ApiError.class)).isEqualTo(ApiError.NONE);
+    }
+    assertThat(group().heapBytes()).isEqualTo(bytesBefore + 100);
+    send(heartbeat("a", -1));
+    driver.failOver();
+    assertThat(TopologyDescriptions.stored(driver.state(), GROUP)).contains(description);
+
+    // A client's own tagged field is not a description.
+    StreamsGroupHeartbeatRequestData other = join("b", reading("1", "in"));
+    other.topology().unknownTaggedFields().add(new RawTaggedField(10_000, new byte[1]));
+    send(other);
+    driver.failOver();
+    assertThat(TopologyDescriptions.stored(driver.state(), GROUP)).isEmpty();
   }
 
   @Test
@@ -259,7 +284,11 @@ class StreamsGroupTest {
   @Test
   void membersOfATopologyThatCannotRunHereAreRemoved() {
     int epoch = start(join("a", READER));
-    driver.store(StreamsRecords.topology(GROUP, StreamsRequests.topology(READER, READER)));
+    driver.store(
+        StreamsRecords.topology(
+            GROUP,
+            StreamsRecords.serialize(StreamsRequests.topology(READER, READER)),
+            Optional.empty()));
     driver.failOver();
     assertThat(errorOf(heartbeat("a", epoch))).isEqualTo(Errors.FENCED_MEMBER_EPOCH);
     driver.advance(SESSION_MS + DELAY_MS);
