@@ -96,6 +96,14 @@ groups:
         annotations:
           summary: The group {{ $labels.consumergroup | printf "%q" }} has a lag of {{ $value }} records in {{ $labels.topic }}, and the lag is growing.
           do: Run 'barnabas groups describe GROUP' for this group. Add members, or find out why they are slow.
+      - alert: BarnabasDeadLettersNotWritten
+        expr: |
+          sum by (group, topic) (barnabas_queue_pending_dead_letters{job="barnabas"} and barnabas_queue_writes_failing == 1) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The share group {{ $labels.group | printf "%q" }} cannot write {{ $value }} dead letters of {{ $labels.topic }}.
+          do: Run 'barnabas explain group GROUP', which gives the reason. Repair it before the topic's retention deletes the records.
       - alert: BarnabasManyOpenFiles
         expr: process_open_fds{job="barnabas"} / process_max_fds > 0.8
         for: 5m

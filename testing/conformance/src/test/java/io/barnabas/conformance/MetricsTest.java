@@ -13,12 +13,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -31,6 +34,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 
@@ -72,6 +76,8 @@ class MetricsTest {
           Map.entry(
               "server:type=KafkaRequestHandlerPool,name=RequestHandlerAvgIdlePercent", "percent"),
           Map.entry("server:type=KafkaServer,name=BrokerState", "Byte"),
+          Map.entry("server:type=ShareSessionCache,name=SharePartitionsCount", "Long"),
+          Map.entry("server:type=ShareSessionCache,name=ShareSessionsCount", "Integer"),
           Map.entry(REPLICAS + ",name=AtMinIsrPartitionCount", "Integer"),
           Map.entry(REPLICAS + ",name=IsrExpandsPerSec", "expands"),
           Map.entry(REPLICAS + ",name=IsrShrinksPerSec", "shrinks"),
@@ -197,6 +203,63 @@ class MetricsTest {
       assertThat(beans.count("controller:type=ControllerStats", "UncleanLeaderElectionsPerSec"))
           .isZero();
     }
+  }
+
+  @Test
+  void acknowledgementsOfAShareGroupAreCountedByType() throws Exception {
+    Topic topic = subject.newTopic(1, Map.of());
+    subject.append(topic, "ACCEPT", "ACCEPT", "REJECT");
+    String group = "workers-" + topic.name();
+    try (Admin admin = subject.admin()) {
+      var earliest =
+          new AlterConfigOp(new ConfigEntry("share.auto.offset.reset", "earliest"), OpType.SET);
+      admin
+          .incrementalAlterConfigs(
+              Map.of(new ConfigResource(ConfigResource.Type.GROUP, group), List.of(earliest)))
+          .all()
+          .get();
+    }
+    Map<String, Object> config =
+        Map.of(
+            "bootstrap.servers",
+            subject.broker().bootstrapServers(),
+            "group.id",
+            group,
+            "share.acknowledgement.mode",
+            "explicit");
+    try (BrokerBeans beans = BrokerBeans.of(subject.broker());
+        var worker =
+            new KafkaShareConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+      List<Long> before = acknowledgements(beans);
+      worker.subscribe(List.of(topic.name()));
+      var records = worker.poll(Duration.ofMinutes(3));
+      assertThat(records.count()).isEqualTo(3);
+      if (subject.isBarnabas()) {
+        String labels =
+            "{group=\"%s\",topic=\"%s\",partition=\"0\"}".formatted(group, topic.name());
+        assertThat(page("/metrics").lines())
+            .contains(
+                "barnabas_queue_lag" + labels + " 3",
+                "kafka_server_sharepartitionmetrics_inflightmessagecount" + labels + " 3",
+                "kafka_consumergroup_members{consumergroup=\"%s\"} 1".formatted(group))
+            .anyMatch(line -> line.matches(".*_share_group_count.state=.Stable.. [1-9].*"));
+      }
+      records.forEach(each -> worker.acknowledge(each, AcknowledgeType.valueOf(each.value())));
+      assertThat(worker.commitSync().values()).containsOnly(Optional.empty());
+      assertThat(growth(before, acknowledgements(beans))).containsExactly(2L, 0L, 1L, 0L);
+      assertThat(beans.value("server:type=ShareSessionCache", "ShareSessionsCount")).isPositive();
+    }
+  }
+
+  private static List<Long> acknowledgements(BrokerBeans beans) throws Exception {
+    List<Long> counts = new ArrayList<>();
+    for (String type : List.of("Accept", "Release", "Reject", "Renew")) {
+      String name = "RecordAcknowledgementsPerSec,ackType=" + type;
+      assertThat(beans.offer("server:type=ShareGroupMetrics,name=" + name))
+          .isEqualTo(offer("records"));
+      counts.add(beans.count("server:type=ShareGroupMetrics", name));
+    }
+    return counts;
   }
 
   /** Kafka needs other programs for such a page. */

@@ -9,12 +9,14 @@ public sealed interface BeanKind {
   enum Gauge implements BeanKind {
     BYTE,
     INTEGER,
+    LONG,
     DOUBLE;
 
     public Number of(double value) {
       return switch (this) {
         case BYTE -> (byte) value;
         case INTEGER -> (int) value;
+        case LONG -> (long) value;
         case DOUBLE -> value;
       };
     }

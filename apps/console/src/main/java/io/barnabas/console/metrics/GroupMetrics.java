@@ -40,6 +40,7 @@ final class GroupMetrics {
 
   private static final List<String> CLASSIC_STATES =
       List.of("Stable", "PreparingRebalance", "CompletingRebalance", "Empty", "Dead");
+  private static final List<String> SHARE_STATES = List.of("Stable", "Empty", "Dead");
 
   private final NodeParts parts;
   private final ClusterImage image;
@@ -52,6 +53,7 @@ final class GroupMetrics {
   private final Set<TopicIdPartition> elsewhere = new HashSet<>();
 
   private final Map<String, Integer> classicByState = new HashMap<>();
+  private final Map<String, Integer> shareByState = new HashMap<>();
   private int classicGroups;
 
   private GroupMetrics(NodeParts parts) {
@@ -83,21 +85,27 @@ final class GroupMetrics {
   }
 
   /** A long id is truncated, and gets a hash, because two samples must not have the same labels. */
-  private static Labels labels(String id) {
+  static String shortened(String id) {
     if (id.length() <= MAX_ID_CHARACTERS) {
-      return Labels.of("consumergroup", id);
+      return id;
     }
-    UUID hash = UUID.nameUUIDFromBytes(id.getBytes(UTF_8));
-    return Labels.of("consumergroup", id.substring(0, MAX_ID_CHARACTERS) + "..." + hash);
+    return id.substring(0, MAX_ID_CHARACTERS) + "..." + UUID.nameUUIDFromBytes(id.getBytes(UTF_8));
+  }
+
+  private static Labels labels(String id) {
+    return Labels.of("consumergroup", shortened(id));
   }
 
   private void writeMembers(MetricText text) throws IOException {
     text.begin("kafka_consumergroup_members", MetricType.GAUGE, "Members of a group.");
     for (GroupsState state : states) {
       for (ListedGroup group : groups(state)) {
-        if (GroupType.parse(group.groupType()) == GroupType.CLASSIC) {
+        GroupType type = GroupType.parse(group.groupType());
+        if (type == GroupType.CLASSIC) {
           classicByState.merge(group.groupState(), 1, Integer::sum);
           classicGroups++;
+        } else if (type == GroupType.SHARE) {
+          shareByState.merge(group.groupState(), 1, Integer::sum);
         }
         text.sample(labels(group.groupId()), GroupReads.memberCount(state, group.groupId()));
       }
@@ -190,6 +198,13 @@ final class GroupMetrics {
           MetricType.GAUGE,
           "Groups of the classic protocol in the state " + state + ".",
           classicByState.getOrDefault(state, 0));
+    }
+    text.begin(
+        "kafka_server_group_coordinator_metrics_share_group_count",
+        MetricType.GAUGE,
+        "Share groups that this node coordinates.");
+    for (String state : SHARE_STATES) {
+      text.sample(Labels.of("state", state), shareByState.getOrDefault(state, 0));
     }
   }
 }

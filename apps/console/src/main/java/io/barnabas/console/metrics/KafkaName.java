@@ -8,10 +8,19 @@ import java.util.Locale;
  * @param domain such as {@code server}
  * @param type such as {@code ReplicaManager}
  * @param name such as {@code IsrShrinksPerSec}
+ * @param tags the rest of the MBean's name, such as {@code ,ackType=Accept}; usually empty
  */
-public record KafkaName(String domain, String type, String name) {
+public record KafkaName(String domain, String type, String name, String tags) {
   private static final String COUNTER = "PerSec";
   private static final String SHARE = "Percent";
+
+  public KafkaName(String domain, String type, String name) {
+    this(domain, type, name, "");
+  }
+
+  KafkaName tagged(String key, String value) {
+    return new KafkaName(domain, type, name, tags + "," + key + "=" + value);
+  }
 
   /** Whether the metric only grows. */
   public boolean isCounter() {
@@ -37,6 +46,6 @@ public record KafkaName(String domain, String type, String name) {
   }
 
   public String ofBean() {
-    return "kafka.%s:type=%s,name=%s".formatted(domain, type, name);
+    return "kafka.%s:type=%s,name=%s%s".formatted(domain, type, name, tags);
   }
 }

@@ -90,6 +90,7 @@ public final class Metrics {
     }
     BalancerMetrics.write(parts, settings.nodeId(), world.clock().wallTimeMillis(), text);
     GroupMetrics.write(parts, text);
+    QueueMetrics.write(parts.queues(), text);
     partitions.write(text);
   }
 

@@ -30,6 +30,7 @@ public final class NodeMetrics {
     metrics.traffic();
     metrics.replicas(() -> ReplicaCounts.of(parts.replicas().all()));
     metrics.cluster(() -> ClusterCounts.of(parts.controller()));
+    metrics.all.addAll(QueueMetrics.beans(parts.queues()));
     return List.copyOf(metrics.all);
   }
 

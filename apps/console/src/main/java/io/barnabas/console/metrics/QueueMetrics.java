@@ -1,0 +1,169 @@
+package io.barnabas.console.metrics;
+
+import io.barnabas.reports.queues.QueuePartition;
+import io.barnabas.reports.queues.QueueStats;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/** The metrics of share sessions, and of the share partitions that this node has loaded. */
+final class QueueMetrics {
+  /** Clients choose the number of groups, so only so many share partitions have samples. */
+  static final int MAX_PARTITIONS = 5_000;
+
+  private static final String OWN = "barnabas_queue_";
+  private static final String OF_PARTITION = "kafka_server_sharepartitionmetrics_";
+  private static final KafkaName ACKNOWLEDGEMENTS =
+      new KafkaName("server", "ShareGroupMetrics", "RecordAcknowledgementsPerSec");
+  private static final String ACKNOWLEDGED = "Records that members of share groups acknowledged.";
+
+  /** In the order of their numbers, which begin at 1. */
+  private static final List<String> ACK_TYPES = List.of("Accept", "Release", "Reject", "Renew");
+
+  /** An alert must see the failing ones. The others keep their places from scrape to scrape. */
+  private static final Comparator<QueuePartition> FAILING_FIRST =
+      Comparator.comparing((QueuePartition it) -> it.problem().isEmpty())
+          .thenComparing(QueuePartition::group)
+          .thenComparing(QueuePartition::topic)
+          .thenComparingInt(QueuePartition::partition);
+
+  private record Column(
+      String name, MetricType type, String meaning, ToLongFunction<QueuePartition> value) {}
+
+  private static final List<Column> COLUMNS =
+      List.of(
+          new Column(
+              OWN + "lag",
+              MetricType.GAUGE,
+              "Records that a share group has not finished.",
+              it -> it.waiting() + it.inFlight() + it.pendingDeadLetters()),
+          new Column(
+              OF_PARTITION + "inflightmessagecount",
+              MetricType.GAUGE,
+              "Records that members hold.",
+              QueuePartition::inFlight),
+          new Column(
+              OF_PARTITION + "redeliverydelayedrecordcount",
+              MetricType.GAUGE,
+              "Records that wait out a back-off.",
+              QueuePartition::backingOff),
+          new Column(
+              OWN + "redeliveries_total",
+              MetricType.COUNTER,
+              "Deliveries after a record's first.",
+              QueuePartition::redelivered),
+          new Column(
+              "kafka_server_sharegroupmetrics_deadletterqueuerecordcount_count",
+              MetricType.COUNTER,
+              "Dead letters that were written.",
+              QueuePartition::deadLetters),
+          new Column(
+              OWN + "pending_dead_letters",
+              MetricType.GAUGE,
+              "Records whose dead letter is not written yet.",
+              QueuePartition::pendingDeadLetters),
+          new Column(
+              OWN + "discarded_total",
+              MetricType.COUNTER,
+              "Records that were archived without a dead letter.",
+              QueuePartition::discarded),
+          new Column(
+              OWN + "writes_failing",
+              MetricType.GAUGE,
+              "1 while dead letters or the share state cannot be written.",
+              it -> it.problem().isPresent() ? 1 : 0));
+
+  private QueueMetrics() {}
+
+  /** The metrics that have MBeans. */
+  static List<NodeMetric> beans(QueueStats stats) {
+    List<NodeMetric> all = new ArrayList<>(sessions(stats));
+    for (String type : ACK_TYPES) {
+      all.add(
+          NodeMetric.counter(
+              ACKNOWLEDGEMENTS.tagged("ackType", type),
+              "records",
+              ACKNOWLEDGED,
+              () -> (double) acknowledged(stats, type)));
+    }
+    return all;
+  }
+
+  private static List<NodeMetric> sessions(QueueStats stats) {
+    return List.of(
+        new NodeMetric(
+            new KafkaName("server", "ShareSessionCache", "ShareSessionsCount"),
+            BeanKind.Gauge.INTEGER,
+            "Open share sessions.",
+            stats::sessions),
+        new NodeMetric(
+            new KafkaName("server", "ShareSessionCache", "SharePartitionsCount"),
+            BeanKind.Gauge.LONG,
+            "Partitions in all share sessions.",
+            stats::sessionPartitions));
+  }
+
+  private static long acknowledged(QueueStats stats, String type) {
+    return stats.acknowledged((byte) (ACK_TYPES.indexOf(type) + 1));
+  }
+
+  static void write(QueueStats stats, MetricText text) throws IOException {
+    for (NodeMetric each : sessions(stats)) {
+      text.single(
+          each.name().inPrometheus(), MetricType.GAUGE, each.meaning(), each.value().getAsDouble());
+    }
+    writeAcknowledgements(stats, ACKNOWLEDGEMENTS.inPrometheus(), "ackType", text);
+    writeAcknowledgements(stats, ACKNOWLEDGEMENTS.inMonitoringStacks(), "acktype", text);
+    var timeouts = new KafkaName("server", "SharePartitionMetrics", "AcquisitionLockTimeoutPerSec");
+    for (String name : List.of(timeouts.inPrometheus(), timeouts.inMonitoringStacks())) {
+      text.single(
+          name, MetricType.COUNTER, "Records whose lock expired.", (double) stats.lockTimeouts());
+    }
+    text.single(
+        "kafka_server_sharegroupmetrics_partitionloadtimems_count",
+        MetricType.COUNTER,
+        "Loads of share partitions.",
+        (double) stats.partitionLoads());
+    text.single(
+        OWN + "waiting_fetches",
+        MetricType.GAUGE,
+        "ShareFetch requests that wait for records.",
+        stats.waitingFetches());
+    text.single(
+        OWN + "heap_bytes",
+        MetricType.GAUGE,
+        "Estimated heap of share partitions and share sessions.",
+        (double) stats.heapBytes());
+    writePartitions(stats.partitions(), text);
+  }
+
+  private static void writeAcknowledgements(
+      QueueStats stats, String name, String label, MetricText text) throws IOException {
+    text.begin(name, MetricType.COUNTER, ACKNOWLEDGED);
+    for (String type : ACK_TYPES) {
+      text.sample(Labels.of(label, type), acknowledged(stats, type));
+    }
+  }
+
+  /** Labels can be long, so none are kept from one metric to the next. */
+  private static void writePartitions(List<QueuePartition> all, MetricText text)
+      throws IOException {
+    List<QueuePartition> shown = all.stream().sorted(FAILING_FIRST).limit(MAX_PARTITIONS).toList();
+    text.single(
+        OWN + "omitted_partitions",
+        MetricType.GAUGE,
+        "Loaded share partitions that have no samples.",
+        all.size() - shown.size());
+    for (Column column : COLUMNS) {
+      text.begin(column.name(), column.type(), column.meaning());
+      for (QueuePartition each : shown) {
+        Labels group = Labels.of("group", GroupMetrics.shortened(each.group()));
+        text.sample(
+            group.andTopic(each.topic()).andPartition(each.partition()),
+            column.value().applyAsLong(each));
+      }
+    }
+  }
+}
