@@ -48,13 +48,17 @@ abstract class ClusterRun {
 
   /** With settings that all nodes get beside the usual ones. */
   ClusterRun(long seed, Map<String, String> settings) {
+    this(seed, nodeCount(seed), settings);
+  }
+
+  ClusterRun(long seed, int nodeCount, Map<String, String> settings) {
     this.seed = seed;
     long diskBytes = hasJournals(seed) ? JOURNAL_DISK_BYTES : SMALL_DISK_BYTES;
     SimulationOptions options = seed % 2 == 0 ? QUICK : SLOW_FORCES;
     world = new SimulatedWorld(seed, options.withDiskBytes(diskBytes));
     Map<String, String> all = new HashMap<>(settings);
     all.putIfAbsent("num.replica.fetchers", isBusy(seed) ? "2" : "1");
-    nodes = new Nodes(world, nodeCount(seed), diskBytes, all, isBusy(seed) ? 1 : 0);
+    nodes = new Nodes(world, nodeCount, diskBytes, all, isBusy(seed) ? 1 : 0);
   }
 
   /** Whether nodes have two fetchers per leader, and let requests gather as if they lacked CPU. */

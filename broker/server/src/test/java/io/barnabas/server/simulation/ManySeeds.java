@@ -4,8 +4,8 @@ import io.barnabas.world.simulated.seeds.SeedRange;
 
 /**
  * Runs many seeds: {@code java ... ManySeeds first count}, of the whole cluster, or with {@code
- * groups} or {@code transactions} after that of these. Each seed of {@code transactions} also
- * compacts.
+ * groups}, {@code queues} or {@code transactions} after that of these. Each seed of {@code
+ * transactions} also compacts.
  */
 final class ManySeeds {
   private ManySeeds() {}
@@ -20,6 +20,11 @@ final class ManySeeds {
       case "transactions" -> {
         TransactionTotals totals = new TransactionTotals();
         seeds.run(seed -> totals.add(TransactionsRun.run(seed)), System.out);
+        System.out.println(totals);
+      }
+      case "queues" -> {
+        QueueTotals totals = new QueueTotals();
+        seeds.run(seed -> totals.add(QueuesRun.run(seed)), System.out);
         System.out.println(totals);
       }
       default -> seeds.run(WholeClusterRun::run, System.out);

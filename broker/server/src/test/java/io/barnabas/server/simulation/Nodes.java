@@ -7,7 +7,9 @@ import io.barnabas.quorum.simulated.SimulatedQuorum;
 import io.barnabas.quorum.simulated.SimulatedQuorumOptions;
 import io.barnabas.server.Node;
 import io.barnabas.server.NodeCatalog;
+import io.barnabas.server.NodeParts;
 import io.barnabas.server.NodeView;
+import io.barnabas.server.NodeWatch;
 import io.barnabas.server.QuorumFactory;
 import io.barnabas.server.simulation.causes.EventChecker;
 import io.barnabas.server.simulation.causes.InjectedFaults;
@@ -53,6 +55,7 @@ final class Nodes {
 
   /** From a start to an end. */
   private static final class Life {
+    final NodeWatch watch = new NodeWatch();
     @Nullable Node node;
     boolean ending;
   }
@@ -127,6 +130,10 @@ final class Nodes {
     faults.add(fault, nodes);
   }
 
+  boolean hasInjected(Fault fault) {
+    return faults.hitAny(fault);
+  }
+
   EventChecker events() {
     return events;
   }
@@ -191,7 +198,7 @@ final class Nodes {
                 CLUSTER);
     changeFilesIfDue(id, machine);
     try {
-      Node node = Node.start(machine, settings(id), quorums);
+      Node node = Node.start(machine, settings(id), quorums, life.watch);
       life.node = node;
       Optional<String> failure = node.awaitTermination();
       if (failure.isPresent()) {
@@ -402,6 +409,11 @@ final class Nodes {
     return life == null || life.ending || on(id).isCrashed()
         ? Optional.empty()
         : Optional.ofNullable(life.node);
+  }
+
+  /** What the console of a running node reads. */
+  NodeParts parts(int id) {
+    return Optional.ofNullable(lives.get(id)).flatMap(life -> life.watch.parts()).orElseThrow();
   }
 
   Optional<ClusterImage> image(int id) {

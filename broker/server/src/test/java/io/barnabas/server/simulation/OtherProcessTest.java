@@ -52,6 +52,7 @@ class OtherProcessTest {
       runs.add(seed + " " + WholeClusterRun.run(seed));
       runs.add(seed + " " + GroupsRun.run(seed));
       runs.add(seed + " " + TransactionsRun.run(seed));
+      runs.add(seed + " " + QueuesRun.run(seed));
     }
     return runs;
   }

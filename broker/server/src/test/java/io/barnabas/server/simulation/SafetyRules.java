@@ -97,6 +97,7 @@ final class SafetyRules {
             CauseMutations.all(WholeClusterRun.class),
             groups(),
             transactions(),
+            QueueRules.all(),
             CompactionRules.all())
         .flatMap(List::stream)
         .toList();

@@ -8,7 +8,8 @@
  * a decision and its news ({@code AimedFaults}). Groups have runs of their own on the same nodes
  * with the same faults: {@code GroupsSimulationTest}, {@code GroupsRun}, and {@code GroupHistory}.
  * So have transactions, with compaction: {@code TransactionsRun} and {@code TransactionHistory}.
- * Which rules all that guards is in {@code SafetyRules}.
+ * Queues have {@code QueuesRun} and {@code QueueHistory}. Which rules all that guards is in {@code
+ * SafetyRules}.
  */
 @NullMarked
 package io.barnabas.server.simulation;

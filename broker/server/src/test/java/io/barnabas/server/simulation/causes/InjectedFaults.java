@@ -43,7 +43,7 @@ public final class InjectedFaults {
     return Arrays.stream(anyOf).anyMatch(byNode.getOrDefault(node, Set.of())::contains);
   }
 
-  boolean hitAny(Fault... anyOf) {
+  public boolean hitAny(Fault... anyOf) {
     return byNode.keySet().stream().anyMatch(node -> hit(node, anyOf));
   }
 

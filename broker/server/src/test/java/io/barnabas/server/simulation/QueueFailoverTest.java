@@ -1,0 +1,204 @@
+package io.barnabas.server.simulation;
+
+import static io.barnabas.server.simulation.ShareSessionClient.ACCEPT;
+import static io.barnabas.server.simulation.ShareSessionClient.REJECT;
+import static io.barnabas.server.simulation.ShareSessionClient.RELEASE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.barnabas.reports.queues.QueueStats;
+import io.barnabas.server.simulation.QueueLogs.DeadLetter;
+import io.barnabas.server.simulation.QueueLogs.Position;
+import io.barnabas.server.simulation.QueueOperator.Progress;
+import io.barnabas.server.simulation.ShareSessionClient.Ack;
+import io.barnabas.server.simulation.ShareSessionClient.Acquired;
+import io.barnabas.server.simulation.ShareSessionClient.Reply;
+import io.barnabas.world.simulated.filesystem.CrashMode;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Test;
+
+/** Single changes of a queue's leader, step by step. */
+class QueueFailoverTest {
+  private static final List<Integer> PARTITION = List.of(0);
+  private static final int BACKOFF_MS = 10_000;
+
+  @Test
+  void aNewLeaderThatStartsInsideABatchDeliversEachUnfinishedOffsetOnce() {
+    new Script(0) {
+      @Override
+      void play() {
+        ShareSessionClient old = join("w1");
+        assertThat(offsets(take(old, 7))).containsExactly(0L, 1L, 2L, 3L, 4L, 5L, 6L);
+        confirm(old, ACCEPT, 0, 1, 2, 5);
+        confirm(old, RELEASE, 4);
+        failOver();
+
+        List<ShareSessionClient> sessions = List.of(join("w2"), join("w3"));
+        List<Acquired> taken = new ArrayList<>();
+        for (int i = 0; taken.size() < 6; i++) {
+          taken.addAll(take(sessions.get(i % 2), 2));
+        }
+        assertThat(offsets(taken)).containsExactly(3L, 4L, 6L, 7L, 8L, 9L);
+        assertThat(taken.get(1).deliveryCount()).isEqualTo(2);
+        assertThat(taken)
+            .allSatisfy(
+                each -> assertThat(each.value()).contains("job-" + each.position().offset()));
+        assertThat(sessions.getFirst().fetch(PARTITION, 10, 100, List.of()).acquired()).isEmpty();
+      }
+    }.carryOut();
+  }
+
+  @Test
+  void aMovedLeaderEndsWaitingFetchesAndLeavesTheSessions() {
+    new Script(0) {
+      @Override
+      void play() {
+        ShareSessionClient old = join("w1");
+        confirm(old, ACCEPT, offsets(take(old, 10)).stream().mapToLong(each -> each).toArray());
+        QueueStats stats = nodes().parts(old.node()).queues();
+        CompletableFuture<Reply> waiting = new CompletableFuture<>();
+        nodes()
+            .later(0, () -> waiting.complete(old.fetch(PARTITION, 10, 2 * RECOVERY_MS, List.of())));
+        await("the fetch waits", () -> stats.waitingFetches() == 1);
+        assertThat(stats.sessionPartitions()).isOne();
+
+        operator().moveLeader(JOBS, 0);
+        await("the fetch ends", waiting::isDone);
+
+        assertThat(waiting.join().fetchErrors()).containsEntry(0, Errors.NOT_LEADER_OR_FOLLOWER);
+        assertThat(stats.waitingFetches()).isZero();
+        assertThat(old.fetch(List.of(), 10, 0, List.of()).error()).isEqualTo(Errors.NONE);
+        assertThat(stats.sessionPartitions()).isZero();
+        await("the partition is unloaded", () -> stats.partitions().isEmpty());
+      }
+    }.carryOut();
+  }
+
+  @Test
+  void theNextLeaderWritesPendingDeadLettersWithTheirCause() {
+    new Script(0) {
+      @Override
+      void play() {
+        allowDeadLetters(false);
+        ShareSessionClient old = join("w1");
+        assertThat(offsets(take(old, 2))).containsExactly(0L, 1L);
+        confirm(old, REJECT, 0);
+        confirm(old, ACCEPT, 1);
+        assertThat(deadLetters()).isEmpty();
+        failOver();
+        allowDeadLetters(true);
+
+        assertThat(offsets(take(join("w2"), 1))).containsExactly(2L);
+        await(
+            "the record is archived",
+            () -> operator().progress(0).equals(Optional.of(new Progress(2, 8))));
+        assertThat(deadLetters())
+            .extracting(
+                DeadLetter::source, DeadLetter::value, DeadLetter::cause, DeadLetter::deliveryCount)
+            .containsExactly(tuple(new Position(0, 0), "job-0", "rejected", 1));
+      }
+    }.carryOut();
+  }
+
+  @Test
+  void aBackoffOutlastsItsLeaderAndHoldsUpNoOtherRecord() {
+    new Script(BACKOFF_MS) {
+      @Override
+      void play() {
+        ShareSessionClient old = join("w1");
+        assertThat(offsets(take(old, 10))).hasSize(10);
+        confirm(old, ACCEPT, 1, 2, 3, 4, 5, 6, 7, 8);
+        long releasedNanos = now();
+        confirm(old, RELEASE, 0);
+        failOver();
+
+        ShareSessionClient next = join("w2");
+        assertThat(offsets(take(next, 10))).containsExactly(9L);
+        confirm(next, ACCEPT, 9);
+        assertThat(take(next, 10))
+            .containsExactly(new Acquired(new Position(0, 0), 2, Optional.of("job-0")));
+        assertThat((now() - releasedNanos) / MILLISECOND_NANOS)
+            .as("simulated time, with a jitter of a fifth")
+            .isBetween(BACKOFF_MS * 4L / 5, BACKOFF_MS * 5L / 4);
+      }
+    }.carryOut();
+  }
+
+  private static List<Long> offsets(List<Acquired> records) {
+    return records.stream().map(each -> each.position().offset()).toList();
+  }
+
+  /** Three nodes, and a queue with one batch of ten records. */
+  private abstract static class Script extends QueueCluster {
+    private final int backoffMs;
+
+    Script(int backoffMs) {
+      super(0);
+      this.backoffMs = backoffMs;
+    }
+
+    abstract void play();
+
+    @Override
+    void runAll() {
+      start(QueueSettings.withBackoff(backoffMs));
+      QueueProducer producer = new QueueProducer(this, "producer");
+      await("the batch is written", () -> producer.write(0, 10, 0));
+      play();
+    }
+
+    @Override
+    String seenUntilThen() {
+      return "";
+    }
+
+    /** A new member's session with the leader, in the mode record_limit. */
+    ShareSessionClient join(String name) {
+      ShareMember member = new ShareMember(this, new Client(this, name));
+      await("the member has the partition", () -> member.poll().equals(PARTITION));
+      return new ShareSessionClient(jobs(), member, leader(JOBS, 0).orElseThrow(), true);
+    }
+
+    List<Acquired> take(ShareSessionClient session, int maxRecords) {
+      return awaitResult(
+          "records are delivered",
+          () ->
+              Optional.of(session.fetch(PARTITION, maxRecords, RECOVERY_MS, List.of()).acquired())
+                  .filter(records -> !records.isEmpty()));
+    }
+
+    void confirm(ShareSessionClient session, byte type, long... offsets) {
+      List<Ack> acks =
+          Arrays.stream(offsets)
+              .mapToObj(offset -> new Ack(new Position(0, offset), type))
+              .toList();
+      assertThat(session.acknowledge(acks).ackError(0)).isEqualTo(Errors.NONE);
+    }
+
+    /** The leader loses power, and comes back once it has a successor. */
+    void failOver() {
+      int old = leader(JOBS, 0).orElseThrow();
+      nodes().kill(old, CrashMode.LOSE_UNFORCED);
+      await("another node leads", () -> leader(JOBS, 0).filter(id -> id != old).isPresent());
+      nodes().start(old);
+    }
+
+    void allowDeadLetters(boolean allowed) {
+      operator()
+          .configure(
+              new ConfigResource(ConfigResource.Type.TOPIC, DEAD_LETTERS),
+              Map.of("errors.deadletterqueue.group.enable", "" + allowed));
+    }
+
+    List<DeadLetter> deadLetters() {
+      return QueueLogs.read(operator(), 1).deadLetters();
+    }
+  }
+}
