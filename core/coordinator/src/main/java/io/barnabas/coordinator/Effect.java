@@ -33,6 +33,18 @@ public sealed interface Effect<T> {
   record CancelTimer<T>(T timer) implements Effect<T> {}
 
   /**
+   * Begins to write the whole state again, with the records of this decision. For a topic that is
+   * not compacted.
+   */
+  record BeginCheckpoint<T>() implements Effect<T> {}
+
+  /**
+   * Deletes the records before the last {@link BeginCheckpoint}, once all decisions until now are
+   * replicated.
+   */
+  record EndCheckpoint<T>() implements Effect<T> {}
+
+  /**
    * Logs a line at INFO, once all decisions until now are replicated.
    *
    * @param source names the logger

@@ -102,7 +102,12 @@ public final class FieldWriter {
 
   /** Writes bytes that are encoded already as the only tagged field. */
   public FieldWriter onlyTagged(int tag, Bytes value) {
-    varint(1).varint(tag).varint(value.size());
+    return varint(1).tagged(tag, value);
+  }
+
+  /** Writes one of the tagged fields, after their number. */
+  public FieldWriter tagged(int tag, Bytes value) {
+    varint(tag).varint(value.size());
     out.writeBytes(value.array());
     return this;
   }

@@ -9,9 +9,8 @@ import java.util.Optional;
  * The features that this release knows, by Kafka's names, and at which levels.
  *
  * <p>A level is a promise: clients, tools and frameworks behave by the levels that the cluster
- * names. So {@code share.version} is not known here as long as share groups are not served. A
- * release that serves them names it here. New clusters begin with it, and others raise it by
- * UpdateFeatures once all their nodes run it.
+ * names. New clusters begin with the newest levels, and others raise them by UpdateFeatures once
+ * all their nodes support them.
  *
  * <p>{@code barnabas.version} says which releases' nodes may be in the cluster. Level 0 is that of
  * the first release, which does not name it; level 2 is that of this one. Metadata records, files
@@ -22,6 +21,9 @@ import java.util.Optional;
  * that know no other way, and all clients at level 0, keep their epoch. A cluster gets it together
  * with the level of {@code barnabas.version} that allows transactions. The same holds for {@code
  * streams.version} 1, that of the groups of Kafka Streams' own protocol (KIP-1071).
+ *
+ * <p>{@code share.version} 1 enables share groups (KIP-932), and 2 their dead letters (KIP-1191). A
+ * cluster gets it together with level 2 of {@code barnabas.version}.
  *
  * <p>{@code group.version} 1 is that of groups of the consumer protocol (KIP-848), which are
  * refused where it is 0. Each other known feature has one level, which cannot be lowered: nodes
@@ -39,6 +41,9 @@ public final class Features {
   /** The feature that says whether there are groups of Kafka Streams' own protocol. */
   public static final String STREAMS_VERSION = "streams.version";
 
+  /** The feature that says whether there are share groups, and dead letters. */
+  public static final String SHARE_VERSION = "share.version";
+
   /** The feature that says how clients end transactions. */
   public static final String TRANSACTION_VERSION = "transaction.version";
 
@@ -52,6 +57,7 @@ public final class Features {
           new FeatureRange("eligible.leader.replicas.version", (short) 1, (short) 1),
           new FeatureRange("kraft.version", (short) 1, (short) 1),
           new FeatureRange(GROUP_VERSION, (short) 0, (short) 1),
+          new FeatureRange(SHARE_VERSION, (short) 0, (short) 2),
           new FeatureRange(STREAMS_VERSION, (short) 0, (short) 1),
           new FeatureRange(TRANSACTION_VERSION, (short) 0, (short) 2));
 
@@ -81,6 +87,11 @@ public final class Features {
       }
     }
     return level;
+  }
+
+  /** The cluster's level of {@code share.version}. */
+  public static short shareVersion(ClusterImage image) {
+    return image.features().getOrDefault(SHARE_VERSION, (short) 0);
   }
 
   /** The level of this release. */

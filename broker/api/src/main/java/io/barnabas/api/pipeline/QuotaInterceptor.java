@@ -14,9 +14,14 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -91,6 +96,12 @@ public final class QuotaInterceptor<Q extends ApiMessage> extends Handler<Q> {
       case OffsetForLeaderEpochRequestData epochs -> epochs.replicaId() >= 0;
       case AddPartitionsToTxnRequestData partitions -> !partitions.transactions().isEmpty();
       case WriteTxnMarkersRequestData _ -> true;
+      case InitializeShareGroupStateRequestData _,
+          ReadShareGroupStateRequestData _,
+          WriteShareGroupStateRequestData _,
+          DeleteShareGroupStateRequestData _,
+          ReadShareGroupStateSummaryRequestData _ ->
+          true;
       default -> false;
     };
   }

@@ -76,7 +76,7 @@ public final class TopicCreator {
     }
     ClusterImage image = pipeline.image();
     Optional<InternalTopic> internal = pipeline.topic(name);
-    if (internal.isPresent() && internal.get().lacksCompaction().test(image)) {
+    if (internal.isPresent() && internal.get().isInTheWay().test(image)) {
       delete(image.topicByName(name).orElseThrow());
       return;
     }
@@ -108,7 +108,7 @@ public final class TopicCreator {
   /** The next request for the topic creates it as it is declared. */
   private void delete(TopicImage topic) {
     LOG.info(
-        "Topic {} is replaced: an earlier release created it without cleanup.policy=compact",
+        "Topic {} is replaced: an earlier release created it with settings that lose records",
         topic.name());
     DeleteTopicsRequestData request =
         new DeleteTopicsRequestData()

@@ -3,10 +3,12 @@ package io.barnabas.cluster.discovery;
 import io.barnabas.api.Handler;
 import io.barnabas.api.pipeline.TopicCreator;
 import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.coordinator.share.SharePartitionKey;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Features;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.ShareStateTopic;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.TransactionTopic;
 import io.barnabas.net.Access;
@@ -33,15 +35,15 @@ import org.apache.kafka.common.resource.ResourceType;
  *   <li>3: compact encoding
  *   <li>4: many keys in one request
  *   <li>5: TRANSACTION_ABORTABLE may be answered
- *   <li>6: asks for coordinators of share groups, too
+ *   <li>6: asks for coordinators of share partitions, too
  * </ul>
  *
- * There are no share groups yet. Clients that ask for their coordinators get UNSUPPORTED_VERSION,
- * which ends their search. So do producers with transactions while nodes of the first release may
- * be in the cluster.
+ * While the cluster may have nodes of a release without the requested kind of coordinator, clients
+ * get UNSUPPORTED_VERSION, which ends their search.
  */
 final class FindCoordinatorHandler extends Handler<FindCoordinatorRequestData> {
   private static final int FIRST_WITH_MANY = 4;
+  private static final int FIRST_WITH_SHARE = 6;
   private static final int NONE = -1;
 
   private final Supplier<ClusterImage> images;
@@ -109,7 +111,7 @@ final class FindCoordinatorHandler extends Handler<FindCoordinatorRequestData> {
                   .formatted(Features.RELEASE));
     }
     return keyType == CoordinatorType.SHARE.id()
-        ? Found.none(Errors.UNSUPPORTED_VERSION, "Share groups are not served yet")
+        ? findShare(image, key, call)
         : Found.none(Errors.INVALID_REQUEST, "There is no coordinator of type " + keyType);
   }
 
@@ -126,6 +128,23 @@ final class FindCoordinatorHandler extends Handler<FindCoordinatorRequestData> {
     }
     MetadataRecord.Endpoint where = view.brokers().get(partition.leader()).endpoint();
     return new Found(Errors.NONE, "", partition.leader(), where.host(), where.port());
+  }
+
+  private Found findShare(ClusterImage image, String key, Call call) {
+    Optional<SharePartitionKey> parsed = SharePartitionKey.parse(key);
+    if (call.version() < FIRST_WITH_SHARE || parsed.isEmpty()) {
+      return Found.none(
+          Errors.INVALID_REQUEST,
+          "A share coordinator needs version 6 and a key group:topicId:partition");
+    }
+    if (!ShareStateTopic.mayBeUsed(image)) {
+      return Found.none(
+          Errors.UNSUPPORTED_VERSION,
+          "Share groups begin when the upgrade is finished: the cluster is at %s %s"
+              .formatted(Features.RELEASE, Features.release(image)));
+    }
+    return find(
+        ShareStateTopic.NAME, ShareStateTopic.find(image), parsed.get().coordinatorKey(), call);
   }
 
   private static Errors forbidden(byte keyType, String key, Access access) {

@@ -22,6 +22,7 @@ final class ClusterOperations {
           ALTER_REPLICA_LOG_DIRS,
           UPDATE_FEATURES,
           UNREGISTER_BROKER,
+          UNREGISTER_CONTROLLER,
           ADD_RAFT_VOTER,
           REMOVE_RAFT_VOTER ->
           Optional.of(AclOperation.ALTER);
@@ -41,7 +42,12 @@ final class ClusterOperations {
           CONTROLLER_REGISTRATION,
           ALTER_PARTITION,
           ALLOCATE_PRODUCER_IDS,
-          ASSIGN_REPLICAS_TO_DIRS ->
+          ASSIGN_REPLICAS_TO_DIRS,
+          INITIALIZE_SHARE_GROUP_STATE,
+          READ_SHARE_GROUP_STATE,
+          WRITE_SHARE_GROUP_STATE,
+          DELETE_SHARE_GROUP_STATE,
+          READ_SHARE_GROUP_STATE_SUMMARY ->
           Optional.of(AclOperation.CLUSTER_ACTION);
       default -> Optional.empty();
     };

@@ -87,6 +87,12 @@ final class CommandProcessor<S, C, T> {
 
   private boolean ready;
 
+  /** The offset after the last record of a decision. */
+  private long decidedEnd;
+
+  /** No record of the newest checkpoint is below this offset. */
+  private long checkpointOffset;
+
   /** Since when the node stands aside. */
   private OptionalLong asideNanos = OptionalLong.empty();
 
@@ -101,6 +107,7 @@ final class CommandProcessor<S, C, T> {
     this.partition = partition;
     defects = new RareLog(world.clock(), DEFECT_LOG_NANOS, MAX_LOGGED_DEFECTS);
     loadedEnd = loaded.endOffset();
+    decidedEnd = loadedEnd;
     state = loaded.state();
     unreplicated = new UnreplicatedStates<>(state, tasks::accept);
     stateBytes = () -> machine.bytes(state);
@@ -370,8 +377,12 @@ final class CommandProcessor<S, C, T> {
       if (effect instanceof Effect.Log<T> log) {
         unreplicated.whenReplicated(
             () -> LoggerFactory.getLogger(log.source()).atInfo().log(log.line()));
+      } else if (effect instanceof Effect.EndCheckpoint<T>) {
+        long firstNeeded = checkpointOffset;
+        unreplicated.whenReplicated(() -> partition.deleteBefore(firstNeeded));
       }
     }
+    decidedEnd = end.orElse(decidedEnd);
     return Optional.empty();
   }
 
@@ -414,7 +425,8 @@ final class CommandProcessor<S, C, T> {
         }
       }
       case Effect.CancelTimer<T> cancel -> timers.cancel(cancel.timer());
-      case Effect.Log<T> _ -> {}
+      case Effect.BeginCheckpoint<T> _ -> checkpointOffset = decidedEnd;
+      case Effect.Log<T> _, Effect.EndCheckpoint<T> _ -> {}
     }
   }
 

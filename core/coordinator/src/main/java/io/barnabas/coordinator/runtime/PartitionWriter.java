@@ -86,6 +86,22 @@ record PartitionWriter(Replica replica, int leaderEpoch) {
     }
   }
 
+  /** Begins to delete obsolete records. After a failure, the next checkpoint deletes them. */
+  void deleteBefore(long offset) {
+    var _ =
+        replica
+            .deleteRecords(offset)
+            .whenComplete(
+                (_, failure) -> {
+                  if (failure != null) {
+                    LOG.info(
+                        "{} may keep its obsolete records until the next checkpoint: {}",
+                        replica.id(),
+                        failure.getMessage());
+                  }
+                });
+  }
+
   private long logEndOffset() {
     return replica.log().view().logEndOffset();
   }

@@ -97,7 +97,7 @@ public final class StateMemory {
       if (!fits(growth) && isCountDue()) {
         count();
       }
-      if (fits(growth)) {
+      if (fits(growth) || !growth.isRefusable()) {
         grownBytes += growth.bytes();
         return true;
       }

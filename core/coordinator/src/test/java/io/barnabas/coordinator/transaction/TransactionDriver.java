@@ -172,6 +172,8 @@ final class TransactionDriver {
             timers.put(key, nowMs + delayMs);
         case Effect.StartTimer<TransactionTimer>(TransactionTimer key, long delayMs) ->
             timers.putIfAbsent(key, nowMs + delayMs);
+        case Effect.BeginCheckpoint<TransactionTimer> _, Effect.EndCheckpoint<TransactionTimer> _ ->
+            throw new AssertionError("The topic is compacted");
         case Effect.CancelTimer<TransactionTimer>(TransactionTimer key) -> timers.remove(key);
         case Effect.Log<TransactionTimer> _ -> {}
       }

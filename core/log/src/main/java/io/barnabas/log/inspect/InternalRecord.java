@@ -21,8 +21,8 @@ import org.apache.kafka.common.record.internal.Record;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record of {@code __consumer_offsets} or {@code __transaction_state}, by its fields: text,
- * numbers, {@link Time}s, lists, or maps of further fields.
+ * A record of a coordinator's topic, by its fields: text, numbers, {@link Time}s, lists, or maps of
+ * further fields.
  *
  * @param kind such as {@code OffsetCommit}
  * @param value empty for a tombstone
@@ -41,6 +41,12 @@ public record InternalRecord(
           "CompleteAbort",
           "Dead",
           "PrepareEpochFence");
+
+  private static final List<String> DELIVERY_STATES =
+      List.of("Available", "Acquired", "Acknowledged", "Archiving", "Archived");
+
+  private static final List<String> DEAD_LETTER_CAUSES =
+      List.of("none", "rejected", "delivery-limit", "expired");
 
   /** A moment, in milliseconds since 1970-01-01 UTC. */
   public record Time(long millis) {}
@@ -132,6 +138,8 @@ public record InternalRecord(
         case "bytes" ->
             sized(compact ? 0 : in.readInt()).map(bytes -> bytes.remaining() + " bytes");
         case "assignment" -> sized(compact ? 0 : in.readInt()).map(Reader::assignment);
+        case "delivery" -> Optional.of(DELIVERY_STATES.get(in.readByte()));
+        case "deadLetterCause" -> Optional.of(DEAD_LETTER_CAUSES.get(in.readByte()));
         case "transaction" -> Optional.of(TRANSACTION_STATES.get(in.readByte()));
         default -> throw new IllegalStateException("no such type: " + type);
       };

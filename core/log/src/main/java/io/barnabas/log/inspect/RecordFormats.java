@@ -64,10 +64,36 @@ final class RecordFormats {
         0 compact epoch:int32 previousEpoch:int32 state:int8
           assigned:[ topicId:uuid partitions:[ int32 ] { 0 epochs:[ int32 ] } ]
           revoking:[ topicId:uuid partitions:[ int32 ] { 0 epochs:[ int32 ] } ]
+      kind __consumer_offsets 10 ShareGroupMemberMetadata group:string member:string
+        0 compact rackId:string clientId:string clientHost:string topics:[ string ]
+      kind __consumer_offsets 11 ShareGroupMetadata group:string
+        0 compact epoch:int32 metadataHash:int64
+      kind __consumer_offsets 12 ShareGroupTargetAssignmentMetadata group:string
+        0 compact epoch:int32 { 0 assigned:time }
+      kind __consumer_offsets 13 ShareGroupTargetAssignmentMember group:string member:string
+        0 compact partitions:[ topicId:uuid partitions:[ int32 ] ]
+      kind __consumer_offsets 14 ShareGroupCurrentMemberAssignment group:string member:string
+        0 compact epoch:int32 previousEpoch:int32 state:int8
+          assigned:[ topicId:uuid partitions:[ int32 ] ]
+      kind __consumer_offsets 15 ShareGroupStatePartitionMetadata group:string
+        0 compact initializing:[ topicId:uuid topic:string partitions:[ int32 ] ]
+          initialized:[ topicId:uuid topic:string partitions:[ int32 ] ]
+          deleting:[ topicId:uuid topic:string ]
       kind __consumer_offsets 16 ConsumerGroupRegularExpression group:string regex:string
         0 compact topics:[ string ] version:int64 resolved:time
       kind __consumer_offsets 10000 GroupHistory group:string
         0 compact rebalancingSince:optionalTime events:bytes
+      kind __consumer_offsets 10010 LastShareStateEpoch
+        0 compact stateEpoch:int32
+      kind __share_group_state 0 ShareSnapshot group:string topicId:uuid partition:int32
+        0 compact snapshotEpoch:int32 stateEpoch:int32 leaderEpoch:int32 startOffset:int64
+          created:time written:time
+          ranges:[ first:int64 last:int64 state:delivery deliveryCount:int16
+          { 10000 notBefore:time 10001 cause:deadLetterCause } ] { 0 deliveryCompleteCount:int32 }
+      kind __share_group_state 1 ShareUpdate group:string topicId:uuid partition:int32
+        0 compact snapshotEpoch:int32 leaderEpoch:int32 startOffset:int64
+          ranges:[ first:int64 last:int64 state:delivery deliveryCount:int16
+          { 10000 notBefore:time 10001 cause:deadLetterCause } ] { 0 deliveryCompleteCount:int32 }
       kind __transaction_state 0 Transaction transactionalId:string
         0 producerId:int64 producerEpoch:int16 timeoutMs:int32 state:transaction
           partitions:[ topic:string partitions:[ int32 ] ] changed:time started:time

@@ -8,6 +8,7 @@ import io.barnabas.metadata.Features;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MetadataRecord.FeatureRange;
 import io.barnabas.metadata.ReleaseLevels;
+import io.barnabas.metadata.ShareStateTopic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +45,8 @@ public record UpdateFeatures(int nodeId, List<Update> updates, boolean validateO
         records.add(new MetadataRecord.FeatureLevelSet(update.feature(), update.level()));
       }
     }
-    for (String feature : List.of(Features.TRANSACTION_VERSION, Features.STREAMS_VERSION)) {
+    for (String feature :
+        List.of(Features.TRANSACTION_VERSION, Features.STREAMS_VERSION, Features.SHARE_VERSION)) {
       Optional<String> obstacle = followRelease(feature, image, records);
       if (obstacle.isPresent()) {
         return new Decision<>(List.of(), new Result(Errors.INVALID_UPDATE_VERSION, obstacle));
@@ -59,23 +61,25 @@ public record UpdateFeatures(int nodeId, List<Update> updates, boolean validateO
   }
 
   /**
-   * Raises and lowers a feature that the first release lacks together with {@code
-   * barnabas.version}, unless the request names this feature itself.
+   * Raises and lowers a feature that earlier releases lack together with {@code barnabas.version},
+   * unless the request names this feature itself.
    *
    * @return the reason if that is not possible
    */
   private Optional<String> followRelease(
       String feature, ClusterImage image, List<MetadataRecord> records) {
-    boolean isAllowed = Features.release(image, records) > 0;
+    int firstRelease = feature.equals(Features.SHARE_VERSION) ? ShareStateTopic.FIRST_RELEASE : 1;
+    boolean isAllowed = Features.release(image, records) >= firstRelease;
     boolean isNamed = updates.stream().anyMatch(update -> update.feature().equals(feature));
     short level = Features.level(feature, image, records);
     if (!isAllowed && level > 0 && isNamed) {
-      return Optional.of("Raise %s to 1 before %s.".formatted(Features.RELEASE, feature));
+      return Optional.of(
+          "Raise %s to %s before %s.".formatted(Features.RELEASE, firstRelease, feature));
     } else if (!isAllowed && level > 0) {
       records.add(new MetadataRecord.FeatureLevelSet(feature, (short) 0));
     } else if (isAllowed
         && !isNamed
-        && Features.release(image) == 0
+        && Features.release(image) < firstRelease
         && isKnownToAll(image, feature)) {
       records.add(
           new MetadataRecord.FeatureLevelSet(

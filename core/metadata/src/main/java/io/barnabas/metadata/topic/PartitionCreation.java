@@ -5,6 +5,7 @@ import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.ErrorMessages;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.ShareStateTopic;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.TransactionTopic;
 import io.barnabas.metadata.partition.Elections;
@@ -89,6 +90,11 @@ final class PartitionCreation {
     if (topic.name().equals(TransactionTopic.NAME)) {
       throw new InvalidPartitionsException(
           "%s cannot get more partitions: their number decides which one has a transactional id."
+              .formatted(topic.name()));
+    }
+    if (topic.name().equals(ShareStateTopic.NAME)) {
+      throw new InvalidPartitionsException(
+          "%s cannot get more partitions: their number decides which one has a share partition."
               .formatted(topic.name()));
     }
     int additional = growth.partitions() - existing;

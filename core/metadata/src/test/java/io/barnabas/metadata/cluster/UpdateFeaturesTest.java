@@ -36,7 +36,10 @@ class UpdateFeaturesTest {
   private final ClusterImage founded = founded(ofBrokers(1));
 
   private final ClusterImage atLevelOne =
-      founded.apply(List.of(new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) 1)));
+      founded.apply(
+          List.of(
+              new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) 1),
+              new MetadataRecord.FeatureLevelSet(Features.SHARE_VERSION, (short) 0)));
 
   private static ClusterImage founded(ClusterImage image) {
     return image.apply(Features.founding(image));
@@ -63,6 +66,8 @@ class UpdateFeaturesTest {
                 (short) 1,
                 "group.version",
                 (short) 1,
+                "share.version",
+                (short) 2,
                 "streams.version",
                 (short) 1,
                 "transaction.version",
@@ -83,7 +88,7 @@ class UpdateFeaturesTest {
         "metadata.version | -1 | UPGRADE | A feature version cannot be less than 0.",
         "metadata.version | 33 | UNKNOWN | does not support the given upgrade type.",
         "transaction.version | 3 | UPGRADE | Local controller 1 only supports versions 0-2",
-        "share.version | 1 | UPGRADE | Local controller 1 does not support this feature.",
+        "share.version | 3 | UPGRADE | Local controller 1 only supports versions 0-2",
       })
   void whatCannotBe(String feature, int level, UpgradeType type, String reason) {
     Decision<Result> decision =
@@ -197,10 +202,21 @@ class UpdateFeaturesTest {
   }
 
   @Test
+  void shareGroupsNeedTheirReleaseAndStayOffIfSwitchedOff() {
+    String feature = Features.SHARE_VERSION;
+    assertThat(decide(atLevelOne, update(feature, 1, UPGRADE)).answer().message())
+        .contains("Raise barnabas.version to 2 before share.version.");
+    ClusterImage off = founded.apply(decide(founded, update(feature, 0, SAFE_DOWNGRADE)).records());
+    assertThat(Features.shareVersion(off)).isZero();
+    assertThat(decide(off, update(Features.RELEASE, 2, UPGRADE)).records()).isEmpty();
+  }
+
+  @Test
   void theLevelOfTheHistoryIsFinal() {
     assertThat(decide(atLevelOne, update(Features.RELEASE, 2, UPGRADE)).records())
         .containsExactly(
             new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) 2),
+            new MetadataRecord.FeatureLevelSet(Features.SHARE_VERSION, (short) 2),
             new BalancerChange.Marked(Mark.UPGRADED, true).record());
     assertThat(decide(founded, update(Features.RELEASE, 1, SAFE_DOWNGRADE)).answer().message())
         .get()

@@ -1,0 +1,67 @@
+package io.barnabas.queues.state;
+
+import io.barnabas.api.Handler;
+import io.barnabas.coordinator.share.SharePartitionKey;
+import io.barnabas.coordinator.share.ShareStateCommand;
+import io.barnabas.coordinator.share.ShareStateResult;
+import io.barnabas.net.Call;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupStateResponseData;
+import org.apache.kafka.common.message.DeleteShareGroupStateResponseData.DeleteStateResult;
+import org.apache.kafka.common.message.DeleteShareGroupStateResponseData.PartitionResult;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+
+/**
+ * DeleteShareGroupState, version 0: a group coordinator removes share partitions. Nodes add the
+ * highest state epoch to remove in a tagged field. Without it, any state is removed.
+ */
+final class DeleteShareGroupStateHandler extends Handler<DeleteShareGroupStateRequestData> {
+  private static final int STATE_EPOCH_TAG = 10_000;
+
+  private final ShareCoordinator coordinator;
+
+  DeleteShareGroupStateHandler(ShareCoordinator coordinator) {
+    super(ApiKeys.DELETE_SHARE_GROUP_STATE, 0, 0);
+    this.coordinator = coordinator;
+  }
+
+  @Override
+  public void handle(DeleteShareGroupStateRequestData request, Call call) {
+    var response = new DeleteShareGroupStateResponseData();
+    List<CompletableFuture<Void>> results = new ArrayList<>();
+    for (var topic : request.topics()) {
+      var ofTopic = new DeleteStateResult().setTopicId(topic.topicId());
+      response.results().add(ofTopic);
+      for (var asked : topic.partitions()) {
+        var key = new SharePartitionKey(request.groupId(), topic.topicId(), asked.partition());
+        var partition = new PartitionResult().setPartition(asked.partition());
+        ofTopic.partitions().add(partition);
+        var command = new ShareStateCommand.Delete(key, stateEpoch(asked.unknownTaggedFields()));
+        results.add(coordinator.submit(command, result -> fill(partition, result)));
+      }
+    }
+    ShareCoordinator.answer(call, results, response);
+  }
+
+  static RawTaggedField stateEpochTag(int stateEpoch) {
+    return new RawTaggedField(
+        STATE_EPOCH_TAG, ByteBuffer.allocate(Integer.BYTES).putInt(stateEpoch).array());
+  }
+
+  private static int stateEpoch(List<RawTaggedField> tags) {
+    return tags.stream()
+        .filter(field -> field.tag() == STATE_EPOCH_TAG && field.size() == Integer.BYTES)
+        .mapToInt(field -> ByteBuffer.wrap(field.data()).getInt())
+        .findFirst()
+        .orElse(Integer.MAX_VALUE);
+  }
+
+  private static void fill(PartitionResult partition, ShareStateResult result) {
+    partition.setErrorCode(result.error().error().code()).setErrorMessage(result.error().message());
+  }
+}

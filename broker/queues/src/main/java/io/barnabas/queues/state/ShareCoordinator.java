@@ -1,0 +1,60 @@
+package io.barnabas.queues.state;
+
+import io.barnabas.api.Futures;
+import io.barnabas.control.FutureFailures;
+import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.coordinator.share.SharePartitionKey;
+import io.barnabas.coordinator.share.ShareStateCommand;
+import io.barnabas.coordinator.share.ShareStateMachine;
+import io.barnabas.coordinator.share.ShareStateResult;
+import io.barnabas.coordinator.share.ShareStates;
+import io.barnabas.coordinator.share.StateSummary;
+import io.barnabas.metadata.ShareStateTopic;
+import io.barnabas.net.Call;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+/** The handlers' access to the share coordinator of this node. */
+record ShareCoordinator(Coordinator<ShareStates, ShareStateCommand> runtime) {
+
+  /** Has a command decided. A failure becomes a result with an error. */
+  CompletableFuture<Void> submit(ShareStateCommand command, Consumer<ShareStateResult> onResult) {
+    CompletableFuture<ShareStateResult> decided =
+        isServed()
+            ? runtime.submit(command.key().coordinatorKey(), command)
+            : CompletableFuture.failedFuture(Errors.NOT_COORDINATOR.exception());
+    return decided
+        .exceptionally(failure -> ShareStateResult.refused(FutureFailures.cause(failure)))
+        .thenAccept(onResult);
+  }
+
+  /**
+   * Looks at the replicated state.
+   *
+   * @throws ApiException if this node does not coordinate the key, or the key is invalid
+   */
+  StateSummary summary(SharePartitionKey key) {
+    if (!isServed()) {
+      throw Errors.NOT_COORDINATOR.exception();
+    }
+    StateSummary summary = runtime.read(key.coordinatorKey(), states -> states.summary(key));
+    ShareStateMachine.checkKey(key, runtime.image());
+    return summary;
+  }
+
+  /** A topic that would lose records is replaced before it is used. */
+  private boolean isServed() {
+    return ShareStateTopic.find(runtime.image()).isPresent();
+  }
+
+  /** Sends a response when the results of all its partitions are filled in. */
+  static void answer(Call call, List<CompletableFuture<Void>> results, ApiMessage response) {
+    Futures.answer(
+        call,
+        CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
+            .thenApply(_ -> response));
+  }
+}

@@ -1,0 +1,44 @@
+package io.barnabas.queues.state;
+
+import io.barnabas.coordinator.share.SharePartitionKey;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Message;
+
+/** A call of {@link ShareStateClient} through all its attempts. The client's lock guards it. */
+final class StateCall {
+  final SharePartitionKey key;
+  final ApiMessage request;
+  final long beganNanos;
+
+  /** The result for the partition. It is completed outside the lock. */
+  final CompletableFuture<Message> result = new CompletableFuture<>();
+
+  /** The broker for which the call is queued or to which it was sent; empty between attempts. */
+  OptionalInt broker = OptionalInt.empty();
+
+  long nextAttemptNanos;
+
+  /** Why the last attempt failed. */
+  String problem = "It has not responded.";
+
+  StateCall(SharePartitionKey key, ApiMessage request, long beganNanos) {
+    this.key = key;
+    this.request = request;
+    this.beganNanos = beganNanos;
+  }
+
+  ApiKeys api() {
+    return ApiKeys.forId(request.apiKey());
+  }
+
+  /** The number of ranges in the request. */
+  int ranges() {
+    return request instanceof WriteShareGroupStateRequestData write
+        ? write.topics().getFirst().partitions().getFirst().stateBatches().size()
+        : 0;
+  }
+}
