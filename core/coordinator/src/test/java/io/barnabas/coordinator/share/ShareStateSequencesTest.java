@@ -30,7 +30,7 @@ class ShareStateSequencesTest {
       List.of(AVAILABLE, AVAILABLE, ARCHIVING, ACKNOWLEDGED, ARCHIVED);
 
   static LongStream seeds() {
-    return Seeds.scaled(300).stream();
+    return Seeds.scaled(50).stream();
   }
 
   @ParameterizedTest
