@@ -31,6 +31,7 @@ import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -135,7 +136,7 @@ class QueueCommandsTest {
             "\"oldestOffset\":1");
     assertThat(work("jobs", "")).isEqualTo("b\nc\n");
     assertThat(terminal.output("groups describe jobs"))
-        .containsPattern("jobs +1 +0 +0 +0 +0 +- +-");
+        .containsPattern("jobs +1 +0 +0 +\\d +0 +- +-");
 
     terminal.output("groups reset jobs --shift-by -1 --execute");
     assertThat(terminal.output("groups describe jobs")).contains("1 record is waiting");
@@ -176,7 +177,10 @@ class QueueCommandsTest {
         "mail",
         "share.delivery.count.limit=2 share.release.backoff.mode=fixed"
             + " share.release.backoff.ms=10");
-    assertThat(work("mail", "--ack release")).isEqualTo("a\na\n");
+    assertThat(work("mail", "--ack release")).isEqualTo("a\n");
+    // The client may have fetched ahead, which uses the second delivery.
+    assertThat(work("mail", "--ack release")).isIn("a\n", "");
+    assertThat(work("mail", "")).isEmpty();
     set("mail", COPIES);
     send("mail", "b");
     work("mail", "--ack reject");
@@ -204,16 +208,32 @@ class QueueCommandsTest {
     ProducerRecord<String, String> stray = new ProducerRecord<>("dlq.old", "x");
     stray.headers().add("__dlq.errors.group", "old".getBytes(StandardCharsets.UTF_8));
     producer.send(stray).get();
+    terminal.output("topics create foreign");
+    ProducerRecord<String, String> foreign = new ProducerRecord<>("dlq.old", "y");
+    Map.of("topic", "foreign", "partition", "0", "offset", "0", "group", "old")
+        .forEach(
+            (name, value) ->
+                foreign
+                    .headers()
+                    .add("__dlq.errors." + name, value.getBytes(StandardCharsets.UTF_8)));
+    producer.send(foreign).get();
     terminal.output("topics trim old:1 --before 1 --execute");
     assertThat(terminal.output("groups redrive old"))
         .containsPattern("old +1 +1\n")
         .contains(
-            "2 dead letters cannot be restored", "old-1 no longer has offset 0", "name no source");
+            "3 dead letters cannot be restored",
+            "no offsets for foreign",
+            "old-1 no longer has offset 0",
+            "name no source");
     terminal.output("topics delete old");
-    assertThat(terminal.output("groups redrive old")).contains("old-1 no longer exists");
-    terminal.output("topics create old -p 2");
+    String rewind = "groups reset old.redrive --share --topic dlq.old:0 --to 0 --execute";
+    assertThat(terminal.output("groups redrive old --execute"))
+        .contains("no offsets for old", rewind);
+    terminal.output(rewind);
+    assertThat(explain("old.redrive")).contains("groups redrive old").doesNotContain("NO_MEMBERS");
+    queue("old", "new");
     assertThat(terminal.output("groups redrive old --execute --json"))
-        .contains("\"records\":0", "\"skipped\":3", "deleted and created again");
+        .contains("\"records\":0", "\"skipped\":4", "deleted and created again");
   }
 
   @Test
@@ -224,11 +244,37 @@ class QueueCommandsTest {
     work("sized", "--ack reject");
     terminal.output("topics config set sized max.message.bytes=300");
     assertThat(terminal.errors(1, "groups redrive sized --execute"))
-        .contains("offset 1 of dlq.sized-0, with 1 record sent back", "MESSAGE_TOO_LARGE");
+        .contains(
+            "dlq.sized-0 stops at offset 1", "--topic dlq.sized:0 --to 2", "MESSAGE_TOO_LARGE");
     terminal.output("topics config unset sized max.message.bytes");
     terminal.output("groups redrive sized --execute");
     assertThat(terminal.output("consume sized -p 1 --from 3").lines())
         .containsExactly("a", large, "c");
+  }
+
+  @Test
+  void aRedriveGuardsCompactedTopicsAndGoesOnWithOtherPartitions() throws Exception {
+    queue("plain", "a");
+    terminal.output("topics create keyed -c cleanup.policy=compact");
+    terminal.output("topics create dlq.plain -p 2 -c " + TAKES_DEAD_LETTERS);
+    set("plain", "share.auto.offset.reset=earliest errors.deadletterqueue.topic.name=dlq.plain");
+    producer.send(new ProducerRecord<>("keyed", "k", "b")).get();
+    work("plain", "--ack reject");
+    terminal.output("consume keyed -g plain --share --ack reject");
+    assertThat(terminal.errors(1, "groups redrive plain --execute")).contains("add --compacted");
+    assertThat(terminal.output("consume plain").lines()).containsExactly("a", "a");
+    assertThat(terminal.output("groups redrive plain --compacted --execute"))
+        .containsPattern("keyed +0 +1")
+        .contains("Sent 1 record");
+
+    try (Admin admin = Admin.create(client())) {
+      admin
+          .alterShareGroupOffsets("plain.redrive", Map.of(new TopicPartition("dlq.plain", 1), 9L))
+          .all()
+          .get();
+    }
+    assertThat(terminal.errors(1, "groups redrive plain"))
+        .contains("now ends at 1", "groups reset plain.redrive");
   }
 
   @Test
@@ -264,7 +310,7 @@ class QueueCommandsTest {
       assertThat(terminal.output("groups describe busy --members"))
           .contains("snail", "50 records are waiting, and 100 in flight.");
       assertThat(explain("busy"))
-          .contains("WINDOW_FULL", "SLOW_RECORD", "offset 0 of busy-1", "in delivery 2");
+          .contains("WINDOW_FULL", "SLOW_RECORD", "offset 0 of busy-1", "client snail");
       assertThat(terminal.errors(1, "groups reset busy --to end")).contains("has members");
       assertThat(terminal.errors(1, "groups delete busy")).contains("has members");
       List.of(

@@ -1,7 +1,9 @@
 package io.barnabas.admin.queues;
 
+import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.reports.json.Json;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -10,7 +12,8 @@ import org.apache.kafka.common.TopicPartition;
  * @param progressGroup the share group whose start offsets say where the next redrive begins
  * @param partitions those that get records
  * @param skipped the dead letters whose records cannot be restored
- * @param firstSkipped the first few of them
+ * @param firstSkipped the first few of them, and the first of each partition
+ * @param stops the dead letters that could not be sent. The next redrive resumes at them
  */
 public record Redrive(
     String group,
@@ -20,9 +23,28 @@ public record Redrive(
     long records,
     List<Partition> partitions,
     long skipped,
-    List<Skipped> firstSkipped) {
+    List<Unsent> firstSkipped,
+    List<Unsent> stops) {
+  static final String PROGRESS_SUFFIX = ".redrive";
+
   public record Partition(@Json.Inline TopicPartition id, long records) {}
 
   /** A place in the dead letter topic, and a sentence. */
-  public record Skipped(@Json.Inline TopicPartition id, long offset, String reason) {}
+  public record Unsent(@Json.Inline TopicPartition id, long offset, String reason) {}
+
+  /** The group whose redrives keep their progress in this one, by its name. */
+  public static Optional<String> ownerOf(String progressGroup) {
+    return Optional.of(progressGroup)
+        .filter(name -> name.endsWith(PROGRESS_SUFFIX))
+        .map(name -> name.substring(0, name.lastIndexOf(PROGRESS_SUFFIX)));
+  }
+
+  /** The command that makes the next redrive begin at this offset of the dead letter topic. */
+  public static ShellCommand resumeAt(String progressGroup, TopicPartition id, long offset) {
+    return ShellCommand.of("groups reset", progressGroup)
+        .flag("--share")
+        .option("--topic", id.topic() + ":" + id.partition())
+        .option("--to", offset)
+        .flag("--execute");
+  }
 }

@@ -5,13 +5,13 @@ import io.barnabas.admin.Blocking;
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.topics.PartitionOffsets;
 import io.barnabas.admin.topics.Topics;
-import io.barnabas.admin.units.Amounts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.producer.Producer;
@@ -35,7 +35,8 @@ public final class Redriver {
   private final String progressGroup;
   private final Optional<Producer<byte[], byte[]>> producer;
   private final Map<TopicPartition, Long> counts = new TreeMap<>(PartitionOffsets.ORDER);
-  private final List<Redrive.Skipped> firstSkipped = new ArrayList<>();
+  private final List<Redrive.Unsent> firstSkipped = new ArrayList<>();
+  private final List<Redrive.Unsent> stops = new ArrayList<>();
   private long records;
   private long skipped;
 
@@ -43,18 +44,20 @@ public final class Redriver {
     this.admin = admin;
     this.group = group;
     this.producer = producer;
-    progressGroup = group + ".redrive";
+    progressGroup = group + Redrive.PROGRESS_SUFFIX;
   }
 
   /**
    * Redrives the dead letters that exist now, and that no earlier redrive has passed.
    *
+   * @param allowsCompacted whether records may go to compacted topics
    * @param consumers makes a consumer with the given settings
    * @param producer empty for a preview, which changes nothing
    */
   public static Redrive run(
       Admin admin,
       String group,
+      boolean allowsCompacted,
       Function<Map<String, String>, Consumer<byte[], byte[]>> consumers,
       Optional<Producer<byte[], byte[]>> producer) {
     String topic =
@@ -67,7 +70,7 @@ public final class Redriver {
     try (OffsetReader letters = new OffsetReader(consumers.apply(OffsetReader.SETTINGS));
         OffsetReader sources = new OffsetReader(consumers.apply(OffsetReader.SETTINGS))) {
       return new Redriver(admin, group, producer)
-          .redriveTopic(topic, letters, new SourceRecords(admin, sources));
+          .redriveTopic(topic, letters, new SourceRecords(admin, sources, group, allowsCompacted));
     }
   }
 
@@ -83,6 +86,7 @@ public final class Redriver {
           "The progress of earlier redrives cannot be read from the share group %s. Nothing was sent."
               .formatted(progressGroup));
     }
+    ends.forEach((id, end) -> requireInLog(id, progress.starts().getOrDefault(id, 0L), end));
     ends.forEach(
         (id, end) -> {
           long from = progress.starts().getOrDefault(id, 0L);
@@ -100,7 +104,16 @@ public final class Redriver {
             .map(it -> new Redrive.Partition(it.getKey(), it.getValue()))
             .toList(),
         skipped,
-        List.copyOf(firstSkipped));
+        List.copyOf(firstSkipped),
+        List.copyOf(stops));
+  }
+
+  private void requireInLog(TopicPartition id, long from, long end) {
+    if (from > end) {
+      throw new AdminException(
+          "An earlier redrive reached offset %s of %s, which now ends at %s. Nothing was sent. To send all its dead letters: %s"
+              .formatted(from, id, end, Redrive.resumeAt(progressGroup, id, 0)));
+    }
   }
 
   private void redrivePartition(
@@ -121,19 +134,10 @@ public final class Redriver {
         }
       }
       next = end;
-    } catch (KafkaException e) {
-      throw new AdminException(
-          "The redrive stopped at offset %s of %s, with %s sent back and %s skipped. %s"
-              .formatted(
-                  next,
-                  id,
-                  Amounts.count(producer.isPresent() ? records : 0, "record"),
-                  Amounts.count(skipped),
-                  ErrorMessages.of(e)),
-          e);
-    } finally {
-      save(id, next);
+    } catch (KafkaException | AdminException e) {
+      stops.add(new Redrive.Unsent(id, next, ErrorMessages.of(e)));
     }
+    save(id, next);
   }
 
   /** Returns whether the dead letter at this place has a record to send. */
@@ -146,8 +150,8 @@ public final class Redriver {
         yield true;
       }
       case SourceRecords.Lost(String reason) -> {
-        if (skipped++ < MAX_NAMED_SKIPPED) {
-          firstSkipped.add(new Redrive.Skipped(id, offset, reason));
+        if (skipped++ < MAX_NAMED_SKIPPED || !firstSkipped.getLast().id().equals(id)) {
+          firstSkipped.add(new Redrive.Unsent(id, offset, reason));
         }
         yield false;
       }
@@ -161,9 +165,13 @@ public final class Redriver {
     try {
       Blocking.await(admin.alterShareGroupOffsets(progressGroup, Map.of(id, next)).all());
     } catch (KafkaException e) {
+      String earlier =
+          stops.stream()
+              .map(it -> " It stopped in %s: %s".formatted(it.id(), it.reason()))
+              .collect(Collectors.joining());
       throw new AdminException(
           "The redrive has reached offset %s of %s, but cannot save that in the share group %s. %s"
-              .formatted(next, id, progressGroup, ErrorMessages.of(e)),
+              .formatted(next, id, progressGroup, ErrorMessages.of(e) + earlier),
           e);
     }
   }

@@ -1,10 +1,14 @@
 package io.barnabas.admin.queues;
 
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.config.ResourceSettings;
 import io.barnabas.admin.topics.LedPartitions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -23,12 +27,19 @@ final class SourceRecords {
 
   private final Admin admin;
   private final OffsetReader reader;
+  private final boolean allowsCompacted;
+  private final Set<String> groupsTopics;
   private final Map<String, TopicDescription> topics = new HashMap<>();
   private final Map<TopicPartition, Long> ends = new HashMap<>();
 
-  SourceRecords(Admin admin, OffsetReader reader) {
+  SourceRecords(Admin admin, OffsetReader reader, String group, boolean allowsCompacted) {
     this.admin = admin;
     this.reader = reader;
+    this.allowsCompacted = allowsCompacted;
+    groupsTopics =
+        ShareOffsets.read(admin, group).partitions().stream()
+            .map(TopicPartition::topic)
+            .collect(Collectors.toSet());
   }
 
   Outcome restore(DeadLetter letter) {
@@ -40,6 +51,12 @@ final class SourceRecords {
 
   private Outcome restore(DeadLetter letter, DeadLetter.Source source) {
     TopicPartition id = source.id();
+    // Otherwise a forged header would write to any topic with this user's ACLs.
+    if (!groupsTopics.contains(id.topic())) {
+      return new Lost(
+          "The group has no offsets for %s: it does not read that topic, or the topic was deleted."
+              .formatted(id.topic()));
+    }
     Optional<TopicDescription> topic = describe(id.topic());
     if (topic.isEmpty() || id.partition() >= topic.get().partitions().size()) {
       return new Lost("Its partition %s no longer exists.".formatted(id));
@@ -66,10 +83,27 @@ final class SourceRecords {
         new ProducerRecord<>(id.topic(), id.partition(), content.key(), content.value(), headers));
   }
 
+  private void refuseCompacted(String topic) {
+    if (!allowsCompacted
+        && ResourceSettings.ofTopic(topic)
+            .describe(admin, List.of("cleanup.policy"), false)
+            .getFirst()
+            .value()
+            .contains("compact")) {
+      throw new AdminException(
+          "%s is compacted, so the record would replace a newer value of its key. To send it anyway, add --compacted."
+              .formatted(topic));
+    }
+  }
+
   private Optional<TopicDescription> describe(String name) {
     if (!topics.containsKey(name)) {
       LedPartitions.existing(admin.describeTopics(List.of(name)).topicNameValues().values())
-          .forEach(topic -> topics.put(name, topic));
+          .forEach(
+              topic -> {
+                refuseCompacted(name);
+                topics.put(name, topic);
+              });
     }
     return Optional.ofNullable(topics.get(name));
   }

@@ -1,5 +1,6 @@
 package io.barnabas.cli.groups;
 
+import io.barnabas.admin.AdminException;
 import io.barnabas.admin.queues.Redrive;
 import io.barnabas.admin.queues.Redriver;
 import io.barnabas.admin.units.Amounts;
@@ -7,10 +8,13 @@ import io.barnabas.cli.client.ClientCommand;
 import io.barnabas.cli.client.ClientFactory;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -41,18 +45,54 @@ final class GroupsRedrive extends ClientCommand {
   @Option(names = "--execute", description = "Send the records. Default: only count them.")
   private boolean execute;
 
+  @Option(
+      names = "--compacted",
+      description =
+          "Also send to compacted topics, where a record replaces newer values of its key.")
+  private boolean compacted;
+
   @Override
   protected void run(ClientFactory cluster, Output out) {
     try (Admin admin = cluster.admin();
         Producer<byte[], byte[]> producer = execute ? cluster.producer(PRODUCER_SETTINGS) : null) {
       Redrive redrive =
-          Redriver.run(admin, group, cluster::consumer, Optional.ofNullable(producer));
-      out.show(redrive, () -> print(out, redrive));
+          Redriver.run(admin, group, compacted, cluster::consumer, Optional.ofNullable(producer));
+      out.show(redrive, () -> print(cluster, out, redrive));
+      if (!redrive.stops().isEmpty()) {
+        throw new AdminException(
+            redrive.stops().stream()
+                .map(it -> stop(cluster, redrive, it))
+                .collect(Collectors.joining("\n")));
+      }
     }
   }
 
-  private void print(Output out, Redrive redrive) {
-    if (redrive.records() + redrive.skipped() == 0) {
+  /** After a preview, a skip would also pass over the earlier dead letters. */
+  private String stop(ClientFactory cluster, Redrive redrive, Redrive.Unsent at) {
+    return "The redrive of %s stops at offset %s. %s%s"
+        .formatted(
+            at.id(),
+            at.offset(),
+            at.reason(),
+            execute
+                ? " To skip this dead letter: "
+                    + cluster.withOptions(
+                        Redrive.resumeAt(redrive.progressGroup(), at.id(), at.offset() + 1))
+                : "");
+  }
+
+  private static void printRewinds(ClientFactory cluster, Output out, Redrive redrive) {
+    out.line("The next run passes over them. To try them again, and repeat those after them:");
+    Map<TopicPartition, Long> firsts = new LinkedHashMap<>();
+    redrive.firstSkipped().forEach(each -> firsts.putIfAbsent(each.id(), each.offset()));
+    firsts.forEach(
+        (id, offset) ->
+            out.line(
+                "  " + cluster.withOptions(Redrive.resumeAt(redrive.progressGroup(), id, offset))));
+  }
+
+  private void print(ClientFactory cluster, Output out, Redrive redrive) {
+    if (redrive.records() + redrive.skipped() == 0 && redrive.stops().isEmpty()) {
       out.line("%s has no new dead letters of %s.".formatted(redrive.deadLetterTopic(), group));
       return;
     }
@@ -67,13 +107,16 @@ final class GroupsRedrive extends ClientCommand {
     }
     if (redrive.skipped() > 0) {
       out.line(Amounts.count(redrive.skipped(), "dead letter") + " cannot be restored:");
-      for (Redrive.Skipped each : redrive.firstSkipped()) {
+      for (Redrive.Unsent each : redrive.firstSkipped()) {
         out.line("  %s, offset %s: %s".formatted(each.id(), each.offset(), each.reason()));
       }
       if (redrive.skipped() > redrive.firstSkipped().size()) {
         out.line(
             "  and %s more."
                 .formatted(Amounts.count(redrive.skipped() - redrive.firstSkipped().size())));
+      }
+      if (execute) {
+        printRewinds(cluster, out, redrive);
       }
     }
     out.line(

@@ -77,7 +77,11 @@ public final class ConsumeCommand extends ClientCommand {
   @Option(
       names = "--ack",
       paramLabel = "HOW",
-      description = "With --share: accept, release or reject the records. Default: accept.")
+      description = {
+        "With --share: accept, release or reject the records. Default: accept.",
+        "A release uses one of a record's deliveries, so the command stops after the first fetch"
+            + " with records."
+      })
   private QueueWorker.@Nullable Ack ack;
 
   @Option(

@@ -34,6 +34,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 record QueueWorker(String group, String topic, Ack ack, long maxRecords, boolean follows) {
   private static final Duration POLL_LIMIT = Duration.ofMillis(200);
+  private static final int MAX_POLL_RECORDS = 500;
 
   /** As users write them. */
   enum Ack {
@@ -94,7 +95,10 @@ record QueueWorker(String group, String topic, Ack ack, long maxRecords, boolean
         Long.toString(POLL_LIMIT.toMillis()),
         // A record that is acquired but not printed would lose one of its deliveries.
         "max.poll.records",
-        maxRecords == Long.MAX_VALUE ? "500" : "1");
+        Long.toString(
+            maxRecords == Long.MAX_VALUE || ack == Ack.release
+                ? Math.clamp(maxRecords, 1, MAX_POLL_RECORDS)
+                : 1));
   }
 
   /** Returns the number of printed records. */
@@ -112,7 +116,8 @@ record QueueWorker(String group, String topic, Ack ack, long maxRecords, boolean
       }
       wanted.forEach(record -> consumer.acknowledge(record, ack.type));
       consumer.commitSync().forEach(QueueWorker::requireConfirmed);
-      if (!follows && isFinished.getAsBoolean()) {
+      // Another poll would get the released records again, and use up their deliveries.
+      if ((ack == Ack.release && printed > 0) || (!follows && isFinished.getAsBoolean())) {
         break;
       }
     }

@@ -6,6 +6,7 @@ import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.groups.GroupView;
 import io.barnabas.admin.groups.GroupWords;
 import io.barnabas.admin.queues.QueueView;
+import io.barnabas.admin.queues.Redrive;
 import io.barnabas.admin.transactions.HeldUpPartition;
 import io.barnabas.admin.transactions.TransactionSummary;
 import io.barnabas.admin.units.Amounts;
@@ -185,6 +186,17 @@ final class DeliveryFindings {
     long unread = group.queue().map(QueueView::waiting).orElse(group.lag());
     if (!group.members().isEmpty() || unread == 0 || hasOutsiders) {
       return Optional.empty();
+    }
+    Optional<String> redriven = group.queue().flatMap(_ -> Redrive.ownerOf(group.group()));
+    if (redriven.isPresent()) {
+      return Optional.of(
+          Finding.of(
+                  GroupProblem.DEAD_LETTERS_WRITTEN,
+                  "This group keeps the progress of redrives, and %s newer than the last one."
+                      .formatted(Amounts.countIs(unread, "dead letter")))
+              .step(
+                  "See which can be sent back.",
+                  ShellCommand.of("groups redrive", redriven.get())));
     }
     Finding finding =
         Finding.of(
