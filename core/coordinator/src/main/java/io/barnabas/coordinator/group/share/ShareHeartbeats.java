@@ -31,6 +31,9 @@ public final class ShareHeartbeats {
   /** The heartbeat interval of a member whose partitions are being initialized. */
   static final int INITIALIZING_INTERVAL_MS = 100;
 
+  /** Keeps a large group to 50 heartbeats a second, as an initialization may be stuck. */
+  private static final int INTERVAL_PER_MEMBER_MS = 20;
+
   /** The length of a UUID with its hyphens. */
   private static final int MAX_MEMBER_ID_LENGTH = 36;
 
@@ -69,11 +72,12 @@ public final class ShareHeartbeats {
     }
     boolean waits =
         group.topicsNamed(sent.metadata().topics(), image).anyMatch(it -> !it.pending().isEmpty());
+    int soonMs =
+        Math.max(INITIALIZING_INTERVAL_MS, INTERVAL_PER_MEMBER_MS * group.members().size());
     int intervalMs = limits.heartbeatIntervalMs();
     return response
         .setMemberEpoch(after.epoch())
-        .setHeartbeatIntervalMs(
-            waits ? Math.min(INITIALIZING_INTERVAL_MS, intervalMs) : intervalMs);
+        .setHeartbeatIntervalMs(waits ? Math.min(soonMs, intervalMs) : intervalMs);
   }
 
   /** The response to a heartbeat that has changed nothing. */

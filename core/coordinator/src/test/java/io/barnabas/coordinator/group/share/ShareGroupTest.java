@@ -149,6 +149,14 @@ class ShareGroupTest {
   }
 
   @Test
+  void aLargeGroupAsksLessOftenForItsPartitions() {
+    for (int i = 0; i < 9; i++) {
+      join("m" + i);
+    }
+    assertThat(join("last").heartbeatIntervalMs()).isEqualTo(200);
+  }
+
+  @Test
   void aPartitionIsAssignedAsSoonAsItIsInitialized() {
     var joined = join("a");
     assertThat(assigned(joined)).isEmpty();
