@@ -6,6 +6,7 @@ import io.barnabas.conformance.AclProbes.Probe;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.ClassPaths;
 import io.barnabas.harness.RawClient;
+import io.barnabas.harness.Until;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,6 +37,7 @@ import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
@@ -43,6 +46,8 @@ import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -74,6 +79,9 @@ class AclEnforcementTest {
       Map.of(
           "listener.security.protocol.map",
           "PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
+          // Without it, Kafka does not authenticate to its own share coordinator.
+          "inter.broker.listener.name",
+          "PLAINTEXT",
           "sasl.enabled.mechanisms",
           "PLAIN",
           "sasl.mechanism.inter.broker.protocol",
@@ -135,6 +143,24 @@ class AclEnforcementTest {
             .stream()
                 .map(type -> allow(type, "*", PatternType.LITERAL, AclOperation.ALL))
                 .toList());
+    return cases;
+  }
+
+  /** Most requests of share groups need an operation on the group and another on the topic. */
+  private static List<List<AclBinding>> shareGroupRules() {
+    List<List<AclBinding>> cases = new ArrayList<>();
+    for (AclOperation onGroup :
+        List.of(AclOperation.DESCRIBE, AclOperation.READ, AclOperation.DELETE)) {
+      for (AclOperation onTopic :
+          List.of(AclOperation.CREATE, AclOperation.DESCRIBE, AclOperation.READ)) {
+        cases.add(
+            List.of(
+                allow(ResourceType.GROUP, ShareAclProbes.GROUP, PatternType.LITERAL, onGroup),
+                allow(ResourceType.TOPIC, "acl", PatternType.PREFIXED, onTopic)));
+      }
+    }
+    cases.add(
+        List.of(allow(ResourceType.CLUSTER, "", PatternType.LITERAL, AclOperation.CLUSTER_ACTION)));
     return cases;
   }
 
@@ -247,10 +273,15 @@ class AclEnforcementTest {
       Subject.Topic topic = new Subject.Topic(TOPIC, id);
       commit(admin, topic);
       beginTransactions(broker);
-      for (List<AclBinding> rules : rules()) {
+      createShareGroup(admin, topic);
+      List<Probe> probes = new ArrayList<>(AclProbes.of(topic));
+      probes.addAll(ShareAclProbes.of(topic));
+      Set<List<AclBinding>> cases = new LinkedHashSet<>(rules());
+      cases.addAll(shareGroupRules());
+      for (List<AclBinding> rules : cases) {
         replaceRules(admin, rules);
         Map<String, String> byProbe = new TreeMap<>();
-        for (Probe probe : AclProbes.of(topic)) {
+        for (Probe probe : probes) {
           if (served.contains(probe.api())) {
             ApiMessage answer =
                 client.call(probe.api(), probe.version(), probe.request(), ApiMessage.class);
@@ -281,6 +312,20 @@ class AclEnforcementTest {
         }
       }
     }
+  }
+
+  /** Kafka may give up before the share coordinator's topic has come into being. */
+  private static void createShareGroup(Admin admin, Subject.Topic topic) throws Exception {
+    Until.holds(
+        "the share group has an offset",
+        MAX_WAIT_MS,
+        () -> {
+          admin
+              .alterShareGroupOffsets(ShareAclProbes.GROUP, Map.of(AclProbes.partition(topic), 0L))
+              .all()
+              .get();
+          return true;
+        });
   }
 
   /** The transactional id exists from then on. */
@@ -341,6 +386,19 @@ class AclEnforcementTest {
       case ListGroupsResponseData groups -> groups.groups().forEach(g -> shown.add(g.groupId()));
       case ListTransactionsResponseData transactions ->
           transactions.transactionStates().forEach(t -> shown.add(t.transactionalId()));
+      case ShareGroupDescribeResponseData groups ->
+          groups.groups().forEach(g -> shown.add(g.groupId() + bits(g.authorizedOperations())));
+      case DescribeShareGroupOffsetsResponseData offsets ->
+          offsets
+              .groups()
+              .getFirst()
+              .topics()
+              .forEach(t -> shown.add(t.topicName() + t.partitions().getFirst().errorCode()));
+      case ShareFetchResponseData fetched ->
+          fetched.responses().stream()
+              .flatMap(t -> t.partitions().stream())
+              .filter(p -> p.acknowledgeErrorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code())
+              .forEach(p -> shown.add("no acknowledgements in " + p.partitionIndex()));
       default -> {}
     }
     shown.removeIf(each -> each.startsWith("__"));

@@ -87,6 +87,7 @@ class FeatureRequestsTest {
     "metadata.version, 32, 3",
     "kraft.version, 0, 2",
     "kraft.version, 2, 1",
+    "share.version, 3, 1",
   })
   void whatCannotBe(String feature, int level, byte type) throws IOException {
     for (int version = 1; version <= 2; version++) {
@@ -116,6 +117,7 @@ class FeatureRequestsTest {
             tuple("metadata.version", (short) 33),
             tuple("kraft.version", (short) 1),
             tuple("group.version", (short) 1),
+            tuple("share.version", (short) 2),
             tuple("eligible.leader.replicas.version", (short) 1));
     assertThat(answer.finalizedFeaturesEpoch()).isPositive();
     assertThat(answer.supportedFeatures().find("metadata.version").maxVersion())

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,6 +26,8 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +44,9 @@ final class Subject {
    */
   static final List<String> KAFKA_JVM =
       List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+
+  static final int MAX_SHARE_GROUP_SIZE = 20;
+  static final int MAX_SHARE_SESSIONS = 50;
 
   private static final Path TARGET = Path.of("target");
   private static final Map<Kind, Subject> SUBJECTS =
@@ -107,10 +113,14 @@ final class Subject {
             "authorizer.class.name",
             "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
             "super.users",
-            "User:ANONYMOUS");
+            "User:ANONYMOUS",
+            // Without it, Kafka stores no topology descriptions.
+            "group.streams.topology.description.plugin.class",
+            "org.apache.kafka.server.streams.InMemoryTopologyDescriptionPlugin");
     try {
       return switch (kind) {
-        case APACHE_KAFKA -> BrokerProcess.kafka(classPaths, directory, KAFKA_JVM, settings);
+        case APACHE_KAFKA ->
+            BrokerProcess.kafka(classPaths, directory, KAFKA_JVM, withShareGroups(settings));
         case BARNABAS ->
             BrokerProcess.barnabas(
                 classPaths,
@@ -118,7 +128,7 @@ final class Subject {
                 // With the last one the node has Kafka's MBeans.
                 StartCache.options(
                     classPaths.barnabas(), "-Xmx512m", "-Dcom.sun.management.jmxremote"),
-                withConsole(settings));
+                withConsole(withShareGroups(settings)));
       };
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -126,6 +136,23 @@ final class Subject {
       Thread.currentThread().interrupt();
       throw new IllegalStateException(e);
     }
+  }
+
+  /** Quick assignments and compaction, any lock duration, and limits that a test can reach. */
+  private Map<String, String> withShareGroups(Map<String, String> settings) {
+    Map<String, String> all = new TreeMap<>(settings);
+    all.put("group.share.min.heartbeat.interval.ms", "100");
+    all.put("group.share.heartbeat.interval.ms", "100");
+    all.put("group.share.min.record.lock.duration.ms", "1000");
+    all.put("group.share.max.record.lock.duration.ms", "3600000");
+    all.put("group.share.max.size", Integer.toString(MAX_SHARE_GROUP_SIZE));
+    all.put("group.share.max.share.sessions", Integer.toString(MAX_SHARE_SESSIONS));
+    all.put("share.coordinator.state.topic.num.partitions", "3");
+    all.put("log.cleaner.backoff.ms", "1000");
+    if (!isBarnabas()) {
+      all.put("group.share.assignment.interval.ms", "0");
+    }
+    return all;
   }
 
   private Map<String, String> withConsole(Map<String, String> settings) throws IOException {
@@ -167,7 +194,11 @@ final class Subject {
 
   /** Creates a topic and waits until the broker leads all its partitions. */
   Topic newTopic(int partitions, Map<String, String> configs) throws Exception {
-    String name = newTopicName();
+    return newTopic(newTopicName(), partitions, configs);
+  }
+
+  /** The same with a name. */
+  Topic newTopic(String name, int partitions, Map<String, String> configs) throws Exception {
     try (Admin admin = admin()) {
       admin
           .createTopics(List.of(new NewTopic(name, partitions, (short) 1).configs(configs)))
@@ -194,12 +225,17 @@ final class Subject {
 
   /** Appends one batch to partition 0 of a topic. */
   void append(Topic topic, String... values) throws IOException {
+    append(topic, 0, Requests.batch(values));
+  }
+
+  /** Appends a batch to a partition. */
+  void append(Topic topic, int partition, MemoryRecords batch) throws IOException {
     try (RawClient client = connect()) {
       ProduceResponseData answer =
           client.call(
               ApiKeys.PRODUCE,
               13,
-              Requests.produce(topic, 0, -1, Requests.batch(values)),
+              Requests.produce(topic, partition, -1, batch),
               ProduceResponseData.class);
       Errors.forCode(Requests.only(answer).errorCode()).maybeThrow();
     }
@@ -211,6 +247,30 @@ final class Subject {
       FetchResponseData answer =
           client.call(ApiKeys.FETCH, 13, Requests.fetch(topic, 0, 0), FetchResponseData.class);
       return Requests.valuesOf(Requests.only(answer));
+    }
+  }
+
+  /** All records of a partition. */
+  List<Record> records(Topic topic, int partition) throws IOException {
+    List<Record> records = new ArrayList<>();
+    try (RawClient client = connect()) {
+      ListOffsetsRequestData earliest =
+          Requests.listOffsets(topic.name(), partition, -1, ListOffsetsRequest.EARLIEST_TIMESTAMP);
+      ListOffsetsResponseData start =
+          client.call(ApiKeys.LIST_OFFSETS, 7, earliest, ListOffsetsResponseData.class);
+      long offset = start.topics().getFirst().partitions().getFirst().offset();
+      while (true) {
+        var request = Requests.fetch(topic, partition, offset).setMaxWaitMs(0);
+        var data = Requests.only(client.call(ApiKeys.FETCH, 13, request, FetchResponseData.class));
+        Errors.forCode(data.errorCode()).maybeThrow();
+        for (var batch : ((MemoryRecords) data.records()).batches()) {
+          batch.forEach(records::add);
+          offset = batch.nextOffset();
+        }
+        if (offset >= data.highWatermark()) {
+          return records;
+        }
+      }
     }
   }
 

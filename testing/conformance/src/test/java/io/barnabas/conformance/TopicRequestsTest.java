@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -126,10 +127,15 @@ class TopicRequestsTest {
           admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get()) {
         if (internal.contains(name)) {
           ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
-          assertThat(admin.describeConfigs(List.of(resource)).all().get().values())
-              .as(name)
-              .extracting(config -> config.get("cleanup.policy").value())
-              .containsExactly("compact");
+          Config config =
+              admin.describeConfigs(List.of(resource)).all().get().values().iterator().next();
+          if (name.equals("__share_group_state")) {
+            // Its coordinator deletes what is obsolete.
+            assertThat(config.get("cleanup.policy").value()).isEqualTo("delete");
+            assertThat(config.get("retention.ms").value()).isEqualTo("-1");
+          } else {
+            assertThat(config.get("cleanup.policy").value()).isEqualTo("compact");
+          }
         }
       }
     }

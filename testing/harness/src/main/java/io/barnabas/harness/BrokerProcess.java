@@ -191,6 +191,9 @@ public final class BrokerProcess implements Closeable {
     all.put("transaction.state.log.replication.factor", "1");
     all.put("transaction.state.log.num.partitions", "1");
     all.put("transaction.state.log.min.isr", "1");
+    all.put("share.coordinator.state.topic.replication.factor", "1");
+    all.put("share.coordinator.state.topic.num.partitions", "1");
+    all.put("share.coordinator.state.topic.min.isr", "1");
     all.putAll(settings);
     return all.entrySet().stream().map(e -> e.getKey() + "=" + e.getValue()).toList();
   }
