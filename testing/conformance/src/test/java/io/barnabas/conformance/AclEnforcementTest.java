@@ -75,6 +75,11 @@ class AclEnforcementTest {
   /** One of so many is in the part: it has all resource types, and rules that allow and deny. */
   private static final int PART = 11;
 
+  /**
+   * Barnabas serves APIs with this in their name only to nodes. In Kafka, ClusterAction is enough.
+   */
+  private static final String NODES_ONLY = "ShareGroupState";
+
   private static final Map<String, String> SETTINGS =
       Map.of(
           "listener.security.protocol.map",
@@ -211,9 +216,11 @@ class AclEnforcementTest {
             outcomes.forEach(
                 (probe, outcome) -> {
                   String other = Objects.requireNonNull(found.get(rules)).get(probe);
-                  if (!outcome.equals(other)) {
+                  String wanted =
+                      probe.contains(NODES_ONLY) ? "{CLUSTER_AUTHORIZATION_FAILED=1} []" : outcome;
+                  if (!wanted.equals(other)) {
                     differences.add(
-                        "%s with %s: %s, not %s".formatted(probe, rules, other, outcome));
+                        "%s with %s: %s, not %s".formatted(probe, rules, other, wanted));
                   }
                 }));
     assertThat(Objects.requireNonNull(expected.get("[]")).values())
