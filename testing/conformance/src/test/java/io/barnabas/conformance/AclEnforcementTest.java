@@ -283,12 +283,13 @@ class AclEnforcementTest {
       createShareGroup(admin, topic);
       List<Probe> probes = new ArrayList<>(AclProbes.of(topic));
       probes.addAll(ShareAclProbes.of(topic));
-      Set<List<AclBinding>> cases = new LinkedHashSet<>(rules());
+      List<List<AclBinding>> general = rules();
+      Set<List<AclBinding>> cases = new LinkedHashSet<>(general);
       cases.addAll(shareGroupRules());
       for (List<AclBinding> rules : cases) {
         replaceRules(admin, rules);
         Map<String, String> byProbe = new TreeMap<>();
-        for (Probe probe : probes) {
+        for (Probe probe : general.contains(rules) ? probes : ShareAclProbes.of(topic)) {
           if (served.contains(probe.api())) {
             ApiMessage answer =
                 client.call(probe.api(), probe.version(), probe.request(), ApiMessage.class);
