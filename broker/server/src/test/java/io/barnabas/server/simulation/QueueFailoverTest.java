@@ -13,6 +13,7 @@ import io.barnabas.server.simulation.QueueOperator.Progress;
 import io.barnabas.server.simulation.ShareSessionClient.Ack;
 import io.barnabas.server.simulation.ShareSessionClient.Acquired;
 import io.barnabas.server.simulation.ShareSessionClient.Reply;
+import io.barnabas.server.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
@@ -131,6 +133,48 @@ class QueueFailoverTest {
     }.carryOut();
   }
 
+  @Test
+  void aDeposedLeaderDoesNotDeliverWhatItsSuccessorHasFinished() {
+    new Script(0) {
+      @Override
+      void play() {
+        ShareSessionClient old = join("w1");
+        assertThat(offsets(take(old, 1))).containsExactly(0L);
+        confirm(old, ACCEPT, 0);
+        deposeUnnoticed(old.node());
+        ShareSessionClient next = join("w2");
+        assertThat(offsets(take(next, 1))).containsExactly(1L);
+        confirm(next, ACCEPT, 1);
+
+        Reply late = old.fetch(PARTITION, 1, 1_000, List.of());
+        assertThat(late.acquired()).as("delivered after its end").isEmpty();
+        assertThat(late.fetchErrors()).containsEntry(0, Errors.NOT_LEADER_OR_FOLLOWER);
+      }
+    }.carryOut();
+  }
+
+  @Test
+  void anAcceptWhoseWriteFailedIsStoredWithTheNextOne() {
+    new Script(0) {
+      @Override
+      void play() {
+        ShareSessionClient old = join("w1");
+        assertThat(offsets(take(old, 2))).containsExactly(0L, 1L);
+        QueueStats stats = nodes().parts(old.node()).queues();
+        int coordinator = separateFromShareCoordinator(old.node());
+        assertThat(old.acknowledge(List.of(new Ack(new Position(0, 1), ACCEPT))).ackError(0))
+            .isNotEqualTo(Errors.NONE);
+        await("the write fails", () -> stats.partitions().getFirst().problem().isPresent());
+
+        world().heal(Nodes.machine(old.node()), Nodes.machine(coordinator));
+
+        await(
+            "the accept is stored",
+            () -> operator().progress(0).equals(Optional.of(new Progress(0, 9))));
+      }
+    }.carryOut();
+  }
+
   private static List<Long> offsets(List<Acquired> records) {
     return records.stream().map(each -> each.position().offset()).toList();
   }
@@ -188,6 +232,50 @@ class QueueFailoverTest {
       nodes().kill(old, CrashMode.LOSE_UNFORCED);
       await("another node leads", () -> leader(JOBS, 0).filter(id -> id != old).isPresent());
       nodes().start(old);
+    }
+
+    void deposeUnnoticed(int old) {
+      operator().preferAnother(JOBS, 0);
+      if (nodes().newest().activeController().id() == old) {
+        nodes().quorum().elect(old % nodes().ids().size() + 1);
+        await(
+            "the controller moves",
+            () -> nodes().image(old).orElseThrow().activeController().id() != old);
+      }
+      nodes().injected(Fault.LATE_METADATA, old);
+      nodes().quorum().hang(old);
+      operator().electPreferred(JOBS, 0);
+      await("another node leads", () -> leader(JOBS, 0).filter(id -> id != old).isPresent());
+    }
+
+    /** Returns the coordinator. The third node is the active controller, and fences neither. */
+    int separateFromShareCoordinator(int node) {
+      String topic = Topic.SHARE_GROUP_STATE_TOPIC_NAME;
+      if (leader(topic, 0).orElseThrow() == node) {
+        operator().moveLeader(topic, 0);
+      }
+      int coordinator =
+          awaitResult("another node coordinates", () -> leader(topic, 0).filter(id -> id != node));
+      int third =
+          nodes().ids().stream()
+              .filter(id -> id != node && id != coordinator)
+              .findFirst()
+              .orElseThrow();
+      moveController(third);
+      nodes().injected(Fault.NETWORK, node, coordinator);
+      world().cut(Nodes.machine(node), Nodes.machine(coordinator));
+      return coordinator;
+    }
+
+    private void moveController(int to) {
+      if (nodes().newest().activeController().id() != to) {
+        nodes().quorum().elect(to);
+      }
+      await(
+          "the controller moves",
+          () ->
+              nodes().ids().stream()
+                  .allMatch(id -> nodes().image(id).orElseThrow().activeController().id() == to));
     }
 
     void allowDeadLetters(boolean allowed) {

@@ -1,6 +1,7 @@
 package io.barnabas.server.simulation;
 
 import io.barnabas.server.simulation.causes.InjectedFaults.Fault;
+import io.barnabas.world.simulated.WorldEvent.Sent;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -46,7 +47,8 @@ final class QueueFaults {
       }
       case 2 -> isolate(node);
       case 3, 4 -> holdUpWrites();
-      case 5, 6 -> depose(topic, node);
+      case 5 -> depose(topic, node);
+      case 6 -> depose(QueueCluster.JOBS, leader(QueueCluster.JOBS));
       case 7 -> run.operator().moveLeader(topic, 0);
       default -> general.next();
     }
@@ -110,15 +112,34 @@ final class QueueFaults {
 
   /** The node reaches all others, but does not learn that it has a successor. */
   private void depose(String topic, int node) {
+    run.operator().preferAnother(topic, 0);
     if (nodes.quorum().leader().equals(OptionalInt.of(node))) {
       nodes.quorum().elect(node % nodes.ids().size() + 1);
-      run.sleep(50);
+      run.sleep(100);
     }
     nodes.injected(Fault.LATE_METADATA, node);
     nodes.quorum().hang(node);
-    nodes.later(300 + run.below(700), () -> nodes.quorum().heal(node));
-    run.operator().moveLeader(topic, 0);
-    run.sleep(200);
+    nodes.later(500 + run.below(500), () -> nodes.quorum().heal(node));
+    if (run.below(2) == 0) {
+      delayStateResponses(node, 900);
+    }
+    run.operator().electPreferred(topic, 0);
+    run.sleep(400);
+  }
+
+  /** Keeps a node from learning that the share coordinator has fenced it. */
+  private void delayStateResponses(int node, int forMs) {
+    long endNanos = run.now() + forMs * ClusterRun.MILLISECOND_NANOS;
+    nodes.injected(Fault.NETWORK, node);
+    run.world()
+        .observe(
+            event -> {
+              if (event instanceof Sent sent
+                  && sent.machine().equals(Nodes.machine(node))
+                  && AimedFaults.isRequest(sent, ApiKeys.WRITE_SHARE_GROUP_STATE)) {
+                sent.reply().accept(Math.max(0, endNanos - run.now()));
+              }
+            });
   }
 
   /** Ends all faults, and sets the wall clocks right. */

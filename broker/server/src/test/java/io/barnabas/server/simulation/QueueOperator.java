@@ -134,6 +134,11 @@ final class QueueOperator {
 
   /** Asks for another in-sync replica as the leader, if there is one. */
   void moveLeader(String topic, int number) {
+    preferAnother(topic, number);
+    electPreferred(topic, number);
+  }
+
+  void preferAnother(String topic, int number) {
     Optional<PartitionImage> state =
         run.partition(topic, number).filter(each -> each.isr().size() > 1);
     if (state.isEmpty()) {
@@ -147,7 +152,7 @@ final class QueueOperator {
             .distinct()
             .toList();
     run.nodes().injected(Fault.REASSIGNMENT, InjectedFaults.OPERATOR);
-    run.nodes().injected(Fault.PREFERRED_ELECTION, InjectedFaults.OPERATOR);
+
     var order = new ReassignableTopic().setName(topic);
     order
         .partitions()
@@ -156,6 +161,10 @@ final class QueueOperator {
         askController(
             ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
             new AlterPartitionReassignmentsRequestData().setTopics(List.of(order)));
+  }
+
+  void electPreferred(String topic, int number) {
+    run.nodes().injected(Fault.PREFERRED_ELECTION, InjectedFaults.OPERATOR);
     var elect = new ElectLeadersRequestData();
     elect
         .topicPartitions()

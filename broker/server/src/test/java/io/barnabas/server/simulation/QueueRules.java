@@ -57,9 +57,11 @@ final class QueueRules {
                 ClassDesc.of(STATE + "StateRange"),
                 "notBeforeMs",
                 code -> code.pop().lconst_0())),
-        rule(
+        SafetyRule.ofTest(
             "The changes of a failed state write join the next one",
-            UNDONE + "|wrong cause",
+            QueueFailoverTest.class,
+            "anAcceptWhoseWriteFailedIsStoredWithTheNextOne",
+            "the accept is stored",
             Mutation.body(WINDOW + "StateChanges", "restore", CodeBuilder::return_)));
   }
 

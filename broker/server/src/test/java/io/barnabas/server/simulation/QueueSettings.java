@@ -19,7 +19,7 @@ record QueueSettings(
 
   static QueueSettings random(Randomness random) {
     return new QueueSettings(
-        1 + random.nextInt(2),
+        random.nextInt(3) == 0 ? 2 : 1,
         random.nextInt(3) == 0 ? 2_000 : 100,
         2 + random.nextInt(4),
         random.nextInt(2) == 0 ? 100 + random.nextInt(500) : 0,

@@ -56,12 +56,12 @@ final class QueueWorker implements Runnable {
   private final int maxRecords;
   private final int refreshOneIn;
 
-  QueueWorker(QueuesRun run, String name) {
+  QueueWorker(QueuesRun run, String name, boolean followsLeaders) {
     this.run = run;
     client = new Client(run, name);
     member = new ShareMember(run, client);
     maxRecords = run.below(2) == 0 ? 500 : 3 + run.below(20);
-    refreshOneIn = run.below(2) == 0 ? 1 : 30;
+    refreshOneIn = followsLeaders ? 1 : 30;
     boolean recordLimit = run.below(2) == 0;
     for (int node : run.nodes().ids()) {
       links.add(
@@ -185,7 +185,7 @@ final class QueueWorker implements Runnable {
     }
     if (reply.error() == Errors.NONE) {
       link.held().values().forEach(work -> work.delivery().sessionLived(trip));
-    } else {
+    } else if (run.nodes().isHealed() || oneIn(3)) {
       leaders.clear();
     }
     for (Ack ack : acks) {

@@ -47,7 +47,7 @@ final class QueuesRun extends QueueCluster {
     start(settings);
     List<WorldThread> workers = new ArrayList<>();
     for (int i = 2 + below(3); i > 0; i--) {
-      workers.add(startClient("w" + i, new QueueWorker(this, "w" + i)));
+      workers.add(startClient("w" + i, new QueueWorker(this, "w" + i, i % 2 == 0)));
     }
     WorldThread producing = startClient(PRODUCER, this::produce);
     // In the other runs, faults meet the initialization of the share state.

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * the moment that the faults aim at, what the simulation says, and the bug that breaks the rule
  * where the program keeps it.
  *
- * <p>A seeded simulation finds each bug of this class. Other classes have the other rules:
+ * <p>A simulation finds each bug of this class. Other classes have the other rules:
  *
  * <ul>
  *   <li>{@code ControllerMutationsTest}: the cluster metadata and its elections. Simulations of
