@@ -122,7 +122,7 @@ class QueueFailoverTest {
         failOver();
 
         ShareSessionClient next = join("w2");
-        assertThat(offsets(take(next, 10))).containsExactly(9L);
+        assertThat(offsets(take(next, 10))).as("back-off cut short").containsExactly(9L);
         confirm(next, ACCEPT, 9);
         assertThat(take(next, 10))
             .containsExactly(new Acquired(new Position(0, 0), 2, Optional.of("job-0")));

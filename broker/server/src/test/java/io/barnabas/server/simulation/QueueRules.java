@@ -45,11 +45,14 @@ final class QueueRules {
   private static List<SafetyRule> durability() {
     return List.of(
         rule(
-            "An acknowledgement is confirmed after its state write",
-            UNDONE,
-            noWait("SharePartition", "awaitDurable")),
-        rule(
+                "An acknowledgement is confirmed after its state write",
+                UNDONE,
+                noWait("SharePartition", "awaitDurable"))
+            .lastFoundBy(5),
+        SafetyRule.ofTest(
             "A back-off is stored",
+            QueueFailoverTest.class,
+            "aBackoffOutlastsItsLeaderAndHoldsUpNoOtherRecord",
             "back-off cut short",
             Mutation.call(
                 STATE + "RangeTags",
@@ -68,35 +71,39 @@ final class QueueRules {
   private static List<SafetyRule> fencing() {
     return List.of(
         rule(
-            "The share coordinator refuses an earlier leader epoch",
-            UNDONE + "|held twice",
-            Mutation.call(
-                STATE + "ShareStateMachine",
-                "ledIn",
-                ClassDesc.of(STATE + "SharePartitionState"),
-                "leaderEpoch",
-                code -> code.pop().iconst_0())),
+                "The share coordinator refuses an earlier leader epoch",
+                UNDONE + "|held twice",
+                Mutation.call(
+                    STATE + "ShareStateMachine",
+                    "ledIn",
+                    ClassDesc.of(STATE + "SharePartitionState"),
+                    "leaderEpoch",
+                    code -> code.pop().iconst_0()))
+            .lastFoundBy(19),
         rule(
-            "A fetch gets records only after a state write has confirmed its leader",
-            UNDONE + "|held twice",
-            Mutation.call(
-                PARTITION + "Turn",
-                "acquire",
-                WRITER,
-                "isConfirmed",
-                code -> code.pop2().pop().iconst_1())));
+                "A fetch gets records only after a state write has confirmed its leader",
+                UNDONE + "|held twice",
+                Mutation.call(
+                    PARTITION + "Turn",
+                    "acquire",
+                    WRITER,
+                    "isConfirmed",
+                    code -> code.pop2().pop().iconst_1()))
+            .lastFoundBy(17));
   }
 
   private static List<SafetyRule> deadLetters() {
     return List.of(
         rule(
-            "A record is archived only after its dead letter is acknowledged",
-            "lost record|lost dead letter",
-            archivingStoredAsArchived()),
+                "A record is archived only after its dead letter is acknowledged",
+                "lost record|lost dead letter",
+                archivingStoredAsArchived())
+            .lastFoundBy(21),
         rule(
-            "A dead letter is written only after its record is stored as archiving",
-            "dead letter despite accept",
-            noWait("DeadLetterSender", "run")));
+                "A dead letter is written only after its record is stored as archiving",
+                "dead letter despite accept",
+                noWait("DeadLetterSender", "run"))
+            .lastFoundBy(28));
   }
 
   private static Mutation archivingStoredAsArchived() {
@@ -120,14 +127,15 @@ final class QueueRules {
   private static List<SafetyRule> deliveries() {
     return List.of(
         rule(
-            "An acquired record is not acquired again before its lock ends",
-            "held twice",
-            Mutation.call(
-                WINDOW + "DeliveryWindow",
-                "lockEndMs",
-                ClassDesc.of("io.barnabas.settings.ShareGroupConfig"),
-                "lockDurationMs",
-                code -> code.pop().loadConstant(QueueSettings.LOCK_MS / 4))),
+                "An acquired record is not acquired again before its lock ends",
+                "held twice",
+                Mutation.call(
+                    WINDOW + "DeliveryWindow",
+                    "lockEndMs",
+                    ClassDesc.of("io.barnabas.settings.ShareGroupConfig"),
+                    "lockDurationMs",
+                    code -> code.pop().loadConstant(QueueSettings.LOCK_MS / 4)))
+            .lastFoundBy(9),
         rule(
             "Only the holder of a record acknowledges it",
             "held twice|" + UNDONE,
