@@ -196,7 +196,8 @@ final class RecordSearch {
 
   private void fail(SharePartitionKey key, ApiException failure) {
     response.failed(key, failure);
-    // Clients fetch again at once, which does not help while the heap is used up.
+    Optional.ofNullable(turns.remove(key)).ifPresent(Turn::close);
+    // Clients fetch again at once, which does not help while the heap or a batch is missing.
     hasError |= !(failure instanceof ReplicaNotAvailableException);
   }
 }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Offers a window the batches that it asks for, and collects those from which it acquires records.
@@ -97,9 +98,9 @@ final class BatchReader {
   /** Offers batches for as long as each next one is wanted, and returns the next wanted offset. */
   private long offer(ReplicaRead read, long from) {
     if (read.records().regions().isEmpty()) {
-      // Compaction has removed all the rest.
-      boolean _ = taker.take(from, new LogBatch(from, read.readableEnd() - 1, -1, false));
-      return Long.MAX_VALUE;
+      // A log that is being closed reads as empty too, so only a later batch proves a gap.
+      throw Errors.REPLICA_NOT_AVAILABLE.exception(
+          "%s has no batch at offset %s now.".formatted(replica.id().topicPartition(), from));
     }
     long next = from;
     for (FileRegion region : read.records().regions()) {

@@ -30,6 +30,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRecordStateException;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -153,6 +154,10 @@ public final class SharePartition {
           DeliveryWindow state = window;
           if (state == null || ended != null) {
             throw ended().orElseGet(SharePartition::noLocks);
+          }
+          if (acknowledgements.getLast().lastOffset() >= replica.view().logEndOffset()) {
+            throw new InvalidRequestException(
+                "An acknowledged offset is beyond the end of the log.");
           }
           Now now = now();
           state.acknowledge(member, acknowledgements, now);

@@ -10,7 +10,6 @@ import io.barnabas.settings.ShareGroupConfig;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.errors.InvalidRecordStateException;
-import org.apache.kafka.common.errors.InvalidRequestException;
 
 /**
  * The delivery state of one partition for one share group. Only unfinished records take memory: any
@@ -204,10 +203,7 @@ public final class DeliveryWindow {
     for (Range range : unfinished.between(each.firstOffset(), each.lastOffset())) {
       held += range.holder().equals(member) ? range.size() : 0;
     }
-    if (each.lastOffset() >= endOffset && unfinished.records() > 0) {
-      throw new InvalidRequestException(
-          "This leader has not delivered offset %s.".formatted(each.lastOffset()));
-    }
+
     if (held != each.size()) {
       throw new InvalidRecordStateException(
           "The member does not hold all of the offsets %s to %s; its locks may have timed out."

@@ -77,6 +77,13 @@ class DeliveryWindowTest {
   }
 
   @Test
+  void aLockOfAnEarlierLeaderIsLostWhereverItsOffsetIs() {
+    fetch("b", 5);
+    assertThatThrownBy(() -> acknowledge("a", 20, 29, Type.ACCEPT))
+        .isInstanceOf(InvalidRecordStateException.class);
+  }
+
+  @Test
   void aRenewedLockOutlastsItsNeighbors() {
     fetch("a", 3);
     pass(LOCK_MS - 1);
