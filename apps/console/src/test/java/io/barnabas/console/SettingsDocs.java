@@ -48,8 +48,10 @@ final class SettingsDocs {
 
       ## Of a group
 
-      Each group may have its own, even before it exists: `./barnabas groups config set GROUP name=value`. A group without a value of its
-      own uses the node's setting of the same name after `group.`, or else the default below. Node settings such as
+      Each group may have its own, even before it exists: `./barnabas groups config set \
+      GROUP name=value`. A group without a value of its
+      own uses the node's setting of the same name after `group.`, or else the default \
+      below. Node settings such as
       `group.share.min.session.timeout.ms` narrow the ranges.
 
       """;

@@ -31,18 +31,11 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData.DeleteShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponsePartition;
 import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
@@ -128,11 +121,13 @@ class ShareGroupHandlersTest {
     }
 
     short reset(int partition, long offset) {
-      var topic = new AlterShareGroupOffsetsRequestTopic().setTopicName("jobs");
+      var topic =
+          new AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic()
+              .setTopicName("jobs");
       topic
           .partitions()
           .add(
-              new AlterShareGroupOffsetsRequestPartition()
+              new AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition()
                   .setPartitionIndex(partition)
                   .setStartOffset(offset));
       var request = new AlterShareGroupOffsetsRequestData().setGroupId(GROUP);
@@ -145,20 +140,25 @@ class ShareGroupHandlersTest {
 
     short delete() {
       var request = new DeleteShareGroupOffsetsRequestData().setGroupId(GROUP);
-      request.topics().add(new DeleteShareGroupOffsetsRequestTopic().setTopicName("jobs"));
+      request
+          .topics()
+          .add(
+              new DeleteShareGroupOffsetsRequestData.DeleteShareGroupOffsetsRequestTopic()
+                  .setTopicName("jobs"));
       var response = send(request, DeleteShareGroupOffsetsResponseData.class);
       return response.responses().isEmpty()
           ? response.errorCode()
           : response.responses().getFirst().errorCode();
     }
 
-    DescribeShareGroupOffsetsResponseGroup offsets(boolean all) {
+    DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup offsets(
+        boolean all) {
       var topic =
-          new DescribeShareGroupOffsetsRequestTopic()
+          new DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestTopic()
               .setTopicName("jobs")
               .setPartitions(List.of(0));
       var group =
-          new DescribeShareGroupOffsetsRequestGroup()
+          new DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup()
               .setGroupId(GROUP)
               .setTopics(all ? null : List.of(topic));
       return send(
@@ -168,7 +168,7 @@ class ShareGroupHandlersTest {
           .getFirst();
     }
 
-    DescribeShareGroupOffsetsResponsePartition offset() {
+    DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponsePartition offset() {
       return offsets(false).topics().getFirst().partitions().getFirst();
     }
 

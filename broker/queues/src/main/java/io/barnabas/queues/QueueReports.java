@@ -42,18 +42,21 @@ final class QueueReports implements QueueStats {
             .filter(
                 each -> access.shows(AclOperation.DESCRIBE, ResourceType.GROUP, each.key().group()))
             .toList();
-    return CompletableFuture.supplyAsync(
-        () -> {
-          confirmUnused(asked, world.clock().nanoTime() + CONFIRM_NANOS);
-          List<QueuePartition> all =
-              asked.stream()
-                  .flatMap(each -> each.report().stream())
-                  .filter(each -> AccessChecks.showsTopic(access, each.topic()))
-                  .toList();
-          List<QueuePartition> fitting = Json.fitting(all, Query.MAX_REPORT_BYTES / 2);
-          return new QueuesReport(fitting, fitting.size() < all.size());
-        },
-        work -> world.threads().startVirtual("barnabas-queue-report", work));
+    CompletableFuture<Void> started = new CompletableFuture<>();
+    CompletableFuture<QueuesReport> report =
+        started.thenApply(
+            _ -> {
+              confirmUnused(asked, world.clock().nanoTime() + CONFIRM_NANOS);
+              List<QueuePartition> all =
+                  asked.stream()
+                      .flatMap(each -> each.report().stream())
+                      .filter(each -> AccessChecks.showsTopic(access, each.topic()))
+                      .toList();
+              List<QueuePartition> fitting = Json.fitting(all, Query.MAX_REPORT_BYTES / 2);
+              return new QueuesReport(fitting, fitting.size() < all.size());
+            });
+    world.threads().startVirtual("barnabas-queue-report", () -> started.complete(null));
+    return report;
   }
 
   /**

@@ -17,8 +17,6 @@ import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDir;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialDeletion;
 import org.apache.kafka.common.message.CreateAclsRequestData;
@@ -34,7 +32,6 @@ import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData.DeleteShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
@@ -65,9 +62,12 @@ final class ChangingRequests {
     request
         .topics()
         .add(
-            new AlterShareGroupOffsetsRequestTopic()
+            new AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic()
                 .setTopicName("t")
-                .setPartitions(List.of(new AlterShareGroupOffsetsRequestPartition())));
+                .setPartitions(
+                    List.of(
+                        new AlterShareGroupOffsetsRequestData
+                            .AlterShareGroupOffsetsRequestPartition())));
     return request;
   }
 
@@ -123,7 +123,10 @@ final class ChangingRequests {
         resetOfShareGroup(),
         new DeleteShareGroupOffsetsRequestData()
             .setGroupId("q")
-            .setTopics(List.of(new DeleteShareGroupOffsetsRequestTopic().setTopicName("t"))),
+            .setTopics(
+                List.of(
+                    new DeleteShareGroupOffsetsRequestData.DeleteShareGroupOffsetsRequestTopic()
+                        .setTopicName("t"))),
         new DeleteGroupsRequestData().setGroupsNames(List.of("g")),
         directories,
         new WriteTxnMarkersRequestData().setMarkers(List.of(marker)));

@@ -18,8 +18,6 @@ import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Describe
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData;
-import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData.TopologyDescriptionNode;
-import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData.TopologyDescriptionSubtopology;
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -100,11 +98,13 @@ class TopologyDescriptionsTest {
 
   /** Sends a description with sinks of about 1,000 bytes each. */
   private static Errors update(TestClient client, String group, int sinks) {
-    var part = new TopologyDescriptionSubtopology().setSubtopologyId("0");
+    var part =
+        new StreamsGroupTopologyDescriptionUpdateRequestData.TopologyDescriptionSubtopology()
+            .setSubtopologyId("0");
     for (int i = 0; i < sinks; i++) {
       part.nodes()
           .add(
-              new TopologyDescriptionNode()
+              new StreamsGroupTopologyDescriptionUpdateRequestData.TopologyDescriptionNode()
                   .setName("n".repeat(1_000) + i)
                   .setNodeType((byte) 3)
                   .setSinkTopic("out"));

@@ -1,13 +1,10 @@
 package io.barnabas.metadata;
 
-import io.barnabas.metadata.settings.ShareGroupSettings;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.InvalidConfigurationException;
 
 /**
  * The settings that a cluster keeps out of its metadata until {@code barnabas.version} is at the
@@ -46,37 +43,11 @@ public final class ReleaseLevels {
           "remote.log.delete.on.disable",
           "remote.storage.enable");
 
-  /** Earlier controllers refuse every change of a group that has one of these settings. */
-  private static final List<String> SHARE_GROUP_SETTINGS =
-      List.of(
-          ShareGroupSettings.BACKOFF_MODE,
-          ShareGroupSettings.BACKOFF_MS,
-          ShareGroupSettings.MAX_BACKOFF_MS,
-          ShareGroupSettings.DELAY_MS,
-          ShareGroupSettings.TTL_MS);
-
   private ReleaseLevels() {}
 
   /** Whether the active controller can carry moves out, and keep brokers in maintenance. */
   public static boolean hasBalancer(ClusterImage image) {
     return Features.release(image) >= BALANCER;
-  }
-
-  /**
-   * Refuses the settings of a topic or a group that only nodes with share groups accept.
-   *
-   * @throws InvalidConfigurationException if the cluster may have other nodes
-   */
-  public static void checkShareSettings(ClusterImage image, Map<String, String> settings) {
-    Optional<String> newer =
-        ShareGroupSettings.takesDeadLetters(settings)
-            ? Optional.of(ShareGroupSettings.TOPIC_OPT_IN)
-            : SHARE_GROUP_SETTINGS.stream().filter(settings::containsKey).findFirst();
-    if (newer.isPresent() && Features.release(image) < SHARE_GROUPS) {
-      throw new InvalidConfigurationException(
-          "The setting %s needs level %s of %s."
-              .formatted(newer.get(), SHARE_GROUPS, Features.RELEASE));
-    }
   }
 
   /** Leaves out the settings of a topic that the cluster does not store yet. */

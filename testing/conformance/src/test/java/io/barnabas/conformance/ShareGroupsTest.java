@@ -29,7 +29,6 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponsePartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
@@ -176,8 +175,9 @@ class ShareGroupsTest {
     }
   }
 
-  private static DescribeShareGroupOffsetsResponsePartition describeOffset(
-      RawShareMember client, int version, String group, String topic) throws IOException {
+  private static DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponsePartition
+      describeOffset(RawShareMember client, int version, String group, String topic)
+          throws IOException {
     var described =
         client
             .call(

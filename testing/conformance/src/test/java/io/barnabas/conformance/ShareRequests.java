@@ -11,13 +11,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData.DeleteShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
@@ -133,14 +128,14 @@ final class ShareRequests {
   static AlterShareGroupOffsetsRequestData alterOffset(
       String group, String topic, int partition, long offset) {
     var changed =
-        new AlterShareGroupOffsetsRequestPartition()
+        new AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition()
             .setPartitionIndex(partition)
             .setStartOffset(offset);
     var request = new AlterShareGroupOffsetsRequestData().setGroupId(group);
     request
         .topics()
         .add(
-            new AlterShareGroupOffsetsRequestTopic()
+            new AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic()
                 .setTopicName(topic)
                 .setPartitions(List.of(changed)));
     return request;
@@ -148,11 +143,13 @@ final class ShareRequests {
 
   static DescribeShareGroupOffsetsRequestData describeOffset(String group, String topic) {
     var ofTopic =
-        new DescribeShareGroupOffsetsRequestTopic().setTopicName(topic).setPartitions(List.of(0));
+        new DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestTopic()
+            .setTopicName(topic)
+            .setPartitions(List.of(0));
     return new DescribeShareGroupOffsetsRequestData()
         .setGroups(
             List.of(
-                new DescribeShareGroupOffsetsRequestGroup()
+                new DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup()
                     .setGroupId(group)
                     .setTopics(List.of(ofTopic))));
   }
@@ -160,6 +157,9 @@ final class ShareRequests {
   static DeleteShareGroupOffsetsRequestData deleteOffsets(String group, String topic) {
     return new DeleteShareGroupOffsetsRequestData()
         .setGroupId(group)
-        .setTopics(List.of(new DeleteShareGroupOffsetsRequestTopic().setTopicName(topic)));
+        .setTopics(
+            List.of(
+                new DeleteShareGroupOffsetsRequestData.DeleteShareGroupOffsetsRequestTopic()
+                    .setTopicName(topic)));
   }
 }

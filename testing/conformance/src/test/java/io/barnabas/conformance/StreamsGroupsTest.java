@@ -38,9 +38,6 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskIds;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TopicInfo;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData;
-import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData.TopologyDescriptionGlobalStore;
-import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData.TopologyDescriptionNode;
-import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData.TopologyDescriptionSubtopology;
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -192,8 +189,9 @@ class StreamsGroupsTest {
         .getFirst();
   }
 
-  private static TopologyDescriptionNode node(String name, int type, String... successors) {
-    return new TopologyDescriptionNode()
+  private static StreamsGroupTopologyDescriptionUpdateRequestData.TopologyDescriptionNode node(
+      String name, int type, String... successors) {
+    return new StreamsGroupTopologyDescriptionUpdateRequestData.TopologyDescriptionNode()
         .setName(name)
         .setNodeType((byte) type)
         .setSuccessors(List.of(successors));
@@ -208,13 +206,17 @@ class StreamsGroupsTest {
             node("count", 2, "write").setStores(List.of("counts")),
             node("write", 3).setSinkTopic("out"));
     var global =
-        new TopologyDescriptionGlobalStore()
+        new StreamsGroupTopologyDescriptionUpdateRequestData.TopologyDescriptionGlobalStore()
             .setSource(node("table", 1, "fill").setSourceTopics(List.of("rates")))
             .setProcessor(node("fill", 2).setStores(List.of("rates")));
     request
         .topologyDescription()
         .setSubtopologies(
-            List.of(new TopologyDescriptionSubtopology().setSubtopologyId("0").setNodes(nodes)))
+            List.of(
+                new StreamsGroupTopologyDescriptionUpdateRequestData
+                        .TopologyDescriptionSubtopology()
+                    .setSubtopologyId("0")
+                    .setNodes(nodes)))
         .setGlobalStores(List.of(global));
     return request;
   }

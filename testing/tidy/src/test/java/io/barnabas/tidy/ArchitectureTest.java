@@ -179,6 +179,7 @@ class ArchitectureTest {
           "log.OfflineDirectoryException",
           "log.PartitionLog",
           "log.StrayFolders",
+          "log.batch.BatchCursor",
           "log.batch.BatchFormat",
           "log.batch.CodecLibraries",
           "log.batch.Decompression",

@@ -83,7 +83,8 @@ public final class Redriver {
     ShareOffsets progress = ShareOffsets.read(admin, progressGroup, ends.keySet());
     if (!progress.partitions().containsAll(ends.keySet())) {
       throw new AdminException(
-          "The progress of earlier redrives cannot be read from the share group %s. Nothing was sent."
+          ("The progress of earlier redrives cannot be read from the share group %s."
+                  + " Nothing was sent.")
               .formatted(progressGroup));
     }
     ends.forEach((id, end) -> requireInLog(id, progress.starts().getOrDefault(id, 0L), end));
@@ -111,7 +112,8 @@ public final class Redriver {
   private void requireInLog(TopicPartition id, long from, long end) {
     if (from > end) {
       throw new AdminException(
-          "An earlier redrive reached offset %s of %s, which now ends at %s. Nothing was sent. To send all its dead letters: %s"
+          ("An earlier redrive reached offset %s of %s, which now ends at %s. Nothing was"
+                  + " sent. To send all its dead letters: %s")
               .formatted(from, id, end, Redrive.resumeAt(progressGroup, id, 0)));
     }
   }

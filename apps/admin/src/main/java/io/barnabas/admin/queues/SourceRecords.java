@@ -91,7 +91,8 @@ final class SourceRecords {
             .value()
             .contains("compact")) {
       throw new AdminException(
-          "%s is compacted, so the record would replace a newer value of its key. To send it anyway, add --compacted."
+          ("%s is compacted, so the record would replace a newer value of its key. To send"
+                  + " it anyway, add --compacted.")
               .formatted(topic));
     }
   }

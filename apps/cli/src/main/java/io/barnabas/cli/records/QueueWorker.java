@@ -127,7 +127,8 @@ record QueueWorker(String group, String topic, Ack ack, long maxRecords, boolean
   private static void requireConfirmed(TopicIdPartition id, Optional<KafkaException> failure) {
     if (failure.isPresent()) {
       throw new AdminException(
-          "The acknowledgements for %s failed, so the last printed records may be delivered again. %s"
+          ("The acknowledgements for %s failed, so the last printed records may be"
+                  + " delivered again. %s")
               .formatted(id.topicPartition(), ErrorMessages.of(failure.get())),
           failure.get());
     }

@@ -13,11 +13,7 @@ import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponsePartition;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponseTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -55,14 +51,19 @@ final class AlterShareGroupOffsetsHandler extends Handler<AlterShareGroupOffsets
   }
 
   /** Returns a topic's part of the response, and collects its valid offsets. */
-  private AlterShareGroupOffsetsResponseTopic check(
-      AlterShareGroupOffsetsRequestTopic topic, Access access, Map<PartitionId, Long> offsets) {
+  private AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponseTopic check(
+      AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic topic,
+      Access access,
+      Map<PartitionId, Long> offsets) {
     ClusterImage image = groups.coordinator().image();
     boolean isAllowed = access.allows(AclOperation.READ, ResourceType.TOPIC, topic.topicName());
     Uuid id = image.topicIds().getOrDefault(topic.topicName(), Uuid.ZERO_UUID);
-    var result = new AlterShareGroupOffsetsResponseTopic().setTopicName(topic.topicName());
+    var result =
+        new AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponseTopic()
+            .setTopicName(topic.topicName());
     for (var asked : topic.partitions()) {
-      var partition = new AlterShareGroupOffsetsResponsePartition();
+      var partition =
+          new AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponsePartition();
       Errors error = isAllowed ? check(image, id, asked) : Errors.TOPIC_AUTHORIZATION_FAILED;
       if (error == Errors.NONE) {
         offsets.put(new PartitionId(id, asked.partitionIndex()), asked.startOffset());
@@ -75,7 +76,9 @@ final class AlterShareGroupOffsetsHandler extends Handler<AlterShareGroupOffsets
   }
 
   private static Errors check(
-      ClusterImage image, Uuid topic, AlterShareGroupOffsetsRequestPartition asked) {
+      ClusterImage image,
+      Uuid topic,
+      AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition asked) {
     if (image.partition(topic, asked.partitionIndex()).isEmpty()) {
       return Errors.UNKNOWN_TOPIC_OR_PARTITION;
     }

@@ -12,7 +12,6 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData;
-import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData.DeleteShareGroupOffsetsResponseTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -66,8 +65,11 @@ final class DeleteShareGroupOffsetsHandler extends Handler<DeleteShareGroupOffse
     }
   }
 
-  private DeleteShareGroupOffsetsResponseTopic check(String name, Set<Uuid> stored, Access access) {
-    var result = new DeleteShareGroupOffsetsResponseTopic().setTopicName(name);
+  private DeleteShareGroupOffsetsResponseData.DeleteShareGroupOffsetsResponseTopic check(
+      String name, Set<Uuid> stored, Access access) {
+    var result =
+        new DeleteShareGroupOffsetsResponseData.DeleteShareGroupOffsetsResponseTopic()
+            .setTopicName(name);
     if (!access.allows(AclOperation.READ, ResourceType.TOPIC, name)) {
       Errors error = Errors.TOPIC_AUTHORIZATION_FAILED;
       return result.setErrorCode(error.code()).setErrorMessage(error.message());

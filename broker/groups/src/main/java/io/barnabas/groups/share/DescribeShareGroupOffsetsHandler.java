@@ -29,11 +29,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponsePartition;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -50,7 +46,9 @@ final class DescribeShareGroupOffsetsHandler extends Handler<DescribeShareGroupO
   private final Replicas replicas;
 
   /** A group's part of the response, still without its offsets. */
-  private record Draft(DescribeShareGroupOffsetsResponseGroup group, SharePositions positions) {}
+  private record Draft(
+      DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup group,
+      SharePositions positions) {}
 
   DescribeShareGroupOffsetsHandler(ShareGroups groups, ShareStateStore store, Replicas replicas) {
     super(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, 0, 1);
@@ -75,7 +73,8 @@ final class DescribeShareGroupOffsetsHandler extends Handler<DescribeShareGroupO
             .thenCompose(read -> highWatermarks(read).thenApply(ends -> response(read, ends))));
   }
 
-  private CompletableFuture<Draft> draft(DescribeShareGroupOffsetsRequestGroup asked, Call call) {
+  private CompletableFuture<Draft> draft(
+      DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup asked, Call call) {
     String id = asked.groupId();
     Errors error = groups.check(call, AclOperation.DESCRIBE, id);
     if (error != Errors.NONE) {
@@ -91,7 +90,7 @@ final class DescribeShareGroupOffsetsHandler extends Handler<DescribeShareGroupO
       return CompletableFuture.completedFuture(refused(id, Errors.COORDINATOR_LOAD_IN_PROGRESS));
     }
     var group =
-        new DescribeShareGroupOffsetsResponseGroup()
+        new DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup()
             .setGroupId(id)
             .setTopics(topics(asked, known.values(), call.access()));
     List<TopicIdPartition> stored = new ArrayList<>();
@@ -110,15 +109,17 @@ final class DescribeShareGroupOffsetsHandler extends Handler<DescribeShareGroupO
 
   private static Draft refused(String id, Errors error) {
     return new Draft(
-        new DescribeShareGroupOffsetsResponseGroup()
+        new DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup()
             .setGroupId(id)
             .setErrorCode(error.code())
             .setErrorMessage(error.message()),
         new SharePositions(Map.of()));
   }
 
-  private List<DescribeShareGroupOffsetsResponseTopic> topics(
-      DescribeShareGroupOffsetsRequestGroup asked, Collection<ShareTopic> known, Access access) {
+  private List<DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseTopic> topics(
+      DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup asked,
+      Collection<ShareTopic> known,
+      Access access) {
     if (asked.topics() != null) {
       return asked.topics().stream()
           .map(it -> topic(it.topicName(), it.partitions(), access))
@@ -132,13 +133,17 @@ final class DescribeShareGroupOffsetsHandler extends Handler<DescribeShareGroupO
         .toList();
   }
 
-  private DescribeShareGroupOffsetsResponseTopic topic(
+  private DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseTopic topic(
       String name, Collection<Integer> numbers, Access access) {
-    var topic = new DescribeShareGroupOffsetsResponseTopic().setTopicName(name);
+    var topic =
+        new DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseTopic()
+            .setTopicName(name);
     for (int number : numbers) {
       topic
           .partitions()
-          .add(new DescribeShareGroupOffsetsResponsePartition().setPartitionIndex(number));
+          .add(
+              new DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponsePartition()
+                  .setPartitionIndex(number));
     }
     if (access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, name)) {
       return topic.setTopicId(
@@ -189,7 +194,7 @@ final class DescribeShareGroupOffsetsHandler extends Handler<DescribeShareGroupO
   }
 
   private static void fill(
-      DescribeShareGroupOffsetsResponseTopic topic,
+      DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseTopic topic,
       SharePositions positions,
       Map<TopicIdPartition, Long> ends) {
     for (var partition : topic.partitions()) {

@@ -8,9 +8,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponseTopic;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -45,8 +43,8 @@ final class ShareOffsetChanges implements Auditor {
 
   private static Stream<Change> resets(
       String group,
-      AlterShareGroupOffsetsRequestTopic topic,
-      AlterShareGroupOffsetsResponseTopic result) {
+      AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic topic,
+      AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponseTopic result) {
     return IntStream.range(0, result.partitions().size())
         .mapToObj(
             i -> {

@@ -75,7 +75,8 @@ final class DeadLetterProducer implements AutoCloseable {
       return (ProduceResponseData) Futures.within(world, timeoutMs, response).join();
     } catch (CompletionException e) {
       throw new NetworkException(
-          "Broker %s did not respond to the write of dead letters to %s (%s). Check that it is reachable."
+          ("Broker %s did not respond to the write of dead letters to %s (%s). Check that"
+                  + " it is reachable.")
               .formatted(
                   target.leader(),
                   target.id().topicPartition(),

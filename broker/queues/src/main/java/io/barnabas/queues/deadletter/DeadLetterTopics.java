@@ -110,7 +110,8 @@ final class DeadLetterTopics {
     }
     if (!name.startsWith(prefix)) {
       throw new InvalidConfigurationException(
-          "The dead letter topic %s lacks the prefix '%s'. Change the group's %s, or the brokers' %s."
+          ("The dead letter topic %s lacks the prefix '%s'. Change the group's %s, or the"
+                  + " brokers' %s.")
               .formatted(
                   name,
                   prefix,

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /** Finds a leader's records at ascending offsets. Holds one batch at a time. For one thread. */
@@ -43,7 +44,9 @@ final class SourceRecords implements AutoCloseable {
             offset, 1, true, OptionalInt.empty(), OptionalInt.empty(), ReadLimit.LOG_END, true, -1);
     try (ReplicaRead read = replica.read(oneBatch)) {
       if (read.records().regions().isEmpty()) {
-        return Optional.of(RecordCopy.omitted(Omission.DELETED));
+        // A log that is being closed reads as empty too, so only a later batch proves a gap.
+        throw Errors.REPLICA_NOT_AVAILABLE.exception(
+            "%s has no batch at offset %s now.".formatted(replica.id().topicPartition(), offset));
       }
       FileRegion region = read.records().regions().getFirst();
       if (!limit.admits(region.length())) {

@@ -9,7 +9,6 @@ import io.barnabas.net.StoredRecords;
 import io.barnabas.queues.window.Acknowledgement;
 import io.barnabas.queues.window.Acquisition;
 import io.barnabas.queues.window.DeliveryWindow;
-import io.barnabas.queues.window.LogBatch;
 import io.barnabas.queues.window.Now;
 import io.barnabas.replica.ReadLimit;
 import io.barnabas.replica.Registration;
@@ -232,9 +231,13 @@ public final class SharePartition {
             limits,
             lock.locked(
                 () -> parts.of(member, began.config().maxRecordLocks(), acquirable, line.size())));
+    DeliveryWindow state = lock.locked(() -> Objects.requireNonNull(window));
+    lock.runLocked(() -> state.skip(0, replica.view().logStartOffset() - 1));
+    Acquirer acquirer =
+        new Acquirer(lock, state, () -> ended == null && parts.has(member), acquisition, began);
     try {
       StoredRecords batches =
-          new BatchReader(replica, readLimit(began.config()), new Acquirer(acquisition, began))
+          new BatchReader(replica, readLimit(began.config()), acquirer)
               .read(leaderEpoch, maxBytes, atLeastOneBatch);
       if (acquisition.records() == 0) {
         batches.close();
@@ -408,44 +411,6 @@ public final class SharePartition {
 
   private static ReadLimit readLimit(ShareGroupConfig settings) {
     return settings.readCommitted() ? ReadLimit.LAST_STABLE_OFFSET : ReadLimit.HIGH_WATERMARK;
-  }
-
-  /** Takes the lock for each batch, so that acknowledgements never wait for the disk. */
-  private final class Acquirer implements BatchReader.Taker {
-    private final Acquisition acquisition;
-    private final Now began;
-
-    Acquirer(Acquisition acquisition, Now began) {
-      this.acquisition = acquisition;
-      this.began = began;
-    }
-
-    @Override
-    public long nextOffset(long from) {
-      return lock.locked(
-          () -> {
-            if (window == null || acquisition.isComplete() || !parts.has(acquisition.member())) {
-              return Long.MAX_VALUE;
-            }
-            if (from == 0) {
-              window.skip(0, replica.view().logStartOffset() - 1);
-            }
-            return window.nextOffset(from, began.config());
-          });
-    }
-
-    @Override
-    public boolean take(long from, LogBatch batch) {
-      int before = acquisition.records();
-      lock.runLocked(
-          () -> {
-            if (window != null && ended == null && parts.has(acquisition.member())) {
-              window.skip(from, batch.firstOffset() - 1);
-              window.acquire(acquisition, batch, began);
-            }
-          });
-      return acquisition.records() > before;
-    }
   }
 
   /** The steps that the state writer and the dead letter sender take. */

@@ -76,7 +76,7 @@ final class CoordinatorQueue {
   void dropStale(long sentBeforeNanos) {
     inFlight.removeIf(batch -> batch.sentNanos() - sentBeforeNanos < 0);
     OptionalInt own = OptionalInt.of(broker);
-    waiting.values().forEach(calls -> calls.removeIf(call -> !call.broker.equals(own)));
+    waiting.values().forEach(calls -> calls.removeIf(call -> !call.isRoutedTo(own)));
     waiting.values().removeIf(Deque::isEmpty);
   }
 }

@@ -8,7 +8,6 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryResponseData;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryResponseData.PartitionResult;
-import org.apache.kafka.common.message.ReadShareGroupStateSummaryResponseData.ReadStateSummaryResult;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -29,7 +28,9 @@ final class ReadShareGroupStateSummaryHandler
   public void handle(ReadShareGroupStateSummaryRequestData request, Call call) {
     var response = new ReadShareGroupStateSummaryResponseData();
     for (var topic : request.topics()) {
-      var ofTopic = new ReadStateSummaryResult().setTopicId(topic.topicId());
+      var ofTopic =
+          new ReadShareGroupStateSummaryResponseData.ReadStateSummaryResult()
+              .setTopicId(topic.topicId());
       response.results().add(ofTopic);
       for (var asked : topic.partitions()) {
         var key = new SharePartitionKey(request.groupId(), topic.topicId(), asked.partition());

@@ -142,7 +142,7 @@ public final class ShareStateClient implements ShareStateStore, AutoCloseable {
 
   private void route(StateCall call, OptionalInt broker) {
     if (broker.isPresent()) {
-      call.broker = broker;
+      call.routeTo(broker);
       queue(broker.getAsInt()).add(call);
     } else {
       pause(call, "Its partition of " + ShareStateTopic.NAME + " is missing or has no leader.");
@@ -156,9 +156,7 @@ public final class ShareStateClient implements ShareStateStore, AutoCloseable {
   /** The pauses grow with the age of the call. */
   private void pause(StateCall call, String problem) {
     long nowNanos = clock.nanoTime();
-    call.broker = OptionalInt.empty();
-    call.problem = problem;
-    call.nextAttemptNanos = nowNanos + Math.min((nowNanos - call.beganNanos) / 4, MAX_PAUSE_NANOS);
+    call.pause(problem, nowNanos + Math.min((nowNanos - call.beganNanos) / 4, MAX_PAUSE_NANOS));
   }
 
   private void send(int broker) {
@@ -194,7 +192,7 @@ public final class ShareStateClient implements ShareStateStore, AutoCloseable {
       queue(batch.broker()).ended(batch);
       for (int i = 0; i < batch.calls().size(); i++) {
         StateCall call = batch.calls().get(i);
-        if (!call.broker.equals(OptionalInt.of(batch.broker()))) {
+        if (!call.isRoutedTo(OptionalInt.of(batch.broker()))) {
           continue;
         }
         if (results == null || results.size() != batch.calls().size()) {
@@ -245,7 +243,7 @@ public final class ShareStateClient implements ShareStateStore, AutoCloseable {
 
   private void forget(StateCall call) {
     calls.remove(call);
-    call.broker = OptionalInt.empty();
+    call.routeTo(OptionalInt.empty());
   }
 
   private void scheduleTick() {
@@ -269,9 +267,7 @@ public final class ShareStateClient implements ShareStateStore, AutoCloseable {
         OptionalInt broker = coordinator(topic, call);
         if (nowNanos - call.beganNanos >= TIMEOUT_NANOS) {
           late.add(call);
-        } else if (call.broker.isEmpty()
-            ? nowNanos - call.nextAttemptNanos >= 0
-            : !call.broker.equals(broker)) {
+        } else if (call.isDue(broker, nowNanos)) {
           route(call, broker);
           needsTopic = topic.isEmpty();
         }
@@ -287,7 +283,7 @@ public final class ShareStateClient implements ShareStateStore, AutoCloseable {
       creator.begin(ShareStateTopic.NAME);
     }
     locked(() -> List.copyOf(queues.keySet())).forEach(this::send);
-    late.forEach(call -> call.result.completeExceptionally(unavailable(call.problem)));
+    late.forEach(call -> call.result.completeExceptionally(unavailable(call.problem())));
   }
 
   private static ApiException unavailable(String reason) {

@@ -18,17 +18,40 @@ final class StateCall {
   final CompletableFuture<Message> result = new CompletableFuture<>();
 
   /** The broker for which the call is queued or to which it was sent; empty between attempts. */
-  OptionalInt broker = OptionalInt.empty();
+  private OptionalInt broker = OptionalInt.empty();
 
-  long nextAttemptNanos;
+  private long nextAttemptNanos;
 
   /** Why the last attempt failed. */
-  String problem = "It has not responded.";
+  private String problem = "It has not responded.";
 
   StateCall(SharePartitionKey key, ApiMessage request, long beganNanos) {
     this.key = key;
     this.request = request;
     this.beganNanos = beganNanos;
+  }
+
+  void routeTo(OptionalInt target) {
+    broker = target;
+  }
+
+  boolean isRoutedTo(OptionalInt target) {
+    return broker.equals(target);
+  }
+
+  void pause(String reason, long untilNanos) {
+    broker = OptionalInt.empty();
+    problem = reason;
+    nextAttemptNanos = untilNanos;
+  }
+
+  /** Whether its pause is over, or its coordinator has changed. */
+  boolean isDue(OptionalInt coordinator, long nowNanos) {
+    return broker.isEmpty() ? nowNanos - nextAttemptNanos >= 0 : !isRoutedTo(coordinator);
+  }
+
+  String problem() {
+    return problem;
   }
 
   ApiKeys api() {

@@ -9,6 +9,7 @@ import io.barnabas.metadata.config.IncrementalAlterConfigs.Change;
 import io.barnabas.metadata.config.IncrementalAlterConfigs.Op;
 import io.barnabas.metadata.config.IncrementalAlterConfigs.ResourceResult;
 import io.barnabas.metadata.partition.Elections;
+import io.barnabas.metadata.settings.ShareGroupSettings;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -89,7 +90,7 @@ final class ConfigAlteration {
       apply(op, target, after);
     }
     target.validate(after, changed(before, after));
-    ReleaseLevels.checkShareSettings(image, after);
+    ShareGroupSettings.checkLevel(image, after);
     if (change.resource().type() == ConfigResource.Type.TOPIC) {
       ReleaseLevels.removeNewer(image, after);
     }

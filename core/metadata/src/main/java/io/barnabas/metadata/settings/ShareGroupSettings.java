@@ -9,12 +9,18 @@ import static org.apache.kafka.common.config.ConfigDef.Type.LONG;
 import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 import static org.apache.kafka.common.config.ConfigDef.ValidString.in;
 
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Features;
+import io.barnabas.metadata.ReleaseLevels;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
 
 /** The names and definitions of those {@link GroupSettings} that share groups use. */
 public final class ShareGroupSettings {
@@ -42,7 +48,28 @@ public final class ShareGroupSettings {
   private static final String BY_DURATION = "by_duration:";
   private static final long MAX_AGE_MS = Duration.ofDays(3_650).toMillis();
 
+  /** Earlier controllers refuse every change of a group that has one of these settings. */
+  private static final List<String> NEWER =
+      List.of(BACKOFF_MODE, BACKOFF_MS, MAX_BACKOFF_MS, DELAY_MS, TTL_MS);
+
   private ShareGroupSettings() {}
+
+  /**
+   * Refuses the settings of a topic or a group that only nodes with share groups accept.
+   *
+   * @throws InvalidConfigurationException if the cluster may have other nodes
+   */
+  public static void checkLevel(ClusterImage image, Map<String, String> settings) {
+    Optional<String> newer =
+        takesDeadLetters(settings)
+            ? Optional.of(TOPIC_OPT_IN)
+            : NEWER.stream().filter(settings::containsKey).findFirst();
+    if (newer.isPresent() && Features.release(image) < ReleaseLevels.SHARE_GROUPS) {
+      throw new InvalidConfigurationException(
+          "The setting %s needs level %s of %s."
+              .formatted(newer.get(), ReleaseLevels.SHARE_GROUPS, Features.RELEASE));
+    }
+  }
 
   /** Whether a topic with these settings has opted in to dead letters. */
   public static boolean takesDeadLetters(Map<String, String> own) {

@@ -9,6 +9,7 @@ import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.ShareStateTopic;
 import io.barnabas.metadata.TransactionTopic;
 import io.barnabas.metadata.partition.Elections;
+import io.barnabas.metadata.settings.ShareGroupSettings;
 import io.barnabas.metadata.settings.TopicSettings;
 import io.barnabas.metadata.topic.CreateTopics.Assignment;
 import io.barnabas.metadata.topic.CreateTopics.NewTopic;
@@ -182,7 +183,7 @@ final class TopicCreation {
     }
     TopicSettings.validate(topic.name(), values, command.defaults().settings());
     values.replaceAll(TopicSettings::plain);
-    ReleaseLevels.checkShareSettings(image, values);
+    ShareGroupSettings.checkLevel(image, values);
     ReleaseLevels.removeNewer(image, values);
     return values;
   }

@@ -23,7 +23,6 @@ import org.apache.kafka.coordinator.group.generated.ShareGroupMetadataValue;
 import org.apache.kafka.coordinator.group.generated.ShareGroupStatePartitionMetadataKey;
 import org.apache.kafka.coordinator.group.generated.ShareGroupStatePartitionMetadataValue;
 import org.apache.kafka.coordinator.group.generated.ShareGroupStatePartitionMetadataValue.TopicInfo;
-import org.apache.kafka.coordinator.group.generated.ShareGroupStatePartitionMetadataValue.TopicPartitionsInfo;
 import org.apache.kafka.coordinator.group.generated.ShareGroupTargetAssignmentMemberKey;
 import org.apache.kafka.coordinator.group.generated.ShareGroupTargetAssignmentMemberValue;
 import org.apache.kafka.coordinator.group.generated.ShareGroupTargetAssignmentMetadataKey;
@@ -94,9 +93,10 @@ class ShareGroupRecordsTest {
     assertThat(replay(records.reversed())).isEqualTo(group);
   }
 
-  private static List<TopicPartitionsInfo> jobs(Integer... numbers) {
+  private static List<ShareGroupStatePartitionMetadataValue.TopicPartitionsInfo> jobs(
+      Integer... numbers) {
     return List.of(
-        new TopicPartitionsInfo()
+        new ShareGroupStatePartitionMetadataValue.TopicPartitionsInfo()
             .setTopicId(JOBS)
             .setTopicName("jobs")
             .setPartitions(List.of(numbers)));

@@ -96,6 +96,11 @@ public final class DataNode {
     return (ApiHandler<ApiMessage>) Objects.requireNonNull(handlers.get(api));
   }
 
+  /** Closes the logs under their replicas, which keep their roles. */
+  public void closeLogs() throws IOException {
+    directory.close();
+  }
+
   public ClusterImage image() {
     return image;
   }

@@ -1,0 +1,45 @@
+package io.barnabas.queues.partition;
+
+import io.barnabas.queues.window.Acquisition;
+import io.barnabas.queues.window.DeliveryWindow;
+import io.barnabas.queues.window.LogBatch;
+import io.barnabas.queues.window.Now;
+import io.barnabas.world.Monitor;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Passes the batches of one fetch to the window. It takes the share partition's lock for each
+ * batch, so that acknowledgements never wait for the disk.
+ *
+ * @param isWanted whether the share partition and the member's session still exist; called under
+ *     the lock
+ */
+record Acquirer(
+    Monitor lock,
+    DeliveryWindow window,
+    BooleanSupplier isWanted,
+    Acquisition acquisition,
+    Now began)
+    implements BatchReader.Taker {
+  @Override
+  public long nextOffset(long from) {
+    return lock.locked(
+        () ->
+            acquisition.isComplete() || !isWanted.getAsBoolean()
+                ? Long.MAX_VALUE
+                : window.nextOffset(from, began.config()));
+  }
+
+  @Override
+  public boolean take(long from, LogBatch batch) {
+    int before = acquisition.records();
+    lock.runLocked(
+        () -> {
+          if (isWanted.getAsBoolean()) {
+            window.skip(from, batch.firstOffset() - 1);
+            window.acquire(acquisition, batch, began);
+          }
+        });
+    return acquisition.records() > before;
+  }
+}
