@@ -43,6 +43,9 @@ final class SourceRecords implements AutoCloseable {
         new FetchSpec(
             offset, 1, true, OptionalInt.empty(), OptionalInt.empty(), ReadLimit.LOG_END, true, -1);
     try (ReplicaRead read = replica.read(oneBatch)) {
+      if (offset >= read.readableEnd()) {
+        return Optional.of(RecordCopy.omitted(Omission.DELETED));
+      }
       if (read.records().regions().isEmpty()) {
         // A log that is being closed reads as empty too, so only a later batch proves a gap.
         throw Errors.REPLICA_NOT_AVAILABLE.exception(
