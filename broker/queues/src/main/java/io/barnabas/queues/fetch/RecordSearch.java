@@ -128,6 +128,7 @@ final class RecordSearch {
 
   /** Waits outside the lines, where it would hold up fetches that take less. */
   private void awaitMinBytes() {
+    long beganNanos = clock.nanoTime();
     while (wanted.minBytes() > 1 && !hasError && !signal.isClosed()) {
       long bytes = 0;
       for (Turn turn : turns.values()) {
@@ -140,7 +141,8 @@ final class RecordSearch {
       if (bytes >= wanted.minBytes() || leftNanos <= 0) {
         return;
       }
-      boolean _ = signal.pause(Math.min(leftNanos, POLL_NANOS));
+      long pauseNanos = Math.max(POLL_NANOS, (clock.nanoTime() - beganNanos) / 2);
+      boolean _ = signal.pause(Math.min(leftNanos, pauseNanos));
     }
   }
 

@@ -83,12 +83,7 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
           search.run();
           long pauseNanos =
               quota
-                  .map(
-                      each ->
-                          each.pause(
-                              owedNanos > 0
-                                  ? owedNanos
-                                  : each.takeInTurn(connectionId, response.sizeBytes())))
+                  .map(each -> charge(each, connectionId, owedNanos, response.sizeBytes()))
                   .orElse(0L);
           if (pauseNanos > 0) {
             call.holdFor(pauseNanos);
@@ -97,6 +92,15 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
               .build(session.lockDurationMs())
               .setThrottleTimeMs((int) TimeUnit.NANOSECONDS.toMillis(pauseNanos));
         });
+  }
+
+  /** Returns the pause. That for a response with records falls on the next fetch. */
+  private static long charge(Quota quota, long connectionId, long owedNanos, int bytes) {
+    if (owedNanos > 0) {
+      return quota.pause(owedNanos);
+    }
+    long _ = quota.takeInTurn(connectionId, bytes);
+    return 0;
   }
 
   private static ShareSession session(

@@ -98,6 +98,9 @@ public final class SharePartition {
   void start() {
     lock.runLocked(
         () -> {
+          if (ended != null) {
+            return;
+          }
           listener = replica.onHighWatermark(this::replicaChanged);
           lastUsedMs = now().monotonicMs();
           nextCheckMs = lastUsedMs + CHECK_INTERVAL_MS;

@@ -7,6 +7,7 @@ import io.barnabas.coordinator.share.StateRange;
 import io.barnabas.coordinator.share.StateWrite;
 import io.barnabas.coordinator.share.StoredState;
 import io.barnabas.world.Monitor;
+import io.barnabas.world.Printable;
 import io.barnabas.world.World;
 import java.util.List;
 import java.util.Optional;
@@ -169,12 +170,13 @@ final class StateWriter {
       problem = Optional.empty();
       return true;
     } catch (CompletionException | ApiException e) {
-      failed(Errors.forException(FutureFailures.cause(e)));
+      failed(FutureFailures.cause(e));
       return false;
     }
   }
 
-  private void failed(Errors error) {
+  private void failed(Throwable failure) {
+    Errors error = Errors.forException(failure);
     switch (error) {
       case FENCED_LEADER_EPOCH, FENCED_STATE_EPOCH ->
           owner.end(
@@ -183,6 +185,12 @@ final class StateWriter {
       case UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID ->
           owner.end(error.exception("The share group has no state for this partition."));
       default -> {
+        if (problem.isEmpty()) {
+          LOG.warn(
+              "Share partition {} delivers nothing until its state can be stored: {}",
+              Printable.line(key.coordinatorKey()),
+              Printable.line(String.valueOf(failure.getMessage())));
+        }
         problem =
             Optional.of("The state cannot be stored in __share_group_state: %s.".formatted(error));
         world.threads().sleep(RETRY_NANOS);

@@ -9,12 +9,12 @@ import java.util.concurrent.TimeUnit;
  * One fetch's claim on one share partition. For the fetch's thread.
  *
  * <p>The fetch acquires only after a state write that began after its arrival. A deposed leader's
- * writes are fenced, so it cannot deliver a record that a member has accepted at its successor.
- * Usually that write is the one that stores the fetch's own acknowledgements.
+ * writes are fenced, so it cannot deliver a record that a member has accepted at its successor
+ * before that arrival. Usually that write is the one that stores the fetch's own acknowledgements.
  */
 public final class Turn implements AutoCloseable {
   /** A fetch of several partitions does not wait for a state write that is older than this. */
-  private static final long SLOW_WRITE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final long SLOW_WRITE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final SharePartition partition;
   private final StateWriter writer;

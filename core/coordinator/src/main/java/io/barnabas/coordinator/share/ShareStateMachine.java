@@ -247,19 +247,14 @@ public final class ShareStateMachine
     return states.bytes();
   }
 
-  /** A write that ends the delivery of records is never refused: only such writes drain a queue. */
+  /** A write is never refused: its leader would deliver nothing, so the queue could not drain. */
   @Override
   public HeapGrowth growth(ShareStateCommand command, ShareStates before, ShareStates after) {
     long bytes = after.bytes() - before.bytes();
     if (bytes <= 0) {
       return HeapGrowth.NONE;
     }
-    boolean finishes =
-        command instanceof Write(SharePartitionKey key, StateWrite write)
-            && (write.startOffset() > before.summary(key).startOffset()
-                || write.ranges().stream()
-                    .map(StateRange::state)
-                    .anyMatch(state -> state.finished() || state == DeliveryState.ARCHIVING));
-    return new HeapGrowth(bytes, command instanceof Initialize, !finishes);
+    boolean isNew = command instanceof Initialize;
+    return new HeapGrowth(bytes, isNew, isNew);
   }
 }

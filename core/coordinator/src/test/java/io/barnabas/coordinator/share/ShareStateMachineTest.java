@@ -147,12 +147,12 @@ class ShareStateMachineTest {
   }
 
   @Test
-  void aFullHeapMayRefuseOnlyWhatFinishesNoRecords() {
+  void aFullHeapMayRefuseOnlyNewSharePartitions() {
     assertThat(driver.growth).matches(growth -> growth.isNew() && growth.isRefusable());
     driver.write(1, 0, 0);
     assertThat(driver.growth).isEqualTo(HeapGrowth.NONE);
     driver.write(1, 0, 0, range(0, 9, AVAILABLE, 1));
-    assertThat(driver.growth).matches(growth -> growth.bytes() > 0 && growth.isRefusable());
+    assertThat(driver.growth).matches(growth -> growth.bytes() > 0 && !growth.isRefusable());
     driver.write(1, 0, 0, range(5, 5, ACKNOWLEDGED, 2));
     assertThat(driver.growth).matches(growth -> growth.bytes() > 0 && !growth.isRefusable());
   }
