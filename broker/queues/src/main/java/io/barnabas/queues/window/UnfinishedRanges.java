@@ -34,7 +34,7 @@ final class UnfinishedRanges {
   }
 
   void remove(long first, long last) {
-    for (Range range : overlapping(all, first, last)) {
+    for (Range range : overlapping(first, last)) {
       unlink(range);
       if (range.first() < first) {
         link(range.at(range.first(), first - 1));
@@ -47,7 +47,7 @@ final class UnfinishedRanges {
 
   /** The parts of ranges between two offsets, both included. */
   List<Range> between(long first, long last) {
-    List<Range> found = overlapping(all, first, last);
+    List<Range> found = overlapping(first, last);
     found.replaceAll(
         range -> range.at(Math.max(first, range.first()), Math.min(last, range.last())));
     return found;
@@ -87,10 +87,10 @@ final class UnfinishedRanges {
     return totalRecords;
   }
 
-  private static List<Range> overlapping(TreeMap<Long, Range> ranges, long first, long last) {
-    Map.Entry<Long, Range> floor = ranges.floorEntry(first);
+  private List<Range> overlapping(long first, long last) {
+    Map.Entry<Long, Range> floor = all.floorEntry(first);
     long from = floor != null && floor.getValue().last() >= first ? floor.getKey() : first;
-    return new ArrayList<>(ranges.subMap(from, true, last, true).values());
+    return new ArrayList<>(all.subMap(from, true, last, true).values());
   }
 
   private void link(Range range) {

@@ -8,7 +8,6 @@ import io.barnabas.coordinator.share.DeliveryState;
 import io.barnabas.coordinator.share.StateRange;
 import io.barnabas.coordinator.share.StateWrite;
 import io.barnabas.coordinator.share.StoredState;
-import io.barnabas.queues.window.Acknowledgement.Type;
 import io.barnabas.settings.OffsetReset;
 import io.barnabas.settings.ShareGroupConfig;
 import io.barnabas.world.simulated.seeds.Seeds;
@@ -46,7 +45,7 @@ class DeliveryWindowTest {
   void aFullWindowHandsOutOnlyWhatIsReleased() {
     assertThat(fetch("a", 500)).containsExactly("0-99x1");
     assertThat(fetch("b", 500)).isEmpty();
-    acknowledge("a", 55, 55, Type.RELEASE);
+    acknowledge("a", 55, 55, Acknowledgement.Type.RELEASE);
     assertThat(fetch("b", 500)).containsExactly("55-55x2");
   }
 
@@ -55,7 +54,7 @@ class DeliveryWindowTest {
     fetch("slow", 1);
     for (long first = 1; first < 100_000; first += 50) {
       assertThat(fetch("fast", 50)).containsExactly(first + "-" + (first + 49) + "x1");
-      acknowledge("fast", first, first + 49, Type.ACCEPT);
+      acknowledge("fast", first, first + 49, Acknowledgement.Type.ACCEPT);
     }
     StateWrite write = window.takeChanges(0, List.of());
     assertThat(write.startOffset()).isZero();
@@ -70,7 +69,9 @@ class DeliveryWindowTest {
     fetch("a", 5);
     fetch("b", 5);
     List<Acknowledgement> mixed =
-        List.of(new Acknowledgement(0, 4, Type.ACCEPT), new Acknowledgement(5, 5, Type.ACCEPT));
+        List.of(
+            new Acknowledgement(0, 4, Acknowledgement.Type.ACCEPT),
+            new Acknowledgement(5, 5, Acknowledgement.Type.ACCEPT));
     assertThatThrownBy(() -> window.acknowledge("a", mixed, now()))
         .isInstanceOf(InvalidRecordStateException.class);
     assertThat(window.counts().acquired()).isEqualTo(10);
@@ -79,7 +80,7 @@ class DeliveryWindowTest {
   @Test
   void aLockOfAnEarlierLeaderIsLostWhereverItsOffsetIs() {
     fetch("b", 5);
-    assertThatThrownBy(() -> acknowledge("a", 20, 29, Type.ACCEPT))
+    assertThatThrownBy(() -> acknowledge("a", 20, 29, Acknowledgement.Type.ACCEPT))
         .isInstanceOf(InvalidRecordStateException.class);
   }
 
@@ -87,7 +88,7 @@ class DeliveryWindowTest {
   void aRenewedLockOutlastsItsNeighbors() {
     fetch("a", 3);
     pass(LOCK_MS - 1);
-    acknowledge("a", 1, 1, Type.RENEW);
+    acknowledge("a", 1, 1, Acknowledgement.Type.RENEW);
     pass(1);
     assertThat(fetch("b", 3)).containsExactly("0-0x2", "2-2x2", "3-3x1");
   }
@@ -113,7 +114,7 @@ class DeliveryWindowTest {
     backoffMs = 1_000;
     for (int first = 0; first < 4 * LOCKS; first += LOCKS) {
       fetch("a", LOCKS);
-      acknowledge("a", first, first + LOCKS - 1, Type.RELEASE);
+      acknowledge("a", first, first + LOCKS - 1, Acknowledgement.Type.RELEASE);
     }
     pass(799);
     assertThat(fetch("a", 1)).isEmpty();
@@ -157,10 +158,10 @@ class DeliveryWindowTest {
   void theChangesOfAFailedWriteYieldToNewerOnes() {
     fetch("slow", 1);
     fetch("a", 3);
-    acknowledge("a", 1, 3, Type.RELEASE);
+    acknowledge("a", 1, 3, Acknowledgement.Type.RELEASE);
     List<StateRange> unwritten = window.takeChanges(0, List.of()).ranges();
     fetch("a", 3);
-    acknowledge("a", 2, 2, Type.ACCEPT);
+    acknowledge("a", 2, 2, Acknowledgement.Type.ACCEPT);
     assertThat(window.takeChanges(0, unwritten).ranges())
         .extracting(StateRange::state)
         .containsExactly(
@@ -189,9 +190,14 @@ class DeliveryWindowTest {
         }
         for (long offset : List.copyOf(holders.keySet())) {
           if (random.nextInt(8) == 0) {
-            Type type = List.of(Type.ACCEPT, Type.RELEASE, Type.REJECT).get(random.nextInt(3));
+            Acknowledgement.Type type =
+                List.of(
+                        Acknowledgement.Type.ACCEPT,
+                        Acknowledgement.Type.RELEASE,
+                        Acknowledgement.Type.REJECT)
+                    .get(random.nextInt(3));
             acknowledge(holders.remove(offset), offset, offset, type);
-            if (type == Type.ACCEPT) {
+            if (type == Acknowledgement.Type.ACCEPT) {
               finished.add(offset);
             }
           }
@@ -255,7 +261,7 @@ class DeliveryWindowTest {
     window.advance(now());
   }
 
-  private void acknowledge(String member, long first, long last, Type type) {
+  private void acknowledge(String member, long first, long last, Acknowledgement.Type type) {
     window.acknowledge(member, List.of(new Acknowledgement(first, last, type)), now());
   }
 
