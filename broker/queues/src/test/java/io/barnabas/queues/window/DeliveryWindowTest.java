@@ -14,6 +14,7 @@ import io.barnabas.world.simulated.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -196,7 +197,7 @@ class DeliveryWindowTest {
                         Acknowledgement.Type.RELEASE,
                         Acknowledgement.Type.REJECT)
                     .get(random.nextInt(3));
-            acknowledge(holders.remove(offset), offset, offset, type);
+            acknowledge(Objects.requireNonNull(holders.remove(offset)), offset, offset, type);
             if (type == Acknowledgement.Type.ACCEPT) {
               finished.add(offset);
             }
