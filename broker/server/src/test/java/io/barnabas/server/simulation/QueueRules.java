@@ -135,7 +135,7 @@ final class QueueRules {
                     ClassDesc.of("io.barnabas.settings.ShareGroupConfig"),
                     "lockDurationMs",
                     code -> code.pop().loadConstant(QueueSettings.LOCK_MS / 4)))
-            .lastFoundBy(9),
+            .lastFoundBy(6),
         rule(
             "Only the holder of a record acknowledges it",
             "held twice|" + UNDONE,
