@@ -79,7 +79,7 @@ final class QueueRules {
                     ClassDesc.of(STATE + "SharePartitionState"),
                     "leaderEpoch",
                     code -> code.pop().iconst_0()))
-            .lastFoundBy(19),
+            .lastFoundBy(30),
         rule(
                 "A fetch gets records only after a state write has confirmed its leader",
                 UNDONE + "|held twice",
@@ -89,7 +89,7 @@ final class QueueRules {
                     WRITER,
                     "isConfirmed",
                     code -> code.pop2().pop().iconst_1()))
-            .lastFoundBy(17));
+            .lastFoundBy(167));
   }
 
   private static List<SafetyRule> deadLetters() {
@@ -103,7 +103,7 @@ final class QueueRules {
                 "A dead letter is written only after its record is stored as archiving",
                 "dead letter despite accept",
                 noWait("DeadLetterSender", "run"))
-            .lastFoundBy(28));
+            .lastFoundBy(37));
   }
 
   private static Mutation archivingStoredAsArchived() {
