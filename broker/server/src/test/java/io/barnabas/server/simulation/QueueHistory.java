@@ -28,6 +28,9 @@ final class QueueHistory {
   private final Map<Position, List<QueueDelivery>> deliveries = new LinkedHashMap<>();
   private final Map<Count, Long> counts = new EnumMap<>(Count.class);
 
+  /** By partition, the log end offset when the workers were told to end. */
+  private final Map<Integer, Long> drainedEnds = new HashMap<>();
+
   /** The first example of each kind. */
   private final Map<String, String> anomalies = new TreeMap<>();
 
@@ -39,6 +42,10 @@ final class QueueHistory {
 
   void add(QueueDelivery delivery) {
     deliveries.computeIfAbsent(delivery.record().position(), _ -> new ArrayList<>()).add(delivery);
+  }
+
+  void drained(int partition, long endOffset) {
+    drainedEnds.put(partition, endOffset);
   }
 
   boolean isEmpty() {
@@ -159,7 +166,11 @@ final class QueueHistory {
         logs.deadLetters().stream().collect(Collectors.groupingBy(DeadLetter::source));
     for (Job job : logs.jobs()) {
       values.put(job.position(), job.value());
-      checkJob(job, letters.getOrDefault(job.position(), List.of()));
+      // A write that timed out may arrive when the workers are gone. It is still in the queue.
+      long drainedEnd = drainedEnds.getOrDefault(job.position().partition(), Long.MAX_VALUE);
+      if (job.position().offset() < drainedEnd || produced.containsKey(job.position())) {
+        checkJob(job, letters.getOrDefault(job.position(), List.of()));
+      }
     }
     produced.forEach(
         (position, value) -> forbid(!value.equals(values.get(position)), "lost write", position));

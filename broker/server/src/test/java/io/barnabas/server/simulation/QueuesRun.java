@@ -99,10 +99,12 @@ final class QueuesRun extends QueueCluster {
         "the lag is 0",
         () -> {
           sleep(60);
-          return operator()
-              .progress(partition)
-              .filter(each -> each.lag() == 0 && each.startOffset() == logEnd(partition))
-              .isPresent();
+          var drained =
+              operator()
+                  .progress(partition)
+                  .filter(each -> each.lag() == 0 && each.startOffset() == logEnd(partition));
+          drained.ifPresent(each -> queue.drained(partition, each.startOffset()));
+          return drained.isPresent();
         },
         () ->
             "partition %s ends at %s, %s, %s, %s"

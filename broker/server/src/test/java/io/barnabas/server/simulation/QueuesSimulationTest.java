@@ -25,6 +25,11 @@ class QueuesSimulationTest {
   }
 
   @Test
+  void aWriteThatArrivesAfterTheWorkersHaveEndedIsNotLost() {
+    assertThat(QueuesRun.run(2526).counts()).containsKey(Count.RECORDS);
+  }
+
+  @Test
   void theSameSeedIsTheSameRun() {
     assertThat(QueuesRun.run(SEEDS.first())).isEqualTo(QueuesRun.run(SEEDS.first()));
   }
