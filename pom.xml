@@ -345,6 +345,10 @@
         <module>testing/chaos</module>
         <module>bench/system</module>
         <module>bench/jmh</module>
+        <module>testkit</module>
+        <module>testkit/node</module>
+        <module>testkit/runtime</module>
+        <module>testkit/library</module>
         <module>testing/tidy</module>
       </modules>
     </profile>
@@ -359,6 +363,10 @@
         <module>testing/chaos</module>
         <module>bench/system</module>
         <module>bench/jmh</module>
+        <module>testkit</module>
+        <module>testkit/node</module>
+        <module>testkit/runtime</module>
+        <module>testkit/library</module>
         <module>testing/tidy</module>
       </modules>
       <properties>
@@ -444,6 +452,10 @@
         <module>testing/chaos</module>
         <module>bench/system</module>
         <module>bench/jmh</module>
+        <module>testkit</module>
+        <module>testkit/node</module>
+        <module>testkit/runtime</module>
+        <module>testkit/library</module>
         <module>testing/tidy</module>
       </modules>
       <properties>

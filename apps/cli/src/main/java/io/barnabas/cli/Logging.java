@@ -7,7 +7,7 @@ import java.util.Map;
  * Sets up the log output, which goes to standard error. {@link io.barnabas.cli.logging} has the
  * loggers.
  */
-final class Logging {
+public final class Logging {
   private static final String PREFIX = "org.slf4j.simpleLogger.";
 
   private Logging() {}
@@ -16,7 +16,7 @@ final class Logging {
    * Chooses levels and form before the first logger exists. System properties of slf4j-simple
    * override these choices.
    */
-  static void configure(String... arguments) {
+  public static void configure(String... arguments) {
     boolean isNode = arguments.length > 0 && arguments[0].equals("start");
     Map<String, String> settings =
         Map.of(

@@ -391,6 +391,11 @@ public final class PartitionLog {
     return highWatermark().orElse(parts.recoveredHighWatermark());
   }
 
+  /** Rolls the log and makes it due for compaction. Returns the {@link #compactedEnd} to come. */
+  public long compactSoon() throws IOException {
+    return parts.compaction().request();
+  }
+
   /** The offset below which the log is compacted; empty if its topic is not. Does not wait. */
   public OptionalLong compactedEnd() {
     return config().compacted()

@@ -41,6 +41,26 @@ class DevTest {
     }
   }
 
+  @Test
+  void withJsonTheOnlyOutputIsOneLineWithTheAddresses() throws Exception {
+    Process cluster = CommandLine.begin(directory, List.of("dev", "--nodes", "1", "--json"));
+    Path output = directory.resolve("out");
+    try {
+      Await.until(
+          "it is ready, or has ended",
+          180_000,
+          () -> Files.readString(output).endsWith("\n") || !cluster.isAlive());
+    } finally {
+      cluster.destroy();
+    }
+    assertThat(cluster.waitFor()).isZero();
+    assertThat(output)
+        .content()
+        .hasLineCount(1)
+        .startsWith("{\"bootstrapServers\":\"127.0.0.1:")
+        .contains("\"console\":\"http://", "\"nodes\":[{\"id\":1,");
+  }
+
   /** Leaves the node paused. */
   private static void survivesItsNode(Path output) throws Exception {
     Matcher url = CONSOLE.matcher(Files.readString(output));

@@ -18,7 +18,9 @@ class FormatTest {
   @Test
   void sourcesAreFormatted() throws IOException {
     List<Path> unformatted =
-        Sources.javaFiles().parallelStream().filter(file -> !isFormatted(file)).toList();
+        Sources.javaFilesWithExamples().parallelStream()
+            .filter(file -> !isFormatted(file))
+            .toList();
     assertThat(unformatted).as("run this test with -Dtidy.rewrite=true to format these").isEmpty();
   }
 

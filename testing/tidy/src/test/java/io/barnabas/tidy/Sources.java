@@ -36,6 +36,12 @@ final class Sources {
         .toList();
   }
 
+  /** The same with the projects that are no modules, because they use installed artifacts. */
+  static List<Path> javaFilesWithExamples() throws IOException {
+    Stream<Path> projects = Stream.of("examples", "testkit/trials").map(root()::resolve);
+    return Stream.concat(javaFiles().stream(), projects.flatMap(Sources::javaFilesIn)).toList();
+  }
+
   private static Stream<Path> javaFilesIn(Path directory) {
     try (Stream<Path> files = Files.walk(directory)) {
       return files.filter(file -> file.toString().endsWith(".java")).toList().stream();

@@ -33,7 +33,8 @@ class TidyTest {
   private static final Pattern HIDDEN_SUBJECT =
       Pattern.compile("(?i)\\b(who|whom|whoever|nobody|somebody|anybody)\\b");
 
-  private static final Pattern SHIPS = Pattern.compile("(core|broker|apps)/[^/]+/src/main/.*");
+  private static final Pattern SHIPS =
+      Pattern.compile("(core|broker|apps|testkit)/[^/]+/src/main/.*");
 
   private static final Pattern PACKAGE_DOC =
       Pattern.compile("\\A/\\*\\*.{40,}?\\*/\\s*@NullMarked\\s", Pattern.DOTALL);

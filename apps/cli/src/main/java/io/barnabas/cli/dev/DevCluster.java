@@ -1,5 +1,7 @@
 package io.barnabas.cli.dev;
 
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.reports.json.Json;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -29,7 +31,8 @@ final class DevCluster {
   private final List<DevMember> members;
   private final Path directory;
   private final boolean isTemporary;
-  private final PrintStream out = System.out;
+  private final PrintStream out;
+  private final boolean isJson;
   private final ConcurrentNavigableMap<Integer, DevNode> nodes = new ConcurrentSkipListMap<>();
 
   /** The nodes that were ready once. */
@@ -47,11 +50,19 @@ final class DevCluster {
   private final AtomicBoolean hasSaidHowToUse = new AtomicBoolean();
   private volatile boolean stopping;
   private volatile int exitCode = STOPPED;
+  private volatile String console = "";
 
-  DevCluster(List<DevMember> members, Path directory, boolean isTemporary) {
+  /** The output of {@code --json}. */
+  record Ready(String bootstrapServers, String console, List<ReadyNode> nodes) {}
+
+  record ReadyNode(int id, String address, long pid, String log) {}
+
+  DevCluster(List<DevMember> members, Path directory, boolean isTemporary, boolean isJson) {
     this.members = members;
     this.directory = directory;
     this.isTemporary = isTemporary;
+    this.isJson = isJson;
+    out = isJson ? System.err : System.out;
   }
 
   /**
@@ -61,11 +72,15 @@ final class DevCluster {
    * @return the exit code
    */
   int run() throws IOException {
+    say(
+        "Starting %s in %s"
+            .formatted(Amounts.count(members.size(), "node"), directory.normalize()));
     Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
     for (DevMember member : members) {
       nodes.put(member.id(), DevNode.start(member));
     }
-    say("The console is at " + DevConsole.start(this, DevLayout.consolePort(members)));
+    console = DevConsole.start(this, DevLayout.consolePort(members));
+    say("The console is at " + console);
     nodes().forEach(this::startWatching);
     try {
       over.await();
@@ -145,11 +160,21 @@ final class DevCluster {
   }
 
   private void sayHowToUse() {
+    String bootstrap = members.stream().map(DevMember::address).collect(Collectors.joining(","));
+    if (isJson) {
+      List<ReadyNode> all =
+          members.stream()
+              .map(
+                  it ->
+                      new ReadyNode(
+                          it.id(), it.address(), node(it.id()).pid(), it.log().toString()))
+              .toList();
+      System.out.println(Json.of(new Ready(bootstrap, console, all)));
+      System.out.flush();
+    }
     say(
         "All nodes are ready: --bootstrap %s (Ctrl-C stops them%s)"
-            .formatted(
-                members.stream().map(DevMember::address).collect(Collectors.joining(",")),
-                isTemporary ? " and deletes their data" : ""));
+            .formatted(bootstrap, isTemporary ? " and deletes their data" : ""));
   }
 
   private void say(String line) {

@@ -1,7 +1,6 @@
 package io.barnabas.cli.dev;
 
 import io.barnabas.admin.InvalidArgumentException;
-import io.barnabas.admin.units.Amounts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,6 +43,13 @@ public final class DevCommand implements Callable<Integer> {
       })
   private @Nullable Integer port;
 
+  @Option(
+      names = "--json",
+      description =
+          "Print one line of JSON with the addresses when the cluster is ready. All other output"
+              + " goes to standard error.")
+  private boolean isJson;
+
   /** Refuses a wrong number while arguments are read, before the launcher prepares anything. */
   @Option(
       names = {"-n", "--nodes"},
@@ -68,9 +74,7 @@ public final class DevCommand implements Callable<Integer> {
     Path place =
         given == null ? Files.createTempDirectory("barnabas-dev-") : given.toAbsolutePath();
     List<DevMember> members = open(place.normalize(), nodes, first, isTemporary);
-    System.out.printf(
-        "Starting %s in %s%n", Amounts.count(members.size(), "node"), place.normalize());
-    return new DevCluster(members, place, isTemporary).run();
+    return new DevCluster(members, place, isTemporary, isJson).run();
   }
 
   private static List<DevMember> open(

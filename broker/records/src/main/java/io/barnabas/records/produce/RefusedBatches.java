@@ -19,7 +19,7 @@ import org.apache.kafka.common.protocol.Errors;
  * <p>A batch that was refused here passes at its next try, unless an earlier one was refused again
  * meanwhile. So an outdated entry costs one retry, and entries need no time limit.
  */
-final class RefusedBatches {
+public final class RefusedBatches {
   /** A client can invent any number of producers. */
   private static final int MOST_ENTRIES = 10_000;
 
@@ -40,7 +40,7 @@ final class RefusedBatches {
   private final LinkedHashMap<Key, Refused> last = new LinkedHashMap<>();
 
   /** Notes the refusal of a batch, if its producer will repeat it. */
-  void note(TopicProduceData topic, PartitionProduceData data, ApiException reason) {
+  public void note(TopicProduceData topic, PartitionProduceData data, ApiException reason) {
     Optional<ByteBuffer> header = ProducedBatch.headerOfProducer(data.records());
     if (header.isEmpty() || !(reason instanceof RetriableException)) {
       return;
@@ -64,7 +64,7 @@ final class RefusedBatches {
    * @param isKnown whether the log knows a producer, and so checks its sequences itself
    * @throws ApiException if the batch would overtake; the caller must {@link #note} that, too
    */
-  void check(TopicProduceData topic, PartitionProduceData data, LongPredicate isKnown) {
+  public void check(TopicProduceData topic, PartitionProduceData data, LongPredicate isKnown) {
     Optional<ByteBuffer> header = ProducedBatch.headerOfProducer(data.records());
     if (header.isEmpty()) {
       return;

@@ -40,6 +40,9 @@ public final class LogCompaction {
 
   private volatile LongSupplier compactedByOthers = () -> Long.MAX_VALUE;
 
+  /** Dirty records below this offset are overdue, whatever their age. */
+  private volatile long requestedEnd;
+
   LogCompaction(
       LogContext log,
       LogSegments segments,
@@ -77,6 +80,21 @@ public final class LogCompaction {
     return copy.filter(LogLifecycle::isUsable).isPresent() || log.isFuture();
   }
 
+  /** As {@code PartitionLog.compactSoon}. */
+  public long request() throws IOException {
+    log.lock.lock();
+    try {
+      if (lifecycle.isUsable() && segments.state().activeBytes() > 0) {
+        segments.roll(log.nowMs(), producers);
+        maintenance.sealSoon();
+      }
+      requestedEnd = segments.state().endOffset();
+      return requestedEnd;
+    } finally {
+      log.lock.unlock();
+    }
+  }
+
   /** The part that can be compacted now, as far as segments and checkpoints tell. */
   public Cleanable cleanable() throws IOException {
     LogState now = segments.state();
@@ -84,6 +102,9 @@ public final class LogCompaction {
     LogConfig config = log.config();
     long earliestMs =
         config.maxCompactionLagMs() == Long.MAX_VALUE ? Long.MAX_VALUE : earliest(now, firstDirty);
+    if (firstDirty < requestedEnd) {
+      earliestMs = Long.MIN_VALUE;
+    }
     return Cleanable.of(now, firstDirty, decidedEnd(), config, log.nowMs(), earliestMs);
   }
 

@@ -38,6 +38,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
@@ -184,6 +185,13 @@ public final class ClientServer implements Closeable {
     onGone = gone;
     serving.forEach(
         (bound, each) -> each.open(new RequestDispatcher(handlers.apply(bound.name()).values())));
+  }
+
+  /** Wraps the handlers of one listener, after {@link #open}. The testkit injects faults so. */
+  public void wrapHandlers(String listenerName, UnaryOperator<ApiHandler<ApiMessage>> wrapper) {
+    serving.entrySet().stream()
+        .filter(each -> each.getKey().name().equals(listenerName))
+        .forEach(each -> each.getValue().wrap(wrapper));
   }
 
   private void begin() {

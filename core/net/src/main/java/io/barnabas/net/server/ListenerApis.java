@@ -1,11 +1,15 @@
 package io.barnabas.net.server;
 
+import io.barnabas.net.ApiHandler;
 import io.barnabas.net.sasl.SaslServers;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +61,11 @@ final class ListenerApis {
   /** Serves all APIs from now on. */
   void open(RequestDispatcher everything) {
     monitor.update(() -> all = everything);
+  }
+
+  /** Must follow {@link #open}. */
+  void wrap(UnaryOperator<ApiHandler<ApiMessage>> wrapper) {
+    open(Objects.requireNonNull(all).wrapped(wrapper));
   }
 
   /** Ends all waiting. */

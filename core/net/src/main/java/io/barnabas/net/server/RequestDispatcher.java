@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
@@ -34,6 +35,10 @@ final class RequestDispatcher {
         throw new IllegalArgumentException("two handlers for " + handler.api());
       }
     }
+  }
+
+  RequestDispatcher wrapped(UnaryOperator<ApiHandler<ApiMessage>> wrapper) {
+    return new RequestDispatcher(handlers.values().stream().map(wrapper).toList());
   }
 
   /** Safe: each handler gets only messages that its own API has made. */

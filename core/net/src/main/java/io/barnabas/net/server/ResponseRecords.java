@@ -8,11 +8,11 @@ import org.apache.kafka.common.record.internal.BaseRecords;
 import org.jspecify.annotations.Nullable;
 
 /** Releases stored records in answers. */
-final class ResponseRecords {
+public final class ResponseRecords {
   private ResponseRecords() {}
 
   /** Closes the stored records of an answer that was sent or will never be sent. */
-  static void close(@Nullable ApiMessage answer) {
+  public static void close(@Nullable ApiMessage answer) {
     if (answer instanceof FetchResponseData fetch) {
       for (var topic : fetch.responses()) {
         topic.partitions().forEach(partition -> close(partition.records()));

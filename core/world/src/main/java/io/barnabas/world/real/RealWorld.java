@@ -17,19 +17,25 @@ public final class RealWorld implements World {
 
   private final Clock clock;
   private final Threads threads;
-  private final Network network = new RealNetwork();
+  private final Network network;
   private final Disk disk = new RealDisk();
   private final Randomness randomness = new RealRandomness();
   private final Counters counters = new Counters();
 
-  private RealWorld(UncaughtExceptionHandler uncaught) {
+  private RealWorld(UncaughtExceptionHandler uncaught, Network network) {
+    this.network = network;
     clock = new RealClock(uncaught);
     threads = new RealThreads(uncaught, clock);
   }
 
   /** Halts the process when an exception leaves a thread's body or a timer. */
   public static RealWorld create() {
-    return new RealWorld(RealWorld::halt);
+    return withNetwork(new RealNetwork());
+  }
+
+  /** As {@link #create()}, with another network. */
+  public static RealWorld withNetwork(Network network) {
+    return new RealWorld(RealWorld::halt, network);
   }
 
   /**
@@ -38,7 +44,7 @@ public final class RealWorld implements World {
    * @param uncaught called on the thread that failed
    */
   public static RealWorld create(UncaughtExceptionHandler uncaught) {
-    return new RealWorld(uncaught);
+    return new RealWorld(uncaught, new RealNetwork());
   }
 
   @Override

@@ -1,0 +1,7 @@
+package example;
+
+import io.barnabas.testkit.BarnabasTest;
+
+/** The same test with TLS and SASL. The application needs no settings for them. */
+@BarnabasTest(topics = "orders", tls = true, users = "billing=secret")
+class SecureBillingTest extends BillingTest {}

@@ -1,0 +1,20 @@
+package io.barnabas.testkit;
+
+/** A cluster could not start, refused a command, or did not reach a state in time. */
+public final class TestClusterException extends RuntimeException {
+  TestClusterException(String message) {
+    super(message);
+  }
+
+  TestClusterException(String message, Throwable cause) {
+    super(message, cause);
+  }
+
+  /** Keeps the thread's interrupt, which a test framework sends when a test takes too long. */
+  static TestClusterException of(Exception cause) {
+    if (cause instanceof InterruptedException) {
+      Thread.currentThread().interrupt();
+    }
+    return new TestClusterException("The test cluster cannot go on: " + cause, cause);
+  }
+}

@@ -1,0 +1,41 @@
+package io.barnabas.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("slow")
+class ClusterFaultsTest {
+  @Test
+  void leadersMoveWithEachFaultAndNoRecordIsLost() throws Exception {
+    Path log;
+    try (TestCluster cluster = TestCluster.builder().nodes(3).topic("t", 1).start()) {
+      log = cluster.node(1).logFile();
+      for (TestNode node : cluster.nodes()) {
+        cluster.moveLeader("t", 0, node);
+        assertThat(cluster.leader("t", 0)).isSameAs(node);
+      }
+      List<Consumer<TestNode>> faults = List.of(TestNode::isolate, TestNode::pause, TestNode::stop);
+      for (Consumer<TestNode> fault : faults) {
+        Clients.write(cluster.clientConfig(), "t", "record");
+        TestNode old = cluster.leader("t", 0);
+        fault.accept(old);
+        assertThat(cluster.leader("t", 0)).isNotSameAs(old);
+        if (old.isRunning()) {
+          cluster.heal();
+        }
+      }
+
+      cluster.nodes().forEach(TestNode::kill);
+      cluster.node(1).restart();
+      cluster.heal();
+      assertThat(Clients.read(cluster, "t")).hasSameSizeAs(faults);
+    }
+    assertThat(log.resolveSibling("")).doesNotExist();
+    assertThat(ProcessHandle.current().descendants()).isEmpty();
+  }
+}
