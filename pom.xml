@@ -29,6 +29,8 @@
     <module>broker/groups</module>
     <module>broker/transactions</module>
     <module>broker/queues</module>
+    <module>broker/mirror</module>
+    <module>broker/tiering</module>
     <module>broker/cluster</module>
     <module>broker/security</module>
     <module>broker/diagnostics</module>
@@ -49,6 +51,7 @@
     <kafka.tools.version>4.3.1</kafka.tools.version>
     <ratis.version>3.3.0</ratis.version>
     <jackson.version>2.21.7</jackson.version>
+    <aws.version>2.59.7</aws.version>
     <jose4j.version>0.9.6</jose4j.version>
     <pcollections.version>5.0.0</pcollections.version>
     <re2j.version>1.8</re2j.version>
@@ -179,6 +182,16 @@
       <dependency>
         <groupId>io.barnabas</groupId>
         <artifactId>barnabas-queues</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.barnabas</groupId>
+        <artifactId>barnabas-mirror</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.barnabas</groupId>
+        <artifactId>barnabas-tiering</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
