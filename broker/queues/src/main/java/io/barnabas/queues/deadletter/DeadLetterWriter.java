@@ -59,7 +59,7 @@ public final class DeadLetterWriter implements DeadLetters, AutoCloseable {
         topics.target(config.deadLetterTopic().orElseThrow(), source.id());
     BufferLimit limit = initialLimit;
     while (true) {
-      try (ProducerPool.Lease lease = pool.lease(limit);
+      try (ProducerPool.Lease lease = pool.lease(target.id().topic(), limit);
           SourceRecords records = new SourceRecords(source, limit, config.copyRecord())) {
         DeadLetterBatches batches =
             new DeadLetterBatches(

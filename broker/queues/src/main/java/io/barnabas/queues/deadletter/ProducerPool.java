@@ -5,8 +5,10 @@ import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -18,6 +20,10 @@ import org.apache.kafka.common.errors.TimeoutException;
  */
 final class ProducerPool implements AutoCloseable {
   private static final int MAX_PRODUCERS = 8;
+
+  /** So that a dead letter topic that hangs leaves producers to the others. */
+  private static final int MAX_LEASES_PER_TOPIC = 4;
+
   private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final World world;
@@ -27,7 +33,8 @@ final class ProducerPool implements AutoCloseable {
   // Under the monitor.
   private final List<DeadLetterProducer> all = new ArrayList<>();
   private final Deque<DeadLetterProducer> idle = new ArrayDeque<>();
-  private final Deque<Long> waitingTickets = new ArrayDeque<>();
+  private final Deque<Ticket> waitingTickets = new ArrayDeque<>();
+  private final List<String> leasedTopics = new ArrayList<>();
   private long nextTicket;
   private int freeBytes;
   private boolean isClosed;
@@ -39,6 +46,8 @@ final class ProducerPool implements AutoCloseable {
     freeBytes = maxBufferBytes;
   }
 
+  private record Ticket(long number, String topic) {}
+
   /** A producer and the heap for one write. */
   record Lease(DeadLetterProducer producer, Runnable release) implements AutoCloseable {
     @Override
@@ -48,26 +57,26 @@ final class ProducerPool implements AutoCloseable {
   }
 
   /** Waits for a producer and the heap for buffers of this size, or throws an ApiException. */
-  Lease lease(BufferLimit limit) {
+  Lease lease(String topic, BufferLimit limit) {
     return monitor.locked(
         () -> {
-          awaitTurn(limit.bytes());
+          awaitTurn(new Ticket(nextTicket++, topic), limit.bytes());
+          leasedTopics.add(topic);
           if (idle.isEmpty()) {
             all.add(new DeadLetterProducer(world, client));
             idle.push(all.getLast());
           }
           DeadLetterProducer producer = idle.pop();
           freeBytes -= limit.bytes();
-          return new Lease(producer, () -> release(producer, limit.bytes()));
+          return new Lease(producer, () -> release(producer, topic, limit.bytes()));
         });
   }
 
-  private void awaitTurn(int bytes) {
+  private void awaitTurn(Ticket ticket, int bytes) {
     long deadlineNanos = world.clock().nanoTime() + MAX_WAIT_NANOS;
-    long ticket = nextTicket++;
     waitingTickets.add(ticket);
     try {
-      while (!isClosed && (waitingTickets.getFirst() != ticket || !hasRoomFor(bytes))) {
+      while (!isClosed && (!isNext(ticket) || !hasRoomFor(bytes))) {
         if (!monitor.awaitUntil(deadlineNanos)) {
           throw new TimeoutException(
               "The broker is busy with the dead letters of other partitions. Check their topics and"
@@ -83,14 +92,22 @@ final class ProducerPool implements AutoCloseable {
     }
   }
 
+  private boolean isNext(Ticket ticket) {
+    return waitingTickets.stream()
+        .filter(each -> Collections.frequency(leasedTopics, each.topic()) < MAX_LEASES_PER_TOPIC)
+        .findFirst()
+        .equals(Optional.of(ticket));
+  }
+
   private boolean hasRoomFor(int bytes) {
     return bytes <= freeBytes && all.size() - idle.size() < MAX_PRODUCERS;
   }
 
-  private void release(DeadLetterProducer producer, int bytes) {
+  private void release(DeadLetterProducer producer, String topic, int bytes) {
     monitor.update(
         () -> {
           idle.push(producer);
+          leasedTopics.remove(topic);
           freeBytes += bytes;
         });
   }

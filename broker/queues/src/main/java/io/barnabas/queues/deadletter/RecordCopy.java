@@ -15,7 +15,7 @@ record RecordCopy(
   enum Omission {
     /** The dead letter topic or the broker's heap has no room for them. */
     TOO_LARGE,
-    /** The batch is corrupt. */
+    /** The batch has its checksum, but its records cannot be decoded. */
     UNREADABLE,
     /** Retention, compaction or a truncation has removed the record. */
     DELETED

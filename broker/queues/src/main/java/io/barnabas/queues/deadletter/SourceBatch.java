@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.internal.CompressionType;
@@ -71,7 +72,10 @@ final class SourceBatch implements AutoCloseable {
     if (!isUnreadable) {
       try {
         return read(offset);
-      } catch (IOException | RuntimeException | LinkageError e) {
+      } catch (LinkageError e) {
+        throw new KafkaStorageException(
+            "The leader of %s cannot load a compression library: %s".formatted(partition, e), e);
+      } catch (IOException | RuntimeException e) {
         // Decompressors throw exceptions of any type on bad input.
         LOG.warn(
             "The batch at offset {} of {} is unreadable, so its dead letters have no key, value or"
@@ -96,7 +100,7 @@ final class SourceBatch implements AutoCloseable {
       if (!limit.admits(codecBufferBytes(codec, packed))) {
         return Optional.of(RecordCopy.omitted(Omission.TOO_LARGE));
       }
-      batch.ensureValid();
+
       if (batch.isControlBatch() && offset == batch.baseOffset()) {
         return Optional.empty();
       }

@@ -1,5 +1,6 @@
 package io.barnabas.queues.deadletter;
 
+import io.barnabas.log.batch.BatchFormat;
 import io.barnabas.queues.deadletter.RecordCopy.Omission;
 import io.barnabas.replica.FetchSpec;
 import io.barnabas.replica.ReadLimit;
@@ -59,7 +60,12 @@ final class SourceRecords implements AutoCloseable {
       if (region.file().read(bytes, region.position()) < region.length()) {
         throw new EOFException("The segment was truncated");
       }
-      batch = new SourceBatch(replica.id().topicPartition(), bytes.flip(), limit, withPayload);
+      if (!BatchFormat.crcHolds(bytes.flip(), 0)) {
+        // The check makes the partition move to a replica that has the batch intact.
+        replica.log().verify(offset, 1);
+        throw new IOException("The batch has a wrong checksum");
+      }
+      batch = new SourceBatch(replica.id().topicPartition(), bytes, limit, withPayload);
       return batch.at(offset);
     } catch (OffsetOutOfRangeException e) {
       return Optional.of(RecordCopy.omitted(Omission.DELETED));

@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +45,17 @@ public record FetchParts(
             .name();
     AccessChecks.require(call.access(), AclOperation.READ, topic);
     return topic;
+  }
+
+  /** Whether the partition exists, and the client may read it. */
+  boolean isReadable(SharePartitionKey key, Call call) {
+    return context
+        .images()
+        .get()
+        .topicById(key.topicId())
+        .filter(topic -> topic.partitions().containsKey(key.partition()))
+        .filter(topic -> call.access().shows(AclOperation.READ, ResourceType.TOPIC, topic.name()))
+        .isPresent();
   }
 
   /** The leader that a client should turn to after an error. */

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 
@@ -184,22 +185,20 @@ final class RecordSearch {
   }
 
   private Optional<Delivery> acquire(Turn turn) {
-    Acquisition.Limits all = wanted.records();
-    int records = all.maxRecords() - response.records();
+    Acquisition.Limits records = wanted.records().after(response.records());
     int bytes = wanted.maxBytes() - response.sizeBytes();
-    return records <= 0 || bytes <= 0
+    return response.isComplete() || records.maxRecords() <= 0 || bytes <= 0
         ? Optional.empty()
-        : turn.acquire(
-            session.key().member(),
-            new Acquisition.Limits(records, all.wholeBatches(), all.batchSize()),
-            bytes,
-            response.records() == 0);
+        : turn.acquire(session.key().member(), records, bytes, response.records() == 0);
   }
 
   private void fail(SharePartitionKey key, ApiException failure) {
     response.failed(key, failure);
     Optional.ofNullable(turns.remove(key)).ifPresent(Turn::close);
-    // Clients fetch again at once, which does not help while the heap or a batch is missing.
-    hasError |= !(failure instanceof ReplicaNotAvailableException);
+    // Clients fetch again at once, which does not help while the heap, a batch or a disk is
+    // missing.
+    hasError |=
+        !(failure instanceof ReplicaNotAvailableException
+            || failure instanceof KafkaStorageException);
   }
 }

@@ -51,7 +51,7 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
     ShareFetchResponseBuilder response = new ShareFetchResponseBuilder(parts, call);
     ShareSession session;
     try {
-      session = session(parts.sessions(), request, call);
+      session = session(parts, request, call);
     } catch (ApiException e) {
       refuse(parts, e, request.maxWaitMs(), call);
       return;
@@ -103,8 +103,8 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
     return 0;
   }
 
-  private static ShareSession session(
-      ShareSessions sessions, ShareFetchRequestData request, Call call) {
+  private static ShareSession session(FetchParts parts, ShareFetchRequestData request, Call call) {
+    ShareSessions sessions = parts.sessions();
     ShareSession.Key key = sessions.admit(request.groupId(), request.memberId(), call);
     check(request);
     int epoch = request.shareSessionEpoch();
@@ -121,7 +121,8 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
                     .partitions()
                     .forEach(each -> forgotten.add(session.keyOf(topic.topicId(), each))));
     if (epoch != ShareSessions.CLOSING_EPOCH
-        && !session.update(named(request, session), forgotten)) {
+        && !session.update(
+            named(request, session), forgotten, each -> parts.isReadable(each, call))) {
       sessions.close(session);
       throw Errors.SHARE_SESSION_LIMIT_REACHED.exception(
           "The broker's heap has no space for this share session.");

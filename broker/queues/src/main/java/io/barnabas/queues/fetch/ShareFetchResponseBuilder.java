@@ -27,6 +27,7 @@ final class ShareFetchResponseBuilder {
   private final List<StoredRecords> files = new ArrayList<>();
   private int records;
   private int sizeBytes;
+  private boolean isComplete;
 
   ShareFetchResponseBuilder(FetchParts parts, Call call) {
     this.parts = parts;
@@ -39,6 +40,10 @@ final class ShareFetchResponseBuilder {
 
   int sizeBytes() {
     return sizeBytes;
+  }
+
+  boolean isComplete() {
+    return isComplete;
   }
 
   void acknowledged(SharePartitionKey key, ApiError outcome) {
@@ -64,6 +69,7 @@ final class ShareFetchResponseBuilder {
     partition(key).setRecords(delivery.batches()).setAcquiredRecords(delivery.ranges());
     records += delivery.records();
     sizeBytes += bytes;
+    isComplete = delivery.isLast();
     parts.replicas().traffic().add(topic, TrafficCounters.Kind.BYTES_OUT, bytes);
     call.activity()
         .fetched(topic, key.partition(), delivery.ranges().getFirst().firstOffset(), bytes, false);

@@ -12,6 +12,7 @@ import io.barnabas.world.Signal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 
@@ -87,8 +88,14 @@ final class ShareSession {
   /**
    * Adds and removes partitions. If the heap has no space for them, the caller must close the
    * session.
+   *
+   * <p>A client may know a topic before this broker does, so the session keeps partitions that it
+   * cannot read. As they may be made up, it then gets only heap that others do not need.
    */
-  boolean update(List<SharePartitionKey> added, List<SharePartitionKey> forgotten) {
+  boolean update(
+      List<SharePartitionKey> added,
+      List<SharePartitionKey> forgotten,
+      Predicate<SharePartitionKey> isReadable) {
     return lock.locked(
         () -> {
           if (closed) {
@@ -108,7 +115,10 @@ final class ShareSession {
                   - chargedBytes;
           if (moreBytes < 0) {
             memory.add(moreBytes);
-          } else if (moreBytes > 0 && !partitions.reserve(moreBytes)) {
+          } else if (moreBytes > 0
+              && !(added.stream().allMatch(isReadable)
+                  ? partitions.reserve(moreBytes)
+                  : memory.tryTakeSpare(moreBytes))) {
             return false;
           }
           chargedBytes += moreBytes;

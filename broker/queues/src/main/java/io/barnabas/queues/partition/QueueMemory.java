@@ -16,8 +16,17 @@ public final class QueueMemory {
 
   /** Counts these bytes if they fit. */
   public boolean tryTake(long bytes) {
-    return usedBytes.getAndUpdate(used -> used + bytes <= maxBytes ? used + bytes : used) + bytes
-        <= maxBytes;
+    return takeUpTo(maxBytes, bytes);
+  }
+
+  /** Counts these bytes if half of the heap stays free. */
+  public boolean tryTakeSpare(long bytes) {
+    return takeUpTo(maxBytes / 2, bytes);
+  }
+
+  private boolean takeUpTo(long limitBytes, long bytes) {
+    return usedBytes.getAndUpdate(used -> used + bytes <= limitBytes ? used + bytes : used) + bytes
+        <= limitBytes;
   }
 
   /** Counts bytes whether they fit or not; negative ones are given back. */

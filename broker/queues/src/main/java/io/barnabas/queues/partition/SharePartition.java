@@ -247,7 +247,9 @@ public final class SharePartition {
         return Optional.empty();
       }
       lock.runLocked(() -> parts.acquired(member, began.monotonicMs()));
-      return Optional.of(new Delivery(acquisition.ranges(), acquisition.records(), batches));
+      return Optional.of(
+          new Delivery(
+              acquisition.ranges(), acquisition.records(), batches, acquisition.isEnded()));
     } catch (OffsetOutOfRangeException e) {
       // Retention has overtaken the read. The fetch is woken, and begins at the new log start.
       return Optional.empty();

@@ -11,8 +11,18 @@ public final class Acquisition {
    *
    * @param wholeBatches whether maxRecords is rounded up to the end of a batch
    * @param batchSize with whole batches, the size from which a new range begins in the response
+   * @param isFirst whether the response has no records of other partitions
    */
-  public record Limits(int maxRecords, boolean wholeBatches, int batchSize) {}
+  public record Limits(int maxRecords, boolean wholeBatches, int batchSize, boolean isFirst) {
+    public Limits(int maxRecords, boolean wholeBatches, int batchSize) {
+      this(maxRecords, wholeBatches, batchSize, true);
+    }
+
+    /** For a further partition, when the response has so many records. */
+    public Limits after(int records) {
+      return new Limits(maxRecords - records, wholeBatches, batchSize, records == 0);
+    }
+  }
 
   private final String member;
   private final Limits limits;
@@ -49,6 +59,16 @@ public final class Acquisition {
   long room() {
     long most = limits.wholeBatches() ? fairPart : Math.min(fairPart, limits.maxRecords());
     return ended ? 0 : most - records;
+  }
+
+  /** Whether the response has any record. */
+  boolean hasCompany() {
+    return records > 0 || !limits.isFirst();
+  }
+
+  /** Whether it has met suspect records, so that the response must take no others. */
+  public boolean isEnded() {
+    return ended;
   }
 
   void end() {

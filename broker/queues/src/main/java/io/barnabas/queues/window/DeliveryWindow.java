@@ -144,7 +144,7 @@ public final class DeliveryWindow {
     long size = Math.min(range.size(), Math.min(into.room(), freeLocks(config)));
     if (Redelivery.isSuspect(range, config)) {
       into.end();
-      if (into.records() > 0) {
+      if (into.hasCompany()) {
         return;
       }
       size = Math.min(size, Redelivery.together(range, config));

@@ -4,11 +4,13 @@ import static io.barnabas.queues.deadletter.WriterFixture.range;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.api.simulated.ControlNode;
 import io.barnabas.coordinator.share.DeadLetterCause;
 import io.barnabas.log.batch.BatchFormat;
 import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.metadata.settings.ShareGroupSettings;
 import io.barnabas.settings.ShareSettings;
+import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -24,6 +26,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.protocol.Errors;
@@ -193,6 +196,36 @@ class DeadLetterWriterTest {
   }
 
   @Test
+  void aCorruptReplicaLeavesTheDeadLetterToTheNextLeader() {
+    WriterFixture.run(
+        f -> {
+          f.append(CompressionType.NONE, jobs(1, 100));
+          f.corruptSource(BatchFormat.HEADER_BYTES + 50);
+          assertThatThrownBy(() -> f.reject(0, 0)).isInstanceOf(KafkaStorageException.class);
+          assertThat(f.letters).isEmpty();
+        });
+  }
+
+  @Test
+  void aHangingTopicLeavesProducersToTheOthers() {
+    ControlNode.run(
+        control -> {
+          World world = control.world();
+          BufferLimit limit = BufferLimit.initial(0);
+          try (ProducerPool pool = new ProducerPool(world, control.client(), limit.maxBytes())) {
+            for (int i = 0; i < 4; i++) {
+              var _ = pool.lease("dlq.hangs", limit);
+            }
+            assertThatThrownBy(() -> pool.lease("dlq.hangs", limit)).hasMessageContaining("busy");
+            for (int i = 0; i < 4; i++) {
+              var _ = pool.lease("dlq.other", limit);
+            }
+            assertThatThrownBy(() -> pool.lease("dlq.third", limit)).hasMessageContaining("busy");
+          }
+        });
+  }
+
+  @Test
   void deletedAndUnreadableRecordsHaveDeadLettersAndMarkersHaveNone() {
     WriterFixture.run(
         f -> {
@@ -274,7 +307,7 @@ class DeadLetterWriterTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"10, 8", "900000, 2"})
+  @CsvSource({"10, 4", "900000, 2"})
   void concurrentWritesShareTheHeap(int valueBytes, int mostAtOnce) {
     WriterFixture.run(
         f -> {

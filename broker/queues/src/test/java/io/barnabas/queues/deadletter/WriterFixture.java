@@ -19,8 +19,10 @@ import io.barnabas.replica.Acks;
 import io.barnabas.replica.Replica;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.ShareGroupConfig;
+import io.barnabas.world.simulated.SimulatedDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -51,6 +53,7 @@ final class WriterFixture {
   final Replica source;
   final DeadLetterWriter writer;
   private final NodeSettings settings;
+  private final SimulatedDisk disk;
 
   /** The dead letters that their partition has accepted. */
   final List<Record> letters = new ArrayList<>();
@@ -66,6 +69,7 @@ final class WriterFixture {
 
   private WriterFixture(ControlNode control, DataNode node) {
     this.node = node;
+    disk = (SimulatedDisk) control.world().disk();
     source =
         node.replicas.require(node.topic("jobs", 4, Map.of("max.message.bytes", "9000000")), 3);
     control.install(() -> List.of(Route.local(new Produce())));
@@ -115,6 +119,10 @@ final class WriterFixture {
   /** Appends a batch with its own offsets, without a look at its records. */
   void copyIn(ByteBuffer batch) throws IOException {
     var _ = source.log().append(batch, new AppendContext(0, Origin.FOLLOWER));
+  }
+
+  void corruptSource(long position) throws IOException {
+    disk.corrupt(Path.of("/data/jobs-3/00000000000000000000.log"), position, 1);
   }
 
   long write(StateRange... ranges) {

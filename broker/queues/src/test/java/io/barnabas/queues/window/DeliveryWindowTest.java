@@ -43,6 +43,17 @@ class DeliveryWindowTest {
   }
 
   @Test
+  void aSuspectRecordSharesNoResponseWithOtherPartitions() {
+    StateRange suspect = new StateRange(0, 0, DeliveryState.AVAILABLE, 4, 0, DeadLetterCause.NONE);
+    window = new DeliveryWindow(new StoredState(1, 0, List.of(suspect)), now());
+    Acquisition.Limits limits = new Acquisition.Limits(10, false, 10);
+    assertThat(acquire("a", limits.after(1)).records()).isZero();
+    Acquisition first = acquire("a", limits.after(0));
+    assertThat(describe(first)).containsExactly("0-0x5");
+    assertThat(first.isEnded()).isTrue();
+  }
+
+  @Test
   void aFullWindowHandsOutOnlyWhatIsReleased() {
     assertThat(fetch("a", 500)).containsExactly("0-99x1");
     assertThat(fetch("b", 500)).isEmpty();

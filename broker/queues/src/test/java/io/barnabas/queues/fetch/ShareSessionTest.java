@@ -1,0 +1,59 @@
+package io.barnabas.queues.fetch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.barnabas.api.simulated.ControlNode;
+import io.barnabas.api.simulated.DataNode;
+import io.barnabas.coordinator.share.SharePartitionKey;
+import io.barnabas.queues.deadletter.DeadLetterWriter;
+import io.barnabas.queues.partition.QueueContext;
+import io.barnabas.queues.partition.QueueCounters;
+import io.barnabas.queues.partition.QueueMemory;
+import io.barnabas.queues.partition.SharePartitions;
+import io.barnabas.queues.state.ShareStateClient;
+import io.barnabas.settings.ShareGroupConfig;
+import io.barnabas.world.Memo;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Test;
+
+class ShareSessionTest {
+  @Test
+  void unreadablePartitionsLeaveHalfOfTheHeapToOthers() {
+    ControlNode.run(
+        control ->
+            DataNode.with(
+                control.world(),
+                node -> {
+                  QueueMemory memory = new QueueMemory(100_000);
+                  QueueContext context = context(control, node, memory);
+                  ShareSessions sessions =
+                      new ShareSessions(context, new SharePartitions(context, node.replicas), 2);
+                  List<SharePartitionKey> many =
+                      IntStream.range(0, 150)
+                          .mapToObj(i -> new SharePartitionKey("workers", Uuid.ONE_UUID, i))
+                          .toList();
+                  ShareSession stranger = sessions.open(new ShareSession.Key("workers", "a"), 1);
+                  assertThat(stranger.update(many.subList(0, 100), List.of(), _ -> false)).isTrue();
+                  assertThat(stranger.update(many, List.of(), _ -> false)).isFalse();
+                  sessions.close(stranger);
+                  assertThat(memory.usedBytes()).isZero();
+                  ShareSession reader = sessions.open(new ShareSession.Key("workers", "b"), 2);
+                  assertThat(reader.update(many, List.of(), _ -> true)).isTrue();
+                }));
+  }
+
+  private static QueueContext context(ControlNode control, DataNode node, QueueMemory memory) {
+    return new QueueContext(
+        node.world,
+        new Memo<>(
+            (image, group) -> ShareGroupConfig.of(control.settings().atStart(), image, group),
+            String::length),
+        node::image,
+        new ShareStateClient(node.world, node::image, control.client()),
+        new DeadLetterWriter(node.world, control.settings(), node::image, control.client()),
+        memory,
+        new QueueCounters());
+  }
+}
