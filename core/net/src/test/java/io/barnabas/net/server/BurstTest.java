@@ -26,6 +26,7 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -196,6 +197,31 @@ class BurstTest {
     int most = ResponseQueue.MAX_WAITING;
 
     assertThat(eventsOf(produces(most + 1))).isEqualTo("P".repeat(most) + "!".repeat(most) + "P!");
+  }
+
+  @Test
+  void theRequestsOfAClientThatBatchesByItselfDoNotGather() {
+    machine.setProcessorLoad(1);
+    ProduceRequestData large = new ProduceRequestData();
+    large
+        .topicData()
+        .add(
+            new ProduceRequestData.TopicProduceData()
+                .setPartitionData(
+                    List.of(
+                        new ProduceRequestData.PartitionProduceData()
+                            .setRecords(
+                                MemoryRecords.readableRecords(ByteBuffer.allocate(200_000))))));
+    run(
+        client -> {
+          send(client, TestClient.frame(ApiKeys.PRODUCE, (short) 9, 1, large));
+          sleepMs(100);
+          send(client, produces(2));
+          sleepMs(1);
+          send(client, produce());
+          sleepMs(1);
+          assertThat(events).hasToString("P!PP!!P!");
+        });
   }
 
   @ParameterizedTest
