@@ -48,7 +48,7 @@ final class SourceRecords implements AutoCloseable {
         return Optional.of(RecordCopy.omitted(Omission.DELETED));
       }
       if (read.records().regions().isEmpty()) {
-        // A log that is being closed reads as empty too, so only a later batch proves a gap.
+        // The log may be closing, or the batch not downloaded yet. Only a later batch proves a gap.
         throw Errors.REPLICA_NOT_AVAILABLE.exception(
             "%s has no batch at offset %s now.".formatted(replica.id().topicPartition(), offset));
       }

@@ -47,6 +47,7 @@ final class BatchReader {
   private final List<FileRegion> regions = new ArrayList<>();
   private final List<ReplicaRead> reads = new ArrayList<>();
   private int sizeBytes;
+  private boolean isPending;
 
   BatchReader(Replica replica, ReadLimit upTo, Taker taker) {
     this.replica = replica;
@@ -76,6 +77,10 @@ final class BatchReader {
                     true,
                     -1));
         reads.add(read);
+        isPending = read.isPending();
+        if (isPending) {
+          break;
+        }
         if (read.records().sizeBytes() > roomBytes && (sizeBytes > 0 || !atLeastOneBatch)) {
           break;
         }
@@ -89,6 +94,11 @@ final class BatchReader {
       }
     }
     return new StoredRecords(regions, sizeBytes, this::release);
+  }
+
+  /** Whether the read has ended at records that are still being downloaded. */
+  boolean isPending() {
+    return isPending;
   }
 
   private void release() {

@@ -2,6 +2,7 @@ package io.barnabas.queues.partition;
 
 import io.barnabas.world.Signal;
 import java.util.LinkedHashSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,10 @@ final class FetchLine {
   private final LinkedHashSet<Signal> waiting = new LinkedHashSet<>();
   private volatile @Nullable Signal first;
   private volatile int size;
+  private final AtomicLong logChanges = new AtomicLong();
+
+  /** While this equals {@link #logChanges}, a fetch would find nothing. */
+  private volatile long pendingAt = -1;
 
   void enter(Signal fetch) {
     change(() -> waiting.add(fetch));
@@ -31,9 +36,24 @@ final class FetchLine {
     return size;
   }
 
+  /** The log has more records to read. */
+  void logChanged() {
+    logChanges.incrementAndGet();
+    wakeFirst();
+  }
+
+  long logChanges() {
+    return logChanges.get();
+  }
+
+  /** After a read that waits for a download, only the next change of the log wakes a fetch. */
+  void readEnded(long logChangesBefore, boolean isPending) {
+    pendingAt = isPending ? logChangesBefore : -1;
+  }
+
   void wakeFirst() {
     Signal fetch = first;
-    if (fetch != null) {
+    if (fetch != null && pendingAt != logChanges.get()) {
       fetch.wake();
     }
   }

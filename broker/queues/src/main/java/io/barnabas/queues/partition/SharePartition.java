@@ -216,7 +216,7 @@ public final class SharePartition {
   public long acquirableBytes() {
     long next =
         lock.locked(() -> window == null ? Long.MAX_VALUE : window.nextOffset(0, config.get()));
-    LogView view = replica.view();
+    LogView view = replica.log().view();
     long recordBytes =
         Math.ceilDiv(
             replica.log().sizeBytes(), Math.max(1, view.logEndOffset() - view.logStartOffset()));
@@ -238,10 +238,10 @@ public final class SharePartition {
     lock.runLocked(() -> state.skip(0, replica.view().logStartOffset() - 1));
     Acquirer acquirer =
         new Acquirer(lock, state, () -> ended == null && parts.has(member), acquisition, began);
+    BatchReader reader = new BatchReader(replica, readLimit(began.config()), acquirer);
+    long logChanges = line.logChanges();
     try {
-      StoredRecords batches =
-          new BatchReader(replica, readLimit(began.config()), acquirer)
-              .read(leaderEpoch, maxBytes, atLeastOneBatch);
+      StoredRecords batches = reader.read(leaderEpoch, maxBytes, atLeastOneBatch);
       if (acquisition.records() == 0) {
         batches.close();
         return Optional.empty();
@@ -254,6 +254,7 @@ public final class SharePartition {
       // Retention has overtaken the read. The fetch is woken, and begins at the new log start.
       return Optional.empty();
     } finally {
+      line.readEnded(logChanges, reader.isPending());
       change((_, _) -> {});
     }
   }
@@ -334,7 +335,7 @@ public final class SharePartition {
   /** Runs on the replica's threads, so it must not take the lock. */
   private void replicaChanged() {
     if (leads()) {
-      line.wakeFirst();
+      line.logChanged();
     } else {
       context.world().threads().startVirtual("barnabas-share-end", () -> end(notLeader()));
     }
@@ -443,7 +444,8 @@ public final class SharePartition {
 
     private long offsetAt(long timestampMs) {
       return replica
-          .listOffset(timestampMs, ReadLimit.HIGH_WATERMARK, OptionalInt.of(leaderEpoch))
+          .findOffset(timestampMs, ReadLimit.HIGH_WATERMARK, OptionalInt.of(leaderEpoch))
+          .join()
           .offset();
     }
 
