@@ -230,8 +230,6 @@ final class KafkaRows {
               metric.reporters LIST org.apache.kafka.common.metrics.JmxReporter * live
               """),
           new Section(
-              true, MissingFeatures.TIERS, "remote.log.storage.system.enable BOOLEAN false *"),
-          new Section(
               true,
               MissingFeatures.CRYPTO,
               """

@@ -16,7 +16,6 @@ public final class MissingFeatures {
   static final String METRICS =
       "No other classes are loaded. Read the metrics at http.listener, or your monitoring stays"
           + " empty.";
-  static final String TIERS = "There is no tiered storage: all records stay in log.dirs.";
   static final String CRYPTO = "No other classes are loaded: the JDK encrypts.";
 
   private MissingFeatures() {}

@@ -4,6 +4,7 @@ import static org.apache.kafka.common.config.ConfigDef.Importance.HIGH;
 import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
 import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 
+import io.barnabas.metadata.settings.TieredTopicSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -135,7 +136,10 @@ public final class NodeSettings {
     return part(DataPaths.class).metadataLogDir();
   }
 
-  /** The values of topics' settings where neither a topic nor the cluster has its own. */
+  /**
+   * The values of topics' settings where neither a topic nor the cluster has its own, and whether
+   * topics may be tiered.
+   */
   public Map<String, String> topicDefaults() {
     Map<String, String> defaults = new TreeMap<>();
     catalog
@@ -145,6 +149,10 @@ public final class NodeSettings {
                 settings.forEach(
                     setting ->
                         forTopics(setting).ifPresent(value -> defaults.putIfAbsent(name, value))));
+    values
+        .givenText(TieredTopicSettings.SYSTEM_ENABLE)
+        .filter(text -> Boolean.parseBoolean(text.trim()))
+        .ifPresent(_ -> defaults.put(TieredTopicSettings.SYSTEM_ENABLE, "true"));
     return defaults;
   }
 

@@ -2,8 +2,8 @@ package io.barnabas.world;
 
 /**
  * The part of the heap that each kind of state may take, where clients choose its size. The shares
- * are listed together, because their sum must leave room for the rest of the node. Owners count
- * upper estimates of their objects against them.
+ * add up to the whole heap: a node relies on not all of them being full at once. Owners count upper
+ * estimates of their objects against them.
  */
 public enum HeapShare {
   /** Groups with their members, and their committed and pending offsets. */
@@ -18,6 +18,12 @@ public enum HeapShare {
 
   /** The states of share partitions in the share coordinator. */
   SHARE_STATE(2),
+
+  /** A batch of an old format that a mirror converts. */
+  MIRRORS(1),
+
+  /** The entries of remote segments, and their cached indexes. */
+  TIERING(3),
   /** Topics and partitions in the metadata image, and the node's own replicas. */
   PARTITIONS(20),
   /** Configs, ACLs, SCRAM credentials and quotas in the metadata image. */

@@ -29,7 +29,7 @@ public final class TokenBucket {
   public record Terms(long aheadNanos, long maxDebtNanos) {}
 
   /** A full bucket. */
-  TokenBucket(Terms terms, long nowNanos) {
+  public TokenBucket(Terms terms, long nowNanos) {
     this.terms = terms;
     paidUntilNanos = nowNanos - terms.aheadNanos();
     taken = new RecentValues(nowNanos);

@@ -1,5 +1,7 @@
 package io.barnabas.world;
 
+import java.util.function.Supplier;
+
 /** The program's only access to the world outside itself. Safe for use by any thread. */
 public interface World {
   Clock clock();
@@ -14,4 +16,14 @@ public interface World {
   Randomness randomness();
 
   Counters counters();
+
+  /**
+   * A client of the object store, which the caller closes. Worlds that only wrap another one for
+   * its network have none.
+   *
+   * @param real makes a client with sockets of its own; a simulation never calls it
+   */
+  default ObjectStore objectStore(Supplier<ObjectStore> real) {
+    throw new IllegalStateException("this world has no object store");
+  }
 }

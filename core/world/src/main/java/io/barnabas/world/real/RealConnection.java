@@ -2,6 +2,7 @@ package io.barnabas.world.real;
 
 import io.barnabas.world.Connection;
 import io.barnabas.world.DiskFile;
+import io.barnabas.world.MemoryFile;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -120,6 +121,10 @@ final class RealConnection implements Connection {
 
   @Override
   public void write(DiskFile file, long position, long count) throws IOException {
+    if (file instanceof MemoryFile memory && position + count <= memory.size()) {
+      write(memory.slices(position, count));
+      return;
+    }
     boolean transferable = file instanceof RealDiskFile && socketNeverBlocks();
     long done = 0;
     while (done < count) {

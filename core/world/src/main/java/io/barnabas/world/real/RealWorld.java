@@ -4,10 +4,12 @@ import io.barnabas.world.Clock;
 import io.barnabas.world.Counters;
 import io.barnabas.world.Disk;
 import io.barnabas.world.Network;
+import io.barnabas.world.ObjectStore;
 import io.barnabas.world.Randomness;
 import io.barnabas.world.Threads;
 import io.barnabas.world.World;
 import java.lang.Thread.UncaughtExceptionHandler;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,6 +66,11 @@ public final class RealWorld implements World {
   @Override
   public Randomness randomness() {
     return randomness;
+  }
+
+  @Override
+  public ObjectStore objectStore(Supplier<ObjectStore> real) {
+    return real.get();
   }
 
   @Override

@@ -3,12 +3,14 @@ package io.barnabas.world.simulated;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Counters;
 import io.barnabas.world.Network;
+import io.barnabas.world.ObjectStore;
 import io.barnabas.world.Randomness;
 import io.barnabas.world.Threads;
 import io.barnabas.world.World;
 import io.barnabas.world.simulated.filesystem.CrashMode;
 import io.barnabas.world.simulated.seeds.SeededRandom;
 import java.net.InetAddress;
+import java.util.function.Supplier;
 
 /**
  * One computer of a simulation, from power on to power off: its own disk, address and wall clock;
@@ -20,6 +22,7 @@ public final class SimulatedMachine implements World {
   private final InetAddress address;
   private final Scheduler scheduler;
   private final SimulatedDisk disk;
+  private final SimulatedBucket bucket;
   private final SimulatedClock clock;
   private final SimulatedThreads threads;
   private final MachineNetwork network;
@@ -34,11 +37,13 @@ public final class SimulatedMachine implements World {
       Scheduler scheduler,
       NetworkFabric fabric,
       SimulatedDisk disk,
+      SimulatedBucket bucket,
       long clockStartNanos) {
     this.name = name;
     this.address = address;
     this.scheduler = scheduler;
     this.disk = disk;
+    this.bucket = bucket;
     this.clock = new SimulatedClock(this, clockStartNanos);
     this.threads = new SimulatedThreads(this);
     this.network = new MachineNetwork(this, fabric);
@@ -78,6 +83,11 @@ public final class SimulatedMachine implements World {
   @Override
   public SimulatedDisk disk() {
     return disk;
+  }
+
+  @Override
+  public ObjectStore objectStore(Supplier<ObjectStore> real) {
+    return bucket.clientOn(this);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.barnabas.world.simulated;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Counters;
 import io.barnabas.world.Network;
+import io.barnabas.world.ObjectStore;
 import io.barnabas.world.Randomness;
 import io.barnabas.world.Threads;
 import io.barnabas.world.World;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +41,7 @@ public final class SimulatedWorld implements World {
   private final Scheduler scheduler;
   private final NetworkFabric fabric = new NetworkFabric();
   private final Map<String, SimulatedMachine> machines = new LinkedHashMap<>();
+  private final SimulatedBucket bucket;
   private final long startNanos;
   private final SimulatedMachine first;
 
@@ -51,6 +54,7 @@ public final class SimulatedWorld implements World {
   public SimulatedWorld(long seed, SimulationOptions options, SimulatedDisk disk) {
     this.scheduler = new Scheduler(seed, options);
     this.startNanos = scheduler.nanoTime();
+    this.bucket = new SimulatedBucket(scheduler, () -> machine(FIRST_MACHINE));
     this.first = add(FIRST_MACHINE, disk);
   }
 
@@ -119,6 +123,11 @@ public final class SimulatedWorld implements World {
     scheduler.trace().observe(observer);
   }
 
+  /** The object store of all machines. */
+  public SimulatedBucket bucket() {
+    return bucket;
+  }
+
   // --- machines
 
   /** The machine of this name as it is now, made with an empty disk if there never was one. */
@@ -158,7 +167,7 @@ public final class SimulatedWorld implements World {
     SimulatedMachine old = machines.get(name);
     InetAddress address = old == null ? address(name, machines.size()) : old.address();
     SimulatedMachine machine =
-        new SimulatedMachine(name, address, scheduler, fabric, disk, startNanos);
+        new SimulatedMachine(name, address, scheduler, fabric, disk, bucket, startNanos);
     disk.attach(machine);
     machines.put(name, machine);
     fabric.add(machine);
@@ -254,6 +263,11 @@ public final class SimulatedWorld implements World {
   @Override
   public SimulatedDisk disk() {
     return first.disk();
+  }
+
+  @Override
+  public ObjectStore objectStore(Supplier<ObjectStore> real) {
+    return first.objectStore(real);
   }
 
   @Override
