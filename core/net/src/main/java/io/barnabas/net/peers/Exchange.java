@@ -7,6 +7,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.jspecify.annotations.Nullable;
 
@@ -116,7 +117,10 @@ final class Exchange {
    * @throws RuntimeException if the bytes are no reply to this request
    */
   ApiMessage read(ByteBuffer bytes) {
-    ByteBufferAccessor in = new ByteBufferAccessor(bytes);
+    return read(new ByteBufferAccessor(bytes));
+  }
+
+  ApiMessage read(Readable in) {
     if (api.responseHeaderVersion(version) >= 1) {
       int taggedFields = in.readUnsignedVarint();
       for (int i = 0; i < taggedFields; i++) {

@@ -1,7 +1,9 @@
 package io.barnabas.net.peers;
 
+import io.barnabas.net.memory.RequestBytes;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Connection;
+import io.barnabas.world.Network;
 import io.barnabas.world.World;
 import java.io.EOFException;
 import java.io.IOException;
@@ -11,9 +13,13 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.IntFunction;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.Readable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +52,7 @@ public final class PeerLine implements AutoCloseable {
   private static final String GIVEN_UP = "the request was given up";
 
   private final World world;
+  private final Network network;
   private final String purpose;
   private final PeerLimits limits;
   private final ReentrantLock lock = new ReentrantLock();
@@ -86,7 +93,13 @@ public final class PeerLine implements AutoCloseable {
    * @param limits for each connection
    */
   public PeerLine(World world, String purpose, PeerLimits limits) {
+    this(world, world.network(), purpose, limits);
+  }
+
+  /** Connects over another network than the world's. */
+  public PeerLine(World world, Network network, String purpose, PeerLimits limits) {
     this.world = world;
+    this.network = network;
     this.purpose = purpose;
     this.limits = limits;
   }
@@ -105,14 +118,50 @@ public final class PeerLine implements AutoCloseable {
       InetSocketAddress to, ApiKeys api, short newest, ApiMessage request, int waitMs)
       throws IOException {
     Exchange exchange = Exchange.of(api, newest, purpose, request);
-    exchange.number(++lastCorrelationId);
+    return ask(
+        to,
+        served -> {
+          exchange.fit(served);
+          return exchange;
+        },
+        ByteBufferAccessor::new,
+        waitMs);
+  }
+
+  /**
+   * Like {@link #ask}, but as an ordinary client of another cluster. Any common version will do,
+   * and the heap for the parsed reply is bounded.
+   *
+   * @param request builds the request for a version
+   */
+  public ApiMessage askAsClient(
+      InetSocketAddress to, ApiKeys api, short newest, IntFunction<ApiMessage> request, int waitMs)
+      throws IOException {
+    return ask(
+        to,
+        served -> {
+          short version = served.newest(api, api.oldestVersion(), newest);
+          return Exchange.of(api, version, purpose, request.apply(version));
+        },
+        RequestBytes::new,
+        waitMs);
+  }
+
+  private ApiMessage ask(
+      InetSocketAddress to,
+      Function<PeerVersions, Exchange> request,
+      Function<ByteBuffer, Readable> reader,
+      int waitMs)
+      throws IOException {
+    int correlationId = ++lastCorrelationId;
     boolean replied = false;
     try {
       Connection open = connected(to);
-      exchange.fit(versions(open));
+      Exchange exchange = request.apply(versions(open));
+      exchange.number(correlationId);
       beginWait(TimeUnit.MILLISECONDS.toNanos(waitMs));
       open.write(exchange.frame());
-      ApiMessage reply = exchange.read(receive(open, exchange));
+      ApiMessage reply = exchange.read(reader.apply(receive(open, exchange)));
       replied = true;
       return reply;
     } catch (IOException e) {
@@ -202,7 +251,7 @@ public final class PeerLine implements AutoCloseable {
     end();
     long beganNanos = world.clock().nanoTime();
     Connection opened =
-        world.network().connect(to, TimeUnit.MILLISECONDS.toNanos(limits.connectTimeoutMs()));
+        network.connect(to, TimeUnit.MILLISECONDS.toNanos(limits.connectTimeoutMs()));
     address = to;
     versions = null;
     lock.lock();

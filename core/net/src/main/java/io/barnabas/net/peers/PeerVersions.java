@@ -57,6 +57,10 @@ public final class PeerVersions {
    *     for the operator
    */
   public short newest(ApiKeys api, short newestHere) {
+    return newest(api, oldestHere(api), newestHere);
+  }
+
+  short newest(ApiKeys api, int oldestHere, short newestHere) {
     Range range = served.get(api);
     if (range == null) {
       throw new UnsupportedVersionException(
@@ -64,11 +68,11 @@ public final class PeerVersions {
               .formatted(api));
     }
     int newest = Math.min(range.newest, newestHere);
-    int oldest = Math.max(range.oldest, oldestHere(api));
+    int oldest = Math.max(range.oldest, oldestHere);
     if (newest < oldest) {
       throw new UnsupportedVersionException(
           "the node there serves %s in versions %s to %s, and this node sends versions %s to %s;"
-                  .formatted(api, range.oldest, range.newest, oldestHere(api), newestHere)
+                  .formatted(api, range.oldest, range.newest, oldestHere, newestHere)
               + " upgrade the older one of both");
     }
     return (short) newest;

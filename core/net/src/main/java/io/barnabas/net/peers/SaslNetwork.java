@@ -5,6 +5,7 @@ import io.barnabas.world.Clock;
 import io.barnabas.world.Connection;
 import io.barnabas.world.Listener;
 import io.barnabas.world.Network;
+import io.barnabas.world.Printable;
 import io.barnabas.world.World;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -32,16 +33,15 @@ public final class SaslNetwork implements Network {
   /** The first version whose answer has the login's lifetime. */
   private static final short VERSION = 1;
 
+  private static final int MAX_REASON_CHARACTERS = 500;
+  private static final int MAX_ADDRESSES = 1_000;
   private static final String CLIENT_ID = "barnabas-login";
 
   private final World world;
   private final Network network;
   private final SaslUser user;
 
-  /**
-   * The last refusal by address, so that a repeated one is logged once. The addresses are those of
-   * other nodes, so there are few.
-   */
+  /** The last refusal by address, so that a repeated one is logged once. */
   private final Map<String, String> refusals = new ConcurrentHashMap<>();
 
   /** Connects over another network, such as one with TLS. */
@@ -78,7 +78,7 @@ public final class SaslNetwork implements Network {
           ? open
           : new LoggedInConnection(open, world.clock().nanoTime() + lifetimeNanos / 2);
     } catch (SaslException e) {
-      tell(address, String.valueOf(e.getMessage()));
+      tell(address, Printable.line(String.valueOf(e.getMessage()), MAX_REASON_CHARACTERS));
       throw e;
     } finally {
       timer.cancel();
@@ -89,6 +89,9 @@ public final class SaslNetwork implements Network {
   }
 
   private void tell(String address, String why) {
+    if (refusals.size() >= MAX_ADDRESSES) {
+      refusals.clear();
+    }
     if (!why.equals(refusals.put(address, why))) {
       LOG.warn("The node cannot authenticate to {} as {}: {}.", address, user.name(), why);
     }

@@ -3,6 +3,7 @@ package io.barnabas.net.tls;
 import io.barnabas.world.Connection;
 import io.barnabas.world.Listener;
 import io.barnabas.world.Network;
+import io.barnabas.world.Printable;
 import io.barnabas.world.World;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -25,6 +26,8 @@ public final class TlsNetwork implements Network {
   private static final Logger LOG = LoggerFactory.getLogger(TlsNetwork.class);
 
   private static final long ACCEPTED_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final int MAX_REASON_CHARACTERS = 500;
+  private static final int MAX_ADDRESSES = 1_000;
   private static final int MAX_HANDSHAKES = 1_000;
 
   private final World world;
@@ -33,10 +36,7 @@ public final class TlsNetwork implements Network {
   private final Handshakes accepting;
   private final TlsFiles files;
 
-  /**
-   * The reason of the last failure by address, so that a repeated one is logged once. The addresses
-   * are those of other nodes, so there are few.
-   */
+  /** The reason of the last failure by address, so that a repeated one is logged once. */
   private final Map<String, String> failures = new ConcurrentHashMap<>();
 
   private volatile TlsEngines engines;
@@ -89,7 +89,7 @@ public final class TlsNetwork implements Network {
       settled = true;
       failures.remove(address);
     } catch (TlsException e) {
-      tell(address, String.valueOf(e.getMessage()));
+      tell(address, Printable.line(String.valueOf(e.getMessage()), MAX_REASON_CHARACTERS));
       throw e;
     } finally {
       if (!settled) {
@@ -101,6 +101,9 @@ public final class TlsNetwork implements Network {
 
   /** Logs a failure once: the caller tries to connect again and again. */
   private void tell(String address, String why) {
+    if (failures.size() >= MAX_ADDRESSES) {
+      failures.clear();
+    }
     if (!why.equals(failures.put(address, why))) {
       LOG.warn("The node cannot connect to {}: {}.", address, why);
     }

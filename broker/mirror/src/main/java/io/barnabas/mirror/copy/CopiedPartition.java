@@ -1,0 +1,341 @@
+package io.barnabas.mirror.copy;
+
+import io.barnabas.log.LogView;
+import io.barnabas.metadata.mirror.MirrorStop;
+import io.barnabas.replica.AppendTicket;
+import io.barnabas.replica.Replica;
+import io.barnabas.reports.mirror.MirrorPartition;
+import io.barnabas.world.Clock;
+import io.barnabas.world.Printable;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.errors.OffsetOutOfRangeException;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A partition that this node copies as its leader in one epoch. Thread-safe: when the source's
+ * leader moves, two fetchers have it for a moment. Only fetchers wait for its lock.
+ */
+final class CopiedPartition {
+  private static final Logger LOG = LoggerFactory.getLogger(CopiedPartition.class);
+  private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final int MAX_DOUBLINGS = 8;
+  private static final int MAX_ERROR_CHARACTERS = 300;
+
+  /** A batch may have been corrupted on its way. */
+  private static final int MAX_INVALID_FETCHES = 3;
+
+  private final Clock clock;
+  private final Replica replica;
+  private final int leaderEpoch;
+  private final Uuid sourceId;
+  private final CopyProgress progress;
+  private final AtomicReference<@Nullable SourceRoute> route = new AtomicReference<>();
+  private final ReentrantLock lock = new ReentrantLock();
+  private volatile boolean isEnabled;
+  private volatile long deleteRetentionMs;
+  private volatile long heldUntilOffset;
+  private volatile Optional<String> error = Optional.empty();
+  private volatile Optional<MirrorStop> stop = Optional.empty();
+
+  // Under the lock.
+  private final MarkerCheck markers;
+  private OptionalLong transactionInDoubt = OptionalLong.empty();
+  private int failedAppends;
+  private int invalidFetches;
+  private long notBeforeNanos;
+
+  CopiedPartition(Clock clock, Replica replica, int leaderEpoch, Uuid sourceId) {
+    this.clock = clock;
+    this.replica = replica;
+    this.leaderEpoch = leaderEpoch;
+    this.sourceId = sourceId;
+    progress = new CopyProgress(clock, replica);
+    markers = new MarkerCheck(clock, replica.log());
+  }
+
+  Replica replica() {
+    return replica;
+  }
+
+  TopicPartition name() {
+    return replica.id().topicPartition();
+  }
+
+  Uuid sourceId() {
+    return sourceId;
+  }
+
+  CopyProgress progress() {
+    return progress;
+  }
+
+  MirrorPartition.Copy report() {
+    return progress.report(error, stop);
+  }
+
+  boolean isOf(Replica present, int epoch) {
+    return replica.equals(present) && leaderEpoch == epoch;
+  }
+
+  void configure(boolean enabled, long topicDeleteRetentionMs) {
+    deleteRetentionMs = topicDeleteRetentionMs;
+    isEnabled = enabled;
+  }
+
+  boolean isLeader() {
+    return replica.leadsIn(leaderEpoch);
+  }
+
+  /** Whether it is still led here, and neither paused nor stopped. */
+  boolean isActive() {
+    return isEnabled && stop.isEmpty() && isLeader();
+  }
+
+  void holdUntilReplicated(long endOffset) {
+    heldUntilOffset = endOffset;
+  }
+
+  // --- the source's leader
+
+  Optional<SourceRoute> route() {
+    return Optional.ofNullable(route.get());
+  }
+
+  /** Takes a leader from the source's metadata, unless that is outdated. */
+  void routeTo(SourceRoute found) {
+    SourceRoute present = route.get();
+    if (found.epoch()
+        < Math.max(progress.sourceEpoch(), replica.mirror().lastSourceEpoch().orElse(-1))) {
+      // A deposed leader may lack records that are here, which would look like a truncation.
+      noteNoRoute("The source's metadata has an outdated leader epoch");
+    } else if (present == null || !present.isLike(found)) {
+      progress.sawEpoch(found.epoch());
+      route.set(found);
+    }
+  }
+
+  void noteNoRoute(String why) {
+    if (route.get() == null) {
+      error = Optional.of(why);
+    }
+  }
+
+  void dropRoute(String why) {
+    error = Optional.of(why);
+    route.set(null);
+  }
+
+  /** The next fetch waits for new metadata, which also shows whether the topic is the same. */
+  void fail(FetchPosition asked, String why) {
+    if (asked.route().equals(route.get())) {
+      error = Optional.of(why);
+    }
+    renewRoute(asked);
+  }
+
+  private void renewRoute(FetchPosition asked) {
+    if (route.compareAndSet(asked.route(), null)) {
+      asked.route().router().wake();
+    }
+  }
+
+  // --- fetches
+
+  /** What to fetch from this broker now. */
+  Optional<FetchPosition> position(InetSocketAddress broker) {
+    SourceRoute present = route.get();
+    if (present == null
+        || !present.address().equals(broker)
+        || !isActive()
+        || replica.highWatermark() < heldUntilOffset) {
+      return Optional.empty();
+    }
+    lock.lock();
+    try {
+      if (failedAppends > 0 && notBeforeNanos - clock.nanoTime() > 0) {
+        return Optional.empty();
+      }
+      return Optional.of(new FetchPosition(this, present, fetchOffset(), lastEpoch()));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private long logEnd() {
+    return replica.view().logEndOffset();
+  }
+
+  /** A copy begins wherever the source's log starts at that time. */
+  private long fetchOffset() {
+    long end = logEnd();
+    return transactionInDoubt.orElse(end == 0 ? Math.max(0, progress.sourceStart()) : end);
+  }
+
+  private int lastEpoch() {
+    return transactionInDoubt.isPresent() ? -1 : replica.mirror().lastSourceEpoch().orElse(-1);
+  }
+
+  private boolean isCurrent(FetchPosition asked) {
+    return isActive() && asked.route().equals(route.get()) && asked.offset() == fetchOffset();
+  }
+
+  /** Takes the partition's part of a response. The caller must make the append safe. */
+  Optional<AppendTicket> take(FetchPosition asked, FetchResponseData.PartitionData data) {
+    lock.lock();
+    try {
+      if (!isCurrent(asked)) {
+        // The session would not repeat all that this response says.
+        renewRoute(asked);
+      } else if (data.errorCode() != Errors.NONE.code()) {
+        fail(asked, "The source responds with " + Errors.forCode(data.errorCode()));
+      } else if (FetchResponse.isPreferredReplica(data)) {
+        fail(asked, "The source's leader refers consumers without a rack to a follower");
+      } else if (data.divergingEpoch().endOffset() >= 0) {
+        stop(MirrorStop.Reason.TRUNCATED, commonEnd(data.divergingEpoch()));
+      } else {
+        return takeRecords(data);
+      }
+    } catch (CorruptRecordException | InvalidRecordException | OffsetOutOfRangeException e) {
+      retryLater(e);
+      if (++invalidFetches == MAX_INVALID_FETCHES) {
+        stop(MirrorStop.Reason.INVALID_BATCH, -1);
+      }
+    } catch (ApiException e) {
+      retryLater(e);
+    } finally {
+      lock.unlock();
+    }
+    return Optional.empty();
+  }
+
+  private long commonEnd(FetchResponseData.EpochEndOffset atSource) {
+    long here = replica.log().endOffsetForEpoch(atSource.epoch()).endOffset();
+    return Math.min(atSource.endOffset(), here < 0 ? logEnd() : here);
+  }
+
+  private Optional<AppendTicket> takeRecords(FetchResponseData.PartitionData data) {
+    progress.sawStart(data.logStartOffset());
+    progress.sawEnd(data.highWatermark());
+    MemoryRecords batches = SourceBatches.of((MemoryRecords) FetchResponse.recordsOrFail(data));
+    if (batches.sizeInBytes() == 0) {
+      return Optional.empty();
+    }
+    if (transactionInDoubt.isPresent()) {
+      resolveDoubt(transactionInDoubt.getAsLong(), batches.firstBatch());
+      return Optional.empty();
+    }
+    transactionInDoubt = markers.inDoubt(batches, deleteRetentionMs);
+    return transactionInDoubt.isPresent() ? Optional.empty() : Optional.of(append(batches));
+  }
+
+  private void resolveDoubt(long firstOffset, RecordBatch atSource) {
+    transactionInDoubt = OptionalLong.empty();
+    if (atSource.baseOffset() == firstOffset) {
+      markers.found(firstOffset);
+    } else {
+      stop(MirrorStop.Reason.MARKER_MISSED, firstOffset);
+    }
+  }
+
+  private AppendTicket append(MemoryRecords batches) {
+    AppendTicket ticket = replica.mirror().append(batches.buffer(), leaderEpoch);
+    progress.copied(batches.sizeInBytes(), batches.lastBatch().orElseThrow().maxTimestamp());
+    markers.forgetFound();
+    failedAppends = 0;
+    invalidFetches = 0;
+    return ticket;
+  }
+
+  /** Takes the bounds of the source's log, which does not have the offset that was asked for. */
+  void outOfRange(FetchPosition asked, long sourceStart, long sourceEnd) {
+    lock.lock();
+    try {
+      if (!isCurrent(asked)) {
+        return;
+      }
+      progress.sawStart(sourceStart);
+      progress.sawEnd(sourceEnd);
+      LogView view = replica.view();
+      if (view.logEndOffset() == 0 && sourceStart != asked.offset()) {
+        followStart();
+      } else if (view.logEndOffset() > 0 && sourceStart > view.logEndOffset()) {
+        stop(MirrorStop.Reason.DELETED_BEFORE_COPIED, sourceStart);
+      } else if (sourceStart > asked.offset()) {
+        stop(MirrorStop.Reason.MARKER_MISSED, asked.offset());
+      } else if (sourceEnd < view.logEndOffset() && view.logStartOffset() < view.logEndOffset()) {
+        stop(MirrorStop.Reason.TRUNCATED, sourceEnd);
+      } else {
+        fail(
+            asked,
+            "The source has the offsets from %s up to %s, and refuses a fetch at %s"
+                .formatted(sourceStart, sourceEnd, asked.offset()));
+      }
+    } catch (ApiException e) {
+      retryLater(e);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Follows each response. In a session, it omits the partitions that have not changed. */
+  void confirm(FetchPosition asked, long nowNanos) {
+    lock.lock();
+    try {
+      if (!isActive() || !asked.route().equals(route.get())) {
+        return;
+      }
+      progress.confirm(nowNanos);
+      if (failedAppends == 0 || logEnd() >= progress.sourceEnd()) {
+        error = Optional.empty();
+      }
+      followStart();
+    } catch (ApiException e) {
+      retryLater(e);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void followStart() {
+    long start = progress.sourceStart();
+    LogView view = replica.view();
+    if (start <= view.logStartOffset()) {
+      return;
+    }
+    if (view.logEndOffset() > 0) {
+      replica.mirror().raiseStart(start, leaderEpoch);
+    } else if (start == progress.sourceEnd()) {
+      replica.mirror().startAt(start, leaderEpoch);
+    }
+  }
+
+  private void retryLater(KafkaException e) {
+    error = Optional.of(Printable.line(String.valueOf(e.getMessage()), MAX_ERROR_CHARACTERS));
+    failedAppends = Math.min(failedAppends + 1, MAX_DOUBLINGS);
+    notBeforeNanos = clock.nanoTime() + (FIRST_PAUSE_NANOS << failedAppends);
+  }
+
+  private void stop(MirrorStop.Reason reason, long sourceOffset) {
+    MirrorStop found = new MirrorStop(reason, logEnd(), sourceOffset);
+    stop = Optional.of(found);
+    LOG.error("The mirror no longer copies {}. {}", name(), found.inWords());
+  }
+}

@@ -1,0 +1,230 @@
+package io.barnabas.mirror.copy;
+
+import io.barnabas.log.producer.ActiveProducer;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.mirror.Mirror;
+import io.barnabas.metadata.mirror.MirrorSource;
+import io.barnabas.metadata.mirror.MirrorTopic;
+import io.barnabas.mirror.source.Source;
+import io.barnabas.replica.Replica;
+import io.barnabas.replica.manager.Replicas;
+import io.barnabas.reports.mirror.MirrorPartition;
+import io.barnabas.world.Signal;
+import io.barnabas.world.World;
+import io.barnabas.world.WorldThread;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Copies the mirrored partitions that this node leads, as the newest image demands, and aborts
+ * their open transactions in a forced promotion. Its own thread never waits for a source.
+ * Thread-safe.
+ */
+public final class Copiers implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Copiers.class);
+
+  /** A replica opens and takes its role a moment after the image says so. */
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  /** A replica that moves to another disk is replaced without a new image. */
+  private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private static final long DEFAULT_DELETE_RETENTION_MS = TimeUnit.DAYS.toMillis(1);
+
+  private record PartitionId(Uuid topicId, int partition) {}
+
+  /** A change of any of these needs new connections. */
+  private record Link(String mirror, MirrorSource source, Optional<String> clusterId) {}
+
+  private final World world;
+  private final int nodeId;
+  private final Replicas replicas;
+  private final Signal signal;
+  private final WorldThread thread;
+  private volatile ClusterImage newest = ClusterImage.empty("");
+  private volatile Map<PartitionId, CopiedPartition> copied = Map.of();
+
+  // Only the thread uses these.
+  private final Map<Link, SourceRouter> routers = new LinkedHashMap<>();
+  private final List<WorldThread> routerThreads = new ArrayList<>();
+  private boolean mustRetry;
+
+  /** Starts the thread. */
+  public Copiers(World world, int nodeId, Replicas replicas) {
+    this.world = world;
+    this.nodeId = nodeId;
+    this.replicas = replicas;
+    signal = new Signal(world);
+    thread = world.threads().startPlatform("barnabas-mirror-copy", this::run);
+  }
+
+  /** Takes a newer image. Never waits. */
+  public void accept(ClusterImage image) {
+    newest = image;
+    signal.wake();
+  }
+
+  /** Empty unless this node copies the partition in its present leader epoch. Never waits. */
+  public Optional<MirrorPartition.Copy> progress(Uuid topicId, int partition) {
+    return Optional.ofNullable(copied.get(new PartitionId(topicId, partition)))
+        .filter(CopiedPartition::isLeader)
+        .map(CopiedPartition::report);
+  }
+
+  private void run() {
+    while (signal.goesOnAfter(RETRY_NANOS)) {
+      mustRetry = false;
+      follow(newest);
+      if (!mustRetry) {
+        signal.pause(RECHECK_NANOS);
+      }
+    }
+    routers.values().forEach(SourceRouter::stop);
+    routerThreads.forEach(WorldThread::join);
+  }
+
+  private void follow(ClusterImage image) {
+    Map<PartitionId, CopiedPartition> all = new HashMap<>();
+    Set<Link> used = new HashSet<>();
+    for (Mirror mirror : image.mirrors().byName().values()) {
+      List<CopiedPartition> led = new ArrayList<>();
+      image
+          .mirrors()
+          .topicsOf(mirror.name())
+          .forEach(
+              (id, topic) ->
+                  image
+                      .topicById(id)
+                      .filter(_ -> topic.isReadOnly())
+                      .ifPresent(
+                          here ->
+                              led.addAll(
+                                  follow(
+                                      here,
+                                      topic,
+                                      mirror.isPaused(),
+                                      deleteRetentionMs(image, here)))));
+      led.forEach(each -> all.put(idOf(each.replica()), each));
+      if (!led.isEmpty()) {
+        Link link =
+            new Link(
+                mirror.name(),
+                mirror.source(),
+                image.mirrors().status(mirror.name()).sourceClusterId());
+        used.add(link);
+        route(link, led, mirror.bytesPerSecond());
+      }
+    }
+    copied = all;
+    routers.forEach(
+        (link, router) -> {
+          if (!used.contains(link)) {
+            router.stop();
+          }
+        });
+    routers.keySet().retainAll(used);
+    routerThreads.removeIf(each -> !each.isAlive());
+  }
+
+  /** Returns the partitions of the topic that this node copies. */
+  private List<CopiedPartition> follow(
+      TopicImage here, MirrorTopic topic, boolean isPaused, long deleteRetentionMs) {
+    List<CopiedPartition> led = new ArrayList<>();
+    here.partitions()
+        .forEach(
+            (index, state) -> {
+              if (state.leader() != nodeId) {
+                return;
+              }
+              int epoch = state.leaderEpoch();
+              Optional<Replica> replica =
+                  replicas
+                      .get(new TopicIdPartition(here.id(), index, here.name()))
+                      .filter(found -> found.leadsIn(epoch));
+              if (replica.isEmpty()) {
+                mustRetry = true;
+              } else if (topic.phase() == MirrorTopic.Phase.COPYING) {
+                CopiedPartition partition = copyOf(replica.get(), epoch, topic.sourceId());
+                partition.configure(
+                    !isPaused && !topic.stopped().containsKey(index), deleteRetentionMs);
+                led.add(partition);
+              } else if (topic.isForced()) {
+                abortOpenTransactions(replica.get(), epoch);
+              }
+            });
+    return led;
+  }
+
+  private CopiedPartition copyOf(Replica replica, int epoch, Uuid sourceId) {
+    CopiedPartition known = copied.get(idOf(replica));
+    return known != null && known.isOf(replica, epoch)
+        ? known
+        : new CopiedPartition(world.clock(), replica, epoch, sourceId);
+  }
+
+  private static PartitionId idOf(Replica replica) {
+    return new PartitionId(replica.id().topicId(), replica.id().partition());
+  }
+
+  private static long deleteRetentionMs(ClusterImage image, TopicImage topic) {
+    String value =
+        image
+            .configsOf(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()))
+            .get(TopicConfig.DELETE_RETENTION_MS_CONFIG);
+    return value == null ? DEFAULT_DELETE_RETENTION_MS : Long.parseLong(value.trim());
+  }
+
+  private void abortOpenTransactions(Replica replica, int epoch) {
+    try {
+      for (ActiveProducer each : replica.mirror().abortOpenTransactions(epoch)) {
+        LOG.warn(
+            "The forced promotion of {} aborted the transaction of producer {} at offset {}",
+            replica.id().topicPartition(),
+            each.producerId(),
+            each.currentTxnStartOffset());
+      }
+    } catch (ApiException e) {
+      // The mirror's status shows that the promotion waits for this partition.
+      LOG.debug("The transactions of {} cannot be aborted yet", replica.id(), e);
+      mustRetry = true;
+    }
+  }
+
+  private void route(Link link, List<CopiedPartition> led, long bytesPerSecond) {
+    try {
+      routers.computeIfAbsent(link, this::startRouter).update(led, bytesPerSecond);
+    } catch (InvalidConfigurationException e) {
+      led.forEach(each -> each.dropRoute(String.valueOf(e.getMessage())));
+    }
+  }
+
+  private SourceRouter startRouter(Link link) {
+    Source source = Source.of(world, link.source().bootstrapServers(), link.source().settings());
+    SourceRouter router = new SourceRouter(world, source, link.clusterId());
+    routerThreads.add(router.thread());
+    return router;
+  }
+
+  /** Returns when all threads have ended. */
+  @Override
+  public void close() {
+    signal.close();
+    thread.join();
+  }
+}

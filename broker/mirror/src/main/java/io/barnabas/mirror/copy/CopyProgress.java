@@ -1,0 +1,119 @@
+package io.barnabas.mirror.copy;
+
+import io.barnabas.metadata.mirror.MirrorStop;
+import io.barnabas.mirror.source.SourceBroker;
+import io.barnabas.replica.Replica;
+import io.barnabas.reports.mirror.MirrorPartition;
+import io.barnabas.world.Clock;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** How far a partition's copy is behind its source. Thread-safe, and never waits for a disk. */
+final class CopyProgress {
+  /** A source that has been silent for longer may have records that are not known here. */
+  private static final long FRESH_MS = 4L * SourceBroker.MAX_WAIT_MS;
+
+  private final Clock clock;
+  private final Replica replica;
+  private final AtomicLong copiedBytes = new AtomicLong();
+  private volatile long sourceStart = -1;
+  private volatile long sourceEnd = -1;
+  private volatile int sourceEpoch = -1;
+  private volatile long newestTimestampMs = -1;
+
+  /** The source's high watermark at some time. */
+  private record Sample(long endOffset, long nanos) {}
+
+  private final long beganNanos;
+
+  /** The last sample that the high watermark here has reached, and the next one. */
+  private volatile @Nullable Sample reached;
+
+  private volatile @Nullable Sample awaited;
+
+  CopyProgress(Clock clock, Replica replica) {
+    this.clock = clock;
+    this.replica = replica;
+    beganNanos = clock.nanoTime();
+  }
+
+  long sourceStart() {
+    return sourceStart;
+  }
+
+  long sourceEnd() {
+    return sourceEnd;
+  }
+
+  int sourceEpoch() {
+    return sourceEpoch;
+  }
+
+  void sawStart(long offset) {
+    sourceStart = offset;
+  }
+
+  void sawEnd(long offset) {
+    sourceEnd = offset;
+  }
+
+  void sawEpoch(int epoch) {
+    sourceEpoch = epoch;
+  }
+
+  void copied(int bytes, long timestampMs) {
+    copiedBytes.addAndGet(bytes);
+    newestTimestampMs = timestampMs;
+  }
+
+  /** Notes that the source still ends where it was last seen to end. */
+  void confirm(long nowNanos) {
+    long endOffset = sourceEnd;
+    long highWatermark = replica.highWatermark();
+    Sample next = awaited;
+    if (endOffset < 0) {
+      return;
+    }
+    if (highWatermark >= endOffset) {
+      reached = new Sample(endOffset, nowNanos);
+      awaited = null;
+    } else if (next == null || highWatermark >= next.endOffset()) {
+      if (next != null) {
+        reached = next;
+      }
+      awaited = new Sample(endOffset, nowNanos);
+    }
+  }
+
+  /**
+   * The time since the source had no more than is readable here. During the first copy of old
+   * records, only their timestamps tell it.
+   */
+  private long lagMs() {
+    Sample last = reached;
+    long timestampMs = newestTimestampMs;
+    if (last == null && timestampMs >= 0) {
+      return Math.max(0, clock.wallTimeMillis() - timestampMs);
+    }
+    long sinceMs =
+        TimeUnit.NANOSECONDS.toMillis(
+            clock.nanoTime() - (last == null ? beganNanos : last.nanos()));
+    return last != null && replica.highWatermark() >= sourceEnd && sinceMs < FRESH_MS ? 0 : sinceMs;
+  }
+
+  MirrorPartition.Copy report(Optional<String> error, Optional<MirrorStop> stop) {
+    return new MirrorPartition.Copy(
+        sourceStart,
+        sourceEnd,
+        sourceEpoch,
+        lagMs(),
+        copiedBytes.get(),
+        error,
+        stop.map(
+            each ->
+                new MirrorPartition.Stop(
+                    each.reason().name(), each.offset(), each.sourceOffset())));
+  }
+}

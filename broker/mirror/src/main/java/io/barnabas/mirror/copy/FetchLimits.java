@@ -1,0 +1,52 @@
+package io.barnabas.mirror.copy;
+
+import io.barnabas.world.Clock;
+import io.barnabas.world.TokenBucket;
+import java.util.concurrent.TimeUnit;
+
+/** The rate limit and the memory that the fetchers of one mirror share on a node. Thread-safe. */
+final class FetchLimits {
+  static final int MAX_FETCHERS = 128;
+
+  /** For the responses of all fetchers. Only a single larger batch exceeds a fetcher's part. */
+  private static final int TOTAL_BYTES = 16 << 20;
+
+  private static final int MAX_FETCH_BYTES = 4 << 20;
+
+  /** Under a rate limit, smaller fetches spread the load evenly. */
+  private static final int FETCHES_PER_SECOND = 2;
+
+  private final Clock clock;
+  private final TokenBucket bucket;
+  private volatile long bytesPerSecond;
+  private volatile int fetchers = 1;
+
+  FetchLimits(Clock clock) {
+    this.clock = clock;
+    bucket =
+        new TokenBucket(
+            new TokenBucket.Terms(TimeUnit.SECONDS.toNanos(1), TimeUnit.DAYS.toNanos(1)),
+            clock.nanoTime());
+  }
+
+  /** Sets the rate limit; 0 for none. */
+  void limitRate(long limit) {
+    bytesPerSecond = limit;
+  }
+
+  void shareAmong(int count) {
+    fetchers = Math.max(1, count);
+  }
+
+  int maxFetchBytes() {
+    long limit = bytesPerSecond;
+    long total = limit == 0 ? TOTAL_BYTES : Math.min(TOTAL_BYTES, limit / FETCHES_PER_SECOND);
+    return Math.clamp(total / fetchers, 1, MAX_FETCH_BYTES);
+  }
+
+  /** Counts fetched bytes. Returns the nanoseconds until the next fetch may be sent. */
+  long take(int bytes) {
+    long limit = bytesPerSecond;
+    return limit == 0 ? 0 : bucket.take(clock.nanoTime(), bytes, (double) limit);
+  }
+}

@@ -1,0 +1,77 @@
+package io.barnabas.mirror.copy;
+
+import io.barnabas.log.PartitionLog;
+import io.barnabas.log.producer.ActiveProducer;
+import io.barnabas.world.Clock;
+import java.util.HashSet;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
+
+/**
+ * Notices that the source may have removed the marker of a transaction that is open here. The copy
+ * would take the producer's next marker for it, and perhaps show aborted records.
+ *
+ * <p>Compaction keeps a marker for {@code delete.retention.ms} after its transaction's last batch
+ * is gone. So a gap hides no marker if the source had one of those batches within that time. Where
+ * that is not known, the transaction's first batch is fetched again. For one thread at a time.
+ */
+final class MarkerCheck {
+  private final Clock clock;
+  private final PartitionLog log;
+
+  /** This leader does not know when the batches below it were fetched. */
+  private final long inheritedEnd;
+
+  /** The source has just shown the open transactions that begin up to this offset. */
+  private long foundUpTo = -1;
+
+  MarkerCheck(Clock clock, PartitionLog log) {
+    this.clock = clock;
+    this.log = log;
+    inheritedEnd = log.view().logEndOffset();
+  }
+
+  /** The first offset of a transaction that the source must show before these are appended. */
+  OptionalLong inDoubt(MemoryRecords fetched, long deleteRetentionMs) {
+    long next = log.view().logEndOffset();
+    Set<Long> continued = new HashSet<>();
+    for (RecordBatch batch : fetched.batches()) {
+      if (batch.baseOffset() > next
+          || (batch.isControlBatch() && Integer.valueOf(0).equals(batch.countOrNull()))) {
+        return firstOld(continued, deleteRetentionMs);
+      }
+      if (batch.isTransactional()) {
+        continued.add(batch.producerId());
+      }
+      next = batch.nextOffset();
+    }
+    return OptionalLong.empty();
+  }
+
+  private OptionalLong firstOld(Set<Long> continued, long deleteRetentionMs) {
+    Set<Long> idle = new HashSet<>();
+    log.idleTransactions(deleteRetentionMs).forEach(each -> idle.add(each.producerId()));
+    long oldMs = clock.wallTimeMillis() - deleteRetentionMs;
+    return log.producers().stream()
+        .filter(
+            each ->
+                each.currentTxnStartOffset() > foundUpTo && !continued.contains(each.producerId()))
+        .filter(
+            each ->
+                idle.contains(each.producerId())
+                    || (each.currentTxnStartOffset() < inheritedEnd
+                        && each.lastTimestampMs() < oldMs))
+        .mapToLong(ActiveProducer::currentTxnStartOffset)
+        .min();
+  }
+
+  void found(long firstOffset) {
+    foundUpTo = firstOffset;
+  }
+
+  void forgetFound() {
+    foundUpTo = -1;
+  }
+}
