@@ -6,6 +6,7 @@ import static io.barnabas.world.HeapShare.PARTITIONS;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.world.Clock;
 import io.barnabas.world.HeapShare;
 import io.barnabas.world.RareLog;
@@ -16,7 +17,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongBiFunction;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.common.errors.PolicyViolationException;
-import org.apache.kafka.common.internals.Topic;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -108,6 +108,6 @@ final class ImageMemory {
             .filter(MetadataRecord.TopicCreated.class::isInstance)
             .map(record -> ((MetadataRecord.TopicCreated) record).name())
             .toList();
-    return !created.isEmpty() && created.stream().allMatch(Topic::isInternal);
+    return !created.isEmpty() && created.stream().allMatch(RemoteSegmentsTopic::isInternal);
   }
 }

@@ -108,7 +108,10 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
     NO_DISK_SPACE,
     /** A voter has been away for too long, and another controller takes its place. */
     VOTER_LOST,
-    STALL_ENDED
+    STALL_ENDED,
+    /** A mirror has raised the leader epoch. */
+    MIRROR,
+    TIERING_DISABLED
   }
 
   public Cause {
@@ -199,6 +202,8 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
       case LEADER_PROPOSAL -> "the leader proposed it without naming a cause";
       case RESTORE -> "the replicas were restored or lost, and the longest log continues";
       case REBOOTSTRAP -> "the controller quorum was bootstrapped again";
+      case TIERING_DISABLED -> "tiered storage was turned off for the topic";
+      case MIRROR -> "a mirror needed a new leader epoch";
       case QUORUM_ELECTION ->
           "the voters lost node " + node + " as their leader, and held an election";
       default -> ofBalancer(broker);

@@ -33,6 +33,7 @@ public record ClusterImage(
     PMap<String, Short> features,
     SecurityImage security,
     BalancerImage balancer,
+    MirrorsImage mirrors,
     long nextProducerId,
     long digest) {
 
@@ -66,6 +67,7 @@ public record ClusterImage(
             HashTreePMap.empty(),
             SecurityImage.EMPTY,
             BalancerImage.EMPTY,
+            MirrorsImage.EMPTY,
             0,
             0);
     return new ImageChange(nothing, ImageDigest.of(nothing)).result(0);

@@ -20,6 +20,7 @@ final class ImageChange {
   private PMap<String, Short> features;
   private SecurityImage security;
   private BalancerImage balancer;
+  private MirrorsImage mirrors;
   private long nextProducerId;
   private final ImageDigest digest;
 
@@ -41,6 +42,7 @@ final class ImageChange {
     features = before.features();
     security = before.security();
     balancer = before.balancer();
+    mirrors = before.mirrors();
     nextProducerId = before.nextProducerId();
   }
 
@@ -58,6 +60,7 @@ final class ImageChange {
         features,
         security,
         balancer,
+        mirrors,
         nextProducerId,
         digest.value());
   }
@@ -90,6 +93,7 @@ final class ImageChange {
         nextProducerId = allocated.nextProducerId();
       }
       case MetadataRecord.BalancerChanged(BalancerChange change) -> balance(change);
+      case MetadataRecord.MirrorChanged(MirrorChange change) -> mirror(change);
       case MetadataRecord.AclAdded _,
           MetadataRecord.AclRemoved _,
           MetadataRecord.QuotaChanged _,
@@ -104,6 +108,12 @@ final class ImageChange {
     digest.replace(balancer.present(change).map(BalancerChange::record).orElse(null), null);
     balancer = balancer.with(change);
     digest.replace(null, balancer.present(change).map(BalancerChange::record).orElse(null));
+  }
+
+  private void mirror(MirrorChange change) {
+    digest.replace(mirrors.present(change).map(MirrorChange::record).orElse(null), null);
+    mirrors = mirrors.with(change);
+    digest.replace(null, mirrors.present(change).map(MirrorChange::record).orElse(null));
   }
 
   private void secure(MetadataRecord record) {
@@ -267,6 +277,9 @@ final class ImageChange {
       settings.forEach((name, value) -> digest.replace(configured(resource, name, value), null));
     }
     balancer.forgetting(topic.id()).forEach(this::balance);
+    if (mirrors.topic(topic.id()).isPresent()) {
+      mirror(new MirrorChange.TopicChanged(topic.id(), Optional.empty()));
+    }
     topicIds = topicIds.minus(topic.name());
     topics = topics.minus(topic.id());
     configs = configs.minus(resource);

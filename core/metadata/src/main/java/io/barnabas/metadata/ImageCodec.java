@@ -90,6 +90,7 @@ public final class ImageCodec {
     addConfigs(image, records);
     addSecurity(image.security(), records);
     image.balancer().changes().forEach(change -> records.add(change.record()));
+    image.mirrors().changes().forEach(change -> records.add(change.record()));
     records.add(new MetadataRecord.ProducerIdsAllocated(image.nextProducerId()));
     return records;
   }

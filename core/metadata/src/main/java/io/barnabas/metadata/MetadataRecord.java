@@ -111,6 +111,9 @@ public sealed interface MetadataRecord {
   /** The balancer's state has changed. */
   record BalancerChanged(BalancerChange change) implements MetadataRecord {}
 
+  /** A mirror or one of its topics has changed. */
+  record MirrorChanged(MirrorChange change) implements MetadataRecord {}
+
   /**
    * A broker as the cluster knows it.
    *

@@ -106,6 +106,12 @@ public record PartitionImage(
         state.doubted());
   }
 
+  /** The change to a higher leader epoch, under the same leader. */
+  public MetadataRecord.LeaderAndIsr inEpoch(int partition, int epoch) {
+    return new MetadataRecord.LeaderAndIsr(
+        partition, leader, isr, elr, epoch, partitionEpoch + 1, doubted);
+  }
+
   /** Where a replica keeps its data, as far as it is known. */
   public Uuid directoryOf(int broker) {
     int place = replicas.indexOf(broker);

@@ -58,6 +58,7 @@ public final class RecordCodec {
   static final int DELEGATION_TOKEN_CHANGED = 20;
   static final int DELEGATION_TOKENS_USED = 21;
   static final int BALANCER_CHANGED = 22;
+  static final int MIRROR_CHANGED = 23;
 
   private RecordCodec() {}
 
@@ -171,6 +172,10 @@ public final class RecordCodec {
       case MetadataRecord.BalancerChanged(BalancerChange change) -> {
         change.write(body);
         yield BALANCER_CHANGED;
+      }
+      case MetadataRecord.MirrorChanged(MirrorChange change) -> {
+        change.write(body);
+        yield MIRROR_CHANGED;
       }
       case MetadataRecord.BrokerRegistered _,
           MetadataRecord.BrokerChanged _,
@@ -339,6 +344,7 @@ public final class RecordCodec {
               in.string(), in.optional(RecordCodec::readDelegationToken));
       case DELEGATION_TOKENS_USED -> new MetadataRecord.DelegationTokensUsed();
       case BALANCER_CHANGED -> BalancerChange.read(in).record();
+      case MIRROR_CHANGED -> MirrorChange.read(in).record();
       default -> throw new IllegalStateException("Kind " + kind);
     };
   }

@@ -4,7 +4,9 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
@@ -92,7 +94,7 @@ public final class RecordInput {
     return optional(RecordInput::string);
   }
 
-  <T> Optional<T> optional(Function<RecordInput, T> value) {
+  public <T> Optional<T> optional(Function<RecordInput, T> value) {
     return bool() ? Optional.of(value.apply(this)) : Optional.empty();
   }
 
@@ -102,6 +104,14 @@ public final class RecordInput {
       case 1 -> true;
       default -> throw new IllegalArgumentException("Neither true nor false");
     };
+  }
+
+  public <K, V> Map<K, V> map(Function<RecordInput, K> key, Function<RecordInput, V> value) {
+    Map<K, V> map = new LinkedHashMap<>();
+    for (int left = count(); left > 0; left--) {
+      map.put(key.apply(this), value.apply(this));
+    }
+    return map;
   }
 
   public <T> List<T> list(Function<RecordInput, T> each) {

@@ -3,6 +3,7 @@ package io.barnabas.metadata;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.Uuid;
@@ -23,7 +24,7 @@ public final class RecordOutput {
   }
 
   /** The hash of all written bytes; see {@link Hash64}. */
-  long hash() {
+  public long hash() {
     return Hash64.of(bytes, length);
   }
 
@@ -86,13 +87,28 @@ public final class RecordOutput {
     optional(value, RecordOutput::string);
   }
 
-  <T> void optional(Optional<T> value, BiConsumer<RecordOutput, T> each) {
+  public <T> void optional(Optional<T> value, BiConsumer<RecordOutput, T> each) {
     bool(value.isPresent());
     value.ifPresent(there -> each.accept(this, there));
   }
 
   public void bool(boolean value) {
     count(value ? 1 : 0);
+  }
+
+  @SuppressWarnings("EnumOrdinal") // Tests pin the ordinals.
+  void constant(Enum<?> value) {
+    count(value.ordinal());
+  }
+
+  /** Writes the entries in the map's order. */
+  public <K, V> void map(
+      Map<K, V> map, BiConsumer<RecordOutput, K> key, BiConsumer<RecordOutput, V> value) {
+    count(map.size());
+    for (Map.Entry<K, V> entry : map.entrySet()) {
+      key.accept(this, entry.getKey());
+      value.accept(this, entry.getValue());
+    }
   }
 
   public <T> void list(List<T> values, BiConsumer<RecordOutput, T> each) {

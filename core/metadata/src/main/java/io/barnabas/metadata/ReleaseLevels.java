@@ -24,6 +24,12 @@ public final class ReleaseLevels {
   /** The level from which on a cluster may have share groups. */
   public static final short SHARE_GROUPS = 2;
 
+  /** The level from which on a cluster may have mirrors. */
+  public static final short MIRRORS = 2;
+
+  /** The level from which on topics may use tiered storage. */
+  public static final short TIERED_STORAGE = 2;
+
   /**
    * Settings of topics since level 1. At that level each has only its default, so nothing is lost
    * if it is not stored. Controllers of the first release refuse every change of a topic that has

@@ -1,7 +1,29 @@
 package io.barnabas.metadata;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.IntBinaryOperator;
 import org.apache.kafka.common.Uuid;
 import org.pcollections.PMap;
 
 /** A topic and its partitions by number. */
-public record TopicImage(String name, Uuid id, PMap<Integer, PartitionImage> partitions) {}
+public record TopicImage(String name, Uuid id, PMap<Integer, PartitionImage> partitions) {
+  /**
+   * The records that raise leader epochs, under the same leaders.
+   *
+   * @param least a partition's lowest new epoch, from its number and its present epoch
+   */
+  public List<MetadataRecord> raisingEpochs(Cause.Type cause, IntBinaryOperator least) {
+    List<MetadataRecord.LeaderAndIsr> raised = new ArrayList<>();
+    for (var each : new TreeMap<>(partitions).entrySet()) {
+      int epoch = least.applyAsInt(each.getKey(), each.getValue().leaderEpoch());
+      if (epoch > each.getValue().leaderEpoch()) {
+        raised.add(each.getValue().inEpoch(each.getKey(), epoch));
+      }
+    }
+    return raised.isEmpty()
+        ? List.of()
+        : List.of(new MetadataRecord.LeadersChanged(id, raised, Causes.of(cause)));
+  }
+}

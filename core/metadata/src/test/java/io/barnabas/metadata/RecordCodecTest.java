@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.barnabas.metadata.BalancerImage.Mark;
 import io.barnabas.metadata.BalancerImage.PartitionId;
 import io.barnabas.metadata.ManagedMove.Pace;
+import io.barnabas.metadata.mirror.MirrorStatus;
+import io.barnabas.metadata.mirror.MirrorTopic;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
@@ -155,8 +157,20 @@ class RecordCodecTest {
           .map(BalancerChange::record)
           .toList();
 
+  private static final List<MetadataRecord> OF_MIRRORS =
+      List.of(
+          MirrorChange.of(ID, MirrorTopic.copying("m", "t", ID).promotedAt(List.of(7L))).record(),
+          MirrorChange.of(
+                  "m",
+                  MirrorStatus.NEW
+                      .ofCluster("c")
+                      .withNotes(List.of(new MirrorStatus.Note(MirrorStatus.Kind.USER, "u", "s"))))
+              .record());
+
   private static final List<MetadataRecord> ONE_OF_EACH =
-      Stream.of(OF_FIRST_RELEASE, OF_TOKENS, OF_BALANCER).flatMap(List::stream).toList();
+      Stream.of(OF_FIRST_RELEASE, OF_TOKENS, OF_BALANCER, OF_MIRRORS)
+          .flatMap(List::stream)
+          .toList();
 
   /** A client of any name, used by one user. */
   private static Map<String, String> entity() {

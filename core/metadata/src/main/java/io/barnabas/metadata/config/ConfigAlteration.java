@@ -5,11 +5,13 @@ import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.ErrorMessages;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.ReleaseLevels;
+import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.config.IncrementalAlterConfigs.Change;
 import io.barnabas.metadata.config.IncrementalAlterConfigs.Op;
 import io.barnabas.metadata.config.IncrementalAlterConfigs.ResourceResult;
 import io.barnabas.metadata.partition.Elections;
 import io.barnabas.metadata.settings.ShareGroupSettings;
+import io.barnabas.metadata.settings.TieredTopicSettings;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -62,6 +64,7 @@ final class ConfigAlteration {
     }
     if (!validateOnly) {
       records.addAll(Elections.afterSettings(image, records));
+      records.addAll(TieredTopicSettings.afterSettings(image, records));
     }
     return new Decision<>(validateOnly ? List.of() : records, List.copyOf(results.values()));
   }
@@ -84,7 +87,7 @@ final class ConfigAlteration {
   private List<MetadataRecord> alter(Change change) {
     checkOps(change.ops());
     ConfigTarget target = targets.find(change.resource());
-    Map<String, String> before = image.configsOf(change.resource());
+    Map<String, String> before = RemoteSegmentsTopic.visible(image.configsOf(change.resource()));
     Map<String, String> after = new TreeMap<>(anew ? Map.of() : before);
     for (Op op : change.ops()) {
       apply(op, target, after);
@@ -92,6 +95,8 @@ final class ConfigAlteration {
     target.validate(after, changed(before, after));
     ShareGroupSettings.checkLevel(image, after);
     if (change.resource().type() == ConfigResource.Type.TOPIC) {
+      TieredTopicSettings.checkChange(
+          image, change.resource().name(), before, after, targets.topicDefaults());
       ReleaseLevels.removeNewer(image, after);
     }
     List<MetadataRecord> changes = new ArrayList<>();

@@ -12,6 +12,7 @@ import static org.apache.kafka.common.config.ConfigDef.Type.LONG;
 import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 import static org.apache.kafka.common.config.ConfigDef.ValidString.in;
 
+import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.ShareStateTopic;
 import io.barnabas.metadata.TransactionTopic;
 import java.util.HashMap;
@@ -25,7 +26,6 @@ import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
-import org.apache.kafka.common.internals.Topic;
 
 /**
  * The settings that a topic can have of its own, under Kafka's names. The list has only settings
@@ -86,6 +86,18 @@ public final class TopicSettings {
     checkTogether(own, inherited);
   }
 
+  /** Why no topic can have this setting, as a sentence. */
+  public static Optional<String> refusal(String name, String value) {
+    try {
+      DEFINITIONS.parse(Map.of(name, value));
+    } catch (ConfigException e) {
+      return Optional.of(e.getMessage() + ".");
+    }
+    return DEFINITIONS.names().contains(name)
+        ? Optional.empty()
+        : Optional.of("Barnabas has no setting " + name + ".");
+  }
+
   /** The setting behind a typo, a broker's name for it, or a name with another unit or none. */
   private static Optional<String> meant(String unknown) {
     String name = BrokerSettings.inMillis(unknown.replaceFirst("^log\\.", ""));
@@ -115,7 +127,7 @@ public final class TopicSettings {
       String topic, Map<String, String> own, Map<String, String> inherited) {
     validate(own, inherited);
     String flushed = own.getOrDefault(FLUSH_MESSAGES, "1");
-    if (Topic.isInternal(topic) && Long.parseLong(flushed.trim()) != 1) {
+    if (RemoteSegmentsTopic.isInternal(topic) && Long.parseLong(flushed.trim()) != 1) {
       throw new InvalidConfigurationException(
           "Invalid value %s for configuration flush.messages: Value must be 1 in an internal topic"
               .formatted(flushed));
@@ -123,6 +135,10 @@ public final class TopicSettings {
     if (topic.equals(TransactionTopic.NAME) && !TransactionTopic.isFit(own)) {
       throw new InvalidConfigurationException(
           "Topic %s must have the setting cleanup.policy=compact".formatted(topic));
+    }
+    if (topic.equals(RemoteSegmentsTopic.NAME) && !RemoteSegmentsTopic.isFit(own)) {
+      throw new InvalidConfigurationException(
+          "Topic %s must have cleanup.policy=compact, and no unclean elections".formatted(topic));
     }
     if (topic.equals(ShareStateTopic.NAME) && !ShareStateTopic.isFit(own)) {
       throw new InvalidConfigurationException(
@@ -136,7 +152,7 @@ public final class TopicSettings {
    * acknowledgement, and retention never deletes the state of share groups.
    */
   public static Map<String, String> inheritedBy(String topic, Map<String, String> inherited) {
-    if (!Topic.isInternal(topic)) {
+    if (!RemoteSegmentsTopic.isInternal(topic)) {
       return inherited;
     }
     Map<String, String> stronger = new HashMap<>(inherited);
@@ -190,7 +206,7 @@ public final class TopicSettings {
     return effective(key, own, inherited).value();
   }
 
-  private static long number(String name, Map<String, String> own, Map<String, String> inherited) {
+  static long number(String name, Map<String, String> own, Map<String, String> inherited) {
     return Long.parseLong(valueOf(name, own, inherited).trim());
   }
 
@@ -211,7 +227,7 @@ public final class TopicSettings {
     segments(definitions);
     throttles(definitions);
     compressionLevels(definitions);
-    tiers(definitions);
+    TieredTopicSettings.define(definitions);
     ShareGroupSettings.defineForTopics(definitions);
     return definitions;
   }
@@ -451,27 +467,6 @@ public final class TopicSettings {
         LOW,
         "The level of %s where compression.type is that: always the default level."
             .formatted(type));
-  }
-
-  /** Programs set these settings to the values that hold without tiered storage. */
-  private static void tiers(ConfigDef d) {
-    noTiers(d, "remote.storage.enable", false);
-    noTiers(d, "remote.log.copy.disable", false);
-    noTiers(d, "remote.log.delete.on.disable", false);
-    noTiers(d, "remote.copy.lag.ms", 0L);
-    noTiers(d, "remote.copy.lag.bytes", -1L);
-    noTiers(d, "local.retention.ms", -2L);
-    noTiers(d, "local.retention.bytes", -2L);
-  }
-
-  private static void noTiers(ConfigDef d, String name, Object value) {
-    d.define(
-        name,
-        value instanceof Boolean ? BOOLEAN : LONG,
-        value,
-        only(value, "there is no tiered storage"),
-        LOW,
-        "A setting of tiered storage, which is not supported.");
   }
 
   private static ConfigDef.Validator throttledReplicas() {

@@ -21,7 +21,7 @@ public record CreatePartitions(List<Growth> topics, boolean validateOnly, Partit
   /** One result for each name, in the order in which the request first names it. */
   @Override
   public Decision<List<TopicResult>> decide(ClusterImage image, long nowMs) {
-    return new PartitionCreation(image, this).decide();
+    return new PartitionCreation(image, this, /* isOfClient= */ true).decide();
   }
 
   /**

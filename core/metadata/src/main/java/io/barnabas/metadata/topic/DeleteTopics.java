@@ -5,7 +5,9 @@ import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.ErrorMessages;
 import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.settings.TieredTopicSettings;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -17,6 +19,7 @@ import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.protocol.Errors;
@@ -78,6 +81,7 @@ public record DeleteTopics(List<Named> topics, PartitionQuota quota)
           Optional<String> name = Optional.of(topic.name());
           try {
             checkMentions(count);
+            checkUnused(image, topic);
             quota.take(topic.partitions().size());
             records.add(new MetadataRecord.TopicDeleted(topic.id()));
             results.add(new TopicResult(name, topic.id(), Errors.NONE, Optional.empty()));
@@ -86,6 +90,14 @@ public record DeleteTopics(List<Named> topics, PartitionQuota quota)
           }
         });
     return new Decision<>(records, results);
+  }
+
+  private static void checkUnused(ClusterImage image, TopicImage topic) {
+    if (topic.name().equals(RemoteSegmentsTopic.NAME)
+        && image.configs().values().stream().anyMatch(TieredTopicSettings::isTiered)) {
+      throw new PolicyViolationException(
+          "%s cannot be deleted while a topic is tiered.".formatted(topic.name()));
+    }
   }
 
   /** A topic named in two ways is not deleted: the client is confused about which it means. */

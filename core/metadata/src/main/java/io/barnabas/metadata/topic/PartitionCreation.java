@@ -5,6 +5,7 @@ import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.ErrorMessages;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.ShareStateTopic;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.TransactionTopic;
@@ -29,12 +30,14 @@ import org.apache.kafka.common.protocol.Errors;
 final class PartitionCreation {
   private final ClusterImage image;
   private final CreatePartitions command;
+  private final boolean isOfClient;
   private final ReplicaPlacer placer;
   private final Elections elections;
   private final List<MetadataRecord> records = new ArrayList<>();
   private int partitionsAdded;
 
-  PartitionCreation(ClusterImage image, CreatePartitions command) {
+  PartitionCreation(ClusterImage image, CreatePartitions command, boolean isOfClient) {
+    this.isOfClient = isOfClient;
     this.image = image;
     this.command = command;
     this.placer = new ReplicaPlacer(image.brokers().values());
@@ -96,6 +99,15 @@ final class PartitionCreation {
       throw new InvalidPartitionsException(
           "%s cannot get more partitions: their number decides which one has a share partition."
               .formatted(topic.name()));
+    }
+    if (topic.name().equals(RemoteSegmentsTopic.NAME)) {
+      throw new InvalidPartitionsException(
+          "%s cannot get more partitions: their number decides which one lists a segment."
+              .formatted(topic.name()));
+    }
+    if (isOfClient && image.mirrors().topic(topic.id()).isPresent()) {
+      throw new PolicyViolationException(
+          "%s is a mirror topic: add the partitions at its source.".formatted(topic.name()));
     }
     int additional = growth.partitions() - existing;
     growth.assignments().ifPresent(given -> checkAssignments(topic, additional, given));

@@ -6,10 +6,12 @@ import io.barnabas.metadata.ErrorMessages;
 import io.barnabas.metadata.Features;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.ReleaseLevels;
+import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.ShareStateTopic;
 import io.barnabas.metadata.TransactionTopic;
 import io.barnabas.metadata.partition.Elections;
 import io.barnabas.metadata.settings.ShareGroupSettings;
+import io.barnabas.metadata.settings.TieredTopicSettings;
 import io.barnabas.metadata.settings.TopicSettings;
 import io.barnabas.metadata.topic.CreateTopics.Assignment;
 import io.barnabas.metadata.topic.CreateTopics.NewTopic;
@@ -162,6 +164,12 @@ final class TopicCreation {
           "Topic '%s' is for transactions, which begin with level 1 of %s."
               .formatted(name, Features.RELEASE));
     }
+    if (name.equals(RemoteSegmentsTopic.NAME)
+        && Features.release(image) < ReleaseLevels.TIERED_STORAGE) {
+      throw new InvalidRequestException(
+          "Topic '%s' is for tiered storage, which begins with level %s of %s."
+              .formatted(name, ReleaseLevels.TIERED_STORAGE, Features.RELEASE));
+    }
     String similar =
         Topic.hasCollisionChars(name) ? namesByUnified.get(Topic.unifyCollisionChars(name)) : null;
     if (similar != null) {
@@ -184,6 +192,8 @@ final class TopicCreation {
     TopicSettings.validate(topic.name(), values, command.defaults().settings());
     values.replaceAll(TopicSettings::plain);
     ShareGroupSettings.checkLevel(image, values);
+    TieredTopicSettings.checkChange(
+        image, topic.name(), Map.of(), values, command.defaults().settings());
     ReleaseLevels.removeNewer(image, values);
     return values;
   }

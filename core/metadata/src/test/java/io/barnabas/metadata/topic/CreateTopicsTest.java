@@ -75,7 +75,7 @@ class CreateTopicsTest {
             withSetting("__consumer_offsets", "flush.messages", Optional.of("2")),
             Errors.INVALID_CONFIG,
             "Value must be 1 in an internal topic"),
-        misset("remote.storage.enable", "true", "there is no tiered storage"));
+        misset("remote.storage.enable", "true", "needs level 2"));
   }
 
   private static Assignment at(int partition, Integer... brokers) {

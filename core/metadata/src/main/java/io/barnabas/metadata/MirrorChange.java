@@ -1,0 +1,151 @@
+package io.barnabas.metadata;
+
+import io.barnabas.metadata.mirror.Mirror;
+import io.barnabas.metadata.mirror.MirrorSource;
+import io.barnabas.metadata.mirror.MirrorStatus;
+import io.barnabas.metadata.mirror.MirrorStop;
+import io.barnabas.metadata.mirror.MirrorTopic;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+
+/** A change of the {@link MirrorsImage}. Written from {@link ReleaseLevels#MIRRORS} on. */
+public sealed interface MirrorChange {
+  /** A mirror is like this from now on, or is gone if empty. */
+  record Defined(String name, Optional<Mirror> mirror) implements MirrorChange {}
+
+  record Observed(String name, Optional<MirrorStatus> status) implements MirrorChange {}
+
+  record TopicChanged(Uuid id, Optional<MirrorTopic> topic) implements MirrorChange {}
+
+  /** See {@link MirrorsImage#usedIds}. */
+  record IdUsed(Uuid id) implements MirrorChange {}
+
+  static MirrorChange of(Mirror mirror) {
+    return new Defined(mirror.name(), Optional.of(mirror));
+  }
+
+  static MirrorChange of(String mirror, MirrorStatus status) {
+    return new Observed(mirror, Optional.of(status));
+  }
+
+  static MirrorChange of(Uuid id, MirrorTopic topic) {
+    return new TopicChanged(id, Optional.of(topic));
+  }
+
+  default MetadataRecord record() {
+    return new MetadataRecord.MirrorChanged(this);
+  }
+
+  /** Writes the fields, after a number for the type. These numbers are never reused. */
+  default void write(RecordOutput out) {
+    switch (this) {
+      case Defined(String name, Optional<Mirror> mirror) -> {
+        out.count(0);
+        out.string(name);
+        out.optional(mirror, MirrorChange::writeMirror);
+      }
+      case Observed(String name, Optional<MirrorStatus> status) -> {
+        out.count(1);
+        out.string(name);
+        out.optional(status, MirrorChange::writeStatus);
+      }
+      case TopicChanged(Uuid id, Optional<MirrorTopic> topic) -> {
+        out.count(2);
+        out.uuid(id);
+        out.optional(topic, MirrorChange::writeTopic);
+      }
+      case IdUsed(Uuid id) -> {
+        out.count(3);
+        out.uuid(id);
+      }
+    }
+  }
+
+  /**
+   * Reads what {@link #write} wrote.
+   *
+   * @throws IllegalArgumentException if this release does not know the type
+   */
+  static MirrorChange read(RecordInput in) {
+    int type = in.count();
+    return switch (type) {
+      case 0 -> new Defined(in.string(), in.optional(MirrorChange::readMirror));
+      case 1 -> new Observed(in.string(), in.optional(MirrorChange::readStatus));
+      case 2 -> new TopicChanged(in.uuid(), in.optional(MirrorChange::readTopic));
+      case 3 -> new IdUsed(in.uuid());
+      default -> throw new IllegalArgumentException("A change of a mirror of type " + type);
+    };
+  }
+
+  static void writeMirror(RecordOutput out, Mirror mirror) {
+    out.string(mirror.name());
+    out.string(mirror.source().bootstrapServers());
+    out.map(mirror.source().settings(), RecordOutput::string, RecordOutput::string);
+    out.string(mirror.topics());
+    out.int64(mirror.bytesPerSecond());
+    out.bool(mirror.copiesAccess());
+    out.bool(mirror.isPaused());
+  }
+
+  static Mirror readMirror(RecordInput in) {
+    return new Mirror(
+        in.string(),
+        new MirrorSource(in.string(), in.map(RecordInput::string, RecordInput::string)),
+        in.string(),
+        in.int64(),
+        in.bool(),
+        in.bool());
+  }
+
+  private static void writeStatus(RecordOutput out, MirrorStatus status) {
+    out.optionalString(status.sourceClusterId());
+    out.list(
+        status.notes(),
+        (each, note) -> {
+          each.constant(note.kind());
+          each.string(note.subject());
+          each.string(note.sentence());
+        });
+    out.list(status.copiedQuotas(), RecordOutput::int64);
+  }
+
+  private static MirrorStatus readStatus(RecordInput in) {
+    List<MirrorStatus.Kind> kinds = List.of(MirrorStatus.Kind.values());
+    return new MirrorStatus(
+        in.optionalString(),
+        in.list(each -> new MirrorStatus.Note(each.constant(kinds), each.string(), each.string())),
+        in.list(RecordInput::int64));
+  }
+
+  private static void writeTopic(RecordOutput out, MirrorTopic topic) {
+    out.string(topic.mirror());
+    out.string(topic.name());
+    out.uuid(topic.sourceId());
+    out.constant(topic.phase());
+    out.constant(topic.promotion());
+    out.map(
+        topic.stopped(),
+        RecordOutput::count,
+        (each, stop) -> {
+          each.constant(stop.reason());
+          each.int64(stop.offset());
+          each.int64(stop.sourceOffset());
+        });
+    out.list(topic.endOffsets(), RecordOutput::int64);
+  }
+
+  private static MirrorTopic readTopic(RecordInput in) {
+    List<MirrorStop.Reason> reasons = List.of(MirrorStop.Reason.values());
+    return new MirrorTopic(
+        in.string(),
+        in.string(),
+        in.uuid(),
+        in.constant(List.of(MirrorTopic.Phase.values())),
+        in.constant(List.of(MirrorTopic.Promotion.values())),
+        in.map(
+            RecordInput::count,
+            each -> new MirrorStop(each.constant(reasons), each.int64(), each.int64())),
+        in.list(RecordInput::int64));
+  }
+}

@@ -1,0 +1,41 @@
+package io.barnabas.metadata.mirror;
+
+/**
+ * Why a partition is no longer copied.
+ *
+ * @param offset the log end offset here; -1 if it is not known
+ * @param sourceOffset where the source diverges, its log start offset, or a transaction's first
+ *     offset; otherwise -1
+ */
+public record MirrorStop(Reason reason, long offset, long sourceOffset) {
+  /** The ordinals are stored, so new reasons go to the end. */
+  public enum Reason {
+    TRUNCATED,
+    RECREATED,
+    DELETED_BEFORE_COPIED,
+    INVALID_BATCH,
+    MARKER_MISSED
+  }
+
+  /** The cause and the way out, as sentences for the operator. */
+  public String inWords() {
+    String cause =
+        switch (reason) {
+          case TRUNCATED ->
+              "The source truncated its log to offset %s, and this copy ends at %s."
+                  .formatted(sourceOffset, offset);
+          case RECREATED -> "The topic was deleted and created again at the source.";
+          case DELETED_BEFORE_COPIED ->
+              "The source deleted the offsets from %s up to %s before they were copied."
+                  .formatted(offset, sourceOffset);
+          case MARKER_MISSED ->
+              "The source may have compacted away the marker of the transaction at offset %s."
+                  .formatted(sourceOffset);
+          case INVALID_BATCH ->
+              "The source's batch at offset %s cannot be copied. Resume the mirror to retry."
+                  .formatted(offset);
+        };
+    return cause
+        + " To copy the topic anew, delete it here. To keep it as it is, promote it with --force.";
+  }
+}

@@ -1,0 +1,80 @@
+package io.barnabas.metadata.mirror;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * A topic that a mirror has created.
+ *
+ * @param sourceId the topic's id at the source; zero if the source has no ids. The id here is the
+ *     same, unless an earlier copy had it
+ * @param stopped the partitions that are no longer copied
+ * @param endOffsets of each partition when the topic became writable; none before
+ */
+public record MirrorTopic(
+    String mirror,
+    String name,
+    Uuid sourceId,
+    Phase phase,
+    Promotion promotion,
+    Map<Integer, MirrorStop> stopped,
+    List<Long> endOffsets) {
+  /** The ordinals are stored. */
+  public enum Phase {
+    /** The leaders append the source's batches, and refuse producers. */
+    COPYING,
+    /**
+     * The leaders copy no more, and still refuse producers. A planned promotion goes back to
+     * COPYING if the source has grown. Both steps raise the leader epochs.
+     */
+    SEALED,
+    /** An ordinary topic. The mirror never copies a topic of this name again. */
+    PROMOTED
+  }
+
+  /** What an operator has asked for. The ordinals are stored. */
+  public enum Promotion {
+    NONE,
+    PLANNED,
+    /** Sealed leaders abort open transactions. There is no way back. */
+    FORCED
+  }
+
+  public MirrorTopic {
+    stopped = Collections.unmodifiableMap(new TreeMap<>(stopped));
+    endOffsets = List.copyOf(endOffsets);
+  }
+
+  public static MirrorTopic copying(String mirror, String name, Uuid sourceId) {
+    return new MirrorTopic(
+        mirror, name, sourceId, Phase.COPYING, Promotion.NONE, Map.of(), List.of());
+  }
+
+  public boolean isReadOnly() {
+    return phase != Phase.PROMOTED;
+  }
+
+  /** Whether the source's topic of this name is the one that was copied, as far as ids tell. */
+  public boolean isCopyOf(Uuid id) {
+    return sourceId.equals(id) || sourceId.equals(Uuid.ZERO_UUID) || id.equals(Uuid.ZERO_UUID);
+  }
+
+  public boolean isForced() {
+    return promotion == Promotion.FORCED;
+  }
+
+  public MirrorTopic in(Phase next, Promotion asked) {
+    return new MirrorTopic(mirror, name, sourceId, next, asked, stopped, endOffsets);
+  }
+
+  public MirrorTopic withStopped(Map<Integer, MirrorStop> others) {
+    return new MirrorTopic(mirror, name, sourceId, phase, promotion, others, endOffsets);
+  }
+
+  public MirrorTopic promotedAt(List<Long> ends) {
+    return new MirrorTopic(mirror, name, sourceId, Phase.PROMOTED, promotion, Map.of(), ends);
+  }
+}

@@ -1,0 +1,72 @@
+package io.barnabas.metadata.mirroring;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Command;
+import io.barnabas.metadata.Decision;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.RecordOutput;
+import io.barnabas.metadata.mirror.MirrorStatus;
+import io.barnabas.metadata.mirror.MirrorStatus.Note;
+import io.barnabas.metadata.security.CreateAcls;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclBinding;
+
+/**
+ * Adds a source's ACLs, and removes the copies of those that it no longer has. A copy is known by
+ * its id, whose first half is a hash of the mirror's name and source. Other ACLs are never removed.
+ */
+public record FollowAcls(String mirror, List<AclBinding> acls, Supplier<Uuid> newIds)
+    implements Command<List<Note>> {
+  public FollowAcls {
+    acls = List.copyOf(acls);
+  }
+
+  @Override
+  public Decision<List<Note>> decide(ClusterImage image, long nowMs) {
+    RecordOutput owner = new RecordOutput();
+    owner.string(mirror);
+    owner.string(image.mirrors().status(mirror).sourceClusterId().orElse(""));
+    long mark = owner.hash();
+    List<Note> notes = new ArrayList<>();
+    List<AclBinding> wanted = new ArrayList<>();
+    for (AclBinding acl : acls) {
+      MirrorRules.whyLeftOut(acl)
+          .ifPresentOrElse(why -> notes.add(note(acl, why)), () -> wanted.add(acl));
+    }
+    var created =
+        new CreateAcls(wanted, () -> new Uuid(mark, newIds.get().getLeastSignificantBits()))
+            .decide(image, nowMs);
+    for (int i = 0; i < wanted.size(); i++) {
+      AclBinding acl = wanted.get(i);
+      created.answer().get(i).message().ifPresent(why -> notes.add(note(acl, why)));
+    }
+    List<MetadataRecord> records = new ArrayList<>(created.records());
+    Set<AclBinding> kept = new HashSet<>(wanted);
+    new TreeMap<>(image.security().acls())
+        .forEach(
+            (id, acl) -> {
+              if (id.getMostSignificantBits() == mark && !kept.contains(acl)) {
+                records.add(new MetadataRecord.AclRemoved(id));
+              }
+            });
+    return new Decision<>(records, notes);
+  }
+
+  private static Note note(AclBinding acl, String why) {
+    String subject =
+        "%s %s %s on %s %s"
+            .formatted(
+                acl.entry().permissionType(),
+                acl.entry().principal(),
+                acl.entry().operation(),
+                acl.pattern().resourceType(),
+                acl.pattern().name());
+    return new Note(MirrorStatus.Kind.ACL, subject, why);
+  }
+}

@@ -1,0 +1,51 @@
+package io.barnabas.reports.mirror;
+
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * A copying or sealed partition, as its leader sees it.
+ *
+ * @param sealedEndOffset the end of the copied records, once the partition is sealed, has no open
+ *     transaction and is wholly replicated
+ * @param copy empty while the leader has no fetcher for it
+ */
+public record MirrorPartition(
+    String topic,
+    Uuid topicId,
+    int partition,
+    int leaderEpoch,
+    long logStartOffset,
+    long highWatermark,
+    long logEndOffset,
+    boolean hasOpenTransaction,
+    Optional<Long> sealedEndOffset,
+    Optional<Copy> copy) {
+  /**
+   * What the fetcher knows.
+   *
+   * @param sourceStartOffset as of the last response; -1 before the first
+   * @param sourceEndOffset the source's high watermark, likewise
+   * @param sourceEpoch the highest leader epoch in the fetched batches, appended or not; -1 if none
+   * @param copiedBytes by this leader
+   * @param error why the last fetch failed
+   * @param stop the active controller reads it here, and stores it in the metadata
+   */
+  public record Copy(
+      long sourceStartOffset,
+      long sourceEndOffset,
+      int sourceEpoch,
+      long lagMs,
+      long copiedBytes,
+      Optional<String> error,
+      Optional<Stop> stop) {}
+
+  /** The fields of the metadata's {@code MirrorStop}. */
+  public record Stop(String reason, long offset, long sourceOffset) {}
+
+  /** The offsets that are readable at the source and not here; empty if that is not known. */
+  public Optional<Long> lagRecords() {
+    return copy.filter(each -> each.sourceEndOffset() >= 0)
+        .map(each -> Math.max(0, each.sourceEndOffset() - highWatermark));
+  }
+}
