@@ -104,6 +104,31 @@ groups:
         annotations:
           summary: The share group {{ $labels.group | printf "%q" }} cannot write {{ $value }} dead letters of {{ $labels.topic }}.
           do: Run 'barnabas explain group GROUP', which gives the reason. Repair it before the topic's retention deletes the records.
+      - alert: BarnabasMirrorLacksRecords
+        expr: barnabas_mirror_stopped_partitions{job="barnabas"} > 0 or barnabas_mirror_late_writes{job="barnabas"} == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The mirror {{ $labels.mirror }} has stopped partitions, or its source got records after the promotion.
+          do: Run 'barnabas mirror status NAME', which gives the cause and the way out.
+      - alert: BarnabasMirrorFallsBehind
+        expr: |
+          max by (mirror) (barnabas_mirror_lag_seconds{job="barnabas"} > 300
+            or barnabas_mirror_failing_partitions{job="barnabas"} > 0 or barnabas_mirror_source_failing{job="barnabas"} == 1)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The mirror {{ $labels.mirror }} is more than five minutes behind, or cannot read from its source.
+          do: Run 'barnabas mirror status NAME'. Lag is expected during the first copy.
+      - alert: BarnabasObjectStoreFails
+        expr: |
+          barnabas_tiering_failing_partitions{job="barnabas"} > 0
+            or rate(kafka_server_brokertopicmetrics_remotefetcherrors_total{job="barnabas"}[3m]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The node at {{ $labels.instance }} cannot use the object store.
+          do: Run 'barnabas explain cluster', and see the node's log output. Segments stay on disk until they are uploaded.
       - alert: BarnabasManyOpenFiles
         expr: process_open_fds{job="barnabas"} / process_max_fds > 0.8
         for: 5m

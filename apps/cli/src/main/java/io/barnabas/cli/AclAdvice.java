@@ -102,7 +102,8 @@ final class AclAdvice {
 
   private static List<Need> needsOfOperators(String command) {
     return switch (command) {
-      case "explain cluster", "explain node" -> List.of(Kind.CLUSTER.needs("describe"));
+      case "explain cluster", "explain node", "mirror list", "mirror status" ->
+          List.of(Kind.CLUSTER.needs("describe"));
       case "explain topic", "explain partition" -> List.of(Kind.TOPIC.needs("describe"));
       case "explain group" -> List.of(Kind.GROUP.needs("describe"));
       case "events" ->
@@ -122,7 +123,13 @@ final class AclAdvice {
           List.of(Kind.CLUSTER.needs("alter-configs"));
       case "cluster log-level", "cluster client-metrics unsubscribe" ->
           List.of(Kind.CLUSTER.needs("describe-configs", "alter-configs"));
-      case "cluster balance pause",
+      case "mirror create",
+          "mirror update",
+          "mirror pause",
+          "mirror resume",
+          "mirror promote",
+          "mirror delete",
+          "cluster balance pause",
           "cluster balance resume",
           "cluster balance cancel",
           "cluster maintenance",

@@ -9,6 +9,7 @@ import io.barnabas.cli.explain.EventsCommand;
 import io.barnabas.cli.explain.ExplainCommand;
 import io.barnabas.cli.files.LogCommand;
 import io.barnabas.cli.groups.GroupsCommand;
+import io.barnabas.cli.mirror.MirrorCommand;
 import io.barnabas.cli.records.ConsumeCommand;
 import io.barnabas.cli.records.ProduceCommand;
 import io.barnabas.cli.restore.RestoreCommand;
@@ -85,6 +86,7 @@ public final class Commands implements Callable<Integer> {
     all.put("tokens", TokensCommand::new);
     all.put("transactions", TransactionsCommand::new);
     all.put("cluster", ClusterCommand::new);
+    all.put("mirror", MirrorCommand::new);
     all.put("explain", ExplainCommand::new);
     all.put("events", EventsCommand::new);
     all.put("log", LogCommand::new);

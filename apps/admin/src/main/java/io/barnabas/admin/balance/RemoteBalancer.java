@@ -1,7 +1,9 @@
 package io.barnabas.admin.balance;
 
 import io.barnabas.admin.Blocking;
+import io.barnabas.admin.balance.BalancerClient.Look;
 import io.barnabas.admin.client.Answers;
+import io.barnabas.admin.client.ControllerRequests;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.cluster.BalancerView;
@@ -45,7 +47,7 @@ final class RemoteBalancer implements BalancerClient {
     Set<TopicPartition> refused = new HashSet<>();
     for (int from = 0; from < moves.size(); from += DirectBalancer.MOST_TARGETS) {
       int to = Math.min(moves.size(), from + DirectBalancer.MOST_TARGETS);
-      var response = new BalancerControl(reports).send(request(cause, moves.subList(from, to)));
+      var response = new ControllerRequests(reports).send(request(cause, moves.subList(from, to)));
       for (var topic : response.responses()) {
         for (var partition : topic.partitions()) {
           Errors error = Errors.forCode(partition.errorCode());

@@ -4,6 +4,7 @@ import io.barnabas.admin.cluster.Advice.Problem;
 import io.barnabas.admin.cluster.ClusterView.Member;
 import io.barnabas.admin.cluster.QuorumView.Controller;
 import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.admin.topics.TieringView;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.metadata.cluster.IntendedVoters;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Advice on the state of a cluster: one or two sentences for each problem. */
 final class ClusterAdvice {
@@ -53,7 +55,10 @@ final class ClusterAdvice {
   }
 
   static List<String> of(ClusterView view) {
-    return on(view).stream().map(Advice::sentence).toList();
+    return Stream.concat(
+            on(view).stream().map(Advice::sentence),
+            view.tiering().flatMap(TieringView::failure).map(_ -> TieringView.REMEDY).stream())
+        .toList();
   }
 
   /** Advice on the controllers, the brokers and the topics. */

@@ -1,5 +1,6 @@
 package io.barnabas.admin.cluster;
 
+import io.barnabas.admin.topics.TieringView;
 import io.barnabas.reports.json.Json;
 import java.util.List;
 import java.util.Locale;
@@ -30,7 +31,8 @@ public record ClusterHealth(
     String quorum,
     List<Voter> controllers,
     List<String> toDo,
-    Optional<BalancerView> balancer) {
+    Optional<BalancerView> balancer,
+    @Json.OmitEmpty Optional<TieringView> tiering) {
   /** A broker or a voter; see {@link ClusterView.Member}. */
   record NodeHealth(
       int node,
@@ -85,6 +87,7 @@ public record ClusterHealth(
             .map(it -> new Voter(it.id(), it.address(), !it.isSilent()))
             .toList(),
         view.map(ClusterAdvice::of).orElseGet(() -> ClusterAdvice.of(quorum)),
-        view.flatMap(ClusterView::balancer));
+        view.flatMap(ClusterView::balancer),
+        view.flatMap(ClusterView::tiering));
   }
 }

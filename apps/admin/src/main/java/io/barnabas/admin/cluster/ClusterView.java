@@ -1,5 +1,6 @@
 package io.barnabas.admin.cluster;
 
+import io.barnabas.admin.topics.TieringView;
 import io.barnabas.admin.topics.TopicSummary;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -35,7 +36,8 @@ public record ClusterView(
     OptionalInt activeController,
     List<Member> members,
     long copying,
-    Optional<BalancerView> balancer) {
+    Optional<BalancerView> balancer,
+    Optional<TieringView> tiering) {
   public ClusterView {
     topics = List.copyOf(topics);
     members = List.copyOf(members);
@@ -128,7 +130,8 @@ public record ClusterView(
         active,
         members(brokers, quorum, active, topics, disks),
         copying(topics, adding.orElse(Map.of())),
-        active.isPresent() ? node.balancer(responding) : Optional.empty());
+        active.isPresent() ? node.balancer(responding) : Optional.empty(),
+        active.isPresent() ? node.tiering(responding) : Optional.empty());
   }
 
   private static long copying(List<Topic> topics, Map<TopicPartition, List<Integer>> adding) {
@@ -252,8 +255,8 @@ public record ClusterView(
   }
 
   /**
-   * Whether a controller is active, no broker is fenced, no disk is full or failed, and no voter,
-   * leader or replica is missing.
+   * Whether a controller is active, no broker is fenced, no disk is full or failed, tiered storage
+   * works, and no voter, leader or replica is missing.
    */
   boolean isHealthy() {
     return withoutLeader() == 0
@@ -263,6 +266,7 @@ public record ClusterView(
             .flatMap(member -> member.disks().stream())
             .allMatch(BrokerDisks::areUsable)
         && activeController.isPresent()
+        && tiering.flatMap(TieringView::failure).isEmpty()
         && quorum.isComplete();
   }
 }

@@ -7,9 +7,11 @@ import io.barnabas.admin.Blocking;
 import io.barnabas.admin.client.Deadline;
 import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.client.PortProtocol;
+import io.barnabas.admin.topics.TieringView;
+import io.barnabas.reports.Query;
 import io.barnabas.reports.ReportFields;
 import io.barnabas.reports.balancer.BalancerQuery;
-import io.barnabas.reports.balancer.BalancerReport;
+import io.barnabas.reports.tiering.TieringReport;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -212,17 +214,30 @@ public final class NodeProbe implements Closeable {
   }
 
   private Optional<BalancerView> askForBalancer(Collection<Node> nodes) {
-    BalancerQuery query = BalancerQuery.page(0, MOST_MOVES);
+    return BalancerView.of(reports(nodes, BalancerQuery.page(0, MOST_MOVES)));
+  }
+
+  /** Empty if no partition is tiered. The brokers are asked only if this node has a store. */
+  Optional<TieringView> tiering(Collection<Node> brokers) {
+    if (reports(List.of(node), TieringView.ALL).values().stream()
+        .noneMatch(TieringReport::enabled)) {
+      return Optional.empty();
+    }
+    return Optional.of(TieringView.of(reports(brokers, TieringView.ALL).values()))
+        .filter(it -> it.partitions() > 0);
+  }
+
+  private <R> Map<Integer, R> reports(Collection<Node> nodes, Query<R> query) {
     DescribeClusterRequestData request = new DescribeClusterRequestData();
     ReportFields.addQuery(request, query);
-    Map<Integer, BalancerReport> reports = new HashMap<>();
+    Map<Integer, R> reports = new HashMap<>();
     client
         .askAll(nodes, () -> new DescribeClusterRequest.Builder(request), deadline.beginWait())
         .forEach(
             (id, response) ->
                 ReportFields.report(((DescribeClusterResponse) response).data(), query)
                     .ifPresent(report -> reports.put(id, report)));
-    return BalancerView.of(reports);
+    return reports;
   }
 
   /** The disks of each broker; leaves out brokers that are silent until the deadline. */

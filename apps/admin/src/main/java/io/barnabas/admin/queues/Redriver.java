@@ -3,6 +3,7 @@ package io.barnabas.admin.queues;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.records.OffsetReader;
 import io.barnabas.admin.topics.PartitionOffsets;
 import io.barnabas.admin.topics.Topics;
 import java.util.ArrayList;
@@ -78,7 +79,7 @@ public final class Redriver {
     Map<TopicPartition, Long> ends = new TreeMap<>(PartitionOffsets.ORDER);
     for (TopicPartitionInfo each : Topics.describe(admin, topic).partitions()) {
       TopicPartition id = new TopicPartition(topic, each.partition());
-      ends.put(id, letters.highWatermark(id));
+      ends.put(id, letters.endOffset(id));
     }
     ShareOffsets progress = ShareOffsets.read(admin, progressGroup, ends.keySet());
     if (!progress.partitions().containsAll(ends.keySet())) {

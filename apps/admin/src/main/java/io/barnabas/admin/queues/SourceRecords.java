@@ -2,6 +2,7 @@ package io.barnabas.admin.queues;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.config.ResourceSettings;
+import io.barnabas.admin.records.OffsetReader;
 import io.barnabas.admin.topics.LedPartitions;
 import java.util.HashMap;
 import java.util.List;
@@ -68,7 +69,7 @@ final class SourceRecords {
     if (!source.topicId().stream().allMatch(topic.get().topicId().toString()::equals)) {
       return new Lost(notCopied + id.topic() + " was deleted and created again.");
     }
-    long end = Math.min(source.offset() + 1, ends.computeIfAbsent(id, reader::highWatermark));
+    long end = Math.min(source.offset() + 1, ends.computeIfAbsent(id, reader::endOffset));
     return reader
         .first(id, source.offset(), end)
         .map(record -> restored(id, record, record.headers()))

@@ -31,6 +31,10 @@ import org.apache.kafka.common.requests.FetchResponse;
 /** Fetches from the leaders of one topic, one partition at a time. Not thread-safe. */
 final class TopicFetcher {
   private static final int LIMIT_MS = 3_000;
+
+  /** For records that the leader first downloads from the object store. */
+  private static final int WAIT_MS = 2_000;
+
   private static final String THROTTLED = "your fetch quota is used up for now";
 
   /** The outcome of one fetch. */
@@ -81,7 +85,7 @@ final class TopicFetcher {
   }
 
   /**
-   * Does not wait for new records.
+   * Fetches from an offset below the end of the log.
    *
    * @throws TopicAuthorizationException if the principal may not read the topic
    */
@@ -95,7 +99,8 @@ final class TopicFetcher {
     }
     var wanted = new FetchRequest.PartitionData(topicId, offset, -1, maxBytes, Optional.empty());
     FetchRequest.Builder request =
-        FetchRequest.Builder.forConsumer(ApiKeys.FETCH.latestVersion(), 0, 0, Map.of(id, wanted))
+        FetchRequest.Builder.forConsumer(
+                ApiKeys.FETCH.latestVersion(), WAIT_MS, 1, Map.of(id, wanted))
             .isolationLevel(isolation);
     try {
       return outcome(id, offset, (FetchResponse) client.ask(leader, request, LIMIT_MS));

@@ -4,6 +4,7 @@ import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.Outcomes;
 import io.barnabas.admin.config.ResourceSettings;
+import io.barnabas.metadata.RemoteSegmentsTopic;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,6 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.apache.kafka.common.internals.Topic;
 
 /** Creates, grows and deletes topics. */
 public final class Topics {
@@ -74,10 +74,11 @@ public final class Topics {
    * @throws AdminException if one is
    */
   static void refuseInternal(Collection<String> topics) {
-    List<String> internal = topics.stream().filter(Topic::isInternal).distinct().sorted().toList();
+    List<String> internal =
+        topics.stream().filter(RemoteSegmentsTopic::isInternal).distinct().sorted().toList();
     if (!internal.isEmpty()) {
       throw new AdminException(
-          ("Internal topics hold the groups, their committed offsets and the transactions: %s."
+          ("Internal topics hold the state of groups, transactions and tiered storage: %s."
                   + " Nothing was deleted. To delete anyway, add --force.")
               .formatted(String.join(", ", internal)));
     }

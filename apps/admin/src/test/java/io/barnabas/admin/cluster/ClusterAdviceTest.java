@@ -68,6 +68,7 @@ class ClusterAdviceTest {
         quorum.leader(),
         List.of(members),
         0,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -142,6 +143,7 @@ class ClusterAdviceTest {
         OptionalInt.of(1),
         List.of(member),
         0,
+        Optional.empty(),
         Optional.empty());
   }
 

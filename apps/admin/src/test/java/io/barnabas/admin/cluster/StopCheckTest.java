@@ -65,6 +65,7 @@ class StopCheckTest {
         quorum.leader(),
         List.of(members),
         0,
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -6,6 +6,7 @@ import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.cluster.NodeProbe;
 import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.topics.ReplicaProbe;
+import io.barnabas.cli.text.Output;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,6 +66,25 @@ public final class ClientFactory {
   private @Nullable Path clientConfig;
 
   private @Nullable ClientFile file;
+
+  /** For a second cluster, which other options name. */
+  public static ClientFactory of(String bootstrap, Optional<Path> clientConfig) {
+    ClientFactory factory = new ClientFactory();
+    factory.bootstrap = bootstrap;
+    factory.clientConfig = clientConfig.orElse(null);
+    return factory;
+  }
+
+  /** The settings of the client's file, by their names in Java. Prints the warnings about them. */
+  public Map<String, String> settings(Output out) {
+    file().warnings().forEach(out::warn);
+    return file().settings();
+  }
+
+  /** The addresses as {@code host:port}, with commas between them. */
+  public String servers() {
+    return String.join(",", addresses().all());
+  }
 
   /** The client's file. It is read once, because it may be a pipe. */
   ClientFile file() {
@@ -209,7 +229,7 @@ public final class ClientFactory {
   private Properties unchecked() {
     Properties config = new Properties();
     config.putAll(file().settings());
-    config.put("bootstrap.servers", String.join(",", addresses().all()));
+    config.put("bootstrap.servers", servers());
     config.putIfAbsent("client.id", "barnabas-cli");
     config.putIfAbsent("enable.metrics.push", "false");
     config.putIfAbsent("metric.reporters", "");

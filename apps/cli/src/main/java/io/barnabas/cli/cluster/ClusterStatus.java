@@ -1,5 +1,6 @@
 package io.barnabas.cli.cluster;
 
+import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.cluster.BalancerText;
 import io.barnabas.admin.cluster.ClusterHealth;
 import io.barnabas.admin.cluster.ClusterView;
@@ -7,6 +8,7 @@ import io.barnabas.admin.cluster.ClusterView.Member;
 import io.barnabas.admin.cluster.NodeProbe;
 import io.barnabas.admin.cluster.QuorumView;
 import io.barnabas.admin.cluster.UpgradeStatus;
+import io.barnabas.admin.topics.TieringView;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.client.ClientCommand;
 import io.barnabas.cli.client.ClientFactory;
@@ -21,8 +23,9 @@ import picocli.CommandLine.Command;
     name = "status",
     description = {
       "Show the cluster as one node sees it: brokers, the quorum, and partition health.",
-      "The exit code is 0 if all brokers and voters are up, no disk is full or failed, and no"
-          + " partition is offline or under-replicated; 3 if not; 1 if no node responds."
+      "The exit code is 0 if all brokers and voters are up, no disk is full or failed, tiered"
+          + " storage works, and no partition is offline or under-replicated; 3 if not;"
+          + " 1 if no node responds."
     })
 final class ClusterStatus extends ClientCommand {
   private static final int UNHEALTHY = 3;
@@ -79,9 +82,17 @@ final class ClusterStatus extends ClientCommand {
       out.line(Amounts.countIs(reassigning, "partition") + " being reassigned.");
     }
     view.balancer().map(BalancerText::lines).orElse(List.of()).forEach(out::line);
+    view.tiering().ifPresent(tiering -> print(out, tiering));
     out.line(controller(view));
     view.quorum().upgrade().map(UpgradeStatus::sentence).ifPresent(out::line);
     out.line(nodes(view));
+  }
+
+  private static void print(Output out, TieringView tiering) {
+    out.line(tiering.sizes());
+    tiering
+        .failure()
+        .ifPresent(it -> out.line(tiering.failing() + " " + ErrorMessages.sentence(it.reason())));
   }
 
   private static String partitions(ClusterView view) {

@@ -44,6 +44,9 @@ public final class DevCommand implements Callable<Integer> {
       })
   private @Nullable Integer port;
 
+  @Option(names = "--tiered", description = "Turn on tiered storage, with a folder as the store.")
+  private boolean isTiered;
+
   /** Refuses a wrong number while arguments are read, before the launcher prepares anything. */
   @Option(
       names = {"-n", "--nodes"},
@@ -68,6 +71,9 @@ public final class DevCommand implements Callable<Integer> {
     Path place =
         given == null ? Files.createTempDirectory("barnabas-dev-") : given.toAbsolutePath();
     List<DevMember> members = open(place.normalize(), nodes, first, isTemporary);
+    if (isTiered) {
+      DevLayout.addStore(place.normalize(), members);
+    }
     System.out.printf(
         "Starting %s in %s%n", Amounts.count(members.size(), "node"), place.normalize());
     return new DevCluster(members, place, isTemporary).run();

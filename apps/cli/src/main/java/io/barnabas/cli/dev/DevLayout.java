@@ -1,6 +1,7 @@
 package io.barnabas.cli.dev;
 
 import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.cli.options.PropertiesFile;
 import io.barnabas.settings.ListenerAddress;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -8,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -111,6 +113,22 @@ final class DevLayout {
       Files.write(DevMember.settings(directory, id), lines);
     }
     return members(directory, nodes);
+  }
+
+  /** Gives the nodes a common folder as their object store, unless their files decide it. */
+  static void addStore(Path directory, List<DevMember> members) throws IOException {
+    String enable = "remote.log.storage.system.enable";
+    List<String> lines =
+        List.of(
+            "",
+            enable + "=true",
+            "remote.storage.directory="
+                + escaped(Files.createDirectories(directory.resolve("store"))));
+    for (DevMember member : members) {
+      if (!PropertiesFile.read(member.settings()).containsKey(enable)) {
+        Files.write(member.settings(), lines, StandardOpenOption.APPEND);
+      }
+    }
   }
 
   private static String escaped(Path path) {

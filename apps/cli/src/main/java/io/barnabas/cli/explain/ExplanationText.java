@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.function.UnaryOperator;
 
 /** An explanation as lines for people. */
-final class ExplanationText {
+public final class ExplanationText {
   private static final String INDENT = "         ";
 
   /** Always with milliseconds, so that the lines of events align. */
@@ -66,7 +66,7 @@ final class ExplanationText {
     }
   }
 
-  private static List<String> lines(
+  public static List<String> lines(
       Finding finding, long nowMs, UnaryOperator<ShellCommand> connected) {
     String label =
         switch (finding.severity()) {

@@ -34,6 +34,18 @@ class DevLayoutTest {
   }
 
   @Test
+  void allNodesGetTheSameStoreOnce() throws Exception {
+    List<DevMember> members = DevLayout.open(directory, NONE, OptionalInt.of(20_000));
+    DevLayout.addStore(directory, members);
+    DevLayout.addStore(directory, members);
+    for (DevMember member : members) {
+      assertThat(settings(member).nodeId()).isEqualTo(member.id());
+      assertThat(Files.readAllLines(member.settings()))
+          .containsOnlyOnce("remote.storage.directory=" + directory.resolve("store"));
+    }
+  }
+
+  @Test
   void nodesKnowEachOtherAndHaveTheirOwnPortsAndDirectories() throws Exception {
     List<DevMember> members = DevLayout.open(directory, NONE, OptionalInt.of(20_000));
     assertThat(members)

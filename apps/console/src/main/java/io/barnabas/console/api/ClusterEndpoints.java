@@ -2,7 +2,10 @@ package io.barnabas.console.api;
 
 import io.barnabas.admin.cluster.ClusterOverview;
 import io.barnabas.admin.cluster.ClusterSamples;
+import io.barnabas.admin.mirror.Mirrors;
+import io.barnabas.admin.topics.TieringView;
 import io.barnabas.console.endpoint.Endpoint;
+import io.barnabas.reports.mirror.MirrorsQuery;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -25,6 +28,19 @@ final class ClusterEndpoints {
             "Each broker's rates, latencies and disk use in the last hour, or after a time.",
             SamplesInput.class,
             ClusterSamples.class,
-            (caller, input) -> ClusterSamples.read(caller.reports(), input.afterMs().orElse(0))));
+            (caller, input) -> ClusterSamples.read(caller.reports(), input.afterMs().orElse(0))),
+        Endpoint.state(
+            "/cluster/mirrors",
+            "The mirrors with their topics, their lag, and what they leave out.",
+            Endpoint.NoInput.class,
+            Mirrors.class,
+            (caller, _) -> Mirrors.read(caller.reports(), MirrorsQuery.ALL)),
+        Endpoint.state(
+            "/cluster/tiering",
+            "What is in the object store, what waits for its upload, and what fails.",
+            Endpoint.NoInput.class,
+            TieringView.class,
+            (caller, _) ->
+                TieringView.of(caller.reports().askAll(TieringView.ALL).byNode().values())));
   }
 }

@@ -91,6 +91,10 @@ public final class Metrics {
     BalancerMetrics.write(parts, settings.nodeId(), world.clock().wallTimeMillis(), text);
     GroupMetrics.write(parts, text);
     QueueMetrics.write(parts.queues(), text);
+    MirrorMetrics.write(parts.mirrors().get(), cluster.isActive(), text);
+    if (parts.tiering().isPresent()) {
+      TieringMetrics.write(parts.tiering().get(), text);
+    }
     partitions.write(text);
   }
 

@@ -31,6 +31,7 @@ public final class NodeMetrics {
     metrics.replicas(() -> ReplicaCounts.of(parts.replicas().all()));
     metrics.cluster(() -> ClusterCounts.of(parts.controller()));
     metrics.all.addAll(QueueMetrics.beans(parts.queues()));
+    parts.tiering().map(TieringMetrics::beans).ifPresent(metrics.all::addAll);
     return List.copyOf(metrics.all);
   }
 

@@ -19,10 +19,12 @@ import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.explain.Unknown;
 import io.barnabas.admin.explain.balancer.BalancerFindings;
 import io.barnabas.admin.explain.group.GroupExplainer;
+import io.barnabas.admin.explain.mirror.MirrorFindings;
 import io.barnabas.admin.explain.topic.BrokerStates;
 import io.barnabas.admin.explain.topic.ClientFindings;
 import io.barnabas.admin.explain.topic.ReplicaFindings;
 import io.barnabas.admin.explain.topic.ReplicaFindings.AtNode;
+import io.barnabas.admin.explain.topic.TieringFindings;
 import io.barnabas.admin.explain.topic.TopicCause;
 import io.barnabas.admin.topics.PartitionPage;
 import io.barnabas.admin.units.Amounts;
@@ -49,7 +51,8 @@ import org.apache.kafka.common.errors.ApiException;
 
 /**
  * Asks the nodes about the cluster or one node, and puts the findings together. The cluster's
- * problems are those of {@link ClusterHealth}. What clients do wrong is only noted.
+ * problems are those of {@link ClusterHealth} and of its mirrors. What clients do wrong is only
+ * noted.
  */
 public final class ClusterExplainer {
   private static final int TRANSACTIONS_LIMIT_MS = 2_000;
@@ -112,6 +115,10 @@ public final class ClusterExplainer {
       boolean isOnlySilent = each.finding().is(ClusterCause.NODE_SILENT) && health.isHealthy();
       out.finding(isOnlySilent ? each.finding().as(Severity.NOTE) : each.finding());
     }
+    view.tiering()
+        .flatMap(it -> TieringFindings.failure(it, Times.nowMs()))
+        .ifPresent(out::finding);
+    out.findings(MirrorFindings.read(admin, reports, nodes.byNode().keySet(), Optional.empty()));
     List<Finding> notes = new ArrayList<>();
     health.balancer().map(BalancerFindings::ofCluster).ifPresent(notes::addAll);
     nodes

@@ -9,6 +9,7 @@ import io.barnabas.admin.topics.PartitionPage;
 import io.barnabas.admin.topics.PartitionView;
 import io.barnabas.admin.topics.PartitionView.ReplicaPosition;
 import io.barnabas.admin.units.Amounts;
+import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.reports.events.Event;
 import io.barnabas.reports.events.EventKind;
 import java.util.ArrayList;
@@ -20,7 +21,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.internals.Topic;
 
 /**
  * Why partitions are offline or under-replicated. Partitions with the same symptom, node and cause
@@ -61,7 +61,7 @@ public final class ReplicaFindings {
             each -> each.leader().isEmpty() ? offline(each, brokers) : led(each, brokers, silent))
         .sorted(
             Comparator.comparing((Case each) -> each.key().symptom())
-                .thenComparing(each -> Topic.isInternal(each.id().topic())))
+                .thenComparing(each -> RemoteSegmentsTopic.isInternal(each.id().topic())))
         .forEach(each -> alike.computeIfAbsent(each.key(), _ -> new ArrayList<>()).add(each));
     return alike.values().stream().map(ReplicaFindings::finding).toList();
   }

@@ -50,6 +50,12 @@ record RetentionFindings(
     for (List<PartitionRetention> alike : largestFirst(PartitionRetention::deletion)) {
       deletion(alike.getFirst(), names(alike)).ifPresent(findings::add);
     }
+    findings.addAll(compactions());
+    return findings;
+  }
+
+  List<Finding> compactions() {
+    List<Finding> findings = new ArrayList<>();
     for (List<PartitionRetention> alike : largestFirst(RetentionFindings::state)) {
       compaction(alike.getFirst(), names(alike)).ifPresent(findings::add);
     }
@@ -58,10 +64,7 @@ record RetentionFindings(
 
   /** The limits in effect, and the age of the oldest segment. */
   List<String> facts() {
-    if (partitions.isEmpty()) {
-      return List.of();
-    }
-    List<String> facts = new ArrayList<>(List.of(policy(partitions.getFirst().settings())));
+    List<String> facts = new ArrayList<>(policy());
     partitions.stream()
         .filter(each -> each.deletion() == Deletion.WITHIN_LIMITS)
         .flatMapToLong(each -> each.expiresAtMs().stream())
@@ -71,6 +74,11 @@ record RetentionFindings(
                 facts.add(
                     "The oldest segment expires in %s.".formatted(Amounts.duration(atMs - nowMs))));
     return facts;
+  }
+
+  /** The limits in effect. */
+  List<String> policy() {
+    return partitions.stream().limit(1).map(it -> policy(it.settings())).toList();
   }
 
   private static String policy(Settings settings) {

@@ -5,13 +5,17 @@ import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.cluster.BalancerView;
 import io.barnabas.admin.events.ClusterHistory;
 import io.barnabas.admin.explain.Explanation;
+import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Unknown;
 import io.barnabas.admin.explain.balancer.BalancerFindings;
 import io.barnabas.admin.explain.group.GroupExplainer;
+import io.barnabas.admin.explain.mirror.MirrorCause;
+import io.barnabas.admin.explain.mirror.MirrorFindings;
 import io.barnabas.admin.topics.LedPartitions;
 import io.barnabas.admin.topics.PartitionPage;
 import io.barnabas.admin.topics.PartitionView;
 import io.barnabas.admin.topics.PartitionView.ReplicaPosition;
+import io.barnabas.admin.topics.TopicConfigs;
 import io.barnabas.admin.transactions.TransactionSummary;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.reports.balancer.BalancerQuery;
@@ -22,6 +26,9 @@ import io.barnabas.reports.replicas.PartitionsQuery;
 import io.barnabas.reports.replicas.RetentionQuery;
 import io.barnabas.reports.replicas.RetentionReport;
 import io.barnabas.reports.replicas.TopicReport;
+import io.barnabas.reports.tiering.TieredPartition;
+import io.barnabas.reports.tiering.TieringQuery;
+import io.barnabas.reports.tiering.TieringReport;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -106,7 +113,15 @@ public final class TopicExplainer {
     addTransactions(out, page, brokers);
     out.findings(GroupExplainer.rebalancing(reports, Optional.of(topic)));
     out.findings(LeaderFindings.of(page.partitions()));
-    addRetention(out, brokers);
+    Answers<TieringReport> tiering = reports.askAll(new TieringQuery(Optional.of(topic)));
+    List<Finding> mirrored =
+        MirrorFindings.read(admin, reports, tiering.byNode().keySet(), Optional.of(topic));
+    List<Finding> tiered = tiered(tiering, page.timeMs());
+    out.findings(mirrored).findings(tiered);
+    addRetention(
+        out,
+        brokers,
+        tiered.isEmpty() && mirrored.stream().noneMatch(it -> it.is(MirrorCause.MIRROR_COPYING)));
     ClusterHistory history =
         ClusterHistory.read(
             reports, EventsQuery.latest(Explanation.MAX_EVENTS).ofTopic(topic, partition));
@@ -169,7 +184,20 @@ public final class TopicExplainer {
         && replica.lastStableOffset().orElse(0L) < replica.highWatermark().orElse(0L);
   }
 
-  private void addRetention(Explanation.Builder out, BrokerStates brokers) {
+  private List<Finding> tiered(Answers<TieringReport> answers, long nowMs) {
+    List<TieredPartition> partitions =
+        answers.byNode().values().stream()
+            .flatMap(report -> report.partitions().stream())
+            .filter(it -> partition.isEmpty() || partition.getAsInt() == it.partition())
+            .toList();
+    return partitions.isEmpty()
+        ? List.of()
+        : TieringFindings.of(partitions, TopicConfigs.read(admin, List.of(topic)), nowMs);
+  }
+
+  /** In a tiered or a mirrored topic, the segments on disk do not decide the log start. */
+  private void addRetention(
+      Explanation.Builder out, BrokerStates brokers, boolean isByLocalSegments) {
     Answers<RetentionReport> answers = reports.askAll(new RetentionQuery(topic, partition));
     List<RetentionReport> all = List.copyOf(answers.byNode().values());
     RetentionFindings retention =
@@ -178,14 +206,14 @@ public final class TopicExplainer {
             partition,
             all.stream().flatMap(each -> each.partitions().stream()).toList(),
             all.stream().mapToLong(RetentionReport::timeMs).max().orElse(0));
-    out.findings(retention.findings());
+    out.findings(isByLocalSegments ? retention.findings() : retention.compactions());
     for (Unknown gap : brokers.gaps(answers.missing())) {
       boolean isRefused = gap.reason() == Unknown.Reason.NOT_AUTHORIZED;
       out.unknown(
           gap.reason(),
           isRefused ? "Retention is left out: it needs DescribeConfigs on the topic." : gap.text());
     }
-    retention.facts().forEach(out::fact);
+    (isByLocalSegments ? retention.facts() : retention.policy()).forEach(out::fact);
   }
 
   private static List<String> facts(TopicReport topic) {

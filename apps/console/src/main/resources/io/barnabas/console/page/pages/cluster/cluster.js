@@ -18,7 +18,9 @@ import { Faults } from '../dev/faults.js';
 import { problemsOf } from '../topics/counts.js';
 import { Balancer } from './balancer.js';
 import { LastHour } from './last-hour.js';
+import { Mirrors } from './mirrors.js';
 import { DiskUse, Maintenance, NodeState, rateStats, rolesOf } from './parts.js';
+import { Tiering } from './tiering.js';
 
 export function ClusterPage() {
   const cluster = useApi('cluster', {}, { everyMs: 2000 });
@@ -39,6 +41,8 @@ export function ClusterPage() {
             <${Nodes} cluster=${data} />
           <//>
           <${Balancer} balancer=${data.balancer} />
+          <${Mirrors} />
+          <${Tiering} />
           <${LastHour} />
           <${RecentEvents} lines=${10} />`}
     <//>

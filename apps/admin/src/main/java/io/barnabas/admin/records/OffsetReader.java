@@ -1,4 +1,4 @@
-package io.barnabas.admin.queues;
+package io.barnabas.admin.records;
 
 import io.barnabas.admin.AdminException;
 import java.time.Duration;
@@ -14,9 +14,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /** Reads records by their offsets. Ascending offsets share their fetches. Not thread-safe. */
-final class OffsetReader implements AutoCloseable {
+public final class OffsetReader implements AutoCloseable {
   /** For its consumer. A fetch that waits at the end of a log would hold up the next seek. */
-  static final Map<String, String> SETTINGS =
+  public static final Map<String, String> SETTINGS =
       Map.of(
           "auto.offset.reset", "earliest",
           "enable.auto.commit", "false",
@@ -35,20 +35,25 @@ final class OffsetReader implements AutoCloseable {
 
   private long fromOffset;
 
-  OffsetReader(Consumer<byte[], byte[]> consumer) {
+  public OffsetReader(Consumer<byte[], byte[]> consumer) {
     this.consumer = consumer;
   }
 
-  long highWatermark(TopicPartition id) {
+  public long logStartOffset(TopicPartition id) {
+    return Objects.requireNonNull(consumer.beginningOffsets(List.of(id)).get(id));
+  }
+
+  /** The high watermark, or the last stable offset for a consumer with read_committed. */
+  public long endOffset(TopicPartition id) {
     return Objects.requireNonNull(consumer.endOffsets(List.of(id)).get(id));
   }
 
   /**
    * The first record of a range that the log still has.
    *
-   * @param end exclusive, and at most the high watermark
+   * @param end exclusive, and at most {@link #endOffset}
    */
-  Optional<ConsumerRecord<byte[], byte[]>> first(TopicPartition id, long from, long end) {
+  public Optional<ConsumerRecord<byte[], byte[]>> first(TopicPartition id, long from, long end) {
     if (!consumer.assignment().contains(id) || from < fromOffset || from > consumer.position(id)) {
       consumer.assign(List.of(id));
       consumer.seek(id, from);

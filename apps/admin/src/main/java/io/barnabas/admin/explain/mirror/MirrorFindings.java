@@ -1,0 +1,213 @@
+package io.barnabas.admin.explain.mirror;
+
+import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.admin.mirror.MirrorView;
+import io.barnabas.admin.mirror.Mirrors;
+import io.barnabas.admin.topics.TopicConfigs;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.admin.units.Times;
+import io.barnabas.reports.mirror.MirrorPartition;
+import io.barnabas.reports.mirror.MirrorPartitionsQuery;
+import io.barnabas.reports.mirror.MirrorsQuery;
+import io.barnabas.reports.mirror.MirrorsReport.Kind;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+
+/**
+ * How far a mirror is behind, and what keeps it from copying.
+ *
+ * @param topic the one that is explained; empty for the whole mirror
+ */
+public record MirrorFindings(MirrorView view, Optional<String> topic) {
+  private static final int MAX_DETAILS = 5;
+
+  /** The settings of topics with less lag are not read. */
+  private static final long NOTABLE_LAG_MS = 10_000;
+
+  /** The findings about all mirrors, or about that of one topic. Needs Describe on the cluster. */
+  public static List<Finding> read(
+      Admin admin, Reports reports, Collection<Integer> nodes, Optional<String> topic) {
+    List<Finding> findings = new ArrayList<>();
+    MirrorsQuery query = new MirrorsQuery(Optional.empty(), topic, "");
+    for (MirrorView view : Mirrors.readFrom(reports, nodes, query).mirrors()) {
+      MirrorFindings mirror = new MirrorFindings(view, topic);
+      findings.addAll(mirror.all(admin, reports));
+      mirror.lag().ifPresent(findings::add);
+    }
+    return findings;
+  }
+
+  /** Worst first. Asks the nodes only about topics that fail or lag. */
+  public List<Finding> all(Admin admin, Reports reports) {
+    if (view.topics().isEmpty() && !view.promoted().isEmpty()) {
+      return lateWrites().stream().toList();
+    }
+    List<String> lagging = names(it -> it.lag().lagMs().orElse(0L) >= NOTABLE_LAG_MS);
+    return Stream.of(
+            stopped(),
+            lateWrites(),
+            source().or(() -> fetches(reports)),
+            nearRetention(TopicConfigs.read(admin, lagging)),
+            paused(),
+            promoting())
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private Optional<Finding> lag() {
+    String subject =
+        topic.map(it -> it + " is").orElse(Amounts.countIs(view.topics().size(), "topic"));
+    String what =
+        "%s read-only, and copied from %s by the mirror %s. Lag: %s."
+            .formatted(subject, view.source(), view.name(), view.lag().inWords());
+    return when(
+        !view.topics().isEmpty(),
+        Finding.of(MirrorCause.MIRROR_COPYING, what)
+            .details(List.of("Old records are deleted when the source deletes them."))
+            .step("To accept producers, see what a promotion would do.", command("promote")));
+  }
+
+  private Optional<Finding> stopped() {
+    int count = view.topics().stream().mapToInt(MirrorView.Topic::stopped).sum();
+    String what =
+        "The mirror %s no longer copies %s."
+            .formatted(view.name(), Amounts.count(count, "partition"));
+    List<String> details =
+        view.stopped().stream()
+            .limit(MAX_DETAILS)
+            .map(it -> "%s-%s: %s".formatted(it.topic(), it.partition(), it.sentence()))
+            .toList();
+    return when(count > 0, Finding.of(MirrorCause.MIRROR_STOPPED, what).details(details));
+  }
+
+  private Optional<Finding> lateWrites() {
+    List<String> details = notes(Kind.LATE_WRITE);
+    String what =
+        "The source of the mirror %s has records that promoted topics lack.".formatted(view.name());
+    return when(
+        !details.isEmpty(),
+        Finding.of(MirrorCause.MIRROR_LATE_WRITE, what)
+            .details(details)
+            .step("Stop the source's producers, and produce these records again here."));
+  }
+
+  private Optional<Finding> source() {
+    String what =
+        "The mirror %s cannot use its source at %s.".formatted(view.name(), view.source());
+    return view.notesOf(Kind.SOURCE).stream()
+        .findFirst()
+        .map(
+            it ->
+                withRemedies(
+                    Finding.of(MirrorCause.MIRROR_SOURCE_FAILS, what).because(it.sentence())));
+  }
+
+  private Optional<Finding> fetches(Reports reports) {
+    int count = view.topics().stream().mapToInt(MirrorView.Topic::failing).sum();
+    if (count == 0) {
+      return Optional.empty();
+    }
+    var worst = new MirrorPartitionsQuery(Optional.of(view.name()), topic, true, 0, 1);
+    List<String> details =
+        reports.askAll(worst).byNode().values().stream()
+            .flatMap(page -> page.partitions().stream())
+            .flatMap(it -> errorOf(it).stream())
+            .limit(MAX_DETAILS)
+            .toList();
+    String what =
+        "The mirror %s cannot fetch %s.".formatted(view.name(), Amounts.count(count, "partition"));
+    return Optional.of(
+        withRemedies(Finding.of(MirrorCause.MIRROR_FETCH_FAILS, what).details(details)));
+  }
+
+  private static Optional<String> errorOf(MirrorPartition it) {
+    return it.copy()
+        .flatMap(MirrorPartition.Copy::error)
+        .map(error -> "%s-%s: %s".formatted(it.topic(), it.partition(), error));
+  }
+
+  private Finding withRemedies(Finding finding) {
+    return finding
+        .step("Check that all nodes reach the source's brokers, and that its user may read.")
+        .step(
+            "If the source is lost, see what a forced promotion lacks.",
+            command("promote").flag("--force"));
+  }
+
+  /** The topics here have the settings of the source. */
+  Optional<Finding> nearRetention(TopicConfigs configs) {
+    List<String> details =
+        view.topics().stream()
+            .flatMap(
+                it ->
+                    Stream.of(
+                        near(it, configs, "delete", "retention.ms"),
+                        near(it, configs, "compact", "delete.retention.ms")))
+            .flatMap(Optional::stream)
+            .limit(MAX_DETAILS)
+            .toList();
+    String what =
+        "The source may delete records or tombstones before the mirror %s has them."
+            .formatted(view.name());
+    return when(
+        !details.isEmpty(),
+        Finding.of(MirrorCause.MIRROR_NEAR_RETENTION, what)
+            .details(details)
+            .step("Raise these settings at the source until the mirror has caught up."));
+  }
+
+  private static Optional<String> near(
+      MirrorView.Topic topic, TopicConfigs configs, String policy, String setting) {
+    long lagMs = topic.lag().lagMs().orElse(0L);
+    return configs
+        .value(topic.name(), setting)
+        .map(Long::parseLong)
+        .filter(ms -> configs.hasPolicy(topic.name(), policy) && ms >= 0 && lagMs > ms / 2)
+        .map(
+            ms ->
+                "%s is %s behind, and its %s is %s."
+                    .formatted(topic.name(), Amounts.duration(lagMs), setting, Times.format(ms)));
+  }
+
+  private Optional<Finding> paused() {
+    return when(
+        view.isPaused(),
+        Finding.of(MirrorCause.MIRROR_PAUSED, "The mirror %s is paused.".formatted(view.name()))
+            .step("Resume it before the source deletes what it lacks.", command("resume")));
+  }
+
+  private Optional<Finding> promoting() {
+    List<String> names = names(MirrorView.Topic::isPromoting);
+    String what = "The promotion of %s is under way.".formatted(Amounts.some(names));
+    return when(
+        !names.isEmpty(),
+        Finding.of(MirrorCause.MIRROR_PROMOTING, what).details(notes(Kind.PROMOTION)));
+  }
+
+  private List<String> names(Predicate<MirrorView.Topic> isWanted) {
+    return view.topics().stream().filter(isWanted).map(MirrorView.Topic::name).toList();
+  }
+
+  private List<String> notes(Kind kind) {
+    return view.notesOf(kind).stream()
+        .filter(it -> topic.map(it.subject()::equals).orElse(true))
+        .limit(MAX_DETAILS)
+        .map(MirrorView::line)
+        .toList();
+  }
+
+  private ShellCommand command(String name) {
+    return ShellCommand.of("mirror " + name, view.name());
+  }
+
+  private static Optional<Finding> when(boolean holds, Finding finding) {
+    return holds ? Optional.of(finding) : Optional.empty();
+  }
+}

@@ -1,0 +1,93 @@
+package io.barnabas.admin.explain.topic;
+
+import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.admin.topics.TieringView;
+import io.barnabas.admin.topics.TopicConfigs;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.admin.units.Times;
+import io.barnabas.reports.tiering.TieredPartition;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Where the records of a tiered topic are, and why they stay there. */
+public final class TieringFindings {
+  private TieringFindings() {}
+
+  public static Optional<Finding> failure(TieringView view, long nowMs) {
+    return view.failure()
+        .map(
+            failure ->
+                Finding.of(TopicCause.TIERING_FAILS, view.failing())
+                    .because(ErrorMessages.sentence(failure.reason()))
+                    .since(nowMs - failure.ageMs())
+                    .details(List.of(view.sizes()))
+                    .step(TieringView.REMEDY, ShellCommand.of("cluster disks")));
+  }
+
+  /**
+   * The findings about a topic or a partition.
+   *
+   * @param partitions one at least
+   */
+  static List<Finding> of(List<TieredPartition> partitions, TopicConfigs configs, long nowMs) {
+    TieringView view = TieringView.of(partitions, false);
+    TieredPartition largest =
+        Collections.max(partitions, Comparator.comparingLong(TieredPartition::remoteBytes));
+    String topic = largest.topic();
+    Finding tiered =
+        Finding.of(TopicCause.TIERED, view.sizes())
+            .because(
+                "A segment is uploaded when it is closed, replicated, and before the first open"
+                    + " transaction. Only then can it leave the disk.")
+            .details(
+                Stream.of(offsets(largest), localRetention(topic, configs))
+                    .flatMap(Optional::stream)
+                    .toList());
+    List<Finding> findings = new ArrayList<>(failure(view, nowMs).stream().toList());
+    if (configs.value(topic, "remote.log.copy.disable").map(Boolean::parseBoolean).orElse(false)) {
+      findings.add(
+          Finding.of(TopicCause.TIERING_COPY_DISABLED, "New segments are not uploaded.")
+              .because("remote.log.copy.disable is true."));
+    }
+    findings.add(tiered);
+    return findings;
+  }
+
+  private static Optional<String> offsets(TieredPartition it) {
+    return it.remoteSegments() == 0
+        ? Optional.empty()
+        : Optional.of(
+            "%s-%s has the offsets %s to %s in the store, and those from %s on the leader's disk."
+                .formatted(
+                    it.topic(),
+                    it.partition(),
+                    it.logStartOffset(),
+                    it.tieredEndOffset() - 1,
+                    it.localStartOffset()));
+  }
+
+  private static Optional<String> localRetention(String topic, TopicConfigs configs) {
+    if (configs.byTopic().isEmpty()) {
+      return Optional.empty();
+    }
+    List<String> limits = new ArrayList<>();
+    limit(topic, configs, "local.retention.ms")
+        .ifPresent(ms -> limits.add("local.retention.ms (%s)".formatted(Times.format(ms))));
+    limit(topic, configs, "local.retention.bytes")
+        .ifPresent(it -> limits.add("local.retention.bytes (%s)".formatted(Amounts.bytes(it))));
+    return Optional.of(
+        limits.isEmpty()
+            ? "Without local.retention.ms or local.retention.bytes, uploads free no disk space."
+            : "Uploaded segments leave the disk beyond %s.".formatted(String.join(" or ", limits)));
+  }
+
+  private static Optional<Long> limit(String topic, TopicConfigs configs, String setting) {
+    return configs.value(topic, setting).map(Long::parseLong).filter(it -> it >= 0);
+  }
+}

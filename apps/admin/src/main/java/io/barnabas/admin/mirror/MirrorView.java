@@ -1,0 +1,166 @@
+package io.barnabas.admin.mirror;
+
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.reports.json.Json;
+import io.barnabas.reports.mirror.MirrorsReport;
+import io.barnabas.reports.mirror.MirrorsReport.Kind;
+import io.barnabas.reports.mirror.MirrorsReport.Led;
+import io.barnabas.reports.mirror.MirrorsReport.MirrorState;
+import io.barnabas.reports.mirror.MirrorsReport.Note;
+import io.barnabas.reports.mirror.MirrorsReport.Phase;
+import io.barnabas.reports.mirror.MirrorsReport.TopicState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A mirror, with the lag that its leaders saw at their last fetches.
+ *
+ * @param selection the regular expression for its topics
+ * @param bytesPerSecond the rate limit of each node; 0 for none
+ * @param isCaughtUp whether it has topics, and all their partitions are copied without lag
+ * @param topics those that are not promoted
+ * @param notes about the source and about promotions
+ */
+public record MirrorView(
+    String name,
+    String source,
+    String selection,
+    long bytesPerSecond,
+    boolean isPaused,
+    boolean isCaughtUp,
+    @Json.Inline Lag lag,
+    List<Topic> topics,
+    List<Promoted> promoted,
+    List<Stopped> stopped,
+    List<Note> notes,
+    List<Note> leftOut) {
+  private static final Set<Kind> NOT_LEFT_OUT =
+      Set.of(Kind.SOURCE, Kind.PROMOTION, Kind.LATE_WRITE);
+
+  /**
+   * Both are empty unless every partition is measured.
+   *
+   * @param lagRecords the sum over the partitions
+   * @param lagMs the greatest of a partition
+   */
+  public record Lag(Optional<Long> lagRecords, Optional<Long> lagMs) {
+    private static final Lag NONE = of(0, 0);
+    private static final Lag UNKNOWN = new Lag(Optional.empty(), Optional.empty());
+
+    private static Lag of(long records, long millis) {
+      return new Lag(Optional.of(records), Optional.of(millis));
+    }
+
+    private Lag plus(Lag other) {
+      return new Lag(
+          lagRecords.flatMap(mine -> other.lagRecords.map(its -> mine + its)),
+          lagMs.flatMap(mine -> other.lagMs.map(its -> Math.max(mine, its))));
+    }
+
+    /** Such as {@code 1,200 records, 3 s}. */
+    public String inWords() {
+      return lagRecords
+          .map(it -> Amounts.count(it, "record") + ", " + Amounts.duration(lagMs.orElseThrow()))
+          .orElse("unknown");
+    }
+  }
+
+  /**
+   * A read-only topic.
+   *
+   * @param failing the partitions whose last fetch failed
+   */
+  public record Topic(
+      String name,
+      Phase phase,
+      MirrorsReport.Promotion promotion,
+      int partitions,
+      int stopped,
+      int failing,
+      @Json.Inline Lag lag) {
+    private static Topic of(TopicState topic, List<Led> leaders) {
+      boolean isMeasured =
+          topic.stoppedPartitions() == 0
+              && leaders.stream().mapToInt(Led::measured).sum() == topic.partitions();
+      Lag sum =
+          leaders.stream()
+              .map(it -> Lag.of(it.lagRecords(), it.lagMs()))
+              .reduce(Lag.NONE, Lag::plus);
+      return new Topic(
+          topic.name(),
+          topic.phase(),
+          topic.promotion(),
+          topic.partitions(),
+          topic.stoppedPartitions(),
+          leaders.stream().mapToInt(Led::failing).sum(),
+          isMeasured ? sum : Lag.UNKNOWN);
+    }
+
+    public boolean isPromoting() {
+      return promotion != MirrorsReport.Promotion.NONE;
+    }
+  }
+
+  /**
+   * A topic that has become writable.
+   *
+   * @param endOffsets of each partition at that time
+   */
+  public record Promoted(String name, List<Long> endOffsets) {}
+
+  /** A partition that is no longer copied. The sentence has the way out. */
+  public record Stopped(String topic, int partition, String cause, String sentence) {}
+
+  /**
+   * Puts the nodes' reports together.
+   *
+   * @param all the mirror's topics in the newest report
+   * @param leaders what each node has reported, by topic
+   */
+  static MirrorView of(MirrorState mirror, List<TopicState> all, Map<String, List<Led>> leaders) {
+    List<Topic> topics = new ArrayList<>();
+    List<Promoted> promoted = new ArrayList<>();
+    List<Stopped> stopped = new ArrayList<>();
+    for (TopicState topic : all) {
+      if (topic.phase() == Phase.PROMOTED) {
+        promoted.add(new Promoted(topic.name(), topic.endOffsets()));
+      } else {
+        // A paused mirror does not see the source grow.
+        topics.add(
+            Topic.of(
+                topic,
+                mirror.isPaused() ? List.of() : leaders.getOrDefault(topic.name(), List.of())));
+      }
+      for (MirrorsReport.Stopped each : topic.stopped()) {
+        stopped.add(new Stopped(topic.name(), each.partition(), each.reason(), each.sentence()));
+      }
+    }
+    Lag lag = topics.stream().map(Topic::lag).reduce(Lag::plus).orElse(Lag.UNKNOWN);
+    return new MirrorView(
+        mirror.name(),
+        mirror.source(),
+        mirror.topics(),
+        mirror.bytesPerSecond(),
+        mirror.isPaused(),
+        lag.lagRecords().equals(Optional.of(0L))
+            && topics.stream().allMatch(it -> it.failing() == 0),
+        lag,
+        topics,
+        promoted,
+        stopped,
+        mirror.notes().stream().filter(it -> NOT_LEFT_OUT.contains(it.kind())).toList(),
+        mirror.notes().stream().filter(it -> !NOT_LEFT_OUT.contains(it.kind())).toList());
+  }
+
+  public List<Note> notesOf(Kind kind) {
+    return notes.stream().filter(it -> it.kind() == kind).toList();
+  }
+
+  /** A note as one line. */
+  public static String line(Note note) {
+    return note.subject().isEmpty() ? note.sentence() : note.subject() + ": " + note.sentence();
+  }
+}

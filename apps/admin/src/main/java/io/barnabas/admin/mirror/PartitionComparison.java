@@ -1,0 +1,220 @@
+package io.barnabas.admin.mirror;
+
+import io.barnabas.admin.records.OffsetReader;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a partition from both clusters in step. Retention and compaction run at different times on
+ * the two sides. So a record may be missing on one side if that log now starts after it, or if that
+ * log is compacted and the record is a tombstone or has a successor with its key.
+ */
+final class PartitionComparison {
+  /** About 20 MiB for each side. */
+  private static final int MAX_FOLLOWED_KEYS = 200_000;
+
+  /** The partition in one cluster, with its offsets when the comparison began. */
+  record Log(
+      OffsetReader reader, boolean mayCompact, long start, long lastStable, long highWatermark) {}
+
+  /**
+   * One side.
+   *
+   * @param unmatched the offsets of the records that only this side has and that still lack a
+   *     successor, by the hash of their keys
+   */
+  private record Side(String name, Log log, Map<Long, Long> unmatched) {}
+
+  private final TopicPartition id;
+  private final Side source;
+  private final Side mirror;
+  private final MessageDigest all = sha256();
+  private final MessageDigest single = sha256();
+  private long next;
+  private long records;
+  private long compacted;
+  private long unchecked;
+
+  PartitionComparison(TopicPartition id, Log original, Log copy) {
+    this.id = id;
+    source = new Side("source", original, new HashMap<>());
+    mirror = new Side("mirror", copy, new HashMap<>());
+  }
+
+  /**
+   * Compares up to the first difference.
+   *
+   * @param promotedAt the end offset when the topic became writable
+   */
+  Verification.Partition run(OptionalLong promotedAt) {
+    long from = Math.max(source.log().start(), mirror.log().start());
+    long stable = Math.min(source.log().lastStable(), mirror.log().lastStable());
+    long to = Math.min(stable, promotedAt.orElse(stable));
+    Optional<String> found = Optional.empty();
+    next = from;
+    while (next < to && found.isEmpty()) {
+      found = step(to);
+    }
+    Optional<String> difference = found.or(this::withoutSuccessor).or(() -> ofBounds(promotedAt));
+    return new Verification.Partition(
+        id,
+        from,
+        next,
+        records,
+        compacted,
+        unchecked + Math.max(0, source.log().highWatermark() - next),
+        HexFormat.of().formatHex(all.digest()),
+        difference);
+  }
+
+  private Optional<String> step(long to) {
+    var original = source.log().reader().first(id, next, to);
+    var copy = mirror.log().reader().first(id, next, to);
+    long originalOffset = original.map(ConsumerRecord::offset).orElse(to);
+    long copyOffset = copy.map(ConsumerRecord::offset).orElse(to);
+    next = Math.min(originalOffset, copyOffset);
+    if (originalOffset < copyOffset) {
+      return oneSided(original.orElseThrow(), source, mirror);
+    } else if (copyOffset < originalOffset) {
+      return oneSided(copy.orElseThrow(), mirror, source);
+    } else if (original.isEmpty()) {
+      return Optional.empty();
+    }
+    byte[] digest = digestOf(original.get());
+    if (!Arrays.equals(digest, digestOf(copy.orElseThrow()))) {
+      return Optional.of("The records at offset %s differ.".formatted(next));
+    }
+    all.update(digest);
+    supersede(original.get());
+    records++;
+    next++;
+    return Optional.empty();
+  }
+
+  private Optional<String> oneSided(
+      ConsumerRecord<byte[], byte[]> record, Side having, Side lacking) {
+    if (!lacking.log().mayCompact() || record.key() == null) {
+      long start = lacking.log().reader().logStartOffset(id);
+      if (start <= next) {
+        return Optional.of(only(having, next));
+      }
+      next = start;
+      return Optional.empty();
+    }
+    long key = keyOf(record);
+    compacted += having.unmatched().remove(key) == null ? 0 : 1;
+    if (record.value() == null) {
+      compacted++;
+    } else if (having.unmatched().size() < MAX_FOLLOWED_KEYS) {
+      having.unmatched().put(key, next);
+    } else {
+      unchecked++;
+    }
+    next++;
+    return Optional.empty();
+  }
+
+  private boolean hasUnmatched() {
+    return !source.unmatched().isEmpty() || !mirror.unmatched().isEmpty();
+  }
+
+  private void supersede(ConsumerRecord<byte[], byte[]> record) {
+    if (hasUnmatched() && record.key() != null) {
+      long key = keyOf(record);
+      compacted += source.unmatched().remove(key) == null ? 0 : 1;
+      compacted += mirror.unmatched().remove(key) == null ? 0 : 1;
+    }
+  }
+
+  /** A successor may lie beyond the compared range, on either side. */
+  private Optional<String> withoutSuccessor() {
+    if (!hasUnmatched()) {
+      return Optional.empty();
+    }
+    for (OffsetReader reader : List.of(source.log().reader(), mirror.log().reader())) {
+      long end = reader.endOffset(id);
+      for (long offset = next; offset < end && hasUnmatched(); ) {
+        var record = reader.first(id, offset, end);
+        record.ifPresent(this::supersede);
+        offset = record.map(it -> it.offset() + 1).orElse(end);
+      }
+    }
+    long start =
+        Math.max(
+            source.log().reader().logStartOffset(id), mirror.log().reader().logStartOffset(id));
+    return firstUnmatched(source, start).or(() -> firstUnmatched(mirror, start));
+  }
+
+  private static Optional<String> firstUnmatched(Side side, long start) {
+    return side.unmatched().values().stream()
+        .filter(offset -> offset >= start)
+        .min(Long::compare)
+        .map(offset -> only(side, offset));
+  }
+
+  private static String only(Side side, long offset) {
+    return "Only the %s has a committed record at offset %s.".formatted(side.name(), offset);
+  }
+
+  private Optional<String> ofBounds(OptionalLong promotedAt) {
+    long sourceEnd = source.log().highWatermark();
+    long end = promotedAt.orElse(mirror.log().highWatermark());
+    if (promotedAt.isPresent() ? end < sourceEnd : end > sourceEnd) {
+      return Optional.of(
+          "The source ends at offset %s, and its copy at %s.".formatted(sourceEnd, end));
+    } else if (promotedAt.isEmpty() && mirror.log().start() > source.log().start()) {
+      return Optional.of(
+          "The source starts at offset %s, and its copy at %s."
+              .formatted(source.log().start(), mirror.log().start()));
+    }
+    return Optional.empty();
+  }
+
+  private long keyOf(ConsumerRecord<byte[], byte[]> record) {
+    return ByteBuffer.wrap(single.digest(record.key())).getLong();
+  }
+
+  private byte[] digestOf(ConsumerRecord<byte[], byte[]> record) {
+    add(record.offset());
+    add(record.timestamp());
+    add(record.key());
+    add(record.value());
+    for (Header header : record.headers()) {
+      add(header.key().getBytes(StandardCharsets.UTF_8));
+      add(header.value());
+    }
+    return single.digest();
+  }
+
+  private void add(long number) {
+    single.update(ByteBuffer.allocate(Long.BYTES).putLong(0, number));
+  }
+
+  private void add(byte @Nullable [] bytes) {
+    add(bytes == null ? -1 : bytes.length);
+    if (bytes != null) {
+      single.update(bytes);
+    }
+  }
+
+  private static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has SHA-256", e);
+    }
+  }
+}

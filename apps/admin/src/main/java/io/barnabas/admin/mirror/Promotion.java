@@ -1,0 +1,205 @@
+package io.barnabas.admin.mirror;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.Blocking;
+import io.barnabas.admin.client.ControllerRequests;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.metadata.mirroring.MirrorRequest;
+import io.barnabas.reports.json.Json;
+import io.barnabas.reports.mirror.MirrorPartition;
+import io.barnabas.reports.mirror.MirrorPartitionsQuery;
+import io.barnabas.reports.mirror.MirrorsReport;
+import io.barnabas.reports.mirror.MirrorsReport.Kind;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The promotion of some topics of a mirror. The active controller carries it out.
+ *
+ * @param topics those that were read-only when it was planned
+ * @param lagRecords as far as it is known
+ * @param behind the partitions that lag, have an open transaction, or do not know the source's end
+ */
+public record Promotion(
+    String mirror,
+    boolean isForced,
+    boolean isExecuted,
+    List<String> topics,
+    long lagRecords,
+    List<Behind> behind) {
+  private static final int PAGE_PARTITIONS = 2_000;
+  private static final int TOPICS_PER_REQUEST = 4_000;
+  private static final long PAUSE_MS = 250;
+
+  /**
+   * A partition that may lack records.
+   *
+   * @param endOffset the high watermark here; empty if no leader has reported
+   * @param lagRecords as of the last response from the source
+   */
+  public record Behind(
+      @Json.Inline TopicPartition id,
+      Optional<Long> endOffset,
+      Optional<Long> lagRecords,
+      boolean isTransactionOpen) {}
+
+  /**
+   * Changes nothing.
+   *
+   * @throws AdminException if the expression selects none of the mirror's topics
+   */
+  public static Promotion plan(Reports reports, MirrorView view, String regex, boolean isForced) {
+    Predicate<String> isWanted = Mirrors.selection(regex);
+    List<MirrorView.Topic> topics =
+        view.topics().stream().filter(it -> isWanted.test(it.name())).toList();
+    if (topics.isEmpty() && view.promoted().stream().noneMatch(it -> isWanted.test(it.name()))) {
+      throw new AdminException(
+          "The mirror %s has no topic that matches '%s'.".formatted(view.name(), regex));
+    }
+    Map<TopicPartition, MirrorPartition> reported = partitions(reports, view.name());
+    List<Behind> behind = new ArrayList<>();
+    for (MirrorView.Topic topic : topics) {
+      for (int i = 0; i < topic.partitions(); i++) {
+        TopicPartition id = new TopicPartition(topic.name(), i);
+        Optional<MirrorPartition> led = Optional.ofNullable(reported.get(id));
+        if (view.isPaused() || topic.stopped() > 0 || !led.map(Promotion::isReady).orElse(false)) {
+          behind.add(
+              new Behind(
+                  id,
+                  led.map(MirrorPartition::highWatermark),
+                  led.flatMap(MirrorPartition::lagRecords),
+                  led.map(MirrorPartition::hasOpenTransaction).orElse(false)));
+        }
+      }
+    }
+    return new Promotion(
+        view.name(),
+        isForced,
+        false,
+        topics.stream().map(MirrorView.Topic::name).toList(),
+        behind.stream().mapToLong(it -> it.lagRecords().orElse(0L)).sum(),
+        behind);
+  }
+
+  private static boolean isReady(MirrorPartition partition) {
+    return partition.lagRecords().equals(Optional.of(0L))
+        && !partition.hasOpenTransaction()
+        && partition.copy().flatMap(MirrorPartition.Copy::error).isEmpty();
+  }
+
+  private static Map<TopicPartition, MirrorPartition> partitions(Reports reports, String mirror) {
+    Map<TopicPartition, MirrorPartition> all = new HashMap<>();
+    for (Node broker : reports.brokers()) {
+      List<MirrorPartition> page;
+      int from = 0;
+      do {
+        var query =
+            new MirrorPartitionsQuery(
+                Optional.of(mirror), Optional.empty(), false, from, PAGE_PARTITIONS);
+        page =
+            reports
+                .ask(broker.id(), query)
+                .first()
+                .map(MirrorPartitionsQuery.Page::partitions)
+                .orElse(List.of());
+        for (MirrorPartition each : page) {
+          all.merge(
+              new TopicPartition(each.topic(), each.partition()),
+              each,
+              (one, other) -> one.leaderEpoch() > other.leaderEpoch() ? one : other);
+        }
+        from += page.size();
+      } while (!page.isEmpty());
+    }
+    return all;
+  }
+
+  /**
+   * Returns when the topics are writable. Safe to repeat.
+   *
+   * @param progress takes each new sentence on what the promotion waits for
+   * @throws AdminException if the time runs out, which does not end the promotion
+   */
+  public Promotion execute(Reports reports, Duration limit, Consumer<String> progress) {
+    long beganNanos = System.nanoTime();
+    for (int from = 0; from < topics.size(); from += TOPICS_PER_REQUEST) {
+      begin(reports, topics.subList(from, Math.min(topics.size(), from + TOPICS_PER_REQUEST)));
+    }
+    String said = "";
+    for (Optional<String> wait = waitsFor(reports); wait.isPresent(); wait = waitsFor(reports)) {
+      if (Duration.ofNanos(System.nanoTime() - beganNanos).compareTo(limit) > 0) {
+        throw new AdminException(
+            "%s The promotion goes on: repeat this command to wait longer%s."
+                .formatted(wait.get(), isForced ? "" : ", or call it off with --cancel"));
+      }
+      if (!wait.get().equals(said)) {
+        said = wait.get();
+        progress.accept(said);
+      }
+      Blocking.sleep(PAUSE_MS);
+    }
+    // A leader with older metadata would still refuse producers.
+    long newest = versions(reports).stream().max(Long::compare).orElse(0L);
+    List<Long> _ =
+        ControllerRequests.awaitEffect(
+            () -> versions(reports), all -> all.stream().allMatch(it -> it >= newest));
+    return new Promotion(
+        mirror, isForced, true, topics, isForced ? lagRecords : 0, isForced ? behind : List.of());
+  }
+
+  private void begin(Reports reports, List<String> some) {
+    Set<String> names = Set.copyOf(some);
+    MirrorView _ =
+        new MirrorControl(reports)
+            .change(
+                new MirrorRequest.Promote(mirror, some, isForced),
+                view ->
+                    view.topics().stream()
+                        .allMatch(it -> it.isPromoting() || !names.contains(it.name())));
+  }
+
+  /** Empty when all topics are promoted. */
+  private Optional<String> waitsFor(Reports reports) {
+    MirrorView view = Mirrors.named(reports, mirror);
+    Set<String> left = new TreeSet<>(topics);
+    view.promoted().forEach(it -> left.remove(it.name()));
+    if (left.isEmpty()) {
+      return Optional.empty();
+    }
+    if (view.topics().stream().noneMatch(it -> it.isPromoting() && left.contains(it.name()))) {
+      throw new AdminException(
+          "The promotion of %s was called off.".formatted(Amounts.some(List.copyOf(left))));
+    }
+    String why =
+        view.notes().stream()
+            .filter(
+                it ->
+                    it.kind() == Kind.SOURCE
+                        ? !isForced
+                        : it.subject().isEmpty() || left.contains(it.subject()))
+            .findFirst()
+            .map(it -> " " + MirrorView.line(it))
+            .orElse("");
+    return Optional.of(
+        "%s not writable yet.%s".formatted(Amounts.countIs(left.size(), "topic"), why));
+  }
+
+  private List<Long> versions(Reports reports) {
+    List<Integer> unfenced =
+        reports.brokers().stream().filter(it -> !it.isFenced()).map(Node::id).toList();
+    return reports.ask(unfenced, Mirrors.query(mirror)).byNode().values().stream()
+        .map(MirrorsReport::metadataVersion)
+        .toList();
+  }
+}

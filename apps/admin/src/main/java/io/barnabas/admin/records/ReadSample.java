@@ -1,0 +1,56 @@
+package io.barnabas.admin.records;
+
+import io.barnabas.admin.client.NodeClient;
+import io.barnabas.admin.topics.Topics;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+
+/**
+ * What a few fetches from a partition have brought.
+ *
+ * @param bytes of the batches as they are stored
+ * @param bytesPerSecond of the fastest fetch, because the first ones also connect and load classes
+ */
+public record ReadSample(long offsets, long bytes, double bytesPerSecond) {
+  public static final ReadSample NONE = new ReadSample(0, 0, 0);
+
+  private static final int FETCHES = 4;
+
+  /** Fetches at even distances in a range of offsets, which must not be empty. */
+  public static ReadSample take(
+      Admin admin, NodeClient client, TopicPartition id, long from, long to) {
+    TopicFetcher fetcher =
+        new TopicFetcher(
+            admin, client, Topics.describe(admin, id.topic()), IsolationLevel.READ_UNCOMMITTED);
+    ReadSample sum = NONE;
+    for (int i = 0; i < FETCHES; i++) {
+      long beganNanos = System.nanoTime();
+      long offset = from + (to - from) / FETCHES * i;
+      if (!(fetcher.fetch(id, offset, PartitionScan.MAX_FETCH_BYTES)
+          instanceof TopicFetcher.Batches fetched)) {
+        break;
+      }
+      double seconds = Math.max(1, System.nanoTime() - beganNanos) / 1e9;
+      MemoryRecords records = MemoryRecords.readableRecords(fetched.bytes());
+      long offsets =
+          records.lastBatch().orElseThrow().nextOffset()
+              - Math.min(offset, records.firstBatch().baseOffset());
+      sum = sum.plus(new ReadSample(offsets, records.validBytes(), records.validBytes() / seconds));
+    }
+    return sum;
+  }
+
+  public ReadSample plus(ReadSample other) {
+    return new ReadSample(
+        offsets + other.offsets,
+        bytes + other.bytes,
+        Math.max(bytesPerSecond, other.bytesPerSecond));
+  }
+
+  /** The likely size of so many offsets. */
+  public long bytesOf(long count) {
+    return Math.round((double) count * bytes / Math.max(1, offsets));
+  }
+}

@@ -1,0 +1,112 @@
+package io.barnabas.cli.mirror;
+
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.mirror.MirrorControl;
+import io.barnabas.admin.mirror.MirrorView;
+import io.barnabas.admin.mirror.Mirrors;
+import io.barnabas.admin.mirror.Promotion;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.admin.units.Times;
+import io.barnabas.cli.client.ClientFactory;
+import io.barnabas.cli.text.Output;
+import io.barnabas.cli.text.Table;
+import io.barnabas.metadata.mirror.Mirror;
+import java.time.Duration;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code barnabas mirror promote}. */
+@Command(
+    name = "promote",
+    description = {
+      "Make a mirror's topics writable. Stop their producers and consumers at the source first.",
+      "Without --execute, only show what it would do."
+    })
+final class PromoteCommand extends MirrorCommand.Named {
+  @Option(names = "--topics", paramLabel = "REGEX", description = MirrorCommand.TOPICS)
+  private String topics = Mirror.ALL_TOPICS;
+
+  @Option(
+      names = "--force",
+      description = "For a lost source: give up what is not copied, and abort open transactions.")
+  private boolean isForced;
+
+  @Option(names = "--execute", description = "Do it, and wait until the topics are writable.")
+  private boolean executes;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "DURATION",
+      description = "How long to wait; default: 5m. The promotion goes on without this command.")
+  private String timeout = "5m";
+
+  @Option(names = "--cancel", description = "Call off all waiting promotions that are not forced.")
+  private boolean cancels;
+
+  @Override
+  void run(String mirror, ClientFactory cluster, Reports reports, Output out) {
+    if (cancels) {
+      cancel(mirror, reports, out);
+      return;
+    }
+    Duration limit =
+        Times.duration(timeout)
+            .orElseThrow(
+                () -> new InvalidArgumentException("The option --timeout is like 90s or 10m."));
+    MirrorView view = Mirrors.named(reports, mirror);
+    Promotion plan = Promotion.plan(reports, view, topics, isForced);
+    if (!out.isJson() && !plan.topics().isEmpty()) {
+      print(plan, out);
+      MirrorText.printLeftOut(view.leftOut(), out);
+    }
+    Promotion result = executes ? plan.execute(reports, limit, out::progress) : plan;
+    if (plan.topics().isEmpty()) {
+      out.show(result, "The topics are already writable.");
+    } else if (executes) {
+      out.show(
+          result,
+          "%s writable. Start the clients on this cluster."
+              .formatted(Amounts.countIs(plan.topics().size(), "topic")));
+    } else {
+      out.show(result, "Nothing is changed yet. Do it with --execute.");
+    }
+  }
+
+  private void cancel(String mirror, Reports reports, Output out) {
+    if (isForced || !topics.equals(Mirror.ALL_TOPICS)) {
+      throw new InvalidArgumentException("The option --cancel takes neither --topics nor --force.");
+    }
+    MirrorView view = new MirrorControl(reports).cancelPromotion(mirror);
+    out.show(
+        view,
+        "No planned promotion is waiting. %s read-only, and %s promoted."
+            .formatted(Amounts.countIs(view.topics().size(), "topic"), view.promoted().size()));
+  }
+
+  private static void print(Promotion plan, Output out) {
+    out.line("To promote: %s.".formatted(Amounts.some(plan.topics())));
+    Table table = new Table("PARTITION", ">COPIED TO", ">KNOWN LAG", "TRANSACTION");
+    for (Promotion.Behind each : plan.behind()) {
+      table.add(
+          each.id(),
+          each.endOffset(),
+          each.lagRecords().map(Amounts::count),
+          each.isTransactionOpen() ? "open" : "-");
+    }
+    if (!plan.behind().isEmpty()) {
+      out.line(table);
+    }
+    if (plan.isForced()) {
+      out.line(
+          "Missing here: %s, and all that the source got after its last response."
+              .formatted(Amounts.count(plan.lagRecords(), "known record")));
+      out.line(
+          "Open transactions are aborted, even if committed elsewhere. Groups may read again.");
+    } else {
+      out.line(
+          "It waits until the source gets no records, the lag is 0 and no transaction is open.");
+      out.line("It does not wait for consumers: their later commits at the source are not copied.");
+    }
+  }
+}

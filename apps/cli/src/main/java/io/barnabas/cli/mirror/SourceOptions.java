@@ -1,0 +1,66 @@
+package io.barnabas.cli.mirror;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.cli.client.ClientFactory;
+import io.barnabas.cli.text.Output;
+import io.barnabas.metadata.mirror.MirrorSource;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that name a mirror's source. */
+final class SourceOptions {
+  @Option(
+      names = "--from",
+      paramLabel = "HOST:PORT",
+      description = "The source's bootstrap servers. Default: those of the mirror, if it exists.")
+  private @Nullable String servers;
+
+  @Option(
+      names = "--from-config",
+      paramLabel = "FILE",
+      description = "The client settings for the source, written as for --client-config.")
+  private @Nullable Path file;
+
+  /** A source that has responded to this command. */
+  record Reached(ClientFactory clients, MirrorSource forNodes) {}
+
+  boolean isGiven() {
+    return servers != null || file != null;
+  }
+
+  /**
+   * Connects and authenticates once, so that a mistake is known to be about the source.
+   *
+   * @param otherwise the servers of an existing mirror
+   */
+  Reached reach(Optional<String> otherwise, Output out) {
+    String address =
+        Optional.ofNullable(servers)
+            .or(() -> otherwise)
+            .orElseThrow(() -> new InvalidArgumentException("Name the source with --from."));
+    ClientFactory clients = ClientFactory.of(address, Optional.ofNullable(file));
+    Map<String, String> settings = new SourceCredentials(clients.settings(out)).forNodes(out::warn);
+    try (Reports reports = clients.reports()) {
+      var _ = reports.brokers();
+      return new Reached(clients, new MirrorSource(clients.servers(), settings));
+    } catch (AdminException | KafkaException e) {
+      throw new AdminException(
+          "The source cannot be used. " + withTheseOptions(ErrorMessages.of(e)), e);
+    }
+  }
+
+  /** The clients' advice names the options for the target. */
+  private static String withTheseOptions(String sentence) {
+    return sentence
+        .replace("Start one with 'barnabas start', or say", "Say")
+        .replace("--bootstrap", "--from")
+        .replace("--client-config", "--from-config");
+  }
+}

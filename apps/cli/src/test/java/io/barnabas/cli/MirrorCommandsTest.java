@@ -1,0 +1,202 @@
+package io.barnabas.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.barnabas.world.simulated.fixtures.Certificates;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code barnabas mirror} between two nodes. */
+@Tag("slow")
+class MirrorCommandsTest {
+  private static final String PASSWORD = "nobody-may-see-this";
+  private static final String JAAS =
+      "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"%s\""
+          + " password=\"%s\";";
+
+  @TempDir private Path directory = Path.of("target");
+
+  private ServedNode start(String name, Map<String, String> settings) throws Exception {
+    return ServedNode.start(directory.resolve(name), settings);
+  }
+
+  private String produce(String topic) throws IOException {
+    return "produce %s %s"
+        .formatted(topic, Files.writeString(directory.resolve("lines"), "a\nb\nc\n"));
+  }
+
+  private static void awaitCopy(Terminal here) {
+    here.await("mirror status old --json", it -> it.contains("\"caughtUp\":true"));
+  }
+
+  @Test
+  void topicsAndGroupsMoveWithTheirOffsets() throws Exception {
+    try (ServedNode source = start("source", Map.of());
+        ServedNode target = start("target", Map.of())) {
+      Terminal there = source.terminal();
+      Terminal here = target.terminal();
+      String from = " --from " + source.address();
+      there.output("topics create orders taken");
+      there.output("topics config set orders min.insync.replicas=1");
+      there.output(produce("orders"));
+      there.output("consume orders --group billing --max 2");
+      here.output("topics create taken");
+
+      Terminal.Result check = here.run("mirror check" + from);
+      assertThat(check.exitCode()).as("%s", check).isEqualTo(3);
+      assertThat(check.output())
+          .contains("2 topics", "3 offsets", "takes about", "Left out: min.insync", "here: taken.");
+      assertThat(here.output("mirror check --json --topics ord.* --throttle 10" + from))
+          .contains("\"problems\":[]", "\"bytesPerSecond\":10,");
+      assertThat(here.errors(2, "mirror check --topics (" + from)).contains("regular expression");
+      assertThat(here.errors(2, "mirror create old")).contains("--from");
+      assertThat(there.errors(1, "mirror create old" + from)).contains("id of this cluster");
+      assertThat(here.errors(1, "mirror pause old")).contains("There is no mirror old.");
+
+      here.output("mirror create old --topics ord.*" + from);
+      awaitCopy(here);
+      assertThat(here.output("mirror list")).contains("copying", "0 records");
+      assertThat(here.output("explain topic orders")).contains("orders is read-only", "Lag: 0");
+      assertThat(target.get("/metrics"))
+          .contains("barnabas_mirror_lag_records{mirror=\"old\",topic=\"orders\"} 0");
+      assertThat(here.errors(1, produce("orders"))).contains("mirror");
+      assertThat(here.errors(1, "mirror delete old")).contains("read-only topics");
+      assertThat(here.output("mirror promote old")).contains("Nothing is changed yet");
+      assertThat(here.errors(1, "mirror promote old --topics x")).contains("no topic that matches");
+
+      here.output("mirror pause old");
+      there.output(produce("orders"));
+      assertThat(here.output("mirror status old")).contains("paused. Lag: unknown");
+      assertThat(here.output("mirror update old --throttle 1MiB --json")).contains("1048576");
+      here.output("mirror resume old");
+      assertThat(here.output("mirror promote old --execute")).contains("1 topic is writable");
+      assertThat(here.output("mirror promote old --execute")).contains("already writable");
+      assertThat(here.output("consume orders --group billing --max 1")).isEqualTo("c\n");
+      here.output(produce("orders"));
+      assertThat(here.output("mirror verify old")).contains("No difference: 6 records are equal.");
+
+      there.output(produce("orders"));
+      Terminal.Result late = here.run("mirror verify old");
+      assertThat(late.exitCode()).isEqualTo(3);
+      assertThat(late.output()).contains("The source ends at offset 9, and its copy at 6.");
+      here.output("mirror delete old");
+      assertThat(here.output("mirror list --json")).isEqualTo("[]\n");
+      assertThat(here.output("consume orders").lines()).hasSize(9);
+    }
+  }
+
+  @Test
+  void aLostSourceNeedsForce() throws Exception {
+    try (ServedNode target = start("target", Map.of())) {
+      Terminal here = target.terminal();
+      try (ServedNode source = start("source", Map.of())) {
+        source.terminal().output(produce("orders"));
+        here.output("mirror create old --from " + source.address());
+        awaitCopy(here);
+      }
+      assertThat(here.errors(1, "mirror promote old --execute --timeout 0.1s"))
+          .contains("not writable yet", "--cancel");
+      assertThat(here.output("mirror promote old --cancel")).contains("1 topic is read-only");
+      here.await("explain cluster --json", it -> it.contains("MIRROR_SOURCE_FAILS"));
+      assertThat(here.run("mirror status old").exitCode()).isEqualTo(3);
+      assertThat(target.get("/metrics")).contains("mirror_source_failing{mirror=\"old\"} 1");
+      assertThat(here.errors(1, "mirror verify old"))
+          .contains("The source cannot be used", "Say where it is with --from.");
+      here.await("mirror promote old --force --json", it -> it.contains("\"endOffset\":3"));
+      assertThat(here.output("mirror promote old --force --execute"))
+          .contains("Missing here", "1 topic is writable");
+      here.output(produce("orders"));
+    }
+  }
+
+  private ServedNode startGuarded() throws Exception {
+    Map<String, String> settings = tls();
+    settings.put("listeners", "SASL_SSL://127.0.0.1:0");
+    settings.put("listener.name.sasl_ssl.ssl.client.auth", "required");
+    settings.put("sasl.enabled.mechanisms", "SCRAM-SHA-256");
+    settings.put("initial.scram.users", "root=root;reader=" + PASSWORD);
+    settings.put(
+        "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
+    settings.put("super.users", "User:root");
+    return start("source", settings);
+  }
+
+  private Map<String, String> tls() throws Exception {
+    Certificates certificates = new Certificates(directory);
+    Map<String, String> settings = new HashMap<>(certificates.showing("all"));
+    settings.putAll(certificates.trustingIn("all"));
+    return settings;
+  }
+
+  private Path clientFile(Map<String, String> tls, String jaas) throws IOException {
+    List<String> lines =
+        new ArrayList<>(
+            List.of(
+                "security.protocol=SASL_SSL",
+                "sasl.mechanism=SCRAM-SHA-256",
+                "sasl.jaas.config=" + jaas));
+    tls.forEach((name, value) -> lines.add(name + "=" + value));
+    return Files.write(Files.createTempFile(directory, "client", ".properties"), lines);
+  }
+
+  @Test
+  void readingIsEnoughAtAGuardedSourceAndThePasswordIsNeverShown() throws Exception {
+    try (ServedNode source = startGuarded();
+        ServedNode target = start("target", Map.of("barnabas.audit.topic", "audit"))) {
+      Path root = clientFile(tls(), JAAS.formatted("root", "root"));
+      Terminal there = new Terminal("-b %s --client-config %s".formatted(source.address(), root));
+      there.output(produce("orders"));
+      there.output("acls create --user reader --topic orders read");
+      Terminal here = target.terminal();
+      String from = " --from %s --from-config ".formatted(source.address());
+      for (String wrong : List.of(PASSWORD + "!", "a\" " + PASSWORD + " \"b")) {
+        Path file = clientFile(tls(), JAAS.formatted("reader", wrong));
+        assertThat(here.errors(1, "mirror create old" + from + file))
+            .containsAnyOf("SASL_AUTHENTICATION_FAILED", "must be like")
+            .doesNotContain(PASSWORD);
+      }
+      String jaas = JAAS.formatted("reader", PASSWORD);
+      String withStores = from + clientFile(tls(), jaas);
+      String withPem =
+          from + clientFile(new Certificates(directory).inPemFiles("all", "all"), jaas);
+      assertThat(here.output("mirror check" + withStores))
+          .contains("need DescribeConfigs", "ACLs cannot be listed");
+      List<String> shown = new ArrayList<>();
+      shown.add(here.output("mirror create old --json" + withStores));
+      awaitCopy(here);
+      shown.add(here.output("mirror update old --json" + withPem));
+      there.output(produce("orders"));
+      here.await("consume orders", it -> it.lines().count() == 6);
+      assertThat(here.output("mirror verify old" + withPem)).contains("6 records are equal");
+
+      here.await("consume audit", it -> it.contains(source.address()));
+      for (String command :
+          List.of(
+              "mirror list",
+              "mirror status old",
+              "mirror promote old",
+              "explain cluster",
+              "explain topic orders",
+              "events",
+              "cluster config get",
+              "topics config get orders",
+              "consume audit")) {
+        shown.add(here.output(command + " --json"));
+      }
+      Path log = Path.of(System.getProperty("org.slf4j.simpleLogger.logFile"));
+      shown.add(Files.readString(log, StandardCharsets.ISO_8859_1));
+      shown.add(target.get("/metrics"));
+      shown.add(target.get("/api/v1/cluster/mirrors"));
+      assertThat(String.join("\n", shown)).doesNotContain(PASSWORD, "PRIVATE KEY");
+    }
+  }
+}

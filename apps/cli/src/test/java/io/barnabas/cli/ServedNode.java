@@ -1,0 +1,70 @@
+package io.barnabas.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.barnabas.console.Console;
+import io.barnabas.console.ConsoleSettings;
+import io.barnabas.server.Node;
+import io.barnabas.server.NodeWatch;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.world.World;
+import io.barnabas.world.real.RealWorld;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+
+/** A standalone node with its console, in this JVM. */
+record ServedNode(Node node, Console console) implements AutoCloseable {
+  static ServedNode start(Path data, Map<String, String> more) throws Exception {
+    Map<String, String> given =
+        new HashMap<>(
+            Map.of(
+                "listeners",
+                "PLAINTEXT://127.0.0.1:0",
+                "http.listener",
+                "http://127.0.0.1:0",
+                "log.dirs",
+                data.toString(),
+                "offsets.topic.num.partitions",
+                "1",
+                "group.initial.rebalance.delay.ms",
+                "0"));
+    given.putAll(more);
+    World world = RealWorld.create();
+    NodeSettings settings = ConsoleSettings.CATALOG.parse(given);
+    NodeWatch watch = new NodeWatch();
+    Console console = Console.start(world, settings, watch);
+    Node node = Node.start(world, settings, watch);
+    assertThat(node.awaitReady()).isTrue();
+    return new ServedNode(node, console);
+  }
+
+  String address() {
+    return "127.0.0.1:" + node.addresses().getFirst().getPort();
+  }
+
+  Terminal terminal() {
+    return new Terminal("-b " + address());
+  }
+
+  String get(String path) throws IOException {
+    int port = console.address().orElseThrow().getPort();
+    URLConnection connection =
+        URI.create("http://127.0.0.1:" + port + path).toURL().openConnection();
+    connection.setRequestProperty("X-Barnabas-Request", "1");
+    try (InputStream in = connection.getInputStream()) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  @Override
+  public void close() {
+    console.close();
+    node.close();
+  }
+}

@@ -1,0 +1,77 @@
+package io.barnabas.console.metrics;
+
+import io.barnabas.reports.mirror.MirrorsReport;
+import io.barnabas.reports.mirror.MirrorsReport.Kind;
+import io.barnabas.reports.mirror.MirrorsReport.Led;
+import io.barnabas.reports.mirror.MirrorsReport.MirrorState;
+import io.barnabas.reports.mirror.MirrorsReport.TopicState;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.ToDoubleFunction;
+
+/** The metrics of mirrors. Leaders report the lag, and the active controller the state. */
+final class MirrorMetrics {
+  private static final String PREFIX = "barnabas_mirror_";
+
+  private record Gauge<T>(String name, String meaning, ToDoubleFunction<T> value) {}
+
+  private static final List<Gauge<Led>> OF_LEADERS =
+      List.of(
+          new Gauge<>(
+              "lag_records", "Offsets that only the source has.", it -> (double) it.lagRecords()),
+          new Gauge<>("lag_seconds", "Greatest lag of a partition.", it -> it.lagMs() / 1e3),
+          new Gauge<>("failing_partitions", "Partitions whose last fetch failed.", Led::failing));
+
+  private MirrorMetrics() {}
+
+  static void write(MirrorsReport report, boolean isActiveController, MetricText text)
+      throws IOException {
+    if (report.mirrors().isEmpty()) {
+      return;
+    }
+    for (Gauge<Led> gauge : OF_LEADERS) {
+      text.begin(PREFIX + gauge.name(), MetricType.GAUGE, gauge.meaning());
+      for (TopicState topic : report.topics()) {
+        if (topic.led().measured() + topic.led().failing() > 0) {
+          text.sample(
+              Labels.of("mirror", topic.mirror()).andTopic(topic.name()),
+              gauge.value().applyAsDouble(topic.led()));
+        }
+      }
+    }
+    if (isActiveController) {
+      for (Gauge<MirrorState> gauge : ofController(report.topics())) {
+        text.begin(PREFIX + gauge.name(), MetricType.GAUGE, gauge.meaning());
+        for (MirrorState mirror : report.mirrors()) {
+          text.sample(Labels.of("mirror", mirror.name()), gauge.value().applyAsDouble(mirror));
+        }
+      }
+    }
+  }
+
+  private static List<Gauge<MirrorState>> ofController(List<TopicState> topics) {
+    return List.of(
+        new Gauge<>("paused", "1 while the mirror is paused.", it -> it.isPaused() ? 1 : 0),
+        new Gauge<>(
+            "source_failing", "1 while the source is unusable.", it -> has(it, Kind.SOURCE)),
+        new Gauge<>(
+            "late_writes",
+            "1 if the source has records that a promoted topic lacks.",
+            it -> has(it, Kind.LATE_WRITE)),
+        new Gauge<>(
+            "stopped_partitions",
+            "Partitions that are no longer copied.",
+            it -> stopped(it, topics)));
+  }
+
+  private static int has(MirrorState mirror, Kind kind) {
+    return mirror.notes().stream().anyMatch(note -> note.kind() == kind) ? 1 : 0;
+  }
+
+  private static int stopped(MirrorState mirror, List<TopicState> topics) {
+    return topics.stream()
+        .filter(topic -> topic.mirror().equals(mirror.name()))
+        .mapToInt(TopicState::stoppedPartitions)
+        .sum();
+  }
+}
