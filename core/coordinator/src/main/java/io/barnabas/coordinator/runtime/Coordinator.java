@@ -5,6 +5,7 @@ import io.barnabas.coordinator.RemoteTasks;
 import io.barnabas.coordinator.StateMachine;
 import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.World;
@@ -18,6 +19,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -279,6 +282,23 @@ public final class Coordinator<S, C> implements AutoCloseable {
           "This node has just become the leader of other partitions");
     }
     return results;
+  }
+
+  /** The replicated states that this node has loaded, by partition. */
+  public SortedMap<Integer, S> loadedStates() {
+    SortedMap<Integer, S> states = new TreeMap<>();
+    all().forEach(each -> each.loadedState().ifPresent(state -> states.put(each.number(), state)));
+    return states;
+  }
+
+  /** The node that coordinates a name in a topic, or {@link PartitionImage#NO_LEADER}. */
+  public static int nodeOf(ClusterImage image, String topic, String name) {
+    return image
+        .topicByName(topic)
+        .map(TopicImage::partitions)
+        .map(all -> all.get(partitionOf(name, all.size())))
+        .map(PartitionImage::leader)
+        .orElse(PartitionImage.NO_LEADER);
   }
 
   private Optional<PartitionCoordinator<S, C>> find(String name) {

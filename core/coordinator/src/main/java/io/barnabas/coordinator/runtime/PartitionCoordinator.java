@@ -452,6 +452,15 @@ final class PartitionCoordinator<S, C> {
     return reader.apply(served().processor().newest());
   }
 
+  int number() {
+    return partition.partition();
+  }
+
+  /** The replicated state; empty while it is not served. */
+  Optional<S> loadedState() {
+    return Optional.ofNullable(serving).map(served -> served.processor().replicated());
+  }
+
   OptionalLong timerAgeMs(Object timer) {
     return served().processor().timerAgeMs(timer);
   }

@@ -1,0 +1,59 @@
+package io.barnabas.server.simulation;
+
+import io.barnabas.world.simulated.mutation.Mutation;
+import io.barnabas.world.simulated.mutation.SafetyRule;
+import java.lang.classfile.CodeBuilder;
+import java.lang.constant.ClassDesc;
+import java.util.List;
+
+/** The {@link SafetyRules} of tiered storage. */
+final class TieringRules {
+  private static final String STATE = "io.barnabas.tiering.state.";
+  private static final String UPLOAD = "io.barnabas.tiering.upload.";
+  private static final String LOST = "lost records|no object is lost";
+
+  private TieringRules() {}
+
+  static List<SafetyRule> all() {
+    return List.of(
+        rule(
+            "An upload that a sweep has fenced is not committed",
+            LOST,
+            Mutation.body(STATE + "SegmentMachine", "checkSession", CodeBuilder::return_)),
+        rule(
+            "The sweep keeps a segment that was committed before its fence",
+            LOST,
+            Mutation.call(
+                UPLOAD + "Sweep",
+                "run",
+                ClassDesc.of("java.util.Optional"),
+                "isEmpty",
+                code -> code.pop().iconst_1())),
+        rule(
+            "The sweep removes failed uploads",
+            "no orphan stays",
+            Mutation.body(UPLOAD + "Sweep", "run", CodeBuilder::return_)),
+        rule(
+            "Retention raises the log start before it deletes objects",
+            LOST,
+            Mutation.call(
+                UPLOAD + "SegmentUploader",
+                "expireOldest",
+                ClassDesc.of(UPLOAD + "SegmentUploader"),
+                "commit",
+                code -> code.pop2().pop())),
+        rule(
+            "Retention by size counts each byte once",
+            "lost records",
+            Mutation.call(
+                UPLOAD + "TieringPolicy",
+                "expired",
+                ClassDesc.of(STATE + "LogSummary"),
+                "sizeBytes",
+                code -> code.pop().loadConstant(1_000L))));
+  }
+
+  private static SafetyRule rule(String text, String signs, Mutation bug) {
+    return new SafetyRule(text, TieringRun.class, _ -> true, signs, bug);
+  }
+}

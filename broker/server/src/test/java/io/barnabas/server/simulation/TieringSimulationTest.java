@@ -1,0 +1,31 @@
+package io.barnabas.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.barnabas.world.simulated.seeds.Seeds;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tiered storage under random faults. {@link TieringRun} has the rules. */
+class TieringSimulationTest {
+  private static final Seeds SEEDS = Seeds.scaled(100);
+
+  @Test
+  @Tag("seeded")
+  void noAcknowledgedRecordIsLostAndNoOrphanStays() {
+    Map<String, Long> totals = new TreeMap<>();
+    SEEDS.forEach(seed -> TieringRun.run(seed).addTo(totals));
+    if (SEEDS.isFullScale()) {
+      assertThat(totals)
+          .containsKeys("restores", "deletions", "store faults")
+          .doesNotContainValue(0L);
+    }
+  }
+
+  @Test
+  void theSameSeedIsTheSameRun() {
+    assertThat(TieringRun.run(SEEDS.first())).isEqualTo(TieringRun.run(SEEDS.first()));
+  }
+}

@@ -1,0 +1,148 @@
+package io.barnabas.tiering;
+
+import io.barnabas.reports.tiering.RestoreReport;
+import io.barnabas.reports.tiering.TieredPartition;
+import io.barnabas.reports.tiering.TieringStats;
+import io.barnabas.reports.tiering.TieringStats.Traffic;
+import io.barnabas.tiering.backup.Ancestry;
+import io.barnabas.tiering.backup.BackupWriter;
+import io.barnabas.tiering.backup.Backups;
+import io.barnabas.tiering.backup.RestoreReports;
+import io.barnabas.tiering.backup.Restores;
+import io.barnabas.tiering.format.SegmentObjects;
+import io.barnabas.tiering.read.StoreReader;
+import io.barnabas.tiering.s3.StoreSettings;
+import io.barnabas.tiering.state.CommittedSegments;
+import io.barnabas.tiering.state.Namespaces;
+import io.barnabas.tiering.state.SegmentClient;
+import io.barnabas.tiering.state.SegmentCoordinator;
+import io.barnabas.tiering.state.SegmentSettings;
+import io.barnabas.tiering.state.TieringNode;
+import io.barnabas.tiering.upload.CountedObjects;
+import io.barnabas.tiering.upload.LedPartitions;
+import io.barnabas.tiering.upload.Sweep;
+import io.barnabas.tiering.upload.Uploaders;
+import io.barnabas.world.ObjectStore;
+import io.barnabas.world.Signal;
+import io.barnabas.world.World;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Assembles, starts and stops tiered storage on a node that has it. Thread-safe. */
+final class TieredStorage implements TieringStats, AutoCloseable {
+  private final TieringNode node;
+  private final ObjectStore store;
+  private final SegmentCoordinator coordinator;
+  private final SegmentClient commands;
+
+  /** Searches have their own connections, where they do not wait for replication. */
+  private final SegmentClient searches;
+
+  private final StoreReader reader;
+  private final CountedObjects objects;
+  private final Backups backups;
+  private final RestoreReports reports;
+  private final Restores restores;
+  private final BackgroundTasks tasks;
+  private final Signal electionSignal;
+  private final LedPartitions led;
+  private final Uploaders uploaders;
+
+  TieredStorage(TieringNode node) {
+    this.node = node;
+    World world = node.world();
+    store = StoreSettings.open(world, node.settings());
+    coordinator = SegmentCoordinator.of(world, node.settings(), node.replicas());
+    commands = new SegmentClient(world, node.settings(), node.client(), coordinator);
+    searches = new SegmentClient(world, node.settings(), node.client(), coordinator);
+    reader =
+        new StoreReader(
+            world,
+            new SegmentObjects(store),
+            new CommittedSegments(searches, node::image),
+            node::settings);
+    objects = new CountedObjects(new SegmentObjects(store));
+    backups = new Backups(store, world.clock());
+    reports = new RestoreReports(node, backups);
+    restores = new Restores(node, backups, commands);
+    tasks = new BackgroundTasks(world);
+    electionSignal = new Signal(world);
+    uploaders = new Uploaders(node, commands, objects);
+    led = new LedPartitions(node, commands, reader, uploaders, electionSignal::wake);
+  }
+
+  void start() {
+    node.controller().onImage(coordinator.runtime()::accept);
+    node.replicas().useRemoteLog(led);
+
+    tasks.start("leaders", electionSignal, led::pauseNanos, led::look);
+    long taskNanos = node.nanosOf(SegmentSettings.TASK_INTERVAL_MS);
+    tasks.start("backup", taskNanos, new BackupWriter(node, backups, coordinator)::writeDue);
+    tasks.start("restore", taskNanos, restores::advance);
+    Sweep sweep = new Sweep(node, coordinator, store, objects);
+    tasks.start(
+        "sweep",
+        node.nanosOf(SegmentSettings.SWEEP_INTERVAL_MS),
+        () -> {
+          Optional<String> own = Namespaces.of(node.image());
+          if (own.isPresent() && sweep.hasWork()) {
+            sweep.run(own.get());
+            for (String adopted :
+                Ancestry.sweepable(
+                    backups, own.get(), node.settings().get(SegmentSettings.BACKUP_INTERVAL_MS))) {
+              sweep.run(adopted);
+            }
+          }
+        });
+  }
+
+  SegmentCoordinator coordinator() {
+    return coordinator;
+  }
+
+  CompletableFuture<RestoreReport> restoreReport() {
+    return reports.next();
+  }
+
+  @Override
+  public List<TieredPartition> partitions() {
+    return led.reports();
+  }
+
+  @Override
+  public Traffic copies() {
+    return objects.copies();
+  }
+
+  @Override
+  public Traffic deletions() {
+    return objects.deletions();
+  }
+
+  @Override
+  public Traffic fetches() {
+    StoreReader.Stats stats = reader.stats();
+    return new Traffic(stats.requests(), stats.bytes(), stats.errors());
+  }
+
+  @Override
+  public long cacheBytes() {
+    return reader.stats().cacheBytes();
+  }
+
+  /** Ends all that the threads may wait for, and only then waits for them. */
+  @Override
+  public void close() {
+    tasks.stop();
+    uploaders.stop();
+    store.close();
+    commands.close();
+    searches.close();
+    restores.close();
+    coordinator.runtime().close();
+    reader.close();
+    tasks.join();
+    uploaders.join();
+  }
+}

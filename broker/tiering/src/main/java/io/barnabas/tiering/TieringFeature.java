@@ -1,0 +1,122 @@
+package io.barnabas.tiering;
+
+import io.barnabas.api.AccessChecks;
+import io.barnabas.api.Feature;
+import io.barnabas.api.InternalTopic;
+import io.barnabas.api.Lifecycle;
+import io.barnabas.api.Reporter;
+import io.barnabas.api.Route;
+import io.barnabas.api.pipeline.InternalClient;
+import io.barnabas.control.Controller;
+import io.barnabas.coordinator.group.state.GroupCommand;
+import io.barnabas.coordinator.group.state.GroupsState;
+import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.net.Call;
+import io.barnabas.replica.manager.Replicas;
+import io.barnabas.reports.Query;
+import io.barnabas.reports.json.Json;
+import io.barnabas.reports.tiering.RestoreQuery;
+import io.barnabas.reports.tiering.RestoreReport;
+import io.barnabas.reports.tiering.TieredPartition;
+import io.barnabas.reports.tiering.TieringQuery;
+import io.barnabas.reports.tiering.TieringReport;
+import io.barnabas.reports.tiering.TieringStats;
+import io.barnabas.settings.LiveSettings;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.tiering.s3.StoreSettings;
+import io.barnabas.tiering.state.SegmentCoordinator;
+import io.barnabas.tiering.state.TieringNode;
+import io.barnabas.world.World;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Keeps old segments in an object store. While that is off, it only says so in its reports. */
+public final class TieringFeature implements Feature {
+  private final NodeSettings settings;
+  private final Optional<TieredStorage> storage;
+
+  /**
+   * Sends nothing to the store before it starts.
+   *
+   * @param internalTopics finds a feature's topic by its name
+   */
+  public TieringFeature(
+      World world,
+      LiveSettings live,
+      Controller controller,
+      Replicas replicas,
+      InternalClient client,
+      Coordinator<GroupsState, GroupCommand> groups,
+      Function<String, Optional<InternalTopic>> internalTopics) {
+    settings = live.atStart();
+    storage =
+        settings.get(StoreSettings.ENABLED)
+            ? Optional.of(
+                new TieredStorage(
+                    new TieringNode(
+                        world, live, controller, replicas, client, groups, internalTopics)))
+            : Optional.empty();
+  }
+
+  /** Empty while tiered storage is off. */
+  public Optional<TieringStats> stats() {
+    return storage.isEmpty() ? Optional.empty() : Optional.of(storage.get());
+  }
+
+  @Override
+  public List<Route<?>> routes() {
+    return List.of();
+  }
+
+  @Override
+  public List<InternalTopic> topics() {
+    return storage.isEmpty() ? List.of() : List.of(SegmentCoordinator.topic(settings));
+  }
+
+  @Override
+  public List<Reporter<?, ?>> reporters() {
+    List<Reporter<?, ?>> all = new ArrayList<>();
+    all.add(Reporter.of(TieringQuery.class, this::report));
+    all.add(Reporter.async(RestoreQuery.class, (_, call) -> restoreReport(call)));
+    storage.ifPresent(each -> all.add(each.coordinator().reporter()));
+    return all;
+  }
+
+  private TieringReport report(TieringQuery query, Call call) {
+    List<TieredPartition> all =
+        storage.stream()
+            .flatMap(each -> each.partitions().stream())
+            .filter(each -> query.topic().map(each.topic()::equals).orElse(true))
+            .filter(each -> AccessChecks.showsTopic(call.access(), each.topic()))
+            .sorted(Comparator.comparing(each -> each.failure().isEmpty()))
+            .toList();
+    List<TieredPartition> fitting = Json.fitting(all, Query.MAX_REPORT_BYTES / 2);
+    return new TieringReport(storage.isPresent(), fitting, fitting.size() < all.size());
+  }
+
+  private CompletableFuture<RestoreReport> restoreReport(Call call) {
+    if (!call.access().allowsOnCluster(AclOperation.ALTER_CONFIGS)) {
+      throw Errors.CLUSTER_AUTHORIZATION_FAILED.exception();
+    }
+    if (storage.isEmpty()) {
+      throw new InvalidRequestException(
+          "Tiered storage is disabled: start all nodes with %s=true."
+              .formatted(StoreSettings.ENABLED));
+    }
+    return storage.get().restoreReport();
+  }
+
+  @Override
+  public void start(Lifecycle lifecycle) {
+    if (storage.isPresent()) {
+      lifecycle.add("Tiered storage", storage.get()).start();
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package io.barnabas.tiering.backup;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.RemoteSegmentsTopic;
+import io.barnabas.tiering.state.Namespaces;
+import io.barnabas.tiering.state.SegmentCoordinator;
+import io.barnabas.tiering.state.SegmentSettings;
+import io.barnabas.tiering.state.TieringNode;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
+
+/**
+ * Copies the states that this node coordinates to the bucket when they have changed. The first
+ * coordinator of remote segments also copies the metadata, changed or not, as a sign of life. For
+ * one thread.
+ */
+public final class BackupWriter {
+  private record Written(Object state, long atNanos) {}
+
+  private final TieringNode node;
+  private final Backups backups;
+  private final SegmentCoordinator segments;
+  private final Map<String, Written> written = new HashMap<>();
+
+  /**
+   * A value that this node is to copy.
+   *
+   * @param source the partition whose leader copies it
+   */
+  private record Value(TopicPartition source, Object state, Supplier<byte[]> bytes) {}
+
+  public BackupWriter(TieringNode node, Backups backups, SegmentCoordinator segments) {
+    this.node = node;
+    this.backups = backups;
+    this.segments = segments;
+  }
+
+  public void writeDue() throws IOException {
+    // Taken before the states, so that no state is written under a later epoch than its own.
+    ClusterImage image = node.image();
+    Optional<String> namespace = Namespaces.of(image);
+    if (namespace.isEmpty() || SegmentSettings.restoreSource(image).isPresent()) {
+      return;
+    }
+    Map<String, Value> values = values(image);
+    written.keySet().retainAll(values.keySet());
+    for (Map.Entry<String, Value> entry : values.entrySet()) {
+      Value value = entry.getValue();
+      Optional<PartitionImage> led =
+          image
+              .topicByName(value.source().topic())
+              .map(topic -> topic.partitions().get(value.source().partition()))
+              .filter(state -> state.leader() == node.live().atStart().nodeId());
+      if (led.isPresent() && isDue(entry.getKey(), value)) {
+        backups.write(
+            namespace.get(), entry.getKey(), led.get().leaderEpoch(), value.bytes().get());
+        written.put(entry.getKey(), new Written(value.state(), backups.clock().nanoTime()));
+      }
+    }
+  }
+
+  /** The metadata is last, because it makes the cluster a source for restores. */
+  private Map<String, Value> values(ClusterImage image) {
+    Map<String, Value> values = new LinkedHashMap<>();
+    node.groups()
+        .loadedStates()
+        .forEach(
+            (number, state) ->
+                values.put(
+                    Backups.OFFSETS + number,
+                    new Value(
+                        new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, number),
+                        state.offsets(),
+                        () -> OffsetsBackup.encode(state.offsets()))));
+    segments
+        .runtime()
+        .loadedStates()
+        .forEach(
+            (number, logs) ->
+                values.put(
+                    Backups.SEGMENTS + number,
+                    new Value(
+                        new TopicPartition(RemoteSegmentsTopic.NAME, number),
+                        logs,
+                        () -> SegmentsBackup.encode(logs))));
+    if (values.containsKey(Backups.SEGMENTS + 0)) {
+      values.put(
+          Backups.METADATA,
+          new Value(
+              new TopicPartition(RemoteSegmentsTopic.NAME, 0),
+              new Object(),
+              () -> MetadataBackup.encode(node, image)));
+    }
+    return values;
+  }
+
+  /** States are immutable, so an unchanged one is the same object. */
+  private boolean isDue(String name, Value value) {
+    Written last = written.get(name);
+    return last == null
+        || (last.state() != value.state()
+            && backups.clock().nanoTime() - last.atNanos()
+                >= node.nanosOf(SegmentSettings.BACKUP_INTERVAL_MS));
+  }
+}

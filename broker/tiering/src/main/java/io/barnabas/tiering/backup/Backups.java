@@ -1,0 +1,119 @@
+package io.barnabas.tiering.backup;
+
+import io.barnabas.reports.json.Json;
+import io.barnabas.tiering.format.Envelope;
+import io.barnabas.tiering.state.Namespaces;
+import io.barnabas.world.Clock;
+import io.barnabas.world.HeapShare;
+import io.barnabas.world.ObjectStore;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.utils.Utils;
+
+/**
+ * Named values in the folder {@code _meta} of a namespace. Each version is an object of its own,
+ * because stores may serve an overwritten one for long. The greatest key is the newest. Calls
+ * block.
+ */
+public record Backups(ObjectStore store, Clock clock) {
+  static final String METADATA = "metadata";
+  static final String OFFSETS = "offsets-";
+  static final String SEGMENTS = "segments-";
+  static final String ANCESTRY = "ancestry";
+  static final String OUTCOME = "outcome";
+
+  private static final int MAX_NAMESPACES = 1_000;
+  private static final int TIME_DIGITS = 16;
+  private static final Pattern KEY =
+      Pattern.compile("[^/]+/_meta/[\\w-]+/[0-9a-f]{8}-[0-9a-f]{16}");
+
+  private static String folder(String namespace) {
+    return namespace + "/_meta/";
+  }
+
+  /**
+   * Stores a new version, and deletes the older ones.
+   *
+   * @param epoch of the writer's leadership. A deposed writer's versions never count
+   */
+  void write(String namespace, String name, int epoch, byte[] value) throws IOException {
+    List<String> versions = keys(namespace, name + "/");
+    long timeMs =
+        Math.max(clock.wallTimeMillis(), versions.isEmpty() ? 0 : timeMs(versions.getLast()) + 1);
+    HexFormat hex = HexFormat.of();
+    String key =
+        folder(namespace) + name + "/" + hex.toHexDigits(epoch) + "-" + hex.toHexDigits(timeMs);
+    store.put(key, Envelope.write(key, value.length, out -> out.put(value)));
+    for (String version : versions) {
+      if (version.compareTo(key) < 0) {
+        store.delete(version);
+      }
+    }
+  }
+
+  static long timeMs(String key) {
+    return HexFormat.fromHexDigitsToLong(key.substring(key.length() - TIME_DIGITS));
+  }
+
+  /** The key of a value's newest version. */
+  Optional<String> newest(String namespace, String name) throws IOException {
+    return newestOfEach(namespace, name + "/").stream().findFirst();
+  }
+
+  /** The keys of the newest versions of all values whose names have a prefix. */
+  Collection<String> newestOfEach(String namespace, String prefix) throws IOException {
+    Map<String, String> byName = new TreeMap<>();
+    keys(namespace, prefix).forEach(key -> byName.put(key.substring(0, key.lastIndexOf('/')), key));
+    return byName.values();
+  }
+
+  byte[] read(String key) throws IOException {
+    int maxBytes = Math.clamp(HeapShare.GROUPS.bytes(), 0, 1 << 30);
+    return Envelope.read(key, store.get(key, maxBytes), Utils::toArray);
+  }
+
+  <T> Optional<T> readJson(String namespace, String name, Class<T> type) throws IOException {
+    Optional<String> key = newest(namespace, name);
+    return key.isEmpty() ? Optional.empty() : Optional.of(Json.read(read(key.get()), type));
+  }
+
+  private List<String> keys(String namespace, String prefix) throws IOException {
+    List<String> keys = new ArrayList<>();
+    forEachKey(folder(namespace) + prefix, keys::add);
+    keys.removeIf(KEY.asMatchPredicate().negate());
+    return keys;
+  }
+
+  void forEachKey(String prefix, Consumer<String> action) throws IOException {
+    for (List<String> page = store.list(prefix, "");
+        !page.isEmpty();
+        page = store.list(prefix, page.getLast())) {
+      page.forEach(action);
+    }
+  }
+
+  /** The namespaces in the bucket. Takes at most one request for each top-level folder. */
+  List<String> namespaces() throws IOException {
+    Set<String> found = new TreeSet<>();
+    List<String> page = store.list("", "");
+    while (!page.isEmpty() && found.size() < MAX_NAMESPACES) {
+      page.stream()
+          .map(key -> key.split("/", 2)[0])
+          .filter(Namespaces::isValid)
+          .forEach(found::add);
+      // '0' follows '/', so the next page begins behind the last key's folder.
+      page = store.list("", page.getLast().replaceFirst("(?s)/.*", "0"));
+    }
+    return List.copyOf(found);
+  }
+}

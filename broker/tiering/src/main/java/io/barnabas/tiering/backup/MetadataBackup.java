@@ -1,0 +1,113 @@
+package io.barnabas.tiering.backup;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.ImageCodec;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.MetadataRecord.ConfigChanged;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.settings.TieredTopicSettings;
+import io.barnabas.metadata.settings.TopicSettings;
+import io.barnabas.tiering.state.SegmentSettings;
+import io.barnabas.tiering.state.TieringNode;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.config.ConfigResource;
+
+/** A cluster's topics, settings, ACLs and quotas, as a metadata image. It has no credentials. */
+record MetadataBackup(ClusterImage image) {
+  /** Holds the topic defaults, which may come from a file. No topic has this name. */
+  private static final ConfigResource DEFAULTS = topic("");
+
+  /** Under another default for these, the restored cluster would delete records. */
+  private static final List<String> RETENTION =
+      List.of("cleanup.policy", "retention.ms", "retention.bytes");
+
+  private static final Pattern LEFT_OUT =
+      Pattern.compile("ssl\\.|sasl\\.|log\\.dirs|^remote\\.storage\\.");
+
+  static byte[] encode(TieringNode node, ClusterImage image) {
+    List<MetadataRecord> records = new ArrayList<>(new MetadataBackup(image).settingsAndRules());
+    image
+        .features()
+        .forEach((name, level) -> records.add(new MetadataRecord.FeatureLevelSet(name, level)));
+    records.add(new MetadataRecord.ProducerIdsAllocated(image.nextProducerId()));
+    addSettings(DEFAULTS, retention(node.live().topicDefaults(image)), records);
+    for (TopicImage topic : usersTopics(node, image)) {
+      records.add(new MetadataRecord.TopicCreated(topic.name(), topic.id()));
+      new TreeMap<>(topic.partitions())
+          .forEach(
+              (number, state) ->
+                  records.add(new MetadataRecord.PartitionAdded(topic.id(), number, state)));
+      addSettings(topic(topic.name()), image.configsOf(topic(topic.name())), records);
+    }
+    return ImageCodec.encode(ClusterImage.empty(image.clusterId()).apply(records));
+  }
+
+  /** The topics that no feature creates itself, by name. */
+  static List<TopicImage> usersTopics(TieringNode node, ClusterImage image) {
+    return image.topics().values().stream()
+        .filter(topic -> node.internalTopics().apply(topic.name()).isEmpty())
+        .sorted(Comparator.comparing(TopicImage::name))
+        .toList();
+  }
+
+  /** The settings that belong neither to a topic nor to one node, the ACLs and the quotas. */
+  List<MetadataRecord> settingsAndRules() {
+    List<MetadataRecord> records = new ArrayList<>();
+    Map<String, String> ofCluster = new TreeMap<>(image.configsOf(SegmentSettings.CLUSTER));
+    ofCluster.keySet().removeIf(LEFT_OUT.asPredicate());
+    addSettings(SegmentSettings.CLUSTER, ofCluster, records);
+    image.configs().keySet().stream()
+        .filter(resource -> resource.type() == ConfigResource.Type.GROUP)
+        .sorted(Comparator.comparing(ConfigResource::name))
+        .forEach(group -> addSettings(group, image.configsOf(group), records));
+    image.security().acls().forEach((id, acl) -> records.add(new MetadataRecord.AclAdded(id, acl)));
+    image
+        .security()
+        .quotas()
+        .forEach(
+            (entity, quotas) ->
+                quotas.forEach(
+                    (key, value) ->
+                        records.add(
+                            new MetadataRecord.QuotaChanged(entity, key, Optional.of(value)))));
+    return records;
+  }
+
+  boolean isTiered(TopicImage topic) {
+    return TieredTopicSettings.isTiered(image.configsOf(topic(topic.name())));
+  }
+
+  /** A topic's settings for a cluster with these defaults. It keeps the retention that it had. */
+  Map<String, String> settingsOf(TopicImage topic, Map<String, String> defaults) {
+    Map<String, String> settings = new TreeMap<>(image.configsOf(DEFAULTS));
+    settings.entrySet().removeAll(retention(defaults).entrySet());
+    settings.putAll(image.configsOf(topic(topic.name())));
+    // These name the brokers of the old cluster.
+    settings.keySet().removeIf(name -> name.endsWith(".throttled.replicas"));
+    return settings;
+  }
+
+  private static Map<String, String> retention(Map<String, String> defaults) {
+    return RETENTION.stream()
+        .collect(
+            Collectors.toMap(
+                name -> name, name -> TopicSettings.valueOf(name, Map.of(), defaults)));
+  }
+
+  private static ConfigResource topic(String name) {
+    return new ConfigResource(ConfigResource.Type.TOPIC, name);
+  }
+
+  private static void addSettings(
+      ConfigResource resource, Map<String, String> settings, List<MetadataRecord> records) {
+    settings.forEach(
+        (name, value) -> records.add(new ConfigChanged(resource, name, Optional.of(value))));
+  }
+}

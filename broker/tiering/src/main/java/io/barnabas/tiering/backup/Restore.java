@@ -1,0 +1,259 @@
+package io.barnabas.tiering.backup;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.ImageCodec;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.topic.PresetTopic;
+import io.barnabas.reports.Query;
+import io.barnabas.reports.json.Json;
+import io.barnabas.reports.tiering.RestoreQuery;
+import io.barnabas.reports.tiering.RestoreReport.Outcome;
+import io.barnabas.reports.tiering.RestoreReport.Partition;
+import io.barnabas.tiering.format.RemoteSegment;
+import io.barnabas.tiering.state.LogKey;
+import io.barnabas.tiering.state.Namespaces;
+import io.barnabas.tiering.state.SegmentSettings;
+import io.barnabas.tiering.state.TieringNode;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Gatherers;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Brings a cluster back from its namespace: first settings and ACLs, then each topic after its
+ * segments, then the groups' offsets. Every step can be repeated, also by another controller.
+ */
+final class Restore {
+  /** The source may have given out more of these since its last backup. */
+  private static final int SKIPPED_EPOCHS = 10_000;
+
+  private static final long SKIPPED_PRODUCER_IDS = 1_000_000_000L;
+  private static final int RECORDS_PER_CHANGE = 50;
+
+  private final TieringNode node;
+  private final RestoreTarget target;
+  private final SegmentsBackup segments;
+  private final MetadataBackup metadata;
+  private final String metadataKey;
+  private final Deque<TopicImage> topicsLeft;
+  private final Map<TopicPartition, Partition> partitions = new LinkedHashMap<>();
+  private final Set<String> notes = new LinkedHashSet<>();
+
+  private Restore(
+      TieringNode node,
+      RestoreTarget target,
+      SegmentsBackup segments,
+      MetadataBackup metadata,
+      String metadataKey) {
+    this.node = node;
+    this.target = target;
+    this.segments = segments;
+    this.metadata = metadata;
+    this.metadataKey = metadataKey;
+    topicsLeft = new ArrayDeque<>(MetadataBackup.usersTopics(node, metadata.image()));
+  }
+
+  /**
+   * Reads the source's backups.
+   *
+   * @throws InvalidRequestException with a sentence for the operator
+   */
+  static Restore begin(TieringNode node, Backups backups, RestoreTarget target, String source)
+      throws IOException {
+    String own = Namespaces.of(node.image()).orElseThrow();
+    if (Ancestry.of(backups, own).isPresent()) {
+      throw new InvalidRequestException("This cluster has already been restored.");
+    }
+    Optional<String> key =
+        Namespaces.isValid(source) && !source.equals(own)
+            ? backups.newest(source, Backups.METADATA)
+            : Optional.empty();
+    if (key.isEmpty()) {
+      throw new InvalidRequestException("The bucket has no other cluster of this name.");
+    }
+    MetadataBackup metadata = new MetadataBackup(ImageCodec.decode(backups.read(key.get())));
+    for (TopicImage topic : MetadataBackup.usersTopics(node, node.image())) {
+      if (!isRestored(topic, metadata.image(), node.image())) {
+        throw new InvalidRequestException(
+            "A restore needs an empty cluster, and this one has the topic %s."
+                .formatted(topic.name()));
+      }
+    }
+    return new Restore(node, target, SegmentsBackup.read(backups, source), metadata, key.get());
+  }
+
+  /** Whether an earlier attempt has created a topic. A mirror's copy has the source's id too. */
+  private static boolean isRestored(TopicImage topic, ClusterImage source, ClusterImage here) {
+    return source.topicById(topic.id()).isPresent()
+        && !here.mirrors().usedIds().contains(topic.id());
+  }
+
+  String source() {
+    return segments.namespace();
+  }
+
+  Outcome complete() throws IOException {
+    restoreSettingsAndRules();
+    while (!topicsLeft.isEmpty()) {
+      restore(topicsLeft.getFirst());
+      topicsLeft.removeFirst();
+    }
+    int groups = restoreOffsets();
+    int topics =
+        (int)
+            metadata.image().topics().keySet().stream()
+                .filter(node.image().topics()::containsKey)
+                .count();
+    storeAncestry(topics == metadata.image().topics().size());
+    List<Partition> listed = Json.fitting(partitions.values(), Query.MAX_REPORT_BYTES / 2);
+    if (listed.size() < partitions.size()) {
+      notes.add("Only %s of %s partitions are listed.".formatted(listed.size(), partitions.size()));
+    }
+    return new Outcome(
+        node.world().randomness().nextLong(),
+        source(),
+        Optional.empty(),
+        topics,
+        metadata.image().security().acls().size(),
+        groups,
+        listed,
+        Json.fitting(notes, Query.MAX_REPORT_BYTES / 8));
+  }
+
+  private void restoreSettingsAndRules() throws IOException {
+    long nextProducerId = metadata.image().nextProducerId() + SKIPPED_PRODUCER_IDS;
+    target.change(
+        image ->
+            List.of(
+                new MetadataRecord.ProducerIdsAllocated(
+                    Math.max(image.nextProducerId(), nextProducerId))));
+    for (List<MetadataRecord> some :
+        metadata.settingsAndRules().stream()
+            .gather(Gatherers.windowFixed(RECORDS_PER_CHANGE))
+            .toList()) {
+      target.change(image -> some.stream().filter(record -> !isPresentAcl(record, image)).toList());
+    }
+  }
+
+  private static boolean isPresentAcl(MetadataRecord record, ClusterImage image) {
+    return record instanceof MetadataRecord.AclAdded added
+        && image.security().acls().containsValue(added.binding());
+  }
+
+  private void restore(TopicImage topic) throws IOException {
+    List<Integer> epochs = new ArrayList<>();
+    for (PartitionImage old : new TreeMap<>(topic.partitions()).values()) {
+      int uploaderEpoch = metadata.isTiered(topic) ? restoreSegments(topic, epochs.size()) : 0;
+      epochs.add(Math.max(old.leaderEpoch(), uploaderEpoch) + SKIPPED_EPOCHS);
+    }
+    int replicas = replicationFactor(topic);
+    Map<String, String> defaults = node.live().topicDefaults(node.image());
+    PresetTopic preset = new PresetTopic(topic.name(), topic.id(), epochs);
+    Optional<String> refusal =
+        target.change(
+            image ->
+                image.topicById(topic.id()).isPresent()
+                    ? List.of()
+                    : preset.create(
+                        image, replicas, metadata.settingsOf(topic, defaults), defaults));
+    if (refusal.isPresent()) {
+      notes.add("The topic %s is NOT restored: %s".formatted(topic.name(), refusal.get()));
+      partitions.keySet().removeIf(each -> each.topic().equals(topic.name()));
+    }
+  }
+
+  private int replicationFactor(TopicImage topic) throws IOException {
+    PartitionImage first = metadata.image().partition(topic.id(), 0).orElseThrow();
+    int wanted = first.replicas().size() - first.removingReplicas().size();
+    Collection<BrokerImage> brokers = node.image().brokers().values();
+    if (brokers.stream().noneMatch(BrokerImage::isActive)
+        || brokers.stream()
+            .anyMatch(each -> each.inControlledShutdown() && brokers.size() <= wanted)) {
+      throw new IOException("too few brokers are running");
+    }
+    if (brokers.size() < wanted) {
+      notes.add("Topics have at most %s replicas, one for each broker.".formatted(brokers.size()));
+    }
+    return Math.min(wanted, brokers.size());
+  }
+
+  /** Returns the epoch of the last uploader. */
+  private int restoreSegments(TopicImage topic, int number) throws IOException {
+    SegmentsBackup.Chain chain = segments.chain(topic.id(), number);
+    long endOffset =
+        node.image().topicById(topic.id()).isPresent()
+            ? chain.endOffset()
+            : target.commit(new LogKey(topic.id(), number, 0), chain).endOffset();
+    partitions.put(
+        new TopicPartition(topic.name(), number),
+        new Partition(
+            topic.name(),
+            number,
+            chain.startOffset(),
+            endOffset,
+            chain.last().map(RemoteSegment::maxTimestampMs).orElse(-1L)));
+    return chain.last().map(last -> last.id().leaderEpoch()).orElse(0);
+  }
+
+  /** Returns the number of groups. */
+  private int restoreOffsets() throws IOException {
+    Backups backups = segments.backups();
+    Set<String> groups = new HashSet<>();
+    for (String key : backups.newestOfEach(source(), Backups.OFFSETS)) {
+      for (OffsetCommitRequestData commit :
+          OffsetsBackup.commits(backups.read(key), node.image(), this::endOffset)) {
+        Errors error = target.commit(commit);
+        if (error == Errors.NONE) {
+          groups.add(commit.groupId());
+        } else {
+          notes.add(
+              "Offsets of the group %s are NOT restored: %s."
+                  .formatted(
+                      commit.groupId(),
+                      error == Errors.UNKNOWN_MEMBER_ID ? "it has members" : error));
+        }
+      }
+    }
+    return groups.size();
+  }
+
+  private long endOffset(TopicPartition partition) {
+    return Optional.ofNullable(partitions.get(partition)).map(Partition::endOffset).orElse(0L);
+  }
+
+  private void storeAncestry(boolean hasAllTopics) throws IOException {
+    Backups backups = segments.backups();
+    List<Ancestry.Adopted> adopted = new ArrayList<>();
+    boolean adopts =
+        Boolean.parseBoolean(
+            node.image().configsOf(SegmentSettings.CLUSTER).get(RestoreQuery.ADOPT));
+    if (adopts && hasAllTopics) {
+      adopted.add(new Ancestry.Adopted(source(), metadataKey));
+      adopted.addAll(Ancestry.adoptedBy(backups, source()));
+    } else if (adopts) {
+      notes.add("The source's objects are not adopted, because topics are missing.");
+    }
+    backups.write(
+        Namespaces.of(node.image()).orElseThrow(),
+        Backups.ANCESTRY,
+        0,
+        Json.bytesOf(new Ancestry(source(), adopted)));
+  }
+}

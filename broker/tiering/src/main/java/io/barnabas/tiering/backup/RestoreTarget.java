@@ -1,0 +1,122 @@
+package io.barnabas.tiering.backup;
+
+import io.barnabas.api.pipeline.InternalClient;
+import io.barnabas.api.pipeline.TopicCreator;
+import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Command;
+import io.barnabas.metadata.Decision;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.RemoteSegmentsTopic;
+import io.barnabas.net.peers.PeerLimits;
+import io.barnabas.replica.remote.TieredRange;
+import io.barnabas.tiering.format.RemoteSegment;
+import io.barnabas.tiering.state.LogKey;
+import io.barnabas.tiering.state.LogSummary;
+import io.barnabas.tiering.state.Outcomes;
+import io.barnabas.tiering.state.SegmentClient;
+import io.barnabas.tiering.state.SegmentCommand;
+import io.barnabas.tiering.state.TieringNode;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Changes the cluster that is being restored. Calls block, and are safe to repeat. */
+final class RestoreTarget implements AutoCloseable {
+  private static final short COMMIT_VERSION = 9;
+  private static final int COMMIT_TIMEOUT_MS = 10_000;
+  private static final int SEGMENTS_PER_APPEND = 200;
+
+  private final TieringNode node;
+  private final SegmentClient segments;
+  private final InternalClient.Brokers brokers;
+  private final TopicCreator creator;
+
+  RestoreTarget(TieringNode node, SegmentClient segments) {
+    this.node = node;
+    this.segments = segments;
+    brokers = node.client().toBrokers("barnabas-restore-", PeerLimits.forControl());
+    creator = node.client().newTopicCreator();
+  }
+
+  /** Begins to create those that are missing. */
+  boolean hasInternalTopics() {
+    List<String> missing =
+        Stream.of(RemoteSegmentsTopic.NAME, Topic.GROUP_METADATA_TOPIC_NAME)
+            .filter(name -> node.image().topicByName(name).isEmpty())
+            .toList();
+    missing.forEach(creator::begin);
+    return missing.isEmpty();
+  }
+
+  /** Commits the records that a function derives from the image; or returns its refusal. */
+  Optional<String> change(Function<ClusterImage, List<MetadataRecord>> records) throws IOException {
+    Command<Optional<String>> command =
+        (image, _) -> {
+          try {
+            return new Decision<>(records.apply(image), Optional.empty());
+          } catch (ApiException e) {
+            return new Decision<>(List.of(), Optional.of(String.valueOf(e.getMessage())));
+          }
+        };
+    return Outcomes.await(node.controller().submit(command));
+  }
+
+  /** Commits the part of a chain that the log lacks. The partition's first leader fences this. */
+  TieredRange commit(LogKey key, SegmentsBackup.Chain chain) throws IOException {
+    Outcomes.await(segments.submit(new SegmentCommand.Claim(key, 0)));
+    LogSummary log =
+        Outcomes.await(segments.submit(new SegmentCommand.RaiseStart(key, 0, chain.startOffset())));
+    TieredRange present = log.range();
+    List<RemoteSegment> missing =
+        chain.segments().stream()
+            .dropWhile(each -> !present.isEmpty() && each.baseOffset() != present.endOffset())
+            .toList();
+    for (List<RemoteSegment> some :
+        missing.stream().gather(Gatherers.windowFixed(SEGMENTS_PER_APPEND)).toList()) {
+      log = Outcomes.await(segments.submit(new SegmentCommand.Append(key, log.session(), some)));
+    }
+    return log.range();
+  }
+
+  /** Commits a group's offsets. Returns an error that a repetition would not change, or none. */
+  Errors commit(OffsetCommitRequestData request) throws IOException {
+    int coordinator =
+        Coordinator.nodeOf(node.image(), Topic.GROUP_METADATA_TOPIC_NAME, request.groupId());
+    var response =
+        (OffsetCommitResponseData)
+            Outcomes.await(
+                brokers.send(
+                    coordinator,
+                    ApiKeys.OFFSET_COMMIT,
+                    COMMIT_VERSION,
+                    request,
+                    COMMIT_TIMEOUT_MS));
+    Errors error =
+        response.topics().stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .map(partition -> Errors.forCode(partition.errorCode()))
+            .filter(each -> each != Errors.NONE)
+            .findFirst()
+            .orElse(Errors.NONE);
+    if (error.exception() instanceof RetriableException) {
+      throw new IOException("a group's offsets were not committed: " + error);
+    }
+    return error;
+  }
+
+  @Override
+  public void close() {
+    brokers.close();
+  }
+}

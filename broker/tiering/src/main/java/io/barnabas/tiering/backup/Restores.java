@@ -1,0 +1,87 @@
+package io.barnabas.tiering.backup;
+
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.reports.json.Json;
+import io.barnabas.reports.tiering.RestoreQuery;
+import io.barnabas.reports.tiering.RestoreReport.Outcome;
+import io.barnabas.tiering.state.Namespaces;
+import io.barnabas.tiering.state.SegmentClient;
+import io.barnabas.tiering.state.SegmentSettings;
+import io.barnabas.tiering.state.TieringNode;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a {@link Restore} on the active controller while the cluster has the setting that asks for
+ * one. Stores its outcome in the bucket, where any node finds it, and removes the setting. For one
+ * thread.
+ */
+public final class Restores implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Restores.class);
+
+  private final TieringNode node;
+  private final Backups backups;
+  private final RestoreTarget target;
+
+  /** Keeps its progress from one attempt to the next. */
+  private Optional<Restore> running = Optional.empty();
+
+  public Restores(TieringNode node, Backups backups, SegmentClient segments) {
+    this.node = node;
+    this.backups = backups;
+    target = new RestoreTarget(node, segments);
+  }
+
+  /** Does what is left of a restore, if one is asked for. Safe to repeat after a failure. */
+  public void advance() throws IOException {
+    Optional<String> asked =
+        SegmentSettings.restoreSource(node.image()).filter(_ -> node.controller().isActive());
+    running = running.filter(restore -> asked.equals(Optional.of(restore.source())));
+    if (asked.isEmpty() || !target.hasInternalTopics()) {
+      return;
+    }
+    String source = asked.get();
+    String own = Namespaces.of(node.image()).orElseThrow();
+    Outcome outcome;
+    try {
+      if (running.isEmpty()) {
+        running = Optional.of(Restore.begin(node, backups, target, source));
+      }
+      outcome = running.get().complete();
+    } catch (InvalidRequestException e) {
+      outcome =
+          new Outcome(
+              node.world().randomness().nextLong(),
+              source,
+              Optional.ofNullable(e.getMessage()),
+              0,
+              0,
+              0,
+              List.of(),
+              List.of());
+    }
+    backups.write(own, Backups.OUTCOME, 0, Json.bytesOf(outcome));
+    target.change(
+        image ->
+            SegmentSettings.restoreSource(image).equals(asked)
+                ? List.of(removal(RestoreQuery.FROM), removal(RestoreQuery.ADOPT))
+                : List.of());
+    running = Optional.empty();
+    LOG.info(
+        "The restore from the bucket has ended: {}",
+        outcome.refusal().orElse(outcome.topics() + " topics"));
+  }
+
+  private static MetadataRecord removal(String setting) {
+    return new MetadataRecord.ConfigChanged(SegmentSettings.CLUSTER, setting, Optional.empty());
+  }
+
+  @Override
+  public void close() {
+    target.close();
+  }
+}

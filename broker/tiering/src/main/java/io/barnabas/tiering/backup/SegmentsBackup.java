@@ -1,0 +1,113 @@
+package io.barnabas.tiering.backup;
+
+import io.barnabas.coordinator.CoordinatorRecord;
+import io.barnabas.coordinator.FieldReader;
+import io.barnabas.coordinator.FieldWriter;
+import io.barnabas.tiering.format.RemoteSegment;
+import io.barnabas.tiering.format.SegmentId;
+import io.barnabas.tiering.format.SegmentObjects;
+import io.barnabas.tiering.state.SegmentRecords;
+import io.barnabas.tiering.state.TieredLog;
+import io.barnabas.tiering.state.TieredLogs;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * A cluster's list of remote segments as it was last copied. Segments were uploaded and deleted
+ * since, so the objects in the bucket decide. The copy adds the log starts and the segments in
+ * other namespaces, and saves reading most manifests.
+ */
+record SegmentsBackup(Backups backups, String namespace, TieredLogs copied) {
+  private static final int OBJECTS_PER_SEGMENT = 3;
+  private static final Comparator<SegmentId> UPLOAD_ORDER =
+      Comparator.comparingInt(SegmentId::leaderEpoch)
+          .thenComparingLong(SegmentId::baseOffset)
+          .thenComparingLong(SegmentId::uploadId);
+
+  /** The segments of a partition, oldest first and without gaps. */
+  record Chain(long startOffset, List<RemoteSegment> segments) {
+    Optional<RemoteSegment> last() {
+      return segments.reversed().stream().findFirst();
+    }
+
+    long endOffset() {
+      return last().map(RemoteSegment::endOffset).orElse(startOffset);
+    }
+  }
+
+  static byte[] encode(TieredLogs logs) {
+    FieldWriter out = new FieldWriter();
+    SegmentRecords.forEach(
+        logs, record -> out.compactBytes(record.key()).compactBytes(record.value().orElseThrow()));
+    return out.written().array();
+  }
+
+  static SegmentsBackup read(Backups backups, String namespace) throws IOException {
+    TieredLogs logs = TieredLogs.EMPTY;
+    for (String key : backups.newestOfEach(namespace, Backups.SEGMENTS)) {
+      ByteBuffer bytes = ByteBuffer.wrap(backups.read(key));
+      FieldReader in = new FieldReader(bytes, 0, 0);
+      while (bytes.hasRemaining()) {
+        logs =
+            SegmentRecords.replay(logs, new CoordinatorRecord(in.bytes(), Optional.of(in.bytes())));
+      }
+    }
+    return new SegmentsBackup(backups, namespace, logs);
+  }
+
+  /**
+   * Walks back from the newest upload. Each upload began at the committed end, and of the uploads
+   * that end there, the committed one has the highest leader epoch.
+   */
+  Chain chain(Uuid topicId, int partition) throws IOException {
+    TieredLog log = copied.newest(topicId, partition);
+    long startOffset = log.range().startOffset();
+    Deque<RemoteSegment> chain = new ArrayDeque<>();
+    for (SegmentId id : complete(log, topicId, partition).reversed()) {
+      if (!chain.isEmpty() && id.baseOffset() >= chain.getFirst().baseOffset()) {
+        continue;
+      }
+      Optional<RemoteSegment> known = log.segment(id);
+      RemoteSegment segment =
+          known.isPresent()
+              ? known.get()
+              : new SegmentObjects(backups.store()).manifest(id).segment();
+      if (segment.endOffset() > startOffset
+          && (chain.isEmpty() || segment.endOffset() == chain.getFirst().baseOffset())) {
+        chain.addFirst(segment);
+      }
+    }
+    return new Chain(
+        chain.isEmpty()
+            ? log.range().endOffset()
+            : Math.max(startOffset, chain.getFirst().baseOffset()),
+        List.copyOf(chain));
+  }
+
+  /** The uploads that have all their objects. */
+  private List<SegmentId> complete(TieredLog log, Uuid topicId, int partition) throws IOException {
+    Set<String> namespaces = new TreeSet<>(Set.of(namespace));
+    log.segments().forEach(segment -> namespaces.add(segment.id().namespace()));
+    Map<SegmentId, Integer> objects = new HashMap<>();
+    for (String each : namespaces) {
+      backups.forEachKey(
+          SegmentId.prefix(each, topicId, partition),
+          key -> SegmentId.parse(key).ifPresent(id -> objects.merge(id, 1, Integer::sum)));
+    }
+    objects.values().removeIf(count -> count < OBJECTS_PER_SEGMENT);
+    return objects.keySet().stream()
+        .filter(id -> id.namespace().equals(namespace) || log.segment(id).isPresent())
+        .sorted(UPLOAD_ORDER)
+        .toList();
+  }
+}

@@ -1,0 +1,43 @@
+package io.barnabas.tiering.state;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.RemoteSegmentsTopic;
+import java.util.Comparator;
+import java.util.OptionalInt;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Names a tiered partition.
+ *
+ * @param generation how often tiered storage was switched off for its topic before
+ */
+public record LogKey(Uuid topicId, int partition, int generation) implements Comparable<LogKey> {
+  private static final int NOT_TIERED = -1;
+  private static final Comparator<LogKey> ORDER =
+      Comparator.comparing(LogKey::topicId)
+          .thenComparingInt(LogKey::partition)
+          .thenComparingInt(LogKey::generation);
+
+  /** A partition's key in an image. That of a partition that is not tiered is never live. */
+  public static LogKey in(ClusterImage image, Uuid topicId, int partition) {
+    return new LogKey(
+        topicId, partition, RemoteSegmentsTopic.generation(image, topicId).orElse(NOT_TIERED));
+  }
+
+  /** Whether the key may have segments. A restore commits them before it creates their topic. */
+  public boolean isLiveIn(ClusterImage image) {
+    return image.partition(topicId, partition).isPresent()
+        ? RemoteSegmentsTopic.generation(image, topicId).equals(OptionalInt.of(generation))
+        : SegmentSettings.restoreSource(image).isPresent();
+  }
+
+  /** Chooses the coordinator, which is the same for all generations. */
+  public String coordinatorKey() {
+    return topicId + ":" + partition;
+  }
+
+  @Override
+  public int compareTo(LogKey other) {
+    return ORDER.compare(this, other);
+  }
+}

@@ -1,0 +1,26 @@
+package io.barnabas.tiering.state;
+
+import io.barnabas.replica.remote.TieredRange;
+import io.barnabas.tiering.format.RemoteSegment;
+import java.util.Optional;
+
+/**
+ * What other nodes know of a {@link TieredLog}. Its size does not depend on the log's.
+ *
+ * @param segment the one that a search has found; after a change, the oldest
+ */
+public record LogSummary(
+    long session,
+    TieredRange range,
+    int segmentCount,
+    long sizeBytes,
+    Optional<RemoteSegment> segment) {
+  /** The later of two summaries of one log. Sessions and offsets only grow. */
+  public LogSummary orLater(LogSummary other) {
+    boolean isOlder =
+        session < other.session()
+            || range.startOffset() < other.range().startOffset()
+            || range.endOffset() < other.range().endOffset();
+    return isOlder ? other : this;
+  }
+}

@@ -1,0 +1,24 @@
+package io.barnabas.tiering.state;
+
+import io.barnabas.tiering.format.RemoteSegment;
+import java.util.List;
+
+/** A change of one {@link TieredLog}. */
+public sealed interface SegmentCommand {
+  LogKey key();
+
+  /** Begins a leader's session. No upload that began earlier can be committed afterwards. */
+  record Claim(LogKey key, int leaderEpoch) implements SegmentCommand {}
+
+  /** Commits segments whose objects are complete. The first must begin at the log's end. */
+  record Append(LogKey key, long session, List<RemoteSegment> segments) implements SegmentCommand {}
+
+  /** Deletes the records below an offset, which may lie above the log's end. */
+  record RaiseStart(LogKey key, int leaderEpoch, long offset) implements SegmentCommand {}
+
+  /** Ends the session of the partition's present generation, and leaves its leader. */
+  record Fence(LogKey key) implements SegmentCommand {}
+
+  /** Writes some of the tombstones for expired segments, or for a key that is not live. */
+  record Purge(LogKey key) implements SegmentCommand {}
+}

@@ -1,0 +1,106 @@
+package io.barnabas.tiering.state;
+
+import io.barnabas.api.InternalTopic;
+import io.barnabas.api.Reporter;
+import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.coordinator.runtime.CoordinatorOptions;
+import io.barnabas.coordinator.runtime.StateMemory;
+import io.barnabas.metadata.RemoteSegmentsTopic;
+import io.barnabas.replica.manager.Replicas;
+import io.barnabas.settings.NewTopicSettings;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.tiering.state.SegmentsQuery.Request;
+import io.barnabas.tiering.state.SegmentsQuery.Response;
+import io.barnabas.tiering.state.SegmentsQuery.Responses;
+import io.barnabas.world.HeapShare;
+import io.barnabas.world.World;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.protocol.Errors;
+
+/** This node's coordinator for the partitions of {@code __remote_segments} that it leads. */
+public record SegmentCoordinator(Coordinator<TieredLogs, SegmentCommand> runtime) {
+  private static final int MAX_MESSAGE_BYTES = 1 << 20;
+  private static final int SEGMENT_BYTES = 16 << 20;
+  private static final int MAX_QUEUED = 10_000;
+
+  /** Coordinates nothing until its runtime gets an image. */
+  public static SegmentCoordinator of(World world, NodeSettings settings, Replicas replicas) {
+    StateMemory memory =
+        new StateMemory(world.clock(), "remote segments", HeapShare.TIERING.bytes() / 2);
+    CoordinatorOptions options =
+        new CoordinatorOptions(
+            RemoteSegmentsTopic.NAME,
+            settings.get(SegmentSettings.COMMIT_TIMEOUT_MS),
+            MAX_MESSAGE_BYTES,
+            MAX_QUEUED,
+            MAX_MESSAGE_BYTES / 2,
+            memory);
+    return new SegmentCoordinator(
+        new Coordinator<>(world, replicas, settings.nodeId(), new SegmentMachine(), options));
+  }
+
+  public static InternalTopic topic(NodeSettings settings) {
+    return new InternalTopic(
+        RemoteSegmentsTopic.NAME,
+        settings.get(SegmentSettings.PARTITIONS),
+        image -> NewTopicSettings.replicas(settings, SegmentSettings.REPLICATION_FACTOR, image),
+        Map.of(
+            "cleanup.policy",
+            "compact",
+            "compression.type",
+            "producer",
+            "unclean.leader.election.enable",
+            "false",
+            "max.message.bytes",
+            Integer.toString(MAX_MESSAGE_BYTES),
+            "segment.bytes",
+            Integer.toString(SEGMENT_BYTES)));
+  }
+
+  /** The log after a command, once that is replicated. Fails with an {@link ApiException}. */
+  public CompletableFuture<TieredLog> submit(SegmentCommand command) {
+    return runtime
+        .submit(command.key().coordinatorKey(), command)
+        .thenApply(
+            response -> {
+              if (response instanceof ApiException refusal) {
+                throw refusal;
+              }
+              return (TieredLog) response;
+            });
+  }
+
+  /** Serves the other nodes. */
+  public Reporter<?, ?> reporter() {
+    return Reporter.async(
+        SegmentsQuery.class,
+        (query, call) -> {
+          if (!call.access().allowsAsNode()) {
+            throw Errors.CLUSTER_AUTHORIZATION_FAILED.exception();
+          }
+          List<CompletableFuture<Response>> all =
+              query.requests().stream().map(this::serve).toList();
+          return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
+              .thenApply(_ -> new Responses(all.stream().map(CompletableFuture::join).toList()));
+        });
+  }
+
+  /** Never fails: the response has the error. */
+  CompletableFuture<Response> serve(Request request) {
+    return CompletableFuture.completedFuture(request)
+        .thenCompose(this::summary)
+        .thenApply(Response::of)
+        .exceptionally(Response::failed);
+  }
+
+  private CompletableFuture<LogSummary> summary(Request request) {
+    return request
+        .search()
+        .map(search -> runtime.read(search.key().coordinatorKey(), search::in))
+        .map(CompletableFuture::completedFuture)
+        .orElseGet(() -> submit(request.command()).thenApply(TieredLog::summary));
+  }
+}

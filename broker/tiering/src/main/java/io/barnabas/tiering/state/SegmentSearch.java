@@ -1,0 +1,25 @@
+package io.barnabas.tiering.state;
+
+import io.barnabas.tiering.format.RemoteSegment;
+import java.util.Comparator;
+
+/** Looks for one of the segments that end above an offset. */
+record SegmentSearch(LogKey key, Goal goal, long offset, long timestampMs) {
+  enum Goal {
+    /** The first whose greatest timestamp is at least the given one. */
+    FIRST,
+    GREATEST_TIMESTAMP,
+    LAST
+  }
+
+  LogSummary in(TieredLogs logs) {
+    TieredLog log = logs.get(key);
+    return log.summary(
+        switch (goal) {
+          case FIRST -> log.first(offset, timestampMs);
+          case GREATEST_TIMESTAMP ->
+              log.above(offset).max(Comparator.comparingLong(RemoteSegment::maxTimestampMs));
+          case LAST -> log.above(log.range().endOffset() - 1).findFirst();
+        });
+  }
+}

@@ -1,0 +1,99 @@
+package io.barnabas.tiering.state;
+
+import io.barnabas.replica.remote.TieredRange;
+import io.barnabas.tiering.format.RemoteSegment;
+import io.barnabas.tiering.format.SegmentId;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.pcollections.PSortedMap;
+import org.pcollections.TreePMap;
+
+/**
+ * The committed segments of one partition. They follow each other without gaps. Immutable.
+ *
+ * @param stored by end offset, including those below the log start that have no tombstone yet
+ * @param storedBytes the sum of their sizes
+ */
+public record TieredLog(Head head, PSortedMap<Long, RemoteSegment> stored, long storedBytes) {
+  static final TieredLog EMPTY = new TieredLog(new Head(-1, 0, 0), TreePMap.empty(), 0);
+
+  /**
+   * Who may change the log, and where it starts.
+   *
+   * @param session grows with each claim and fence. An upload counts only in the session in which
+   *     it began
+   */
+  public record Head(int leaderEpoch, long session, long startOffset) {}
+
+  /** The segments that have records, oldest first. */
+  public Collection<RemoteSegment> segments() {
+    return stored.tailMap(head.startOffset(), false).values();
+  }
+
+  /** The segments that lie wholly below the log start. */
+  Collection<RemoteSegment> expired() {
+    return stored.headMap(head.startOffset(), true).values();
+  }
+
+  /** Whether some of its records only wait for their tombstones. */
+  public boolean needsPurge(boolean isLive) {
+    return isLive ? !expired().isEmpty() : !equals(EMPTY);
+  }
+
+  public TieredRange range() {
+    long start = head.startOffset();
+    Map.Entry<Long, RemoteSegment> last = stored.lastEntry();
+    return last == null || last.getKey() <= start
+        ? new TieredRange(start, start, -1)
+        : new TieredRange(start, last.getKey(), last.getValue().lastEpoch());
+  }
+
+  /** The segment with this id, if it is committed and has records. */
+  public Optional<RemoteSegment> segment(SegmentId id) {
+    return first(id.baseOffset(), Long.MIN_VALUE).filter(found -> found.id().equals(id));
+  }
+
+  /** The first segment that ends above an offset and has a timestamp that is not below this one. */
+  Optional<RemoteSegment> first(long offset, long timestampMs) {
+    return above(offset).filter(each -> each.maxTimestampMs() >= timestampMs).findFirst();
+  }
+
+  Stream<RemoteSegment> above(long offset) {
+    return Stream.iterate(
+            stored.higherEntry(Math.max(offset, head.startOffset())),
+            Objects::nonNull,
+            entry -> stored.higherEntry(entry.getKey()))
+        .map(Map.Entry::getValue);
+  }
+
+  LogSummary summary() {
+    return summary(first(0, Long.MIN_VALUE));
+  }
+
+  LogSummary summary(Optional<RemoteSegment> found) {
+    Collection<RemoteSegment> expired = expired();
+    long expiredBytes = expired.stream().mapToLong(RemoteSegment::sizeBytes).sum();
+    return new LogSummary(
+        head.session(), range(), stored.size() - expired.size(), storedBytes - expiredBytes, found);
+  }
+
+  TieredLog with(Head changed) {
+    return new TieredLog(changed, stored, storedBytes);
+  }
+
+  TieredLog with(RemoteSegment segment) {
+    long otherBytes = without(segment.endOffset()).storedBytes();
+    return new TieredLog(
+        head, stored.plus(segment.endOffset(), segment), otherBytes + segment.sizeBytes());
+  }
+
+  TieredLog without(long endOffset) {
+    RemoteSegment gone = stored.get(endOffset);
+    return gone == null
+        ? this
+        : new TieredLog(head, stored.minus(endOffset), storedBytes - gone.sizeBytes());
+  }
+}

@@ -1,0 +1,44 @@
+package io.barnabas.tiering.state;
+
+import io.barnabas.api.InternalTopic;
+import io.barnabas.api.pipeline.InternalClient;
+import io.barnabas.control.Controller;
+import io.barnabas.coordinator.group.state.GroupCommand;
+import io.barnabas.coordinator.group.state.GroupsState;
+import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.replica.manager.Replicas;
+import io.barnabas.settings.LiveSettings;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.Setting;
+import io.barnabas.world.World;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * The parts of a node that tiered storage works with.
+ *
+ * @param internalTopics finds a feature's topic by its name
+ */
+public record TieringNode(
+    World world,
+    LiveSettings live,
+    Controller controller,
+    Replicas replicas,
+    InternalClient client,
+    Coordinator<GroupsState, GroupCommand> groups,
+    Function<String, Optional<InternalTopic>> internalTopics) {
+  public ClusterImage image() {
+    return controller.image();
+  }
+
+  public NodeSettings settings() {
+    return live.asOf(image());
+  }
+
+  /** A setting in milliseconds that does not change while the node runs. */
+  public long nanosOf(Setting<Long> setting) {
+    return TimeUnit.MILLISECONDS.toNanos(live.atStart().get(setting));
+  }
+}

@@ -1,0 +1,136 @@
+package io.barnabas.tiering.upload;
+
+import io.barnabas.log.tiered.UploadBacklog;
+import io.barnabas.replica.Replica;
+import io.barnabas.replica.remote.TieredRange;
+import io.barnabas.reports.tiering.TieredPartition;
+import io.barnabas.tiering.state.LogKey;
+import io.barnabas.tiering.state.LogSummary;
+import io.barnabas.tiering.state.SegmentCommand;
+import io.barnabas.world.Clock;
+import io.barnabas.world.Printable;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** A tiered partition while one open replica leads it in one epoch. Thread-safe. */
+final class LedPartition {
+  private static final int MAX_REASON_LENGTH = 500;
+  private static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  /** Shorter runs of failures are part of each failover. */
+  private static final long REPORTED_AFTER_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  /** A run of failed attempts. */
+  private record Failures(long firstNanos, long lastNanos, String reason) {
+    boolean isLasting() {
+      return lastNanos - firstNanos >= REPORTED_AFTER_NANOS;
+    }
+  }
+
+  private final Clock clock;
+  private final LogKey key;
+  private final Replica replica;
+  private final int leaderEpoch;
+  private final AtomicReference<Optional<LogSummary>> known =
+      new AtomicReference<>(Optional.empty());
+  private volatile Optional<Failures> failures = Optional.empty();
+
+  LedPartition(Clock clock, LogKey key, Replica replica, int leaderEpoch) {
+    this.clock = clock;
+    this.key = key;
+    this.replica = replica;
+    this.leaderEpoch = leaderEpoch;
+  }
+
+  LogKey key() {
+    return key;
+  }
+
+  Replica replica() {
+    return replica;
+  }
+
+  int leaderEpoch() {
+    return leaderEpoch;
+  }
+
+  boolean isLed() {
+    return replica.tiering().electedEpoch().equals(OptionalInt.of(leaderEpoch));
+  }
+
+  SegmentCommand claim() {
+    return new SegmentCommand.Claim(key, leaderEpoch);
+  }
+
+  /** The latest committed state; empty before the first claim. */
+  Optional<LogSummary> summary() {
+    return Objects.requireNonNull(known.get());
+  }
+
+  /** Takes a response of the coordinator. Responses may arrive out of order. */
+  TieredRange learn(LogSummary committed) {
+    return known
+        .updateAndGet(old -> Optional.of(old.map(committed::orLater).orElse(committed)))
+        .orElseThrow()
+        .range();
+  }
+
+  /** Notes a failed attempt, and returns its reason on one line. */
+  String failed(Throwable failure) {
+    long now = clock.nanoTime();
+    String reason = Printable.line(String.valueOf(failure.getMessage()), MAX_REASON_LENGTH);
+    failures =
+        Optional.of(new Failures(failures.map(Failures::firstNanos).orElse(now), now, reason));
+    return reason;
+  }
+
+  void succeeded() {
+    failures = Optional.empty();
+  }
+
+  boolean isFailing() {
+    return failures.isPresent();
+  }
+
+  boolean hasLastingFailure() {
+    return failures.filter(Failures::isLasting).isPresent();
+  }
+
+  /** The time until the next attempt. The pause is a quarter of the time of the failures so far. */
+  long backoffNanos(long maxNanos) {
+    return failures
+        .map(
+            run ->
+                run.lastNanos()
+                    + Math.clamp(
+                        (run.lastNanos() - run.firstNanos()) / 4, MIN_BACKOFF_NANOS, maxNanos)
+                    - clock.nanoTime())
+        .orElse(0L);
+  }
+
+  /** The lag comes from the log itself, so it also grows while all uploads fail or hang. */
+  TieredPartition report() {
+    Optional<LogSummary> log = summary();
+    UploadBacklog backlog = replica.tiering().backlog();
+    return new TieredPartition(
+        replica.id().topic(),
+        key.partition(),
+        replica.view().logStartOffset(),
+        replica.log().view().logStartOffset(),
+        log.map(each -> each.range().endOffset()).orElse(-1L),
+        log.map(LogSummary::sizeBytes).orElse(0L),
+        log.map(LogSummary::segmentCount).orElse(0),
+        backlog.closedBytes(),
+        backlog.closedSegments(),
+        failures
+            .filter(Failures::isLasting)
+            .map(
+                run ->
+                    new TieredPartition.Failure(
+                        TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - run.firstNanos()),
+                        run.reason())));
+  }
+}

@@ -1,0 +1,199 @@
+package io.barnabas.tiering.upload;
+
+import io.barnabas.control.FutureFailures;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.replica.Replica;
+import io.barnabas.replica.remote.RemoteLog;
+import io.barnabas.replica.remote.RemoteReader;
+import io.barnabas.replica.remote.TieredRange;
+import io.barnabas.reports.tiering.TieredPartition;
+import io.barnabas.tiering.read.StoreReader;
+import io.barnabas.tiering.state.LogKey;
+import io.barnabas.tiering.state.LogSummary;
+import io.barnabas.tiering.state.SegmentClient;
+import io.barnabas.tiering.state.SegmentCommand;
+import io.barnabas.tiering.state.SegmentSettings;
+import io.barnabas.tiering.state.TieringNode;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * The tiered partitions that this node leads. Each is claimed at its coordinator, and then goes to
+ * the {@link Uploaders}. Clients wait for the claim, so the thread that calls {@link #look} waits
+ * neither for the store nor for another node. The other methods are thread-safe.
+ */
+public final class LedPartitions implements RemoteLog {
+  private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** What follows a response, on the looking thread. */
+  private record Step(LedPartition partition, Runnable action) {}
+
+  private final TieringNode node;
+  private final SegmentClient client;
+  private final StoreReader reader;
+  private final Uploaders uploaders;
+  private final Runnable wake;
+  private final Map<LogKey, LedPartition> partitions = new ConcurrentSkipListMap<>();
+  private final Queue<Step> steps = new ConcurrentLinkedQueue<>();
+
+  // Only for the looking thread.
+  private final Set<LedPartition> waiting = new HashSet<>();
+  private long pauseNanos;
+
+  /**
+   * Knows no partition yet.
+   *
+   * @param wake asks for a look
+   */
+  public LedPartitions(
+      TieringNode node,
+      SegmentClient client,
+      StoreReader reader,
+      Uploaders uploaders,
+      Runnable wake) {
+    this.node = node;
+    this.client = client;
+    this.reader = reader;
+    this.uploaders = uploaders;
+    this.wake = wake;
+  }
+
+  @Override
+  public RemoteReader reader() {
+    return reader;
+  }
+
+  @Override
+  public void elected(TopicIdPartition id) {
+    wake.run();
+  }
+
+  @Override
+  public CompletableFuture<TieredRange> raiseStart(
+      TopicIdPartition id, int leaderEpoch, long offset) {
+    LedPartition partition = partitions.get(keyOf(id));
+    if (partition == null || partition.leaderEpoch() != leaderEpoch) {
+      return CompletableFuture.failedFuture(Errors.NOT_LEADER_OR_FOLLOWER.exception());
+    }
+    return client
+        .submit(new SegmentCommand.RaiseStart(partition.key(), leaderEpoch, offset))
+        .thenApply(partition::learn)
+        .exceptionally(
+            failure -> {
+              // The start may have risen nevertheless. The uploaders find out.
+              throw new NotLeaderOrFollowerException(
+                  partition.failed(FutureFailures.cause(failure)));
+            });
+  }
+
+  public List<TieredPartition> reports() {
+    return partitions.values().stream()
+        .filter(LedPartition::isLed)
+        .map(LedPartition::report)
+        .toList();
+  }
+
+  /** The time after which the looking thread must look again. */
+  public long pauseNanos() {
+    return pauseNanos;
+  }
+
+  /** Follows changes of leadership, and begins the work that is due. */
+  public void look() {
+    pauseNanos = node.nanosOf(SegmentSettings.TASK_INTERVAL_MS);
+    followLeaderships();
+    for (Step step = steps.poll(); step != null; step = steps.poll()) {
+      carryOut(step);
+    }
+    for (LedPartition partition : partitions.values()) {
+      if (partition.summary().isPresent() && !partition.replica().tiering().needsRange()) {
+        uploaders.offer(partition);
+      } else if (!waiting.contains(partition)) {
+        claim(partition);
+      }
+    }
+  }
+
+  private LogKey keyOf(TopicIdPartition id) {
+    return LogKey.in(node.image(), id.topicId(), id.partition());
+  }
+
+  private void followLeaderships() {
+    partitions.values().removeIf(each -> !each.isLed());
+    List<Replica> replicas = node.replicas().all();
+    ClusterImage image = node.image();
+    for (Replica replica : replicas) {
+      OptionalInt epoch = replica.tiering().electedEpoch();
+      TopicIdPartition id = replica.id();
+      // With another epoch, the image could have another generation than the replica.
+      if (epoch.isPresent()
+          && image
+              .partition(id.topicId(), id.partition())
+              .filter(state -> state.leaderEpoch() == epoch.getAsInt())
+              .isPresent()) {
+        partitions.computeIfAbsent(
+            LogKey.in(image, id.topicId(), id.partition()),
+            key -> new LedPartition(node.world().clock(), key, replica, epoch.getAsInt()));
+      }
+    }
+  }
+
+  private void claim(LedPartition partition) {
+    long backoffNanos = partition.backoffNanos(MAX_BACKOFF_NANOS);
+    if (backoffNanos > 0) {
+      pauseNanos = Math.min(pauseNanos, backoffNanos);
+    } else {
+      after(partition, client.submit(partition.claim()), log -> begin(partition, log));
+    }
+  }
+
+  private void begin(LedPartition partition, LogSummary claimed) {
+    TieredRange range = partition.learn(claimed);
+    Replica replica = partition.replica();
+    reader.forget(replica.id());
+    if (replica.tiering().take(partition.leaderEpoch(), range)) {
+      partition.succeeded();
+      return;
+    }
+    after(
+        partition,
+        reader.end(replica.id()),
+        end -> {
+          replica.tiering().continueFrom(partition.leaderEpoch(), range, end);
+          partition.succeeded();
+        });
+  }
+
+  private <T> void after(LedPartition partition, CompletableFuture<T> response, Consumer<T> next) {
+    waiting.add(partition);
+    var _ =
+        response.whenComplete(
+            (_, _) -> {
+              steps.add(new Step(partition, () -> next.accept(response.join())));
+              wake.run();
+            });
+  }
+
+  private void carryOut(Step step) {
+    waiting.remove(step.partition());
+    try {
+      step.action().run();
+    } catch (CompletionException | ApiException e) {
+      step.partition().failed(FutureFailures.cause(e));
+    }
+  }
+}

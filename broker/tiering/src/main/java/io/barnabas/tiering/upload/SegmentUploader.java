@@ -1,0 +1,158 @@
+package io.barnabas.tiering.upload;
+
+import io.barnabas.log.tiered.Upload;
+import io.barnabas.metadata.RemoteSegmentsTopic;
+import io.barnabas.replica.Replica;
+import io.barnabas.replica.remote.TieredRange;
+import io.barnabas.tiering.format.RemoteSegment;
+import io.barnabas.tiering.format.SegmentId;
+import io.barnabas.tiering.s3.StoreSettings;
+import io.barnabas.tiering.state.LogKey;
+import io.barnabas.tiering.state.LogSummary;
+import io.barnabas.tiering.state.Namespaces;
+import io.barnabas.tiering.state.Outcomes;
+import io.barnabas.tiering.state.SegmentClient;
+import io.barnabas.tiering.state.SegmentCommand;
+import io.barnabas.tiering.state.TieringNode;
+import io.barnabas.world.Clock;
+import io.barnabas.world.Signal;
+import io.barnabas.world.TokenBucket;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.errors.FencedStateEpochException;
+
+/**
+ * Adds a segment to a tiered log, or removes one. Objects are written before their commit, and
+ * deleted after that of the new log start, so an interruption leaves only orphans. Thread-safe.
+ */
+final class SegmentUploader {
+  private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final TieringNode node;
+  private final SegmentClient client;
+  private final CountedObjects objects;
+  private final Signal stopped;
+  private final Clock clock;
+  private final TokenBucket rate;
+
+  SegmentUploader(TieringNode node, SegmentClient client, CountedObjects objects, Signal stopped) {
+    this.node = node;
+    this.client = client;
+    this.objects = objects;
+    this.stopped = stopped;
+    clock = node.world().clock();
+    rate =
+        new TokenBucket(
+            new TokenBucket.Terms(SECOND_NANOS, TimeUnit.DAYS.toNanos(1)), clock.nanoTime());
+  }
+
+  /** Has a command replicated, and tells the replica the result. */
+  void commit(LedPartition partition, SegmentCommand command) throws IOException {
+    TieredRange range = partition.learn(Outcomes.await(client.submit(command)));
+    if (!partition.replica().tiering().take(partition.leaderEpoch(), range)) {
+      throw new IOException("the local log does not continue the remote segments");
+    }
+  }
+
+  /** Returns whether retention has deleted a segment. */
+  boolean expireOldest(LedPartition partition) throws IOException {
+    Replica replica = partition.replica();
+    Optional<RemoteSegment> expired =
+        TieringPolicy.of(node, replica)
+            .expired(
+                partition.summary().orElseThrow(),
+                replica.tiering().backlog(),
+                clock.wallTimeMillis());
+    if (expired.isEmpty()) {
+      return false;
+    }
+    RemoteSegment oldest = expired.get();
+    commit(
+        partition,
+        new SegmentCommand.RaiseStart(
+            partition.key(), partition.leaderEpoch(), oldest.endOffset()));
+    // A restored segment's objects are its first cluster's.
+    if (oldest.id().namespace().equals(namespace())) {
+      objects.delete(oldest.id(), oldest.sizeBytes());
+    }
+    return true;
+  }
+
+  /** Returns whether a segment was uploaded. */
+  boolean uploadNext(LedPartition partition) throws IOException {
+    Replica replica = partition.replica();
+    if (!TieringPolicy.of(node, replica)
+            .isUploadDue(replica.tiering().backlog(), clock.wallTimeMillis())
+        || !awaitRate()) {
+      return false;
+    }
+    Optional<Upload> next = replica.tiering().nextUpload(partition.leaderEpoch());
+    if (next.isEmpty()) {
+      return false;
+    }
+    // Read before any object exists, so that a sweep that has seen one voids this session.
+    LogSummary before = partition.summary().orElseThrow();
+    try (Upload upload = next.get()) {
+      checkContinues(before.range(), upload);
+      LogKey key = partition.key();
+      SegmentId id =
+          new SegmentId(
+              namespace(),
+              key.topicId(),
+              key.partition(),
+              upload.baseOffset(),
+              partition.leaderEpoch(),
+              UploadIds.draw(node.world()));
+      RemoteSegment segment = objects.write(id, upload);
+      charge(segment.sizeBytes());
+      append(partition, before.session(), segment);
+    }
+    return true;
+  }
+
+  private void append(LedPartition partition, long session, RemoteSegment segment)
+      throws IOException {
+    try {
+      commit(partition, new SegmentCommand.Append(partition.key(), session, List.of(segment)));
+    } catch (IOException e) {
+      // Left to the sweep, these objects would make it void another upload.
+      if (e.getCause() instanceof FencedStateEpochException) {
+        objects.delete(segment.id(), segment.sizeBytes());
+      }
+      throw e;
+    }
+  }
+
+  private static void checkContinues(TieredRange range, Upload upload) throws IOException {
+    if (!range.isEmpty() && upload.baseOffset() > range.endOffset()) {
+      throw new IOException(
+          ("the remote segments end at offset %s, and the local log starts at %s. Delete the"
+                  + " records below that start to resume uploads")
+              .formatted(range.endOffset(), upload.baseOffset()));
+    }
+  }
+
+  private String namespace() throws IOException {
+    return Namespaces.of(node.image())
+        .orElseThrow(() -> new IOException(RemoteSegmentsTopic.NAME + " was deleted"));
+  }
+
+  /** Waits until earlier uploads are paid for, at a rate that may change. False at the stop. */
+  private boolean awaitRate() {
+    for (long owedNanos = charge(0); owedNanos > 0; owedNanos = charge(0)) {
+      if (!stopped.goesOnAfter(Math.min(owedNanos, SECOND_NANOS))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private long charge(long bytes) {
+    return rate.take(
+        clock.nanoTime(),
+        (double) bytes,
+        node.settings().get(StoreSettings.COPY_BYTES_PER_SECOND).doubleValue());
+  }
+}

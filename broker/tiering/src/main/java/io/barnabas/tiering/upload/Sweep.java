@@ -1,0 +1,85 @@
+package io.barnabas.tiering.upload;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.tiering.format.SegmentId;
+import io.barnabas.tiering.state.LogKey;
+import io.barnabas.tiering.state.Outcomes;
+import io.barnabas.tiering.state.SegmentCommand;
+import io.barnabas.tiering.state.SegmentCoordinator;
+import io.barnabas.tiering.state.SegmentSettings;
+import io.barnabas.tiering.state.TieredLog;
+import io.barnabas.tiering.state.TieredLogs;
+import io.barnabas.tiering.state.TieringNode;
+import io.barnabas.world.ObjectStore;
+import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Deletes the objects that no committed segment has, for the partitions that this node coordinates.
+ * It lists them, fences their partition, and deletes those that are still not committed. Their
+ * uploads began before the fence, so they never will be. Clocks only spare recent uploads.
+ */
+public record Sweep(
+    TieringNode node, SegmentCoordinator coordinator, ObjectStore store, CountedObjects objects) {
+  /** False on a node that coordinates nothing, and during a restore. */
+  public boolean hasWork() {
+    return !coordinator.runtime().loadedStates().isEmpty()
+        && SegmentSettings.restoreSource(image()).isEmpty();
+  }
+
+  public void run(String namespace) throws IOException {
+    purgeRecords();
+    String prefix = namespace + "/";
+    for (List<String> page = store.list(prefix, "");
+        !page.isEmpty();
+        page = store.list(prefix, page.getLast())) {
+      for (Map.Entry<LogKey, Set<SegmentId>> entry : uncommitted(page).entrySet()) {
+        TieredLog fenced =
+            Outcomes.await(coordinator.submit(new SegmentCommand.Fence(entry.getKey())));
+        for (SegmentId id : entry.getValue()) {
+          if (fenced.segment(id).isEmpty()) {
+            objects.delete(id, 0);
+          }
+        }
+      }
+    }
+  }
+
+  private Map<LogKey, Set<SegmentId>> uncommitted(List<String> page) {
+    Map<Integer, TieredLogs> states = coordinator.runtime().loadedStates();
+    Map<LogKey, Set<SegmentId>> found = new TreeMap<>();
+    for (SegmentId id : page.stream().flatMap(name -> SegmentId.parse(name).stream()).toList()) {
+      LogKey key = LogKey.in(image(), id.topicId(), id.partition());
+      TieredLogs logs =
+          states.get(coordinator.runtime().partitionOf(key.coordinatorKey()).orElse(-1));
+      if (logs != null && logs.get(key).segment(id).isEmpty() && !isRecent(id)) {
+        found.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(id);
+      }
+    }
+    return found;
+  }
+
+  private boolean isRecent(SegmentId id) {
+    long ageMs = node.world().clock().wallTimeMillis() - UploadIds.timeMs(id.uploadId());
+    return Math.abs(ageMs) < node.settings().get(SegmentSettings.SWEEP_INTERVAL_MS);
+  }
+
+  private void purgeRecords() throws IOException {
+    for (TieredLogs logs : coordinator.runtime().loadedStates().values()) {
+      for (LogKey key : logs.byKey().keySet()) {
+        TieredLog log = logs.get(key);
+        while (log.needsPurge(key.isLiveIn(image()))) {
+          log = Outcomes.await(coordinator.submit(new SegmentCommand.Purge(key)));
+        }
+      }
+    }
+  }
+
+  private ClusterImage image() {
+    return coordinator.runtime().image();
+  }
+}

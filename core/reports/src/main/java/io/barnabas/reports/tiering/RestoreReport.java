@@ -1,0 +1,46 @@
+package io.barnabas.reports.tiering;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The other clusters in a bucket.
+ *
+ * @param outcome of this cluster's last restore that has ended
+ */
+public record RestoreReport(List<Source> sources, Optional<Outcome> outcome) {
+  /**
+   * A cluster that can be restored.
+   *
+   * @param name its cluster id, a dot, and an id that differs between clusters with that id
+   * @param copiedMs when it last copied its metadata to the bucket
+   */
+  public record Source(String name, long copiedMs) {}
+
+  /**
+   * The end of a restore.
+   *
+   * @param id differs for each attempt
+   * @param refusal why nothing was restored
+   * @param partitions the tiered ones; the others are empty
+   * @param notes what was changed or left out
+   */
+  public record Outcome(
+      long id,
+      String source,
+      Optional<String> refusal,
+      int topics,
+      int acls,
+      int groups,
+      List<Partition> partitions,
+      List<String> notes) {}
+
+  /**
+   * A restored partition.
+   *
+   * @param endOffset the offset after its last record
+   * @param maxTimestampMs of its last segment; -1 if it has none
+   */
+  public record Partition(
+      String topic, int partition, long startOffset, long endOffset, long maxTimestampMs) {}
+}

@@ -1,0 +1,32 @@
+package io.barnabas.reports.tiering;
+
+import java.util.Optional;
+
+/**
+ * A tiered partition, as its leader sees it.
+ *
+ * @param localStartOffset the first offset on the leader's disk
+ * @param tieredEndOffset the offset after the last uploaded record; -1 while the list of remote
+ *     segments is loading
+ * @param lagBytes the closed segments that are not uploaded yet
+ * @param failure present once uploads, retention or the loading have failed for a few seconds
+ */
+public record TieredPartition(
+    String topic,
+    int partition,
+    long logStartOffset,
+    long localStartOffset,
+    long tieredEndOffset,
+    long remoteBytes,
+    int remoteSegments,
+    long lagBytes,
+    int lagSegments,
+    Optional<Failure> failure) {
+  /**
+   * A run of failed attempts.
+   *
+   * @param ageMs the time since the first of them
+   * @param reason of the last, which may quote the object store
+   */
+  public record Failure(long ageMs, String reason) {}
+}
