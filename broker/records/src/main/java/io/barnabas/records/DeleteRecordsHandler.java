@@ -4,6 +4,7 @@ import io.barnabas.api.Countdown;
 import io.barnabas.api.Handler;
 import io.barnabas.api.LegacyErrors;
 import io.barnabas.control.FutureFailures;
+import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.net.Call;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.World;
@@ -16,7 +17,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidTopicException;
-import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
@@ -114,7 +114,7 @@ final class DeleteRecordsHandler extends Handler<DeleteRecordsRequestData> {
     CompletableFuture<Long> lowWatermark;
     try {
       TopicPartition name = new TopicPartition(topic, asked.partitionIndex());
-      if (Topic.isInternal(topic)) {
+      if (RemoteSegmentsTopic.isInternal(topic)) {
         throw new InvalidTopicException("Records of internal topics are not deleted");
       }
       lowWatermark = replicas.require(name).deleteRecords(asked.offset());

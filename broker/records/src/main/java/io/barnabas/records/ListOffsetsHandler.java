@@ -1,16 +1,21 @@
 package io.barnabas.records;
 
+import io.barnabas.api.Futures;
 import io.barnabas.api.Handler;
 import io.barnabas.api.LegacyErrors;
+import io.barnabas.control.FutureFailures;
 import io.barnabas.log.partition.OffsetAndTimestamp;
 import io.barnabas.net.Call;
 import io.barnabas.replica.ReadLimit;
 import io.barnabas.replica.manager.Replicas;
+import io.barnabas.world.World;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
@@ -34,10 +39,10 @@ import org.apache.kafka.common.resource.ResourceType;
  *   <li>4: leader epochs, asked and answered
  *   <li>6: compact encoding
  *   <li>7: -3, the record with the greatest timestamp
- *   <li>8: -4, the first offset on the local disk: the first of all
- *   <li>9: -5, the last offset in tiered storage: unknown, as there is none
+ *   <li>8: -4, the first offset on the local disk
+ *   <li>9: -5, the last offset in tiered storage
  *   <li>10: how long to wait for tiered storage
- *   <li>11: -6, the first offset not in tiered storage yet: unknown, as from Kafka without it
+ *   <li>11: -6, the first offset not in tiered storage yet
  * </ul>
  *
  * A special timestamp that is newer than the request's version is UNSUPPORTED_VERSION; a partition
@@ -51,10 +56,15 @@ final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
 
   private static final int FIRST_WITH_EPOCHS = 4;
 
+  /** For tiered storage, unless the request names a time. */
+  private static final int DEFAULT_TIMEOUT_MS = 30_000;
+
+  private final World world;
   private final Replicas replicas;
 
-  ListOffsetsHandler(Replicas replicas) {
+  ListOffsetsHandler(World world, Replicas replicas) {
     super(ApiKeys.LIST_OFFSETS, 1, 11);
+    this.world = world;
     this.replicas = replicas;
   }
 
@@ -70,6 +80,7 @@ final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
         }
       }
     }
+    List<CompletableFuture<?>> searches = new ArrayList<>();
     List<ListOffsetsTopicResponse> topics = new ArrayList<>(request.topics().size());
     for (ListOffsetsTopic topic : request.topics()) {
       List<ListOffsetsPartitionResponse> found = new ArrayList<>(topic.partitions().size());
@@ -77,25 +88,27 @@ final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
         TopicPartition name = new TopicPartition(topic.name(), partition.partitionIndex());
         ListOffsetsPartitionResponse response =
             new ListOffsetsPartitionResponse().setPartitionIndex(partition.partitionIndex());
-        Errors error =
+        Errors refusal =
             repeated.contains(name)
                 ? Errors.INVALID_REQUEST
-                : find(name, partition, request, call, response);
-        Errors known = LegacyErrors.of(ApiKeys.LIST_OFFSETS, call.version(), error);
-        found.add(response.setErrorCode(known.code()));
+                : check(name, partition, request, call);
+        if (refusal == Errors.NONE) {
+          searches.add(find(name, partition, request, call.version(), response));
+        } else {
+          refuse(response, refusal, call.version());
+        }
+        found.add(response);
       }
       topics.add(new ListOffsetsTopicResponse().setName(topic.name()).setPartitions(found));
     }
-    call.answer(new ListOffsetsResponseData().setTopics(topics));
+    Futures.answer(
+        call,
+        CompletableFuture.allOf(searches.toArray(CompletableFuture<?>[]::new))
+            .thenApply(_ -> new ListOffsetsResponseData().setTopics(topics)));
   }
 
-  private Errors find(
-      TopicPartition name,
-      ListOffsetsPartition asked,
-      ListOffsetsRequestData request,
-      Call call,
-      ListOffsetsPartitionResponse response) {
-    short version = call.version();
+  private static Errors check(
+      TopicPartition name, ListOffsetsPartition asked, ListOffsetsRequestData request, Call call) {
     if (!call.access().allows(AclOperation.DESCRIBE, ResourceType.TOPIC, name.topic())) {
       return Errors.TOPIC_AUTHORIZATION_FAILED;
     }
@@ -107,32 +120,57 @@ final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
         && request.replicaId() != ListOffsetsRequest.DEBUGGING_REPLICA_ID) {
       return Errors.INVALID_REQUEST;
     }
-    if (!knows(asked.timestamp(), version)) {
-      return Errors.UNSUPPORTED_VERSION;
-    }
+    return knows(asked.timestamp(), call.version()) ? Errors.NONE : Errors.UNSUPPORTED_VERSION;
+  }
+
+  /** Completes when the response is filled in: at once, unless tiered storage is searched. */
+  private CompletableFuture<?> find(
+      TopicPartition name,
+      ListOffsetsPartition asked,
+      ListOffsetsRequestData request,
+      short version,
+      ListOffsetsPartitionResponse response) {
+    CompletableFuture<OffsetAndTimestamp> search;
     try {
-      OffsetAndTimestamp found =
+      search =
           replicas
               .require(name)
-              .listOffset(
+              .findOffset(
                   asked.timestamp(),
                   limit(request),
                   asked.currentLeaderEpoch() < 0
                       ? OptionalInt.empty()
                       : OptionalInt.of(asked.currentLeaderEpoch()));
-      response.setOffset(found.offset()).setTimestamp(found.timestampMs());
-      if (version >= FIRST_WITH_EPOCHS) {
-        response.setLeaderEpoch(found.leaderEpoch().orElse(-1));
-      }
-      return Errors.NONE;
     } catch (ApiException e) {
       if (limit(request) == ReadLimit.LOG_END && version >= FIRST_WITH_EPOCHS) {
         replicas
             .tornEnd(name)
             .ifPresent(end -> response.setOffset(end.endOffset()).setLeaderEpoch(end.epoch()));
       }
-      return Errors.forException(e);
+      return CompletableFuture.completedFuture(refuse(response, Errors.forException(e), version));
     }
+    return Futures.within(
+            world, request.timeoutMs() > 0 ? request.timeoutMs() : DEFAULT_TIMEOUT_MS, search)
+        .handle(
+            (found, failure) ->
+                failure != null
+                    ? refuse(response, errorOf(failure), version)
+                    : response
+                        .setOffset(found.offset())
+                        .setTimestamp(found.timestampMs())
+                        .setLeaderEpoch(
+                            version >= FIRST_WITH_EPOCHS ? found.leaderEpoch().orElse(-1) : -1));
+  }
+
+  private static Errors errorOf(Throwable failure) {
+    return FutureFailures.cause(failure) instanceof IOException
+        ? Errors.KAFKA_STORAGE_ERROR
+        : FutureFailures.error(failure);
+  }
+
+  private static ListOffsetsPartitionResponse refuse(
+      ListOffsetsPartitionResponse response, Errors error, short version) {
+    return response.setErrorCode(LegacyErrors.of(ApiKeys.LIST_OFFSETS, version, error).code());
   }
 
   private static boolean knows(long timestamp, short version) {

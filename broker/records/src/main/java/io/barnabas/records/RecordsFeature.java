@@ -32,7 +32,7 @@ public record RecordsFeature(
             .onArrival(next -> new ProduceQuotaHandler(quotas, next)),
         Route.local(
             new FetchQuotaHandler(quotas, new FetchHandler(world, replicas, images, limits))),
-        Route.local(new ListOffsetsHandler(replicas)),
+        Route.local(new ListOffsetsHandler(world, replicas)),
         Route.local(new OffsetForLeaderEpochHandler(replicas)),
         Route.local(new DeleteRecordsHandler(world, replicas)).audited(new RecordDeletions()),
         Route.local(new DescribeProducersHandler(replicas)));

@@ -60,7 +60,7 @@ class OffsetHandlersTest {
       DataNode node, int version, ListOffsetsPartition... partitions) {
     FakeCall call = new FakeCall(version);
     ListOffsetsTopic topic = new ListOffsetsTopic().setName("t").setPartitions(List.of(partitions));
-    new ListOffsetsHandler(node.replicas)
+    new ListOffsetsHandler(node.world, node.replicas)
         .handle(new ListOffsetsRequestData().setReplicaId(-1).setTopics(List.of(topic)), call);
     return call.await(ListOffsetsResponseData.class).topics().getFirst().partitions();
   }
@@ -69,7 +69,7 @@ class OffsetHandlersTest {
     FakeCall list = new FakeCall(11);
     ListOffsetsTopic topic = new ListOffsetsTopic().setName("t");
     topic.partitions().add(asked(0, -1));
-    new ListOffsetsHandler(node.replicas)
+    new ListOffsetsHandler(node.world, node.replicas)
         .handle(
             new ListOffsetsRequestData().setReplicaId(replicaId).setTopics(List.of(topic)), list);
     FakeCall epoch = new FakeCall(4);

@@ -188,7 +188,9 @@ public final class HangingTransactions implements AutoCloseable {
   private Map<Suspect, Supplier<CompletableFuture<?>>> suspects() {
     Map<Suspect, Supplier<CompletableFuture<?>>> suspects = new HashMap<>();
     for (Replica replica : replicas.all()) {
-      if (replica.isLeader() && replica.lastStableOffset() < replica.highWatermark()) {
+      if (replica.isLeader()
+          && replica.lastStableOffset() < replica.highWatermark()
+          && !replica.mirror().isMirrored()) {
         for (IdleTransaction silent : replica.log().idleTransactions(maxTimeoutMs)) {
           suspects.put(
               new Suspect(replica.id(), silent.producerId(), silent.firstOffset()),

@@ -8,6 +8,8 @@ import io.barnabas.log.segment.LogSlice;
 import io.barnabas.world.FileRegion;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.NavigableMap;
+import java.util.Optional;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.KafkaStorageException;
@@ -109,7 +111,7 @@ public final class LogMove {
     ByteBuffer batches = read(log, next, from.logEndOffset(), mostBytes);
     if (batches.getLong(0) < next) {
       // The log starts within a batch.
-      copy.truncateFullyAndStartAt(batches.getLong(0), ANY_EPOCH);
+      restartAt(batches.getLong(0), log);
     }
     try {
       copy.append(batches, new AppendContext(ANY_EPOCH, Origin.FOLLOWER));
@@ -145,6 +147,15 @@ public final class LogMove {
     return followed == log && truncations == log.compaction().truncations();
   }
 
+  /** Empties the copy. It keeps the producers of tiered records, which it will not see. */
+  private void restartAt(long offset, PartitionLog log) throws IOException {
+    Optional<ByteBuffer> producers =
+        log.config().localRetention().isPresent()
+            ? Optional.of(log.parts().producers().snapshotAt(offset))
+            : Optional.empty();
+    copy.truncateFullyAndStartAt(offset, producers, ANY_EPOCH);
+  }
+
   private static ByteBuffer read(PartitionLog log, long from, long upTo, int mostBytes)
       throws IOException {
     try (LogSlice slice = log.read(from, upTo, mostBytes, true)) {
@@ -169,7 +180,7 @@ public final class LogMove {
         || lacksStart
         || to.logEndOffset() > from.logEndOffset()
         || isOfAnother(log, from, to)) {
-      copy.truncateFullyAndStartAt(from.logStartOffset(), ANY_EPOCH);
+      restartAt(from.logStartOffset(), log);
     } else if (to.logStartOffset() < from.logStartOffset()) {
       copy.raiseStart(Math.min(from.logStartOffset(), to.acknowledgedEnd()));
     }
@@ -192,7 +203,10 @@ public final class LogMove {
       int epoch = Math.min(copy.latestEpoch().value(), log.latestEpoch().value());
       EpochEnd theirs = log.endOffsetForEpoch(epoch);
       EpochEnd own = copy.endOffsetForEpoch(theirs.epoch());
-      long common = Math.min(theirs.endOffset(), own.endOffset());
+      long common =
+          epoch < 0
+              ? Math.min(endWithoutEpoch(log), endWithoutEpoch(copy))
+              : Math.min(theirs.endOffset(), own.endOffset());
       isCut = to.logStartOffset() < to.logEndOffset() && common < to.logEndOffset();
       if (isCut) {
         copy.truncateTo(Math.max(common, to.logStartOffset()), ANY_EPOCH);
@@ -229,6 +243,14 @@ public final class LogMove {
       // The next restart sets the old files aside.
       LOG.warn("{} is in {}, but its old files stay", id(), target.path(), e);
     }
+  }
+
+  /** The end of the mirrored batches without a leader epoch that a log begins with, or -1. */
+  private static long endWithoutEpoch(PartitionLog log) {
+    LogView view = log.view();
+    NavigableMap<Long, Integer> epochs = log.parts().epochs().byStart();
+    long end = epochs.isEmpty() ? view.logEndOffset() : epochs.firstKey();
+    return end > view.logStartOffset() ? end : -1;
   }
 
   public void cancel() throws IOException {

@@ -23,6 +23,7 @@ import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.log.segment.LeaderEpoch;
 import io.barnabas.log.segment.LogSlice;
 import io.barnabas.log.settings.LogConfig;
+import io.barnabas.log.tiered.LogUploads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
@@ -271,7 +273,30 @@ public final class PartitionLog {
 
   /** Removes all records, as {@link #truncateTo}. The log then begins and ends at an offset. */
   public void truncateFullyAndStartAt(long offset, int leaderEpoch) throws IOException {
-    parts.truncation().truncateFullyAndStartAt(offset, leaderEpoch);
+    truncateFullyAndStartAt(offset, Optional.empty(), leaderEpoch);
+  }
+
+  /** The same with the producer snapshot at that offset, if the records below it are tiered. */
+  public void truncateFullyAndStartAt(long offset, Optional<ByteBuffer> producers, int leaderEpoch)
+      throws IOException {
+    parts.truncation().truncateFullyAndStartAt(offset, producers, leaderEpoch);
+  }
+
+  /** Lets appends go on for a while on a full disk, because other logs need them to shrink. */
+  public void allowReserve() {
+    parts.appender().allowReserve();
+  }
+
+  public LogUploads uploads() {
+    return new LogUploads(parts);
+  }
+
+  /**
+   * Sets the source of the offset below which local retention may remove a tiered log's records. It
+   * gives none if no records are tiered, so that the total retention applies. It must not block.
+   */
+  public void watchTieredEnd(Supplier<OptionalLong> end) {
+    parts.retention().watchTieredEnd(end);
   }
 
   /**
@@ -442,7 +467,7 @@ public final class PartitionLog {
     }
   }
 
-  LogConfig config() {
+  public LogConfig config() {
     return parts.context().config();
   }
 

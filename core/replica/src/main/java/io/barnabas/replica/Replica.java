@@ -9,10 +9,10 @@ import io.barnabas.log.partition.OffsetAndTimestamp;
 import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.log.producer.VerificationGuard;
 import io.barnabas.log.segment.EpochEnd;
-import io.barnabas.replica.isr.LogBounds;
+import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.replica.isr.Role;
+import io.barnabas.replica.isr.TopicMode;
 import io.barnabas.replica.manager.Replicas;
-import io.barnabas.replica.throttle.MoveThrottle;
 import io.barnabas.replica.throttle.ReplicaThrottle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,12 +23,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.ApiException;
-import org.apache.kafka.common.errors.FencedLeaderEpochException;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
-import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.errors.PolicyViolationException;
-import org.apache.kafka.common.errors.UnknownLeaderEpochException;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /**
@@ -40,7 +37,10 @@ public final class Replica {
   private final PartitionLog log;
   private final ReplicaContext context;
   private final ReplicationState replication;
+  private final RoleChecks roles;
+  private final TieredReplica tiering;
   private final ReplicaReads reads;
+  private final FollowerReads followerReads;
   private final MissedMarkerCheck missedMarkerCheck = new MissedMarkerCheck();
   private final CompactedEnds compactedEnds;
   private volatile boolean deletable;
@@ -63,11 +63,18 @@ public final class Replica {
     sending = new ReplicaThrottle(context.throttles().sending());
     fetching = new ReplicaThrottle(context.throttles().fetching());
     replication = new ReplicationState(log, context, epochInDoubt);
-    reads = new ReplicaReads(log, replication);
+    roles = new RoleChecks(log.id(), replication);
+    tiering = new TieredReplica(log, replication, context.remoteLog());
+    reads = new ReplicaReads(log, replication, tiering);
+    followerReads = new FollowerReads(log, context, replication, reads, tiering, sending);
     compactedEnds = new CompactedEnds(log, context.nodeId(), replication::role);
     // Before the high watermark, which lets compaction begin.
     log.watchCompactedByOthers(() -> compactedEnds.ofOthers(context.nodeId()));
     log.watchHighWatermark(replication::highWatermark);
+    log.watchTieredEnd(tiering::endForRetention);
+    if (log.id().topic().equals(RemoteSegmentsTopic.NAME)) {
+      log.allowReserve();
+    }
     // The listener comes first: a flush between the two steps would go unnoticed.
     log.onFlushed(end -> replication.advance());
     update(role, config);
@@ -139,8 +146,15 @@ public final class Replica {
     return log.lastStableOffset(replication.highWatermark());
   }
 
+  /** The bounds, including tiered records. Of their start, a follower knows only a lower bound. */
   public LogView view() {
-    return log.view();
+    LogView local = log.view();
+    return tiering.isEnabled()
+        ? new LogView(
+            tiering.startOffset(local.logStartOffset()),
+            local.logEndOffset(),
+            local.acknowledgedEnd())
+        : local;
   }
 
   /** The in-sync replicas in the cluster metadata; none if this node does not lead. */
@@ -190,8 +204,8 @@ public final class Replica {
    */
   public AppendTicket appendPart(ByteBuffer batches, Acks acks, Optional<VerificationGuard> guard) {
     return write(
+        roles.writableLeader(OptionalInt.empty()),
         acks,
-        OptionalInt.empty(),
         epoch -> log.append(batches, AppendContext.unforced(epoch, Origin.CLIENT, guard)));
   }
 
@@ -207,18 +221,17 @@ public final class Replica {
     return append(Acks.ALL, currentLeaderEpoch, epoch -> log.endTransaction(end, epoch));
   }
 
-  private interface Writing {
+  interface Writing {
     Appended in(int leaderEpoch) throws IOException;
   }
 
   private AppendTicket append(Acks acks, OptionalInt currentLeaderEpoch, Writing writing) {
-    AppendTicket ticket = write(acks, currentLeaderEpoch, writing);
+    AppendTicket ticket = write(roles.writableLeader(currentLeaderEpoch), acks, writing);
     replication.appended();
     return ticket;
   }
 
-  private AppendTicket write(Acks acks, OptionalInt currentLeaderEpoch, Writing writing) {
-    Role.Leader leader = leader(currentLeaderEpoch);
+  AppendTicket write(Role.Leader leader, Acks acks, Writing writing) {
     int enough = leader.enough(replication.minInsyncReplicas());
     if (acks == Acks.ALL && leader.isr().size() < enough) {
       throw new NotEnoughReplicasException(
@@ -248,13 +261,13 @@ public final class Replica {
 
   /**
    * Reads records from an immutable view of the log. Waits only if the read shows corruption, until
-   * the log was checked.
+   * the log was checked. Tiered records may be {@link ReplicaRead#isPending pending}.
    *
    * @throws ApiException NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH,
    *     OFFSET_OUT_OF_RANGE or KAFKA_STORAGE_ERROR
    */
   public ReplicaRead read(FetchSpec spec) {
-    Role role = checkReadable(spec);
+    Role role = roles.checkReadable(spec);
     if (role instanceof Role.Follower && spec.fetchOffset() > log.view().logEndOffset()) {
       // The epoch of the reader's last record must not be compared here: this log may only be
       // behind.
@@ -275,19 +288,8 @@ public final class Replica {
    * @throws ApiException NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH or UNKNOWN_LEADER_EPOCH
    */
   public ReplicaRead readNothing(FetchSpec spec) {
-    checkReadable(spec);
+    roles.checkReadable(spec);
     return reads.nothing(spec, highWatermark());
-  }
-
-  private Role checkReadable(FetchSpec spec) {
-    Role role = role(spec.currentLeaderEpoch());
-    if (!role.isReadable()
-        || (spec.leaderOnly() && !(role instanceof Role.Leader))
-        || replication.standsAside()) {
-      throw new NotLeaderOrFollowerException(
-          "%s cannot be read here".formatted(id().topicPartition()));
-    }
-    return role;
   }
 
   /**
@@ -312,46 +314,7 @@ public final class Replica {
    *     the reader is no follower or its broker epoch is not the registered one
    */
   public ReplicaRead read(FetchSpec spec, FollowerFetch follower) {
-    Role.Leader leader = leaderOfFollowers(spec.currentLeaderEpoch());
-    if (!leader.replicas().contains(follower.broker()) || follower.broker() == context.nodeId()) {
-      String message = "The reader is not a replica of " + id().topicPartition();
-      throw spec.currentLeaderEpoch().isPresent()
-          ? new UnknownLeaderEpochException(message)
-          : new NotLeaderOrFollowerException(message);
-    }
-    if (!context.isProven(follower.broker(), follower.brokerEpoch())) {
-      throw new NotLeaderOrFollowerException(
-          "This is not from broker %s as it is registered here".formatted(follower.broker()));
-    }
-    try {
-      ReplicaRead read = reads.read(leader, spec);
-      boolean held = isHeldBack(leader, follower, read);
-      if (follower.isNew()
-          && spec.currentLeaderEpoch().isPresent()
-          && read.divergingEpoch().isEmpty()) {
-        LogBounds bounds = new LogBounds(spec.readerStart(), spec.fetchOffset());
-        boolean sends = !held && read.records().sizeBytes() > 0;
-        if (replication.fetched(follower, bounds, leader.leaderEpoch(), sends) && sends) {
-          // The follower did not accept the records that it was sent, perhaps because they are
-          // corrupt.
-          reads.verify(spec, read);
-        }
-      }
-      return held ? read.withoutRecords() : read;
-    } catch (IOException e) {
-      throw ReplicaErrors.storage(id(), e);
-    }
-  }
-
-  /** In-sync followers are never held back, because producers with acks=all wait for them. */
-  private boolean isHeldBack(Role.Leader leader, FollowerFetch follower, ReplicaRead read) {
-    if (sending.isExceeded() && !leader.isr().contains(follower.broker())) {
-      return true;
-    }
-    Optional<MoveThrottle> move = context.throttles().balancing().of(id(), follower.broker());
-    return move.isPresent()
-        && !leader.isr().contains(follower.broker())
-        && !move.get().admits(read.records().sizeBytes(), log.sizeBytes());
+    return followerReads.read(roles.leaderOfFollowers(spec.currentLeaderEpoch()), spec, follower);
   }
 
   /** Counts the bytes of records in a response to a follower. */
@@ -366,7 +329,7 @@ public final class Replica {
 
   /**
    * Finds an offset by time, below a limit. Any replica answers for the log end, only the leader
-   * for the other limits.
+   * for the other limits. Searches only the local log.
    *
    * @param timestampMs milliseconds, or one of the special values of {@link ListOffsetsRequest}
    * @return offset and timestamp -1 if there is none
@@ -376,13 +339,22 @@ public final class Replica {
       long timestampMs, ReadLimit limit, OptionalInt currentLeaderEpoch) {
     try {
       if (limit != ReadLimit.LOG_END) {
-        return reads.listOffset(leader(currentLeaderEpoch), timestampMs, limit);
+        return reads.listOffset(roles.leader(currentLeaderEpoch), timestampMs, limit);
       }
-      role(currentLeaderEpoch);
+      roles.role(currentLeaderEpoch);
       return reads.offsetBelow(timestampMs, log.view().logEndOffset(), log.latestEpoch().value());
     } catch (IOException e) {
       throw ReplicaErrors.storage(id(), e);
     }
+  }
+
+  /** As {@link #listOffset}, but a search for a consumer includes tiered storage. */
+  public CompletableFuture<OffsetAndTimestamp> findOffset(
+      long timestampMs, ReadLimit limit, OptionalInt currentLeaderEpoch) {
+    OffsetAndTimestamp local = listOffset(timestampMs, limit, currentLeaderEpoch);
+    return limit == ReadLimit.LOG_END
+        ? CompletableFuture.completedFuture(local)
+        : tiering.search(timestampMs, local);
   }
 
   /**
@@ -391,7 +363,7 @@ public final class Replica {
    * @throws ApiException NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH or UNKNOWN_LEADER_EPOCH
    */
   public EpochEnd endOffsetForEpoch(int epoch, OptionalInt currentLeaderEpoch) {
-    return reads.endOffsetForEpoch(leader(currentLeaderEpoch), epoch);
+    return reads.endOffsetForEpoch(roles.leader(currentLeaderEpoch), epoch);
   }
 
   /**
@@ -403,12 +375,28 @@ public final class Replica {
    *     in sync; fails with an {@link ApiException}
    */
   public CompletableFuture<Long> deleteRecords(long offset) {
-    return context.deletions().submit(this, offset);
+    if (!tiering.isEnabled()) {
+      return context.deletions().submit(this, offset);
+    }
+    try {
+      int epoch = leaderEpoch();
+      long start = startAfterDeletion(offset);
+      return tiering
+          .raiseStart(epoch, start)
+          .thenCompose(_ -> context.deletions().submit(this, start))
+          .thenApply(_ -> view().logStartOffset());
+    } catch (ApiException e) {
+      return CompletableFuture.failedFuture(e);
+    }
   }
 
   /** Raises the log start on the worker's thread and returns it. It is not durable yet. */
   long raiseStart(long offset) {
-    leader(OptionalInt.empty());
+    return log.raiseStart(startAfterDeletion(offset));
+  }
+
+  private long startAfterDeletion(long offset) {
+    roles.writableLeader(OptionalInt.empty());
     if (!deletable) {
       throw new PolicyViolationException(
           "The cleanup.policy of " + id().topic() + " does not allow deleting records");
@@ -419,41 +407,19 @@ public final class Replica {
           "Offset %s is above the high watermark %s of %s"
               .formatted(offset, watermark, id().topicPartition()));
     }
-    return log.raiseStart(offset == -1 ? watermark : offset);
+    return offset == -1 ? watermark : offset;
   }
 
-  private Role.Leader leader(OptionalInt currentLeaderEpoch) {
-    Role.Leader leader = leaderOfFollowers(currentLeaderEpoch);
-    if (replication.standsAside()) {
-      throw ReplicaErrors.notLeader(id());
-    }
-    return leader;
+  RoleChecks roles() {
+    return roles;
   }
 
-  /** Followers may fetch even if this node refuses clients, because they may lead next. */
-  private Role.Leader leaderOfFollowers(OptionalInt currentLeaderEpoch) {
-    if (!(role(currentLeaderEpoch) instanceof Role.Leader leader)) {
-      throw ReplicaErrors.notLeader(id());
-    }
-    return leader;
+  public MirrorReplica mirror() {
+    return new MirrorReplica(this);
   }
 
-  /**
-   * Checks the epoch first, so that a reader with an outdated one learns that, whether this node
-   * leads or not.
-   */
-  private Role role(OptionalInt currentLeaderEpoch) {
-    Role role = replication.role();
-    int asked = currentLeaderEpoch.orElse(role.leaderEpoch());
-    if (asked < role.leaderEpoch()) {
-      throw new FencedLeaderEpochException(
-          "The leader epoch %s of %s is over".formatted(asked, id().topicPartition()));
-    }
-    if (asked > role.leaderEpoch()) {
-      throw new UnknownLeaderEpochException(
-          "The leader epoch %s of %s is not known here".formatted(asked, id().topicPartition()));
-    }
-    return role;
+  public TieredReplica tiering() {
+    return tiering;
   }
 
   public CompactedEnds compactedEnds() {
@@ -471,7 +437,7 @@ public final class Replica {
   /** Takes a new role and the topic's settings. Ignores an older role. */
   void update(Role changed, TopicConfig config) {
     takeSettings(config);
-    changeRole(changed, config.minInsyncReplicas());
+    replication.update(changed, config.minInsyncReplicas(), config.mode());
   }
 
   /** Takes the topic's settings, except min.insync.replicas. Must run on a platform thread. */
@@ -485,8 +451,9 @@ public final class Replica {
   }
 
   /** Takes a new role. Ignores an older one. Does not wait for an fsync. */
-  public void changeRole(Role changed, int minInsyncReplicas) {
-    replication.update(changed, minInsyncReplicas);
+  public void changeRole(Role changed, int minInsyncReplicas, TopicMode mode) {
+    replication.update(changed, minInsyncReplicas, mode);
+    tiering.askForRange();
   }
 
   /** Refuses all requests from now on, also those that wait. */

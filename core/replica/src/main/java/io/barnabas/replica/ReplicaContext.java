@@ -2,6 +2,7 @@ package io.barnabas.replica;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.replica.remote.RemoteLog;
 import io.barnabas.replica.throttle.ReplicationQuotas;
 import io.barnabas.world.Clock;
 import java.util.Optional;
@@ -20,7 +21,8 @@ public record ReplicaContext(
     RecordDeletions deletions,
     IsrProposer isrProposer,
     ReplicationQuotas throttles,
-    HungDiskGuard aside) {
+    HungDiskGuard aside,
+    Supplier<Optional<RemoteLog>> remoteLog) {
   /** The epoch of a broker's registration, as far as this node knows; -1 if it has none. */
   public long brokerEpoch(int broker) {
     return image.get().broker(broker).map(MetadataRecord.BrokerImage::epoch).orElse(-1L);

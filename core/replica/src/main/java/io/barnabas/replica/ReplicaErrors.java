@@ -5,6 +5,7 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.OffsetNotAvailableException;
+import org.apache.kafka.common.errors.PolicyViolationException;
 
 /** The errors that a replica answers with, in Kafka's codes. */
 final class ReplicaErrors {
@@ -21,5 +22,11 @@ final class ReplicaErrors {
 
   static KafkaStorageException storage(TopicIdPartition id, IOException cause) {
     return new KafkaStorageException("The log of " + id.topicPartition() + " failed", cause);
+  }
+
+  static PolicyViolationException mirrored(TopicIdPartition id) {
+    return new PolicyViolationException(
+        "The topic %s is a read-only mirror until it is promoted with 'barnabas mirror promote'"
+            .formatted(id.topic()));
   }
 }

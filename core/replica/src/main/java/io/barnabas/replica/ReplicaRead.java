@@ -20,16 +20,27 @@ public record ReplicaRead(
     long readableEnd,
     Optional<EpochEnd> divergingEpoch)
     implements AutoCloseable {
+  /**
+   * Whether the records have yet to arrive from tiered storage. The replica's listeners run then.
+   */
+  public boolean isPending() {
+    return records == LogSlice.PENDING;
+  }
+
   /** The same result without records. Closes this one. */
   ReplicaRead withoutRecords() {
     close();
+    return with(LogSlice.EMPTY, divergingEpoch);
+  }
+
+  ReplicaRead with(LogSlice others, Optional<EpochEnd> diverging) {
     return new ReplicaRead(
-        LogSlice.EMPTY,
-        highWatermark,
-        lastStableOffset,
-        logStartOffset,
-        readableEnd,
-        divergingEpoch);
+        others, highWatermark, lastStableOffset, logStartOffset, readableEnd, diverging);
+  }
+
+  ReplicaRead withStart(long offset) {
+    return new ReplicaRead(
+        records, highWatermark, lastStableOffset, offset, readableEnd, divergingEpoch);
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.barnabas.log.partition.OffsetAndTimestamp;
 import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.log.segment.LogSlice;
 import io.barnabas.replica.isr.Role;
+import io.barnabas.replica.remote.TieredRange;
 import java.io.IOException;
 import java.util.Optional;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
@@ -19,19 +20,68 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 final class ReplicaReads {
   private final PartitionLog log;
   private final ReplicationState replication;
+  private final TieredReplica tiering;
 
-  ReplicaReads(PartitionLog log, ReplicationState replication) {
+  ReplicaReads(PartitionLog log, ReplicationState replication, TieredReplica tiering) {
     this.log = log;
     this.replication = replication;
+    this.tiering = tiering;
   }
 
   /** As {@link Replica#read}. */
   ReplicaRead read(Role role, FetchSpec spec) throws IOException {
+    if (!tiering.isEnabled()) {
+      return readLocal(role, spec);
+    }
+    try {
+      if (spec.fetchOffset() >= log.view().logStartOffset()) {
+        ReplicaRead read = readLocal(role, spec);
+        return read.withStart(tiering.startOffset(read.logStartOffset()));
+      }
+    } catch (OffsetOutOfRangeException e) {
+      // Local retention may have passed the offset just now.
+      if (spec.fetchOffset() >= log.view().logStartOffset()) {
+        throw e;
+      }
+    }
+    return readTiered(role, spec);
+  }
+
+  private ReplicaRead readTiered(Role role, FetchSpec spec) throws IOException {
+    if (!(role instanceof Role.Leader)) {
+      throw ReplicaErrors.notLeader(log.id());
+    }
+    ReplicaRead bounds = nothing(spec, replication.highWatermark());
+    long offset = spec.fetchOffset();
+    if (offset < bounds.logStartOffset()) {
+      checkStill(role);
+      throw belowStart(offset, bounds.logStartOffset());
+    }
+    if (spec.lastFetchedEpoch().isPresent()
+        && offset > bounds.logStartOffset()
+        && (spec.maxBytes() > 0 || spec.atLeastOneBatch())) {
+      // The log has forgotten these epochs, so the reader's last batch is compared.
+      int epoch = spec.lastFetchedEpoch().getAsInt();
+      try (LogSlice last = tiering.read(offset - 1, 1, true)) {
+        if (last == LogSlice.PENDING) {
+          return bounds.with(last, Optional.empty());
+        }
+        if (TieredReplica.hasOtherEpoch(last, offset - 1, epoch)) {
+          return bounds.with(LogSlice.EMPTY, Optional.of(new EpochEnd(epoch, offset - 1)));
+        }
+      }
+    }
+    return bounds.with(
+        tiering.read(offset, spec.maxBytes(), spec.atLeastOneBatch()), Optional.empty());
+  }
+
+  /** Reads as if the partition began at the local start. */
+  ReplicaRead readLocal(Role role, FetchSpec spec) throws IOException {
     if (role instanceof Role.Follower) {
       replication.noteReadAsFollower();
     }
     try {
-      ReplicaRead read = read(spec, replication.highWatermark());
+      ReplicaRead read = readLog(spec, replication.highWatermark());
       if (read.divergingEpoch().isPresent()) {
         checkStill(role);
       }
@@ -68,9 +118,21 @@ final class ReplicaReads {
 
   /** As {@link Replica#endOffsetForEpoch}. */
   EpochEnd endOffsetForEpoch(Role.Leader role, int epoch) {
-    EpochEnd end = log.endOffsetForEpoch(epoch);
+    EpochEnd end = endOf(epoch);
     checkStill(role);
     return end;
+  }
+
+  /** A mirror's log has no epoch of its leader, so a reader may know a later one than the log. */
+  private EpochEnd endOf(int epoch) {
+    if (!replication.mode().isMirrored() || epoch < 0) {
+      return log.endOffsetForEpoch(epoch);
+    }
+    long logEnd = log.view().logEndOffset();
+    int latest = log.latestEpoch().value();
+    return latest < 0
+        ? new EpochEnd(epoch, logEnd)
+        : log.endOffsetForEpoch(Math.min(epoch, latest));
   }
 
   private void checkStill(Role before) {
@@ -81,7 +143,7 @@ final class ReplicaReads {
     }
   }
 
-  private ReplicaRead read(FetchSpec spec, long highWatermark) throws IOException {
+  private ReplicaRead readLog(FetchSpec spec, long highWatermark) throws IOException {
     LogView view = log.view();
     Optional<EpochEnd> diverging = divergence(view, spec);
     long stable = log.lastStableOffset(highWatermark);
@@ -98,7 +160,7 @@ final class ReplicaReads {
         LogSlice.EMPTY,
         highWatermark,
         stable,
-        view.logStartOffset(),
+        tiering.startOffset(view.logStartOffset()),
         end(view, spec, highWatermark, stable),
         Optional.empty());
   }
@@ -144,19 +206,23 @@ final class ReplicaReads {
       return Optional.empty();
     }
     int epoch = spec.lastFetchedEpoch().getAsInt();
-    EpochEnd end = log.endOffsetForEpoch(epoch);
+    EpochEnd end = endOf(epoch);
     if (end.epoch() < 0 || end.endOffset() < 0) {
       throw new OffsetOutOfRangeException(
           "%s has no end offset for leader epoch %s".formatted(log.id().topicPartition(), epoch));
     }
     if (spec.fetchOffset() < view.logStartOffset()) {
-      throw new OffsetOutOfRangeException(
-          "Offset %s is below the log start offset %s of %s"
-              .formatted(spec.fetchOffset(), view.logStartOffset(), log.id().topicPartition()));
+      throw belowStart(spec.fetchOffset(), view.logStartOffset());
     }
     return end.epoch() < epoch || end.endOffset() < spec.fetchOffset()
         ? Optional.of(end)
         : Optional.empty();
+  }
+
+  private OffsetOutOfRangeException belowStart(long offset, long start) {
+    return new OffsetOutOfRangeException(
+        "Offset %s is below the log start offset %s of %s"
+            .formatted(offset, start, log.id().topicPartition()));
   }
 
   /** As {@link Replica#listOffset}, below an offset. */
@@ -166,14 +232,32 @@ final class ReplicaReads {
       return at(upTo, leaderEpoch);
     } else if (timestampMs == ListOffsetsRequest.EARLIEST_TIMESTAMP
         || timestampMs == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) {
-      long start = log.view().logStartOffset();
+      long local = log.view().logStartOffset();
+      long start =
+          timestampMs == ListOffsetsRequest.EARLIEST_TIMESTAMP ? tiering.startOffset(local) : local;
       return at(start, log.epochOf(start).value());
     } else if (timestampMs == ListOffsetsRequest.MAX_TIMESTAMP) {
       return log.maxTimestamp(upTo);
     } else if (timestampMs < 0) {
-      return none;
+      return tieredOffset(timestampMs).orElse(none);
     }
     return log.offsetForTimestamp(timestampMs).filter(f -> f.offset() < upTo).orElse(none);
+  }
+
+  /** The last tiered offset, or the next one to upload. Only the leader knows them. */
+  private Optional<OffsetAndTimestamp> tieredOffset(long kind) {
+    long localStart = log.view().logStartOffset();
+    TieredRange range = tiering.range();
+    if (tiering.electedEpoch().isEmpty()) {
+      return Optional.empty();
+    }
+    if (kind == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP) {
+      return range.isContinuedAt(localStart)
+          ? Optional.of(at(range.endOffset() - 1, range.lastEpoch()))
+          : Optional.empty();
+    }
+    long next = Math.max(range.endOffset(), localStart);
+    return Optional.of(at(next, log.epochOf(next).value()));
   }
 
   private static OffsetAndTimestamp at(long offset, int epoch) {

@@ -7,8 +7,11 @@ import io.barnabas.replica.isr.FollowerPosition;
 import io.barnabas.replica.isr.LeaderState;
 import io.barnabas.replica.isr.LogBounds;
 import io.barnabas.replica.isr.Role;
+import io.barnabas.replica.isr.TopicMode;
 import io.barnabas.replica.link.IsrProposals.IsrAnswer;
 import io.barnabas.replica.link.IsrProposals.IsrProposal;
+import io.barnabas.replica.remote.TieredLeadership;
+import io.barnabas.replica.remote.TieredRange;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -66,6 +69,8 @@ public final class ReplicationState {
   // Written under the lock.
   private volatile boolean closed;
   private volatile Role role = Role.Follower.ofNobody(-1, -1);
+  private volatile TopicMode mode = TopicMode.ORDINARY;
+  private volatile TieredLeadership tiered = TieredLeadership.NONE;
   private volatile int minInsyncReplicas = 1;
   private volatile long highWatermark;
 
@@ -114,12 +119,25 @@ public final class ReplicationState {
     return minInsyncReplicas;
   }
 
+  TopicMode mode() {
+    return mode;
+  }
+
+  TieredLeadership tiered() {
+    return tiered;
+  }
+
   long highWatermark() {
     return highWatermark;
   }
 
   Registration addListener(Runnable listener, boolean ofAppends) {
     return listeners.add(listener, ofAppends);
+  }
+
+  /** Tells the listeners that a read may have another result. Takes no lock of the replica. */
+  void wakeListeners() {
+    listeners.all().forEach(each -> Callbacks.run(log.id(), each));
   }
 
   /** Called after an append as the leader. */
@@ -417,15 +435,54 @@ public final class ReplicationState {
   }
 
   /** Takes a new role. Ignores an older one. */
-  void update(Role changed, int newMinInsyncReplicas) {
+  void update(Role assigned, int newMinInsyncReplicas, TopicMode newMode) {
     change(
         callbacks -> {
           minInsyncReplicas = newMinInsyncReplicas;
-          if (!closed && role.isBefore(changed)) {
-            take(changed, callbacks);
+          if (!closed && !role.isAfter(assigned)) {
+            TieredLeadership kept =
+                newMode.tieredGeneration().equals(mode.tieredGeneration())
+                    ? tiered
+                    : TieredLeadership.NONE;
+            mode = newMode;
+            tiered = newMode.isTiered() ? kept.with(assigned) : kept;
+            Role changed = tiered.admit(role, assigned);
+            if (role.isBefore(changed)) {
+              take(changed, callbacks);
+            }
           }
           inSyncChanged(callbacks);
         });
+  }
+
+  /**
+   * Takes a tiered range that the log continues. A leader that has waited for it begins to lead.
+   */
+  void takeRange(int epoch, TieredRange committed) {
+    change(
+        callbacks -> {
+          if (!tiered.isElectedIn(epoch)) {
+            throw ReplicaErrors.notLeader(log.id());
+          }
+          tiered = tiered.with(epoch, committed);
+          if (leading == null) {
+            // An earlier leader has seen the tiered records replicated.
+            highWatermark =
+                Math.max(highWatermark, Math.min(committed.endOffset(), log.acknowledgedEnd()));
+            take(tiered.elected().orElseThrow(), callbacks);
+            inSyncChanged(callbacks);
+          }
+          callbacks.collect(listeners.all());
+        });
+  }
+
+  /** Returns the log end. A mirror's log goes on in the source's epochs, as a follower's does. */
+  private long beginEpoch(int epoch) {
+    if (!mode.isMirrored()) {
+      return log.assignEpochStart(epoch);
+    }
+    log.beginToFollow(epoch);
+    return log.view().logEndOffset();
   }
 
   private void take(Role changed, Callbacks callbacks) {
@@ -444,7 +501,7 @@ public final class ReplicationState {
           refuse(Errors.NOT_LEADER_OR_FOLLOWER, callbacks);
           ledSince = leader.leaderEpoch();
         }
-        long start = log.assignEpochStart(leader.leaderEpoch());
+        long start = beginEpoch(leader.leaderEpoch());
         LeaderState begun = new LeaderState(log.id(), context.nodeId(), leader, start, now);
         if (leader.leaderEpoch() == epochInDoubt) {
           begun.doubtOthers();
@@ -512,7 +569,7 @@ public final class ReplicationState {
         });
   }
 
-  /** Lowers the high watermark after a follower's log was truncated. */
+  /** Brings the high watermark within the bounds of a log that was truncated. */
   public void truncated() {
     change(
         callbacks -> {
@@ -544,6 +601,7 @@ public final class ReplicationState {
             epochInDoubt = leading.hasFollowers() ? role.leaderEpoch() : -1;
           }
           role = Role.Follower.ofNobody(role.leaderEpoch(), role.partitionEpoch());
+          tiered = tiered.with(role);
           leading = null;
           context.isrProposer().unwatch(this);
           advance(callbacks);

@@ -2,6 +2,7 @@ package io.barnabas.replica;
 
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.metadata.settings.TopicSettings;
+import io.barnabas.replica.isr.TopicMode;
 import io.barnabas.replica.throttle.ThrottledReplicas;
 import java.util.HashMap;
 import java.util.Map;
@@ -11,7 +12,8 @@ public record TopicConfig(
     LogConfig log,
     int minInsyncReplicas,
     ThrottledReplicas throttledSenders,
-    ThrottledReplicas throttledFetchers) {
+    ThrottledReplicas throttledFetchers,
+    TopicMode mode) {
   private static final String MIN_INSYNC = "min.insync.replicas";
   private static final String THROTTLED_SENDERS = "leader.replication.throttled.replicas";
   private static final String THROTTLED_FETCHERS = "follower.replication.throttled.replicas";
@@ -19,12 +21,19 @@ public record TopicConfig(
   /** Combines the topic's own settings with the node's defaults. */
   public static TopicConfig of(
       String topic, Map<String, String> defaults, Map<String, String> own) {
+    return of(topic, defaults, own, TopicMode.ORDINARY);
+  }
+
+  /** The same for a topic that may be mirrored or tiered. */
+  public static TopicConfig of(
+      String topic, Map<String, String> defaults, Map<String, String> own, TopicMode mode) {
     Map<String, String> all = new HashMap<>(TopicSettings.inheritedBy(topic, defaults));
     all.putAll(own);
     return new TopicConfig(
-        LogConfig.of(all),
+        LogConfig.of(all, mode.isMirrored()),
         Integer.parseInt(all.getOrDefault(MIN_INSYNC, "1").trim()),
         ThrottledReplicas.parse(all.getOrDefault(THROTTLED_SENDERS, "")),
-        ThrottledReplicas.parse(all.getOrDefault(THROTTLED_FETCHERS, "")));
+        ThrottledReplicas.parse(all.getOrDefault(THROTTLED_FETCHERS, "")),
+        mode);
   }
 }

@@ -12,6 +12,7 @@ import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.replica.isr.Role;
+import io.barnabas.replica.isr.TopicMode;
 import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.simulated.RunEnd;
@@ -112,7 +113,7 @@ class EarlierEpochTest {
           AppendContext late = new AppendContext(0, Origin.CLIENT);
           for (int epoch = 1; epoch <= 2; epoch++) {
             int leader = epoch == 1 ? 2 : 1;
-            replica.changeRole(Role.of(Samples.led(leader, epoch), 1, true), 1);
+            replica.changeRole(Role.of(Samples.led(leader, epoch), 1, true), 1, TopicMode.ORDINARY);
             assertThatThrownBy(() -> replica.log().append(Samples.batch("v"), late))
                 .isInstanceOf(NotLeaderOrFollowerException.class);
           }

@@ -98,6 +98,10 @@ final class RecordTimes {
   }
 
   private static OptionalLong timestamp(Replica replica, long from) throws IOException {
+    if (from < replica.log().view().logStartOffset()) {
+      // A report is not worth a download from tiered storage.
+      return OptionalLong.empty();
+    }
     long offset = from;
     for (int markers = 0; markers <= MAX_SKIPPED_MARKERS; markers++) {
       OptionalInt any = OptionalInt.empty();

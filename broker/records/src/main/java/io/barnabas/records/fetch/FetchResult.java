@@ -165,6 +165,7 @@ final class FetchResult implements FetchSource.Result {
           && read != null
           && (replica.readableEnd(upTo) != read.readableEnd()
               || replica.highWatermark() != read.highWatermark()
+              || read.isPending()
               || !replica.isReadable())) {
         return true;
       }

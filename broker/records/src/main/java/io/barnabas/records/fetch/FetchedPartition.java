@@ -138,10 +138,10 @@ final class FetchedPartition {
     return Optional.of(name).filter(each -> !each.isEmpty());
   }
 
-  /** The log start offset of the replica that was found last; -1 if none was found. */
+  /** The local start offset of the replica that was found last; -1 if none was found. */
   long foundLogStart() {
     Replica known = replica;
-    return known == null ? -1 : known.view().logStartOffset();
+    return known == null ? -1 : known.log().view().logStartOffset();
   }
 
   /** A sentence about the offsets of the replica that was found last. */

@@ -9,6 +9,7 @@ import io.barnabas.log.partition.Appended;
 import io.barnabas.log.producer.VerificationGuard;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.ErrorMessages;
+import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.Call;
 import io.barnabas.replica.Acks;
@@ -29,7 +30,6 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
-import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
@@ -259,7 +259,10 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
       response
           .setBaseOffset(ticket.appended().firstOffset())
           .setLogAppendTimeMs(ticket.appended().logAppendTimeMs())
-          .setLogStartOffset(ticket.appended().logStartOffset());
+          .setLogStartOffset(
+              replica.tiering().isEnabled()
+                  ? replica.view().logStartOffset()
+                  : ticket.appended().logStartOffset());
       answer.await(replica, response, ticket);
     } catch (RefusedRecordsException e) {
       refuse(response, e.error(), e, replica);
@@ -310,7 +313,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
       // The replicas hear of a new topic before the image has it, and of its deletion later.
       AccessChecks.require(call.access(), AclOperation.WRITE, name);
     }
-    if (Topic.isInternal(name) && !ADMIN_CLIENT.equals(call.clientId())) {
+    if (RemoteSegmentsTopic.isInternal(name) && !ADMIN_CLIENT.equals(call.clientId())) {
       throw new InvalidTopicException("Clients cannot write to the internal topic " + name);
     }
     return replica;

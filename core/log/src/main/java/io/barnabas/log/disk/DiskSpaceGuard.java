@@ -133,6 +133,17 @@ public final class DiskSpaceGuard {
     }
   }
 
+  /**
+   * Before records are written without which no space can be freed. They may take half the reserve.
+   *
+   * @throws NotWrittenException if the disk has too little space
+   */
+  public void takeFromReserve(int bytes) throws IOException {
+    if (disk.usableBytes(directory) - bytes <= reserved() / 2) {
+      throw refusal("the disk is full");
+    }
+  }
+
   private NotWrittenException refusal(String why) {
     return new NotWrittenException(
         directory, new FileSystemException(directory.toString(), null, why));

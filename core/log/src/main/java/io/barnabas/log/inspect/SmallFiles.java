@@ -92,6 +92,10 @@ public final class SmallFiles {
    */
   private static void checkEarlierBatches(Path path, ByteBuffer file) throws IOException {
     int position = file.position();
+    if ((file.remaining() - Integer.BYTES) % EARLIER_BYTES == Integer.BYTES) {
+      // The era of a log that was mirrored.
+      file.limit(file.limit() - Integer.BYTES);
+    }
     if (file.hasRemaining()
         && (file.remaining() < Integer.BYTES
             || file.getInt() * (long) EARLIER_BYTES != file.remaining())) {

@@ -31,6 +31,7 @@ public final class LogAppender {
   private final LogFlushes flushes;
   private final LogReads reads;
   private final LogMaintenance maintenance;
+  private volatile boolean mayUseReserve;
 
   LogAppender(
       LogContext log,
@@ -51,6 +52,11 @@ public final class LogAppender {
     this.maintenance = maintenance;
   }
 
+  /** As {@code PartitionLog.allowReserve}. */
+  public void allowReserve() {
+    mayUseReserve = true;
+  }
+
   /** As {@code PartitionLog.append}. */
   public Appended append(ByteBuffer batches, AppendContext context) throws IOException {
     LogConfig settings = log.config();
@@ -58,7 +64,7 @@ public final class LogAppender {
     new BatchValidator(log.id.topicPartition(), settings, context.origin(), nowMs)
         .validate(batches);
     if (context.origin() == Origin.FOLLOWER) {
-      return append(batches, context, settings, nowMs);
+      return appendFetched(batches, context, settings, nowMs);
     }
     ByteBuffer packed = Recompression.apply(batches, settings, log.id.topicPartition());
     if (packed.remaining() > settings.segmentBytes()) {
@@ -110,6 +116,25 @@ public final class LogAppender {
     return appended;
   }
 
+  /** Appends batches one by one if their gaps take more offsets than one segment can have. */
+  private Appended appendFetched(
+      ByteBuffer batches, AppendContext context, LogConfig settings, long nowMs)
+      throws IOException {
+    long logEnd = segments.state().endOffset();
+    long last = logEnd;
+    for (int at = batches.position(); at < batches.limit(); at += BatchFormat.size(batches, at)) {
+      last = BatchFormat.lastOffset(batches, at);
+    }
+    if (last - logEnd <= Integer.MAX_VALUE) {
+      return append(batches, context, settings, nowMs);
+    }
+    for (int at = batches.position(); at < batches.limit(); at += BatchFormat.size(batches, at)) {
+      append(batches.slice(at, BatchFormat.size(batches, at)), context, settings, nowMs);
+    }
+    long first = BatchFormat.baseOffset(batches, batches.position());
+    return new Appended(first, last, -1, segments.state().startOffset(), false);
+  }
+
   /** Reads the time of the first of two equal batches from the log. */
   private Appended withFirstTime(Appended repeated) {
     long first = repeated.firstOffset();
@@ -145,7 +170,11 @@ public final class LogAppender {
             ? endOfFetched(batches, old.endOffset(), context.leaderEpoch())
             : assign(batches, old.endOffset(), context.leaderEpoch(), stamp, nowMs);
     try {
-      log.directory.room().take(batches.remaining());
+      if (mayUseReserve) {
+        log.directory.room().takeFromReserve(batches.remaining());
+      } else {
+        log.directory.room().take(batches.remaining());
+      }
       if (mustRoll(old, batches, next, settings, nowMs)) {
         segments.roll(nowMs, producers);
         maintenance.sealSoon();

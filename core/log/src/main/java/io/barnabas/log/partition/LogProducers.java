@@ -91,16 +91,44 @@ public final class LogProducers {
     publish();
   }
 
-  /** Forgets all producers, because the log is emptied. */
-  void clear() {
+  /** Replaces all producers by those of an intact snapshot, or none, because the log is emptied. */
+  void reset(Optional<ByteBuffer> snapshot) {
     states.clear();
+    snapshot.ifPresent(it -> states.load(it.slice(), log.nowMs()));
     publish();
+  }
+
+  /** The snapshot at an earlier offset between two batches. Reads files, while appends go on. */
+  public ByteBuffer snapshotAt(long offset) throws IOException {
+    HeapBudget.Account heap = log.directory.heap().producers().open();
+    log.maintenance.lock();
+    try {
+      LogState now = segments.state();
+      ProducerStates earlier = new ProducerStates(heap, log.id.topicPartition().toString());
+      new ProducerLoader(
+              log.disk, log.folder, log.disk.list(log.folder), earlier, now.segments(), log.nowMs())
+          .replayTo(now.startOffset(), offset);
+      return earlier.snapshot();
+    } finally {
+      log.maintenance.unlock();
+      heap.close();
+    }
+  }
+
+  /**
+   * Makes a leader judge producers by this cluster's records, once no mirrored one is unfinished.
+   */
+  private void enterEraOfLeader() {
+    if (states.firstOpenTransaction() == Long.MAX_VALUE) {
+      states.enterEraOf(epochs.leaderEpoch());
+    }
   }
 
   /** As {@code PartitionLog.guard}. */
   public VerificationGuard guard(TransactionStart start) {
     log.lock.lock();
     try {
+      enterEraOfLeader();
       return states.guard(start, epochs.leaderEpoch(), segments.state().endOffset(), log.nowMs());
     } finally {
       log.lock.unlock();
@@ -111,6 +139,7 @@ public final class LogProducers {
   public boolean knows(long producerId) {
     log.lock.lock();
     try {
+      enterEraOfLeader();
       return states.knows(producerId);
     } finally {
       log.lock.unlock();
@@ -161,6 +190,7 @@ public final class LogProducers {
         continue;
       }
       if ((BatchFormat.attributes(batches, at) & BatchFormat.CONTROL) != 0) {
+        enterEraOfLeader();
         context.guard().ifPresent(guard -> states.checkIdle(guard, epochs.leaderEpoch()));
         if (states.checkMarker(batches, at, context.transactionVersion())) {
           // The coordinator did not hear that the marker was written. It waits for its replication.
@@ -169,6 +199,7 @@ public final class LogProducers {
         }
         continue;
       }
+      states.enterEraOf(context.leaderEpoch());
       ProducerStates.Written old = client ? states.duplicateOf(batches, at) : null;
       if (old != null) {
         long start = segments.state().startOffset();

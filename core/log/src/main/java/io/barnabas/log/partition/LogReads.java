@@ -15,7 +15,6 @@ import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 
 /** Finds batches by offset, in an immutable view of a log. */
 public final class LogReads {
-  private static final LogSlice NO_ROOM = new LogSlice(List.of(), List.of(), true).with(List.of());
 
   /** So many aborted transactions fit into any read, however few bytes it may have. */
   private static final int LEAST_ABORTED = 64;
@@ -64,20 +63,12 @@ public final class LogReads {
   public LogSlice readCommitted(
       long fromOffset, long upToOffsetExclusive, int maxBytes, boolean atLeastOneBatch)
       throws IOException {
-    Look<LogSlice> look =
-        now -> readCommitted(now, fromOffset, upToOffsetExclusive, maxBytes, atLeastOneBatch);
-    try {
-      return read(look, fromOffset, maxBytes);
-    } catch (MalformedFileException e) {
-      // A transaction index is lost, or its file was being replaced under this lock.
-      log.maintenance.lock();
-      try {
-        lifecycle.checkUsable();
-        return readRebuilding(look);
-      } finally {
-        log.maintenance.unlock();
-      }
-    }
+    int enough = Math.max(LEAST_ABORTED, maxBytes / LogSlice.BYTES_PER_ABORTED);
+    return readIndexed(
+        now ->
+            readCommitted(now, fromOffset, upToOffsetExclusive, maxBytes, atLeastOneBatch, enough),
+        fromOffset,
+        maxBytes);
   }
 
   /** Each failed read may find another lost index. Under the maintenance lock. */
@@ -96,7 +87,7 @@ public final class LogReads {
   }
 
   private LogSlice readCommitted(
-      LogState now, long from, long upTo, int maxBytes, boolean atLeastOneBatch)
+      LogState now, long from, long upTo, int maxBytes, boolean atLeastOneBatch, int enough)
       throws IOException {
     LogSlice batches = read(now, from, upTo, maxBytes, atLeastOneBatch);
     if (batches.regions().isEmpty()) {
@@ -105,7 +96,7 @@ public final class LogReads {
     boolean isTaken = false;
     try {
       long end = endOf(now, batches);
-      int enough = Math.max(LEAST_ABORTED, maxBytes / LogSlice.BYTES_PER_ABORTED);
+
       AbortedSearch aborted = new AbortedSearch(now, from, end, enough);
       if (aborted.upToOffset() < Math.min(end, upTo)) {
         return read(now, from, aborted.upToOffset(), maxBytes, atLeastOneBatch)
@@ -117,6 +108,28 @@ public final class LogReads {
     } finally {
       if (!isTaken) {
         batches.close();
+      }
+    }
+  }
+
+  /** As {@link #readCommitted}, limited by the number of aborted transactions instead of bytes. */
+  public LogSlice readWithAborted(long from, long upTo, int enough) throws IOException {
+    return readIndexed(
+        now -> readCommitted(now, from, upTo, Integer.MAX_VALUE, true, enough), from, 1);
+  }
+
+  private LogSlice readIndexed(Look<LogSlice> look, long fromOffset, int maxBytes)
+      throws IOException {
+    try {
+      return read(look, fromOffset, maxBytes);
+    } catch (MalformedFileException e) {
+      // A transaction index is lost, or its file was being replaced under this lock.
+      log.maintenance.lock();
+      try {
+        lifecycle.checkUsable();
+        return readRebuilding(look);
+      } finally {
+        log.maintenance.unlock();
       }
     }
   }
@@ -172,7 +185,7 @@ public final class LogReads {
     }
     return maxBytes > 0 || atLeastOneBatch
         ? collect(now, fromOffset, upTo, maxBytes, atLeastOneBatch)
-        : NO_ROOM;
+        : LogSlice.NO_ROOM;
   }
 
   /** Whether a read needs no disk, as far as the system can tell. */

@@ -2,9 +2,12 @@ package io.barnabas.log.partition;
 
 import io.barnabas.log.segment.Segment;
 import io.barnabas.log.segment.SegmentFiles;
+import io.barnabas.log.settings.LocalRetention;
 import io.barnabas.log.settings.LogConfig;
 import java.io.IOException;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 
 /** Raises a log's start offset, on request or by retention, and removes the segments below it. */
@@ -16,6 +19,7 @@ public final class LogRetention {
   private final LogProducers producers;
   private final LogFlushes flushes;
   private final LogMaintenance maintenance;
+  private volatile Supplier<OptionalLong> tieredEnd = () -> OptionalLong.of(0);
 
   LogRetention(
       LogContext log,
@@ -32,6 +36,11 @@ public final class LogRetention {
     this.producers = producers;
     this.flushes = flushes;
     this.maintenance = maintenance;
+  }
+
+  /** As {@code PartitionLog.watchTieredEnd}. */
+  public void watchTieredEnd(Supplier<OptionalLong> end) {
+    tieredEnd = end;
   }
 
   /** As {@code PartitionLog.raiseStart}. */
@@ -83,16 +92,18 @@ public final class LogRetention {
       // Other logs may need the heap by now.
       segments.limitHeap();
       long before = segments.state().startOffset();
-      if (log.config().cleanupPolicy().contains("delete")) {
+      if (isDueForUpload(nowMs)) {
+        roll(nowMs);
+      }
+      if (log.config().cleanupPolicy().contains("delete")
+          || log.config().localRetention().isPresent()) {
         long durable =
             Math.min(flushes.durableEnd(), segments.highWatermark().orElse(Long.MAX_VALUE));
         long from = retainedFrom(nowMs);
         if (from >= segments.state().endOffset()
             && segments.state().activeBytes() > 0
             && from <= durable) {
-          segments.roll(nowMs, producers);
-          log.directory.flusher().add(flushes);
-          maintenance.sealSoon();
+          roll(nowMs);
         }
         raiseStart(Math.min(from, durable));
       }
@@ -101,6 +112,25 @@ public final class LogRetention {
     } finally {
       log.lock.unlock();
     }
+  }
+
+  private void roll(long nowMs) throws IOException {
+    segments.roll(nowMs, producers);
+    log.directory.flusher().add(flushes);
+    maintenance.sealSoon();
+  }
+
+  /** Whether a tiered log must close its active segment, although no append may ever fill it. */
+  private boolean isDueForUpload(long nowMs) throws IOException {
+    LogConfig settings = log.config();
+    LogState now = segments.state();
+    if (settings.localRetention().isEmpty() || now.activeBytes() == 0) {
+      return false;
+    }
+    LocalRetention local = settings.localRetention().get();
+    return (nowMs - now.active().createdMs() > settings.segmentMs()
+            || retainedFrom(nowMs, local.ms(), local.bytes()) >= now.endOffset())
+        && segments.mayRoll(now, 0);
   }
 
   /** As {@code PartitionLog.removeBelowStart}. */
@@ -152,16 +182,30 @@ public final class LogRetention {
         () -> SegmentFiles.removeDeleted(log.disk, log.folder, segment.baseOffset));
   }
 
-  /** The first offset to keep: the base offset of a segment, or the log's end. */
+  /**
+   * The first offset to keep on disk. Records that are not uploaded expire after all tiered ones.
+   */
   private long retainedFrom(long nowMs) throws IOException {
     LogConfig settings = log.config();
+    if (settings.localRetention().isPresent()) {
+      LocalRetention local = settings.localRetention().get();
+      OptionalLong uploaded = tieredEnd.get();
+      if (uploaded.isPresent() || !settings.cleanupPolicy().contains("delete")) {
+        long from = Math.min(uploaded.orElse(0), retainedFrom(nowMs, local.ms(), local.bytes()));
+        return Math.max(from, segments.state().startOffset());
+      }
+    }
+    return retainedFrom(nowMs, settings.retentionMs(), settings.retentionBytes());
+  }
+
+  /** The first offset within some limits: the base offset of a segment, or the log's end. */
+  private long retainedFrom(long nowMs, long retentionMs, long retentionBytes) throws IOException {
     LogState state = segments.state();
-    long surplus =
-        settings.retentionBytes() < 0 ? -1 : state.sizeBytes() - settings.retentionBytes();
+    long surplus = retentionBytes < 0 ? -1 : state.sizeBytes() - retentionBytes;
     for (int i = 0; i < state.segments().size(); i++) {
       Segment segment = state.segments().get(i);
       int bytes = state.bytesOf(i);
-      boolean old = settings.retentionMs() >= 0 && nowMs - newest(segment) > settings.retentionMs();
+      boolean old = retentionMs >= 0 && nowMs - newest(segment) > retentionMs;
       boolean tooMuch = surplus >= bytes;
       if (bytes == 0 || (!old && !tooMuch)) {
         return Math.max(segment.baseOffset, state.startOffset());

@@ -1,14 +1,18 @@
 package io.barnabas.log.partition;
 
 import io.barnabas.log.batch.BatchCursor;
+import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.disk.NotWrittenException;
+import io.barnabas.log.producer.ProducerStates;
 import io.barnabas.log.producer.ProducerTimes;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.log.segment.SegmentFiles;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,7 +63,7 @@ public final class LogTruncation {
             return;
           }
           if (offset < old.segments().getFirst().baseOffset) {
-            restart(offset);
+            restart(offset, Optional.empty());
           } else {
             truncate(old, offset);
           }
@@ -67,8 +71,13 @@ public final class LogTruncation {
   }
 
   /** As {@code PartitionLog.truncateFullyAndStartAt}. */
-  public void truncateFullyAndStartAt(long offset, int leaderEpoch) throws IOException {
-    alone(leaderEpoch, () -> restart(offset));
+  public void truncateFullyAndStartAt(long offset, Optional<ByteBuffer> snapshot, int leaderEpoch)
+      throws IOException {
+    if (snapshot.isPresent() && !ProducerStates.isIntact(snapshot.get())) {
+      throw new KafkaStorageException(
+          "The producer snapshot for offset %s of %s is corrupt".formatted(offset, log.id));
+    }
+    alone(leaderEpoch, () -> restart(offset, snapshot));
   }
 
   private void alone(int leaderEpoch, Truncation truncation) throws IOException {
@@ -206,7 +215,7 @@ public final class LogTruncation {
     flushes.allDurable(end);
   }
 
-  private void restart(long offset) throws IOException {
+  private void restart(long offset, Optional<ByteBuffer> snapshot) throws IOException {
     LogState old = segments.state();
     segments.publishTruncated(old.withStart(Math.min(offset, old.startOffset())));
     try {
@@ -222,18 +231,32 @@ public final class LogTruncation {
         log.disk.delete(log.folder.resolve(name));
       }
     }
+    if (snapshot.isPresent()) {
+      writeSnapshot(offset, snapshot.get());
+    }
     Segment fresh = new Segment(log.disk, log.folder, offset, log.nowMs());
     fresh.file.force();
     log.disk.forceDirectory(log.folder);
     fresh.file.settle(log.directory.openFiles());
     epochs.clear();
-    producers.clear();
+    producers.reset(snapshot);
     segments.publishTruncated(new LogState(List.of(fresh), offset, offset, 0));
     flushes.allDurable(offset);
     try {
       log.directory.checkpoint();
     } catch (NotWrittenException e) {
       LOG.warn("The checkpoint is written later: {}", e.getMessage());
+    }
+  }
+
+  /** Precedes the new segment, so that no crash leaves that without its producers. */
+  private void writeSnapshot(long offset, ByteBuffer snapshot) throws IOException {
+    try {
+      AtomicFiles.replace(
+          log.disk, log.folder.resolve(Segment.name(offset, ".snapshot")), snapshot.slice());
+    } catch (NotWrittenException e) {
+      // The old segments are gone, so the log cannot stay as it was.
+      throw new IOException(e.getMessage(), e);
     }
   }
 }

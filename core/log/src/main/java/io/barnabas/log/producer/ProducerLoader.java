@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -91,6 +92,36 @@ public final class ProducerLoader {
   /** Loads the states after a truncation. The transaction indexes are right. */
   public Producers afterTruncation(long logStartOffset, long logEndOffset) throws IOException {
     return noteFrom(loadSnapshot(logStartOffset, logEndOffset), logEndOffset);
+  }
+
+  /** Loads the states as they were at an offset between two batches. Changes no file or index. */
+  public void replayTo(long logStartOffset, long offset) throws IOException {
+    long from = logStartOffset;
+    for (Map.Entry<Long, Path> snapshot :
+        snapshots.headMap(offset, true).descendingMap().entrySet()) {
+      if (snapshot.getKey() >= segments.getFirst().baseOffset
+          && producers.load(AtomicFiles.read(disk, snapshot.getValue()), nowMs)) {
+        from = snapshot.getKey();
+        break;
+      }
+      producers.clear();
+    }
+    for (int i = 0;
+        i < segments.size() && from < offset && segments.get(i).baseOffset < offset;
+        i++) {
+      if (i == segments.size() - 1 || segments.get(i + 1).baseOffset > from) {
+        replay(segments.get(i), from, offset);
+      }
+    }
+  }
+
+  private void replay(Segment segment, long from, long below) throws IOException {
+    BatchCursor cursor = segment.cursor(segment.positionAtOrBefore(from), segment.size());
+    while (cursor.advance() && cursor.lastOffset() < below) {
+      if (cursor.lastOffset() >= from) {
+        note(segment, cursor);
+      }
+    }
   }
 
   private void removeOrphans() throws IOException {

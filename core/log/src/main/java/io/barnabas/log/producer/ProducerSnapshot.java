@@ -14,7 +14,8 @@ import java.util.zip.CRC32C;
 /**
  * Kafka's producer snapshot, version 1, followed by the batches before each producer's last one.
  * Kafka keeps only the last one. It would refuse a producer that repeats five batches because a
- * restart lost their acknowledgements. Kafka's readers stop after Kafka's entries.
+ * restart lost their acknowledgements. Kafka's readers stop after Kafka's entries. A log that was
+ * mirrored ends the file with its era, unless that is 0.
  */
 final class ProducerSnapshot {
   private static final int HEADER_BYTES = 10;
@@ -25,11 +26,15 @@ final class ProducerSnapshot {
 
   private ProducerSnapshot() {}
 
-  static ByteBuffer write(List<Producer> all) {
+  static ByteBuffer write(List<Producer> all, int era) {
     int earlier = all.stream().mapToInt(p -> p.earlierBatches().size()).sum();
     ByteBuffer file =
         ByteBuffer.allocate(
-            HEADER_BYTES + ENTRY_BYTES * all.size() + Integer.BYTES + EARLIER_BYTES * earlier);
+            HEADER_BYTES
+                + ENTRY_BYTES * all.size()
+                + Integer.BYTES
+                + EARLIER_BYTES * earlier
+                + (era == 0 ? 0 : Integer.BYTES));
     file.putShort(VERSION).putInt(0).putInt(all.size());
     for (Producer p : all) {
       p.writeEntry(file);
@@ -41,9 +46,22 @@ final class ProducerSnapshot {
         file.putLong(written.firstOffset()).putLong(written.lastOffset());
       }
     }
+    if (era != 0) {
+      file.putInt(era);
+    }
     file.flip();
     file.putInt(2, bodyCrc(file));
     return file;
+  }
+
+  /** The era of an intact snapshot. */
+  static int era(ByteBuffer file) {
+    return hasEra(file) ? file.getInt(file.limit() - Integer.BYTES) : 0;
+  }
+
+  private static boolean hasEra(ByteBuffer file) {
+    int entriesEnd = HEADER_BYTES + ENTRY_BYTES * file.getInt(BODY_START);
+    return (file.limit() - entriesEnd - Integer.BYTES) % EARLIER_BYTES == Integer.BYTES;
   }
 
   private static int bodyCrc(ByteBuffer file) {
@@ -82,6 +100,7 @@ final class ProducerSnapshot {
       return false;
     }
     ByteBuffer earlier = file.duplicate().position(HEADER_BYTES + entries * ENTRY_BYTES);
+    earlier.limit(file.limit() - (hasEra(file) ? Integer.BYTES : 0));
     // A file that Kafka wrote ends here.
     if (earlier.hasRemaining()
         && (earlier.remaining() < Integer.BYTES

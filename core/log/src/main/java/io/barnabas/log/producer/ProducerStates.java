@@ -3,6 +3,7 @@ package io.barnabas.log.producer;
 import io.barnabas.log.batch.BatchFormat;
 import io.barnabas.log.disk.HeapBudget;
 import io.barnabas.log.segment.AbortedTransaction;
+import io.barnabas.log.segment.LeaderEpoch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -33,6 +34,9 @@ public final class ProducerStates {
   private final ProducerMemory memory;
   private OpenTransactions open = new OpenTransactions();
 
+  /** The {@link LeaderEpoch era} in which the producers have their ids. */
+  private int era;
+
   /** Whether a producer was seen since the last {@link #takeNewTimes}. */
   private boolean hasNewTimes;
 
@@ -49,6 +53,14 @@ public final class ProducerStates {
    * @param offset of its last record; -1 if unknown
    */
   public record Last(short epoch, long offset) {}
+
+  /** Forgets the producers of another era, because their ids may be given out again in this one. */
+  public void enterEraOf(int leaderEpoch) {
+    if (LeaderEpoch.eraOf(leaderEpoch) != era) {
+      era = LeaderEpoch.eraOf(leaderEpoch);
+      memory.forget(p -> !p.hasOpenTransaction());
+    }
+  }
 
   /** The batch that this one repeats, if it is one of its producer's last five. */
   public @Nullable Written duplicateOf(ByteBuffer buffer, int at) {
@@ -221,6 +233,10 @@ public final class ProducerStates {
     if (id < 0) {
       return null;
     }
+    if ((BatchFormat.attributes(buffer, at) & BatchFormat.CONTROL) == 0) {
+      // The first markers of an era may still end the transactions of the one before.
+      enterEraOf(buffer.getInt(at + BatchFormat.LEADER_EPOCH));
+    }
     Producer known = producers.get(id);
     long bytesBefore = known == null ? 0 : known.heapBytes();
     Producer producer = known == null ? producers.add(new Producer(id)) : known;
@@ -267,6 +283,7 @@ public final class ProducerStates {
 
   public void clear() {
     memory.clear();
+    era = 0;
     open = new OpenTransactions();
   }
 
@@ -373,11 +390,11 @@ public final class ProducerStates {
   }
 
   public ByteBuffer snapshot() {
-    return ProducerSnapshot.write(producers.all());
+    return ProducerSnapshot.write(producers.all(), era);
   }
 
   /** Loads a snapshot; false if it is corrupt. */
-  boolean load(ByteBuffer file, long nowMs) {
+  public boolean load(ByteBuffer file, long nowMs) {
     clear();
     boolean isIntact =
         ProducerSnapshot.read(
@@ -391,6 +408,12 @@ public final class ProducerStates {
         .filter(Producer::hasOpenTransaction)
         .sorted(Comparator.comparingLong(Producer::transactionStart))
         .forEachOrdered(p -> open.begin(p, p.transactionStart()));
+    era = isIntact ? ProducerSnapshot.era(file) : 0;
     return isIntact;
+  }
+
+  /** Whether {@link #load} would take a snapshot. */
+  public static boolean isIntact(ByteBuffer snapshot) {
+    return ProducerSnapshot.read(snapshot.slice(), 0, _ -> {});
   }
 }

@@ -151,6 +151,10 @@ public final class TransactionIndexLoader {
       return;
     }
     ProducerLoader.readMarker(segment, batch);
+    if (producerId < 0) {
+      // A mirror copies control batches that end no transaction.
+      return;
+    }
     EndTransactionMarker marker = ProducerStates.marker(batch.header(), batch.at());
     Long first = open.remove(producerId);
     if (first != null && marker != null && marker.controlType() == ControlRecordType.ABORT) {

@@ -10,26 +10,37 @@ public final class LogSlice implements AutoCloseable {
   /** An aborted transaction counts as so many bytes of a fetch. Unlike batches, it takes heap. */
   public static final int BYTES_PER_ABORTED = 1_024;
 
+  private static final Runnable NOTHING = () -> {};
+
   public static final LogSlice EMPTY = new LogSlice(List.of(), List.of(), false).with(List.of());
+
+  /** There are batches, but the first one exceeds the limit. */
+  public static final LogSlice NO_ROOM = EMPTY.asCut();
+
+  /** There are batches, but they have yet to arrive from tiered storage. */
+  public static final LogSlice PENDING = EMPTY.with(List.of());
 
   private final List<FileRegion> regions;
   private final int sizeBytes;
   private final List<Segment> held;
+  private final Runnable release;
   private final boolean cut;
   private final Optional<List<AbortedTransaction>> aborted;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   public LogSlice(List<FileRegion> regions, List<Segment> held, boolean cut) {
-    this(regions, held, cut, Optional.empty());
+    this(regions, held, NOTHING, cut, Optional.empty());
   }
 
   private LogSlice(
       List<FileRegion> regions,
       List<Segment> held,
+      Runnable release,
       boolean cut,
       Optional<List<AbortedTransaction>> aborted) {
     this.regions = List.copyOf(regions);
     this.held = List.copyOf(held);
+    this.release = release;
     this.cut = cut;
     this.aborted = aborted;
     int bytes = 0;
@@ -39,14 +50,20 @@ public final class LogSlice implements AutoCloseable {
     sizeBytes = bytes;
   }
 
+  /** Batches from tiered storage. They count as cut, so that no fetch waits for more. */
+  public static LogSlice ofRemote(
+      List<FileRegion> regions, List<AbortedTransaction> aborted, Runnable release) {
+    return new LogSlice(regions, List.of(), release, true, Optional.of(aborted));
+  }
+
   /** The same batches with their aborted transactions. The result takes the open files over. */
   public LogSlice with(List<AbortedTransaction> transactions) {
-    return new LogSlice(regions, held, cut, Optional.of(transactions));
+    return new LogSlice(regions, held, release, cut, Optional.of(transactions));
   }
 
   /** The same batches, with more behind them. The result takes the open files over. */
   public LogSlice asCut() {
-    return new LogSlice(regions, held, true, aborted);
+    return new LogSlice(regions, held, release, true, aborted);
   }
 
   /** The segment of the last batch. There must be one. */
@@ -90,6 +107,7 @@ public final class LogSlice implements AutoCloseable {
   public void close() {
     if (closed.compareAndSet(false, true)) {
       held.forEach(Segment::release);
+      release.run();
     }
   }
 }

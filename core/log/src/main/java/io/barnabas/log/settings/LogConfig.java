@@ -2,6 +2,7 @@ package io.barnabas.log.settings;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.record.internal.CompressionType;
@@ -11,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * The settings of a topic that its logs need. Each has the name of Kafka's setting, with capitals
  * in place of dots. Times are in milliseconds, sizes in bytes. -1 means no limit where Kafka says
  * so.
+ *
+ * @param localRetention present if the topic is tiered
  */
 public record LogConfig(
     int segmentBytes,
@@ -33,7 +36,10 @@ public record LogConfig(
     long deleteRetentionMs,
     double minCleanableDirtyRatio,
     long minCompactionLagMs,
-    long maxCompactionLagMs) {
+    long maxCompactionLagMs,
+    Optional<LocalRetention> localRetention) {
+  /** As a local retention: the total one. */
+  private static final long AS_TOTAL = -2;
 
   public LogConfig {
     cleanupPolicy = Set.copyOf(cleanupPolicy);
@@ -45,15 +51,24 @@ public record LogConfig(
    * @throws ConfigException if a value is not a number where it must be
    */
   public static LogConfig of(Map<String, String> settings) {
+    return of(settings, false);
+  }
+
+  /**
+   * The same for a topic that may be mirrored. Its source's retention applies then, not its own.
+   */
+  public static LogConfig of(Map<String, String> settings, boolean isMirrored) {
     Settings s = new Settings(settings);
+    long retentionMs = s.longOf("retention.ms", 604_800_000);
+    long retentionBytes = s.longOf("retention.bytes", -1);
     return new LogConfig(
         s.intOf("segment.bytes", 1 << 30),
         s.longOf("segment.ms", 604_800_000),
         s.longOf("segment.jitter.ms", 0),
         s.intOf("index.interval.bytes", 4096),
         s.intOf("segment.index.bytes", 10 << 20),
-        s.longOf("retention.ms", 604_800_000),
-        s.longOf("retention.bytes", -1),
+        isMirrored ? -1 : retentionMs,
+        isMirrored ? -1 : retentionBytes,
         Set.copyOf(List.of(s.textOf("cleanup.policy", "delete").split("\\s*,\\s*", 0))),
         s.longOf("flush.messages", 1),
         s.longOf("flush.ms", Long.MAX_VALUE),
@@ -67,7 +82,13 @@ public record LogConfig(
         s.longOf("delete.retention.ms", 86_400_000),
         Double.parseDouble(s.textOf("min.cleanable.dirty.ratio", "0.5")),
         s.longOf("min.compaction.lag.ms", 0),
-        s.longOf("max.compaction.lag.ms", Long.MAX_VALUE));
+        s.longOf("max.compaction.lag.ms", Long.MAX_VALUE),
+        Boolean.parseBoolean(s.textOf("remote.storage.enable", "false"))
+            ? Optional.of(
+                new LocalRetention(
+                    s.localOf("local.retention.ms", retentionMs),
+                    s.localOf("local.retention.bytes", retentionBytes)))
+            : Optional.empty());
   }
 
   /** Whether the cleaner removes records that have newer ones of the same key. */
@@ -111,6 +132,11 @@ public record LogConfig(
       } catch (NumberFormatException e) {
         throw new ConfigException(name, value, "not a whole number");
       }
+    }
+
+    long localOf(String name, long total) {
+      long local = longOf(name, AS_TOTAL);
+      return local == AS_TOTAL ? total : local;
     }
 
     int intOf(String name, int otherwise) {

@@ -10,6 +10,7 @@ import io.barnabas.replica.CompactedEnds;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.link.LeaderConnector.Fetched;
 import io.barnabas.replica.link.LeaderConnector.Wanted;
+import io.barnabas.replica.remote.TieredEnd;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.Records;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +51,8 @@ final class FollowedPartition {
   private volatile long lagRecords;
   private int failures;
   private long notBeforeNanos;
+  private @Nullable TieredStart tieredStart;
+  private boolean hasAskedTieredStorage;
 
   // The failure of the last fetches, if they failed.
   private String failure = "";
@@ -81,11 +85,12 @@ final class FollowedPartition {
   }
 
   /**
-   * Whether its fetches must pause because of the copy quota. A replica that has caught up is never
-   * held back.
+   * Whether its fetches must pause for tiered storage, or for the copy quota. That never holds back
+   * a replica that has caught up.
    */
   boolean isHeldBack() {
-    return !caughtUp && replica.fetching().isExceeded();
+    return (tieredStart != null && !tieredStart.isDone())
+        || (!caughtUp && replica.fetching().isExceeded());
   }
 
   boolean isThrottled() {
@@ -123,10 +128,18 @@ final class FollowedPartition {
         id(),
         leaderEpoch,
         view.logEndOffset(),
-        log.latestEpoch().value(),
+        lastFetchedEpoch(view),
         log.startOnDisk(),
         replica.replication().wasReadAsFollower() ? replica.highWatermark() : Wanted.NO_HURRY,
         log.compactedEnd().orElse(CompactedEnds.NONE));
+  }
+
+  /**
+   * Mirrored batches without an epoch count as epoch 0, or the leader would not compare the logs.
+   */
+  private int lastFetchedEpoch(LogView view) {
+    int latest = log.latestEpoch().value();
+    return view.logStartOffset() < view.logEndOffset() ? Math.max(0, latest) : latest;
   }
 
   /** Whether the high watermark will rise without the leader responding for its sake. */
@@ -174,6 +187,10 @@ final class FollowedPartition {
         case OFFSET_OUT_OF_RANGE -> startAnew(fetched.logStartOffset());
         default -> throw fetched.error().exception();
       }
+      if (tieredStart != null) {
+        notBeforeNanos = nowNanos + FIRST_PAUSE_NANOS;
+        return;
+      }
       if (failures > 0) {
         replica.replication().noteFetchError(Optional.empty());
       }
@@ -201,10 +218,17 @@ final class FollowedPartition {
   private void takeGood(Fetched fetched) throws IOException {
     long leadersStart = fetched.logStartOffset();
     if (fetched.divergingEpoch().isPresent()) {
-      leaderStart = Math.max(leaderStart, leadersStart);
+      if (!replica.tiering().isEnabled()) {
+        // A tiered log keeps its start until it agrees, because a new leader compares it there.
+        leaderStart = Math.max(leaderStart, leadersStart);
+      }
       truncateDivergent(fetched.divergingEpoch().get(), leadersStart);
       return;
     }
+    if (maySkipTiered(fetched) && restartBehindTiered(leadersStart)) {
+      return;
+    }
+    tieredStart = null;
     replica.fetching().record(fetched.records().remaining());
     ByteBuffer batches = wholeBatches(fetched.records());
     if (replica.missedMarkerCheck().mustBeginAgain(log, batches, fetched.highWatermark())) {
@@ -242,6 +266,9 @@ final class FollowedPartition {
     long end = own.endOffset() < 0 ? before : own.endOffset();
     long common = Math.min(leaders.endOffset(), end);
     if (common <= leadersStart) {
+      if (restartBehindTiered(leadersStart)) {
+        return;
+      }
       LOG.info(
           "{} has no records in common with its leader. It is truncated fully and starts at"
               + " offset {}",
@@ -296,6 +323,9 @@ final class FollowedPartition {
           "The leader does not have %s at %s, and begins at %s"
               .formatted(id(), view.logEndOffset(), start));
     }
+    if (restartBehindTiered(start)) {
+      return;
+    }
     LOG.info(
         "{} ends at offset {}, but its leader has deleted the following records. It is"
             + " truncated fully and starts at offset {}",
@@ -303,6 +333,45 @@ final class FollowedPartition {
         view.logEndOffset(),
         start);
     restartAt(start);
+  }
+
+  /** Whether this is a new replica. If tiered storage fails once, it copies all the leader has. */
+  private boolean maySkipTiered(Fetched fetched) {
+    return replica.tiering().isEnabled()
+        && (!hasAskedTieredStorage || tieredStart != null)
+        && fetched.highWatermark() > 0
+        && log.view().logEndOffset() == 0;
+  }
+
+  /**
+   * Restarts the log behind the tiered records, or waits for their end. Returns false if there are
+   * none before the leader's start.
+   */
+  private boolean restartBehindTiered(long leadersStart) throws IOException {
+    TieredStart asked = tieredStart;
+    tieredStart = null;
+    if (!replica.tiering().isEnabled() || (leadersStart == 0 && replica.isReadable())) {
+      // Producers wait for a replica that is in sync, and the leader has all that it needs.
+      return false;
+    }
+    if (asked == null) {
+      hasAskedTieredStorage = true;
+      asked = new TieredStart(replica.tiering(), leadersStart);
+    }
+    if (!asked.isDone()) {
+      tieredStart = asked;
+      return true;
+    }
+    Optional<TieredEnd> end = asked.end();
+    if (end.isEmpty()) {
+      // Records may have been uploaded since, if the leader's start has changed.
+      return asked.leadersStart() != leadersStart;
+    }
+    LOG.info(
+        "{} starts at offset {}, behind its records in tiered storage", id(), end.get().offset());
+    log.truncateFullyAndStartAt(end.get().offset(), end.map(TieredEnd::producers), leaderEpoch);
+    replica.replication().truncated();
+    return true;
   }
 
   private void restartAt(long offset) throws IOException {

@@ -99,9 +99,11 @@ public sealed interface Role {
   }
 
   default boolean isBefore(Role other) {
-    boolean older =
-        other.leaderEpoch() < leaderEpoch()
-            || (other.leaderEpoch() == leaderEpoch() && other.partitionEpoch() < partitionEpoch());
-    return !older && !equals(other);
+    return !isAfter(other) && !equals(other);
+  }
+
+  default boolean isAfter(Role other) {
+    return other.leaderEpoch() < leaderEpoch()
+        || (other.leaderEpoch() == leaderEpoch() && other.partitionEpoch() < partitionEpoch());
   }
 }

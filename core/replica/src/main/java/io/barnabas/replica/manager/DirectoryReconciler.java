@@ -13,6 +13,7 @@ import io.barnabas.replica.Replica;
 import io.barnabas.replica.TopicConfig;
 import io.barnabas.replica.Worker;
 import io.barnabas.replica.isr.Role;
+import io.barnabas.replica.isr.TopicMode;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.HashMap;
@@ -316,7 +317,12 @@ final class DirectoryReconciler {
     String unusable = "";
     try {
       config =
-          Optional.of(TopicConfig.of(topic.name(), diff.defaults(), wanted.configsOf(resource)));
+          Optional.of(
+              TopicConfig.of(
+                  topic.name(),
+                  diff.defaults(),
+                  wanted.configsOf(resource),
+                  TopicMode.of(topic, wanted)));
     } catch (RuntimeException e) {
       LOG.error(
           "The topic {} has invalid settings, so its replicas stay as they are", topic.name(), e);

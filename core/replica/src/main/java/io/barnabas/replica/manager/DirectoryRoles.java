@@ -9,6 +9,7 @@ import io.barnabas.replica.TopicConfig;
 import io.barnabas.replica.Worker;
 import io.barnabas.replica.fetcher.Fetchers;
 import io.barnabas.replica.isr.Role;
+import io.barnabas.replica.isr.TopicMode;
 import io.barnabas.world.World;
 import java.util.HashMap;
 import java.util.Map;
@@ -84,7 +85,8 @@ final class DirectoryRoles {
         tell(
             topic,
             each.id().partition(),
-            enough.computeIfAbsent(topic.id(), _ -> minInsyncReplicas(topic, wanted)));
+            enough.computeIfAbsent(topic.id(), _ -> minInsyncReplicas(topic, wanted)),
+            TopicMode.of(topic, wanted));
       }
     }
     fetchers.hurry();
@@ -114,11 +116,12 @@ final class DirectoryRoles {
    */
   private void tell(TopicImage topic, @Nullable TopicImage before, ClusterImage wanted) {
     OptionalInt minInsyncReplicas = minInsyncReplicas(topic, wanted);
+    TopicMode mode = TopicMode.of(topic, wanted);
     TopicChanges.partitions(before, topic)
-        .forEach(number -> tell(topic, number, minInsyncReplicas));
+        .forEach(number -> tell(topic, number, minInsyncReplicas, mode));
   }
 
-  private void tell(TopicImage topic, int number, OptionalInt minInsyncReplicas) {
+  private void tell(TopicImage topic, int number, OptionalInt minInsyncReplicas, TopicMode mode) {
     Optional<Replica> found =
         roles
             .replica(new TopicIdPartition(topic.id(), number, topic.name()))
@@ -131,7 +134,7 @@ final class DirectoryRoles {
     try {
       // The leader must be known even if the settings are invalid.
       int enough = minInsyncReplicas.orElseGet(replica.replication()::minInsyncReplicas);
-      replica.changeRole(Role.of(partition, self.nodeId(), diff.isMember()), enough);
+      replica.changeRole(Role.of(partition, self.nodeId(), diff.isMember()), enough, mode);
       fetchers.follow(replica);
       fetchers.expect(replica, nextLeader(partition));
     } catch (RuntimeException e) {

@@ -18,6 +18,7 @@ import io.barnabas.replica.fetcher.FetcherStats;
 import io.barnabas.replica.fetcher.Fetchers;
 import io.barnabas.replica.link.LogEnds;
 import io.barnabas.replica.link.ReplicaLinks;
+import io.barnabas.replica.remote.RemoteLog;
 import io.barnabas.replica.throttle.ReplicationQuotas;
 import io.barnabas.world.World;
 import java.util.Collection;
@@ -60,6 +61,7 @@ public final class Replicas implements AutoCloseable {
   /** For each directory, whether its replicas match the newest image. Guarded by the lock. */
   private final Map<LogDirectory, CompletableFuture<Void>> matching = new LinkedHashMap<>();
 
+  private volatile Optional<RemoteLog> remoteLog = Optional.empty();
   private volatile ClusterImage image = ClusterImage.empty("");
 
   /** For a lone node, with defaults that never change. */
@@ -103,7 +105,8 @@ public final class Replicas implements AutoCloseable {
             new RecordDeletions(workers),
             isrProposer,
             new ReplicationQuotas(world.clock(), links.throttles()),
-            new HungDiskGuard(roles.replicas()));
+            new HungDiskGuard(roles.replicas()),
+            () -> remoteLog);
     reconciler = new ReplicaReconciler(world, directories, workers, context, self, links, roles);
   }
 
@@ -145,6 +148,11 @@ public final class Replicas implements AutoCloseable {
         .topicByName(partition.topic())
         .filter(topic -> topic.partitions().containsKey(partition.partition()))
         .map(topic -> new TopicIdPartition(topic.id(), partition));
+  }
+
+  /** Connects the replicas with tiered storage, before the first {@link #reconcile}. */
+  public void useRemoteLog(RemoteLog remote) {
+    remoteLog = Optional.of(remote);
   }
 
   public Collection<LogMove> moves() {
@@ -256,9 +264,11 @@ public final class Replicas implements AutoCloseable {
     return traffic;
   }
 
-  /** The size of a replica; 0 if it is not open here. */
+  /**
+   * The size of a replica, without what it has uploaded as the leader; 0 if it is not open here.
+   */
   public long sizeBytes(TopicIdPartition id) {
-    return get(id).map(replica -> replica.log().sizeBytes()).orElse(0L);
+    return get(id).map(replica -> replica.tiering().bytesToCopy()).orElse(0L);
   }
 
   public List<Replica> all() {

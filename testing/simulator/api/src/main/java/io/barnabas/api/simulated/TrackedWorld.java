@@ -4,6 +4,7 @@ import io.barnabas.world.Clock;
 import io.barnabas.world.Counters;
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
+import io.barnabas.world.MemoryFile;
 import io.barnabas.world.Network;
 import io.barnabas.world.Randomness;
 import io.barnabas.world.Threads;
@@ -44,7 +45,7 @@ public final class TrackedWorld implements World {
 
   /** How many of a file's bytes would survive a power loss. */
   static long forcedBytes(DiskFile file) {
-    return ((Tracked) file).forced.get();
+    return file instanceof MemoryFile tiered ? tiered.size() : ((Tracked) file).forced.get();
   }
 
   private final class Tracked implements DiskFile {

@@ -1,0 +1,133 @@
+package io.barnabas.log.batch;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.errors.LeaderNotAvailableException;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import org.apache.kafka.common.record.internal.EndTransactionMarker;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
+
+/** Checks the batches of another cluster for what a log does not check in those of its leader. */
+public final class MirroredBatches {
+  /** Each takes a segment. So many bridge two trillion offsets. */
+  private static final int MAX_FILLERS = 1_024;
+
+  private MirroredBatches() {}
+
+  /**
+   * Prepares batches for an append with {@link Origin#FOLLOWER}. A batch without a leader epoch
+   * gets that of the batch before it, in place. A gap that is wider than a segment's 31 bits of
+   * offsets is bridged by empty batches, in a copy.
+   *
+   * @param lastEpoch of the log's last batch, or -1
+   * @param firstOwnEpoch the lowest leader epoch that stands for this cluster
+   * @throws LeaderNotAvailableException if a batch has such an epoch
+   * @throws InvalidRecordException if the log cannot hold a batch
+   */
+  public static ByteBuffer prepare(
+      ByteBuffer batches, long logEndOffset, int lastEpoch, int firstOwnEpoch) {
+    List<ByteBuffer> parts = new ArrayList<>(0);
+    int partStart = batches.position();
+    long next = logEndOffset;
+    int epoch = lastEpoch;
+    for (int at = partStart; at < batches.limit(); at += BatchFormat.size(batches, at)) {
+      check(batches, at);
+      int own = batches.getInt(at + BatchFormat.LEADER_EPOCH);
+      if (own >= 0) {
+        epoch = own;
+      } else if (own != epoch) {
+        batches.putInt(at + BatchFormat.LEADER_EPOCH, epoch);
+      }
+      if (epoch >= firstOwnEpoch) {
+        throw new LeaderNotAvailableException(
+            "The leader epoch has yet to be raised above the source's, which is " + epoch);
+      }
+      while (BatchFormat.lastOffset(batches, at) - next > Integer.MAX_VALUE) {
+        if (parts.size() == 2 * MAX_FILLERS) {
+          throw invalid(batches, at, "follows too wide a gap");
+        }
+        next = Math.min(next + Integer.MAX_VALUE, BatchFormat.baseOffset(batches, at));
+        parts.add(batches.slice(partStart, at - partStart));
+        parts.add(filler(next - 1, epoch));
+        partStart = at;
+      }
+      next = BatchFormat.lastOffset(batches, at) + 1;
+    }
+    if (parts.isEmpty()) {
+      return batches;
+    }
+    parts.add(batches.slice(partStart, batches.limit() - partStart));
+    ByteBuffer bridged = ByteBuffer.allocate(parts.stream().mapToInt(ByteBuffer::remaining).sum());
+    parts.forEach(bridged::put);
+    return bridged.flip();
+  }
+
+  private static void check(ByteBuffer batches, int at) {
+    int left = batches.limit() - at;
+    if (left < BatchFormat.HEADER_BYTES
+        || BatchFormat.size(batches, at) < BatchFormat.HEADER_BYTES
+        || BatchFormat.size(batches, at) > left) {
+      throw new CorruptRecordException("A batch of the source has a wrong length");
+    }
+    long base = BatchFormat.baseOffset(batches, at);
+    int attributes = BatchFormat.attributes(batches, at);
+    boolean hasProducer = batches.getLong(at + BatchFormat.PRODUCER_ID) >= 0;
+    if (base < 0
+        || BatchFormat.lastOffset(batches, at) + 1 <= base
+        || batches.getInt(at + BatchFormat.COUNT) < 0
+        || (attributes & BatchFormat.COMPRESSION_MASK) > CompressionType.ZSTD.id
+        || ((attributes & BatchFormat.TRANSACTIONAL) != 0 && !hasProducer)) {
+      throw invalid(batches, at, "has an impossible header");
+    }
+    if ((attributes & BatchFormat.CONTROL) != 0 && hasProducer) {
+      checkMarker(batches, at);
+    }
+  }
+
+  private static void checkMarker(ByteBuffer batches, int at) {
+    if ((BatchFormat.attributes(batches, at) & BatchFormat.COMPRESSION_MASK) != 0) {
+      throw invalid(batches, at, "is a compressed transaction marker");
+    }
+    try {
+      MemoryRecords.readableRecords(batches.slice(at, BatchFormat.size(batches, at)))
+          .records()
+          .forEach(EndTransactionMarker::deserialize);
+    } catch (RuntimeException e) {
+      // The parser throws exceptions of many types on bad input.
+      throw invalid(batches, at, "is no commit or abort marker: " + e.getMessage());
+    }
+  }
+
+  /** A batch that was damaged on its way may be fetched again. */
+  private static ApiException invalid(ByteBuffer batches, int at, String problem) {
+    String batch = "The source's batch at offset " + BatchFormat.baseOffset(batches, at);
+    return BatchFormat.crcHolds(batches, at)
+        ? new InvalidRecordException(batch + " " + problem)
+        : new CorruptRecordException(batch + " does not match its checksum");
+  }
+
+  private static ByteBuffer filler(long offset, int epoch) {
+    ByteBuffer batch = ByteBuffer.allocate(BatchFormat.HEADER_BYTES);
+    DefaultRecordBatch.writeEmptyHeader(
+        batch,
+        RecordBatch.MAGIC_VALUE_V2,
+        RecordBatch.NO_PRODUCER_ID,
+        RecordBatch.NO_PRODUCER_EPOCH,
+        RecordBatch.NO_SEQUENCE,
+        offset,
+        offset,
+        epoch,
+        TimestampType.CREATE_TIME,
+        RecordBatch.NO_TIMESTAMP,
+        false,
+        false);
+    return batch.flip();
+  }
+}

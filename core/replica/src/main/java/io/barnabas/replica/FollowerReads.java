@@ -1,0 +1,63 @@
+package io.barnabas.replica;
+
+import io.barnabas.log.PartitionLog;
+import io.barnabas.replica.isr.LogBounds;
+import io.barnabas.replica.isr.Role;
+import io.barnabas.replica.throttle.MoveThrottle;
+import io.barnabas.replica.throttle.ReplicaThrottle;
+import java.io.IOException;
+import java.util.Optional;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.errors.UnknownLeaderEpochException;
+
+/** A leader's reads for its followers. They see only its local log. Thread-safe. */
+record FollowerReads(
+    PartitionLog log,
+    ReplicaContext context,
+    ReplicationState replication,
+    ReplicaReads reads,
+    TieredReplica tiering,
+    ReplicaThrottle sending) {
+  /** As {@link Replica#read(FetchSpec, FollowerFetch)}. */
+  ReplicaRead read(Role.Leader leader, FetchSpec spec, FollowerFetch follower) {
+    if (!leader.replicas().contains(follower.broker()) || follower.broker() == context.nodeId()) {
+      String message = "The reader is not a replica of " + log.id().topicPartition();
+      throw spec.currentLeaderEpoch().isPresent()
+          ? new UnknownLeaderEpochException(message)
+          : new NotLeaderOrFollowerException(message);
+    }
+    if (!context.isProven(follower.broker(), follower.brokerEpoch())) {
+      throw new NotLeaderOrFollowerException(
+          "This is not from broker %s as it is registered here".formatted(follower.broker()));
+    }
+    try {
+      ReplicaRead read = reads.readLocal(leader, spec);
+      boolean held = isHeldBack(leader, follower, read);
+      if (follower.isNew()
+          && spec.currentLeaderEpoch().isPresent()
+          && read.divergingEpoch().isEmpty()) {
+        LogBounds bounds = new LogBounds(spec.readerStart(), spec.fetchOffset());
+        boolean sends = !held && read.records().sizeBytes() > 0;
+        if (replication.fetched(follower, bounds, leader.leaderEpoch(), sends) && sends) {
+          // The follower did not accept the records that it was sent, perhaps because they are
+          // corrupt.
+          reads.verify(spec, read);
+        }
+      }
+      return held ? read.withoutRecords() : read;
+    } catch (IOException e) {
+      throw ReplicaErrors.storage(log.id(), e);
+    }
+  }
+
+  /** In-sync followers are never held back, because producers with acks=all wait for them. */
+  private boolean isHeldBack(Role.Leader leader, FollowerFetch follower, ReplicaRead read) {
+    if (sending.isExceeded() && !leader.isr().contains(follower.broker())) {
+      return true;
+    }
+    Optional<MoveThrottle> move = context.throttles().balancing().of(log.id(), follower.broker());
+    return move.isPresent()
+        && !leader.isr().contains(follower.broker())
+        && !move.get().admits(read.records().sizeBytes(), tiering.bytesToCopy());
+  }
+}

@@ -1,0 +1,297 @@
+package io.barnabas.replica;
+
+import io.barnabas.log.LogView;
+import io.barnabas.log.PartitionLog;
+import io.barnabas.log.batch.BatchFormat;
+import io.barnabas.log.partition.OffsetAndTimestamp;
+import io.barnabas.log.segment.LogSlice;
+import io.barnabas.log.tiered.Upload;
+import io.barnabas.log.tiered.UploadBacklog;
+import io.barnabas.replica.isr.Role;
+import io.barnabas.replica.remote.RemoteLog;
+import io.barnabas.replica.remote.RemoteReader;
+import io.barnabas.replica.remote.TieredEnd;
+import io.barnabas.replica.remote.TieredLeadership;
+import io.barnabas.replica.remote.TieredRange;
+import io.barnabas.world.FileRegion;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Joins a replica's log with its partition's records in tiered storage. The log's own start is the
+ * local start; only the leader knows the partition's. A method with a leader epoch throws an {@link
+ * ApiException} unless this node is elected in it. Thread-safe.
+ */
+public final class TieredReplica {
+  private static final Logger LOG = LoggerFactory.getLogger(TieredReplica.class);
+
+  private final PartitionLog log;
+  private final ReplicationState replication;
+  private final Supplier<Optional<RemoteLog>> remote;
+  private final Runnable arrived;
+  private volatile boolean isRaisingStart;
+
+  TieredReplica(
+      PartitionLog log, ReplicationState replication, Supplier<Optional<RemoteLog>> remote) {
+    this.log = log;
+    this.replication = replication;
+    this.remote = remote;
+    arrived = replication::wakeListeners;
+  }
+
+  public boolean isEnabled() {
+    return replication.mode().isTiered();
+  }
+
+  /** The epoch in which this node is the elected leader of a tiered partition, if it is. */
+  public OptionalInt electedEpoch() {
+    return replication.tiered().elected().stream().mapToInt(Role::leaderEpoch).findFirst();
+  }
+
+  /** Whether this node is elected, and waits for {@link #take}. */
+  public boolean needsRange() {
+    TieredLeadership known = replication.tiered();
+    return known.elected().isPresent() && !known.isCurrent();
+  }
+
+  /** The range that was last taken. */
+  public TieredRange range() {
+    return replication.tiered().range();
+  }
+
+  void askForRange() {
+    if (needsRange()) {
+      remote
+          .get()
+          .ifPresentOrElse(
+              it -> it.elected(log.id()), () -> LOG.error("{}", switchedOff().getMessage()));
+    }
+  }
+
+  /**
+   * Takes the committed range, after earlier leaders were fenced. A new leader begins to serve
+   * then.
+   *
+   * @return false if its log lacks tiered records, so that it must {@link #continueFrom} them
+   */
+  public boolean take(int leaderEpoch, TieredRange committed) {
+    checkElected(leaderEpoch);
+    if (!leads() && !reaches(committed)) {
+      return false;
+    }
+    if (committed.startOffset() > log.view().logStartOffset()) {
+      log.raiseStart(Math.min(committed.startOffset(), log.acknowledgedEnd()));
+      replication.truncated();
+    }
+    replication.takeRange(leaderEpoch, committed);
+    return true;
+  }
+
+  /** Whether the log has the last tiered batch, or starts behind it. */
+  private boolean reaches(TieredRange range) {
+    LogView local = log.view();
+    long last = range.endOffset() - 1;
+    if (last >= local.logEndOffset()) {
+      return false;
+    }
+    if (range.isEmpty()
+        || last < local.logStartOffset()
+        || log.epochOf(last).value() == range.lastEpoch()) {
+      return true;
+    }
+    // The batch may have been compacted away here, before the topic was tiered.
+    try (LogSlice found = log.read(last, local.logEndOffset(), 1, true)) {
+      return !hasOtherEpoch(found, last, range.lastEpoch());
+    } catch (IOException e) {
+      throw ReplicaErrors.storage(log.id(), e);
+    }
+  }
+
+  /** Whether the first batch has an offset, and is not of an epoch. */
+  static boolean hasOtherEpoch(LogSlice batches, long offset, int epoch) throws IOException {
+    if (batches.regions().isEmpty()) {
+      return false;
+    }
+    FileRegion first = batches.regions().getFirst();
+    ByteBuffer header = ByteBuffer.allocate(BatchFormat.HEADER_BYTES);
+    first.file().read(header, first.position());
+    return BatchFormat.baseOffset(header, 0) <= offset
+        && header.getInt(BatchFormat.LEADER_EPOCH) != epoch;
+  }
+
+  /**
+   * As {@link #take}, but empties the log if that is needed. Must run on a platform thread.
+   *
+   * @param end of the range; empty if the range is
+   */
+  public void continueFrom(int leaderEpoch, TieredRange range, Optional<TieredEnd> end) {
+    if (take(leaderEpoch, range)) {
+      return;
+    }
+    LOG.warn(
+        "{} ends at offset {} and lacks records that are in tiered storage, as after an unclean"
+            + " election or a restore. It is truncated fully and continues at offset {}",
+        log.id(),
+        log.view().logEndOffset(),
+        range.endOffset());
+    try {
+      log.truncateFullyAndStartAt(
+          range.endOffset(),
+          end.filter(it -> it.offset() == range.endOffset()).map(TieredEnd::producers),
+          leaderEpoch);
+    } catch (IOException e) {
+      throw ReplicaErrors.storage(log.id(), e);
+    }
+    replication.truncated();
+    replication.takeRange(leaderEpoch, range);
+  }
+
+  /**
+   * The next batches to upload, if some are ready. Reads them from the disk. If they begin above
+   * the range, all records below them are deleted.
+   */
+  public Optional<Upload> nextUpload(int leaderEpoch) {
+    checkElected(leaderEpoch);
+    TieredLeadership known = replication.tiered();
+    if (!known.isCurrent()) {
+      return Optional.empty();
+    }
+    long localStart = log.view().logStartOffset();
+    if (replication.mode().isMirrored()
+        && !known.range().isEmpty()
+        && known.range().endOffset() < localStart) {
+      // The mirror has skipped records that its source had deleted, and so all before them.
+      raiseStartSoon(leaderEpoch, localStart);
+      return Optional.empty();
+    }
+    try {
+      return log.uploads()
+          .next(known.range().endOffset(), log.lastStableOffset(replication.highWatermark()));
+    } catch (IOException e) {
+      throw ReplicaErrors.storage(log.id(), e);
+    }
+  }
+
+  /** What the leader has not uploaded. Does not wait for the disk. */
+  public UploadBacklog backlog() {
+    return log.uploads().backlog(range().endOffset());
+  }
+
+  /** The bytes that a new replica copies from this leader; all bytes of a follower. */
+  public long bytesToCopy() {
+    return replication.tiered().isCurrent() ? backlog().totalBytes() : log.sizeBytes();
+  }
+
+  /** As {@link RemoteReader#end}. */
+  public CompletableFuture<Optional<TieredEnd>> end() {
+    return remote().reader().end(log.id());
+  }
+
+  /** As {@link PartitionLog#watchTieredEnd}. Followers take their local start from the leader. */
+  OptionalLong endForRetention() {
+    TieredLeadership known = replication.tiered();
+    if (!known.isCurrent()) {
+      return OptionalLong.of(0);
+    }
+    return known.range().isContinuedAt(log.view().logStartOffset())
+        ? OptionalLong.of(known.range().endOffset())
+        : OptionalLong.empty();
+  }
+
+  /**
+   * The partition's log start offset. A follower of a tiered partition knows only a lower bound.
+   */
+  long startOffset(long localStart) {
+    if (!isEnabled()) {
+      return localStart;
+    }
+    boolean leads = leads();
+    TieredRange range = range();
+    return !leads || range.isContinuedAt(localStart)
+        ? range.startOffset()
+        : Math.max(range.startOffset(), localStart);
+  }
+
+  /** Deletes the tiered records below an offset, and then the local ones. */
+  CompletableFuture<Void> raiseStart(int leaderEpoch, long offset) {
+    return remote()
+        .raiseStart(log.id(), leaderEpoch, offset)
+        .thenAccept(committed -> take(leaderEpoch, committed));
+  }
+
+  /** Begins {@link #raiseStart} unless it is under way. The caller repeats it. */
+  void raiseStartSoon(int leaderEpoch, long offset) {
+    if (isRaisingStart) {
+      return;
+    }
+    CompletableFuture<Void> raised = raiseStart(leaderEpoch, offset);
+    isRaisingStart = true;
+    var _ =
+        raised.whenComplete(
+            (_, failure) -> {
+              isRaisingStart = false;
+              if (failure != null) {
+                LOG.debug("The log start of {} is raised later", log.id(), failure);
+              }
+            });
+  }
+
+  /** Reads below the local start. A fetch without room begins no download. */
+  LogSlice read(long offset, int maxBytes, boolean atLeastOneBatch) {
+    if (maxBytes <= 0 && !atLeastOneBatch) {
+      return LogSlice.NO_ROOM;
+    }
+    return remote()
+        .reader()
+        .read(log.id(), offset, maxBytes, atLeastOneBatch, arrived)
+        .orElse(LogSlice.PENDING);
+  }
+
+  /** Extends a finished search of the log by time to the records below its local start. */
+  CompletableFuture<OffsetAndTimestamp> search(long timestampMs, OffsetAndTimestamp local) {
+    long localStart = log.view().logStartOffset();
+    long start = startOffset(localStart);
+    boolean wantsGreatest = timestampMs == ListOffsetsRequest.MAX_TIMESTAMP;
+    if (start >= localStart || (timestampMs < 0 && !wantsGreatest)) {
+      return CompletableFuture.completedFuture(local);
+    }
+    RemoteReader reader = remote().reader();
+    return wantsGreatest
+        ? reader
+            .maxTimestamp(log.id(), start)
+            .thenApply(
+                found -> found.filter(it -> it.timestampMs() >= local.timestampMs()).orElse(local))
+        : reader
+            .offsetForTimestamp(log.id(), start, timestampMs)
+            .thenApply(found -> found.orElse(local));
+  }
+
+  private boolean leads() {
+    return replication.role() instanceof Role.Leader;
+  }
+
+  private void checkElected(int leaderEpoch) {
+    if (!replication.tiered().isElectedIn(leaderEpoch)) {
+      throw ReplicaErrors.notLeader(log.id());
+    }
+  }
+
+  private RemoteLog remote() {
+    return remote.get().orElseThrow(this::switchedOff);
+  }
+
+  private KafkaStorageException switchedOff() {
+    return new KafkaStorageException(
+        log.id().topicPartition()
+            + " is tiered. Restart this node with remote.log.storage.system.enable=true");
+  }
+}

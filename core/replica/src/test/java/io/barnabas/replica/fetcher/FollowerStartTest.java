@@ -1,0 +1,155 @@
+package io.barnabas.replica.fetcher;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.barnabas.log.LogView;
+import io.barnabas.log.PartitionLog;
+import io.barnabas.log.disk.HeapBudget;
+import io.barnabas.log.partition.OffsetAndTimestamp;
+import io.barnabas.log.producer.ProducerStates;
+import io.barnabas.log.segment.EpochEnd;
+import io.barnabas.log.segment.LogSlice;
+import io.barnabas.metadata.Causes;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.replica.link.LeaderConnector.Fetched;
+import io.barnabas.replica.manager.Replicas;
+import io.barnabas.replica.remote.RemoteLog;
+import io.barnabas.replica.remote.RemoteReader;
+import io.barnabas.replica.remote.TieredEnd;
+import io.barnabas.replica.remote.TieredRange;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Where the followers of tiered and mirrored partitions go on. */
+class FollowerStartTest extends FollowerFixture {
+  private final CompletableFuture<Optional<TieredEnd>> end = new CompletableFuture<>();
+
+  /** A follower may ask only for the end. */
+  private final class OnlyEnd implements RemoteLog, RemoteReader {
+    @Override
+    public RemoteReader reader() {
+      return this;
+    }
+
+    @Override
+    public CompletableFuture<Optional<TieredEnd>> end(TopicIdPartition id) {
+      return end;
+    }
+
+    @Override
+    public void elected(TopicIdPartition id) {
+      throw new AssertionError();
+    }
+
+    @Override
+    public CompletableFuture<TieredRange> raiseStart(TopicIdPartition id, int epoch, long offset) {
+      throw new AssertionError();
+    }
+
+    @Override
+    public Optional<LogSlice> read(
+        TopicIdPartition id, long offset, int maxBytes, boolean atLeastOne, Runnable arrived) {
+      throw new AssertionError();
+    }
+
+    @Override
+    public CompletableFuture<Optional<OffsetAndTimestamp>> offsetForTimestamp(
+        TopicIdPartition id, long fromOffset, long timestampMs) {
+      throw new AssertionError();
+    }
+
+    @Override
+    public CompletableFuture<Optional<OffsetAndTimestamp>> maxTimestamp(
+        TopicIdPartition id, long fromOffset) {
+      throw new AssertionError();
+    }
+  }
+
+  /** Turns tiering on, and takes this node out of the ISR of partition 0. */
+  private PartitionLog tier(Replicas replicas, ClusterImage image) {
+    replicas.useRemoteLog(new OnlyEnd());
+    ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "t");
+    PartitionImage behind = new PartitionImage(List.of(2, 1), List.of(2), 2, 0, 1);
+    replicas
+        .reconcile(
+            image.apply(
+                List.of(
+                    new MetadataRecord.ConfigChanged(
+                        topic, "remote.storage.enable", Optional.of("true")),
+                    new MetadataRecord.PartitionChanged(TOPIC, 0, behind, Causes.UNRECORDED))))
+        .join();
+    return replicas.require(TOPIC, 0).log();
+  }
+
+  private static ByteBuffer snapshotOf(long producerId) {
+    ProducerStates states = new ProducerStates(new HeapBudget(1 << 20).open(), "t-0");
+    states.note(
+        MemoryRecords.withIdempotentRecords(
+                Compression.NONE, producerId, (short) 0, 0, new SimpleRecord(new byte[1]))
+            .buffer(),
+        0,
+        0);
+    return states.snapshot();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aNewOrOutrunFollowerStartsAtTheTieredEndWithItsProducers(boolean isOutrun) {
+    run(
+        (replicas, image) -> {
+          PartitionLog log = tier(replicas, image);
+          Fetched response =
+              isOutrun
+                  ? new Fetched(
+                      id(0), Errors.OFFSET_OUT_OF_RANGE, NOTHING, -1, 50, Optional.empty(), -1)
+                  : record(0, 0);
+          afterCheckpoint(response, record(1, 0));
+          assertThat(wanted()).doesNotContain(id(0));
+          assertThat(replicas.require(TOPIC, 1).view().logEndOffset()).as("in sync").isOne();
+          end.complete(Optional.of(new TieredEnd(80, snapshotOf(5))));
+          afterAnswer();
+          afterAnswer(response);
+          assertThat(log.view()).isEqualTo(new LogView(80, 80, 80));
+          assertThat(log.knowsProducer(5)).isTrue();
+        });
+  }
+
+  @Test
+  void aNewFollowerCopiesEverythingWhileTheStoreIsDown() {
+    run(
+        (replicas, image) -> {
+          PartitionLog log = tier(replicas, image);
+          end.completeExceptionally(new IOException("down"));
+          afterCheckpoint(record(0, 0));
+          afterAnswer(record(0, 0));
+          assertThat(log.view().logEndOffset()).isOne();
+        });
+  }
+
+  @Test
+  void batchesWithoutAnEpochAreComparedWithTheLeaders() {
+    run(
+        (replicas, _) -> {
+          afterAnswer(record(0, 0, -1));
+          assertThat(afterAnswer(record(0, 1, -1)).changed().getFirst().lastFetchedEpoch())
+              .isZero();
+          afterAnswer(
+              new Fetched(id(0), Errors.NONE, NOTHING, 1, 0, Optional.of(new EpochEnd(0, 1)), -1));
+          assertThat(replicas.require(TOPIC, 0).view().logEndOffset()).isOne();
+        });
+  }
+}
