@@ -11,6 +11,11 @@ public interface Feature {
   /** The APIs that this feature serves. Called once, before {@link #start}. */
   List<Route<?>> routes();
 
+  /** Wraps another feature's route, if this feature's requests are tagged fields of that API. */
+  default Route<?> extend(Route<?> route) {
+    return route;
+  }
+
   /** The queries that this feature answers. Called at the node's first query, not at its start. */
   default List<Reporter<?, ?>> reporters() {
     return List.of();

@@ -4,6 +4,7 @@ import io.barnabas.log.LogDirectory;
 import io.barnabas.log.LogView;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
@@ -42,7 +43,6 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.apache.kafka.common.internals.Topic;
 
 /** Answers the queries about topics and partitions, from memory. Thread-safe. */
 record TopicReports(
@@ -97,7 +97,7 @@ record TopicReports(
     }
     return new TopicReport(
         topic.name(),
-        Topic.isInternal(topic.name()),
+        RemoteSegmentsTopic.isInternal(topic.name()),
         topic.partitions().values().stream()
             .mapToInt(TopicHealth::replicationFactor)
             .min()

@@ -1,54 +1,32 @@
 package io.barnabas.server;
 
-import io.barnabas.api.Feature;
 import io.barnabas.api.Lifecycle;
-import io.barnabas.api.MetadataWriter;
 import io.barnabas.api.StartupException;
 import io.barnabas.api.audit.AuditLog;
 import io.barnabas.api.audit.AuditTrail;
 import io.barnabas.api.forwarding.Forwarder;
-import io.barnabas.api.pipeline.InternalClient;
 import io.barnabas.api.pipeline.RequestPipeline;
 import io.barnabas.api.quotas.Quotas;
-import io.barnabas.api.verification.TransactionVerifier;
-import io.barnabas.balancer.BalancerFeature;
-import io.barnabas.balancer.BalancerReports;
-import io.barnabas.cluster.configs.ConfigsFeature;
-import io.barnabas.cluster.discovery.DiscoveryFeature;
-import io.barnabas.cluster.partitions.LogDirsFeature;
-import io.barnabas.cluster.partitions.PartitionsFeature;
-import io.barnabas.cluster.quorum.QuorumFeature;
-import io.barnabas.cluster.telemetry.TelemetryFeature;
-import io.barnabas.cluster.topics.TopicsFeature;
 import io.barnabas.control.Controller;
 import io.barnabas.control.identity.NewIds;
 import io.barnabas.control.membership.BrokerLifecycle.Health;
-import io.barnabas.control.membership.MembershipRequests;
 import io.barnabas.control.membership.NodeIdentity;
 import io.barnabas.diagnostics.DiagnosticsFeature;
 import io.barnabas.diagnostics.Storage;
-import io.barnabas.diagnostics.clients.ClientsFeature;
-import io.barnabas.diagnostics.history.HistoryFeature;
-import io.barnabas.groups.GroupsFeature;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.batch.CodecLibraries;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Features;
-import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.net.peers.PeerLimits;
 import io.barnabas.net.peers.Peers;
 import io.barnabas.net.server.ClientServer;
-import io.barnabas.queues.QueuesFeature;
-import io.barnabas.queues.state.ShareStateFeature;
-import io.barnabas.quorum.Quorum;
-import io.barnabas.records.RecordsFeature;
-import io.barnabas.records.fetch.FetchLimits;
 import io.barnabas.records.produce.StuckAppends;
 import io.barnabas.records.replication.PeerLinks;
 import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.security.NodeSecurity;
+import io.barnabas.server.NodeFeatures.Started;
 import io.barnabas.server.StartProgress.Stage;
 import io.barnabas.server.audit.AuditFeature;
 import io.barnabas.server.membership.ClusterMembership;
@@ -59,21 +37,16 @@ import io.barnabas.server.membership.MemberSessions;
 import io.barnabas.settings.LiveSettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingsException;
-import io.barnabas.transactions.OffsetMarkers;
-import io.barnabas.transactions.TransactionCoordinators;
-import io.barnabas.transactions.TransactionsFeature;
+import io.barnabas.tiering.s3.StoreSettings;
 import io.barnabas.world.World;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.FileSystemException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.slf4j.Logger;
@@ -141,14 +114,15 @@ public final class Node implements AutoCloseable {
     DataDirectories data =
         new DataDirectories(world, settings, lifecycle, quorums.isOnDisk(), this::fail);
     progress.hasDirectories(data);
-    QuorumFactory.Opened opened = openQuorum(data, quorums);
+    ControllerStart control = new ControllerStart(world, settings, security);
+    QuorumFactory.Opened opened = control.openQuorum(data, quorums);
     directories = data.logs();
     progress.reached(Stage.WAITS_FOR_CONTROLLER);
     clusterId = opened.clusterId();
     CodecLibraries.place(world.disk(), directories.all().stream().map(LogDirectory::path).toList());
     missingVoters =
         lifecycle.add("The search for voters", new MissingVoters(world, settings, LOG::warn));
-    controller = lifecycle.add("The controller", startController(opened.quorum()));
+    controller = lifecycle.add("The controller", control.start(opened, this::fail));
     controller.onLeadership(missingVoters::heard);
     security.follow(controller::image);
     MetadataCatchUp.await(world, opened.quorum(), controller, ended);
@@ -161,7 +135,7 @@ public final class Node implements AutoCloseable {
         lifecycle.add(
             "The replicas",
             new Replicas(world, directories, nodeId(), live::topicDefaults, links(self)));
-    Reconciler reconciler = new Reconciler(replicas);
+    Reconciler reconciler = new Reconciler(replicas, settings.get(StoreSettings.ENABLED));
     controller.onImage(reconciler::accept);
     quotas = new Quotas(world.clock(), controller::image);
     controller.onImage(new ChangedSettings(world, lifecycle, live, directories, server)::accept);
@@ -174,6 +148,7 @@ public final class Node implements AutoCloseable {
         new DiagnosticsFeature(
             world, live, controller, new Storage(replicas, directories, DiskHealth.HUNG_NANOS));
     Started features = startFeatures(server);
+    reconciler.release();
     membership = join(self);
     // Must follow the registration: until then the image describes the previous start.
     ready = reconciler.carriedOut();
@@ -186,64 +161,21 @@ public final class Node implements AutoCloseable {
     progress.logEnd(ready, replicas);
   }
 
-  private record Started(List<Feature> all, QueuesFeature queues) {}
-
-  /** Builds all features, then starts them in the order of the list. */
   private Started startFeatures(ClientServer server) {
-    Supplier<ClusterImage> images = controller::image;
-    MetadataWriter writer =
-        new MetadataWriter(world, controller, () -> replicas.reconciled(DiskHealth.HUNG_NANOS));
-    InternalClient client =
-        new InternalClient(
-            amongNodes, nodeId(), settings.cluster().interBrokerListener(), pipeline);
-    TransactionCoordinators coordinators =
-        lifecycle.add(
-            "The connections to coordinators", new TransactionCoordinators(images, client));
-    TransactionVerifier verifier = new TransactionVerifier(world, coordinators);
-    FetchLimits fetchLimits = FetchLimits.of(settings, security.listenersForNodes());
-    Optional<MembershipRequests> members = sessions.map(MemberSessions::requests);
-    QueuesFeature queues =
-        new QueuesFeature(
-            world, live, images, replicas, client, quotas, fetchLimits.fetchMaxBytes());
-    GroupsFeature groups =
-        new GroupsFeature(world, settings, controller, replicas, client, verifier, queues.store());
-    OffsetMarkers offsets = groups.coordinator()::endTransaction;
-    List<Feature> features =
-        List.of(
-            new RecordsFeature(world, images, replicas, quotas, verifier, fetchLimits),
-            new DiscoveryFeature(settings, images, replicas, client),
-            new TopicsFeature(world.randomness(), live, images, writer, quotas),
-            new PartitionsFeature(
-                world, settings, controller, writer, members.map(MembershipRequests::replicas)),
-            new LogDirsFeature(world.disk(), live, images, replicas, directories),
-            new ConfigsFeature(live, images, writer, settings::hasTlsValue),
-            new QuorumFeature(world, settings, controller, members),
-            new TelemetryFeature(world, settings, images, watch.clientMetrics()),
-            security.feature(controller, writer, audit),
-            new ShareStateFeature(world, settings, controller, replicas),
-            queues,
-            groups,
-            new TransactionsFeature(
-                world, settings, controller, replicas, client, coordinators, offsets),
-            diagnostics,
-            new HistoryFeature(controller::history),
-            new ClientsFeature(world.clock(), nodeId(), images, server.table()),
-            new BalancerFeature(world, live, controller, client, pipeline::topic),
-            new BalancerReports(world.clock(), nodeId(), live, controller, replicas::sizeBytes),
-            new AuditFeature(world, settings, images, client, trail));
-    pipeline.install(features);
-    features.forEach(feature -> feature.start(lifecycle));
-    watch.has(
-        new NodeParts(
+    return new NodeFeatures(
+            world,
+            live,
+            security,
             controller,
             replicas,
             directories,
-            groups.coordinator(),
-            queues.stats(),
-            server,
             quotas,
-            security));
-    return new Started(features, queues);
+            audit,
+            trail,
+            pipeline,
+            diagnostics,
+            sessions.map(MemberSessions::requests))
+        .start(lifecycle, server, watch);
   }
 
   /** Empty on a lone node. */
@@ -290,64 +222,6 @@ public final class Node implements AutoCloseable {
           sessions.ifPresent(each -> each.connectionGone(client.connectionId()));
           features.queues().connectionGone(client.connectionId());
         });
-  }
-
-  private QuorumFactory.Opened openQuorum(DataDirectories data, QuorumFactory quorums)
-      throws IOException, SettingsException, StartupException {
-    QuorumFactory.Opened opened;
-    try {
-      opened =
-          data.orphans().isPresent()
-              ? quorums.join(world, settings, data.metadata(), data.orphans().orElseThrow())
-              : quorums.open(world, settings, data.metadata());
-    } catch (IOException e) {
-      throw ofQuorum(e);
-    }
-    boolean belongs = false;
-    try {
-      data.belongTo(opened.clusterId());
-      belongs = true;
-      return opened;
-    } finally {
-      if (!belongs) {
-        opened.quorum().close();
-      }
-    }
-  }
-
-  /**
-   * The records that this node proposes first when it becomes the active controller of a cluster.
-   */
-  private List<MetadataRecord> firstDecisions(ClusterImage image) {
-    List<MetadataRecord> records = new ArrayList<>(security.initialRecords(image));
-    if (settings.cluster().hasQuorum()) {
-      records.addAll(TopicDefaultSettings.ofCluster(settings, image));
-    }
-    return records;
-  }
-
-  private Controller startController(Quorum quorum) throws IOException, StartupException {
-    try {
-      return Controller.start(
-          world,
-          quorum,
-          clusterId,
-          this::firstDecisions,
-          cause -> fail("The cluster's metadata log has failed: " + cause.getMessage()));
-    } catch (IOException e) {
-      throw ofQuorum(e);
-    }
-  }
-
-  /**
-   * The quorum's own errors are sentences for the operator. Disk errors are not; the caller
-   * explains them.
-   */
-  private StartupException ofQuorum(IOException failure) throws IOException {
-    if (!settings.cluster().hasQuorum() || failure instanceof FileSystemException) {
-      throw failure;
-    }
-    return new StartupException(StartupException.sentence(failure), failure);
   }
 
   private ReplicaLinks links(NodeIdentity self) {

@@ -12,6 +12,8 @@ import io.barnabas.records.replication.ReplicationSettings;
 import io.barnabas.security.settings.SecuritySettings;
 import io.barnabas.server.audit.AuditFeature;
 import io.barnabas.settings.SettingCatalog;
+import io.barnabas.tiering.s3.StoreSettings;
+import io.barnabas.tiering.state.SegmentSettings;
 import io.barnabas.transactions.TransactionSettings;
 
 /** The settings of the node's features. They are needed before any feature is built. */
@@ -33,6 +35,8 @@ public final class NodeCatalog {
           SecuritySettings.ALL,
           GroupCoordinatorSettings.ALL,
           TransactionSettings.ALL,
+          StoreSettings.ALL,
+          SegmentSettings.ALL,
           AuditFeature.SETTINGS);
 
   private NodeCatalog() {}

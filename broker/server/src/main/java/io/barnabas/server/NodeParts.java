@@ -8,9 +8,13 @@ import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.net.server.ClientServer;
 import io.barnabas.replica.manager.Replicas;
+import io.barnabas.reports.mirror.MirrorsReport;
 import io.barnabas.reports.queues.QueueStats;
+import io.barnabas.reports.tiering.TieringStats;
 import io.barnabas.security.NodeSecurity;
 import io.barnabas.server.membership.DiskHealth;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The parts of a running node that its console reads.
@@ -18,6 +22,7 @@ import io.barnabas.server.membership.DiskHealth;
  * @param groups the coordinator of groups
  * @param clients the connections of clients
  * @param quotas what clients have taken of theirs
+ * @param tiering empty while tiered storage is off
  */
 public record NodeParts(
     Controller controller,
@@ -27,7 +32,9 @@ public record NodeParts(
     QueueStats queues,
     ClientServer clients,
     Quotas quotas,
-    NodeSecurity security) {
+    NodeSecurity security,
+    Supplier<MirrorsReport> mirrors,
+    Optional<TieringStats> tiering) {
 
   /** Whether a data directory refuses records for lack of free space. Never waits. */
   public boolean isDiskFull() {

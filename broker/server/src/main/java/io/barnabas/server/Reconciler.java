@@ -13,7 +13,16 @@ final class Reconciler {
   private @Nullable ClusterImage newest;
   private CompletableFuture<Void> newestCarriedOut = CompletableFuture.completedFuture(null);
 
-  Reconciler(Replicas replicas) {
+  private boolean isHeld;
+
+  /**
+   * Has no image yet.
+   *
+   * @param isHeld whether images wait for {@link #release}. Tiered replicas cannot open before
+   *     their feature has started
+   */
+  Reconciler(Replicas replicas, boolean isHeld) {
+    this.isHeld = isHeld;
     this.replicas = replicas;
   }
 
@@ -23,8 +32,22 @@ final class Reconciler {
     try {
       if (newest == null || image.version() > newest.version()) {
         newest = image;
-        newestCarriedOut = replicas.reconcile(image);
+        if (!isHeld) {
+          newestCarriedOut = replicas.reconcile(image);
+        }
       }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  void release() {
+    lock.lock();
+    try {
+      if (isHeld && newest != null) {
+        newestCarriedOut = replicas.reconcile(newest);
+      }
+      isHeld = false;
     } finally {
       lock.unlock();
     }

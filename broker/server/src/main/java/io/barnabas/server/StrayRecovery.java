@@ -7,6 +7,7 @@ import io.barnabas.control.identity.NewIds;
 import io.barnabas.log.StrayFolders;
 import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.quorum.StoredCopy;
 import io.barnabas.quorum.StoredEntries;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.internals.Topic;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -224,7 +224,7 @@ public final class StrayRecovery implements AutoCloseable {
             .filter(StrayPlan.Folder::hasRecords)
             .flatMap(folder -> best.image().topicById(folder.partition().id().topicId()).stream())
             .map(TopicImage::name)
-            .filter(topic -> !Topic.isInternal(topic))
+            .filter(topic -> !RemoteSegmentsTopic.isInternal(topic))
             .distinct()
             .sorted()
             .toList();

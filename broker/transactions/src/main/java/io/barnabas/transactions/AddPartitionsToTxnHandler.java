@@ -8,6 +8,7 @@ import io.barnabas.coordinator.transaction.Partitions;
 import io.barnabas.coordinator.transaction.PartitionsAnswer;
 import io.barnabas.coordinator.transaction.TransactionCommand;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.Call;
 import java.util.ArrayList;
@@ -157,9 +158,9 @@ final class AddPartitionsToTxnHandler extends Handler<AddPartitionsToTxnRequestD
   /** Only the coordinators of groups write to an internal topic in transactions. */
   private static boolean mayWrite(String topic, Call call) {
     return call.version() < FIRST_OF_BROKERS
-        ? !Topic.isInternal(topic)
+        ? !RemoteSegmentsTopic.isInternal(topic)
             && call.access().allows(AclOperation.WRITE, ResourceType.TOPIC, topic)
-        : !Topic.isInternal(topic) || topic.equals(Topic.GROUP_METADATA_TOPIC_NAME);
+        : !RemoteSegmentsTopic.isInternal(topic) || topic.equals(Topic.GROUP_METADATA_TOPIC_NAME);
   }
 
   private static Map<TopicPartition, Errors> with(

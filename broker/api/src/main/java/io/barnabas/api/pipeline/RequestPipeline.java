@@ -86,6 +86,7 @@ public final class RequestPipeline {
       feature.routes().forEach(route -> all.add(withReports(route, features)));
       feature.topics().forEach(topic -> byName.put(topic.name(), topic));
     }
+    features.forEach(feature -> all.replaceAll(feature::extend));
     Map<ApiKeys, Route<?>> byApi = new EnumMap<>(ApiKeys.class);
     for (Route<?> route : all) {
       ApiKeys api = route.handler().api();

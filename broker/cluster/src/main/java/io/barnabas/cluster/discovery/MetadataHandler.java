@@ -5,6 +5,7 @@ import io.barnabas.api.AuthorizedOperations;
 import io.barnabas.api.Handler;
 import io.barnabas.api.LegacyErrors;
 import io.barnabas.api.pipeline.TopicCreator;
+import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
@@ -180,14 +181,14 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
     }
     boolean valid = Topic.isValid(name);
     if (creates && !shown.mayCreate(name)) {
-      return forbidden(name).setIsInternal(Topic.isInternal(name));
+      return forbidden(name).setIsInternal(RemoteSegmentsTopic.isInternal(name));
     }
     if (valid && creates) {
       creator.begin(name, call);
     }
     return new MetadataResponseTopic()
         .setName(name)
-        .setIsInternal(Topic.isInternal(name))
+        .setIsInternal(RemoteSegmentsTopic.isInternal(name))
         .setTopicAuthorizedOperations(shown.operationsOn(name))
         .setErrorCode(
             (valid ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.INVALID_TOPIC_EXCEPTION).code());
@@ -198,7 +199,7 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
         new MetadataResponseTopic()
             .setName(topic.name())
             .setTopicId(topic.id())
-            .setIsInternal(Topic.isInternal(topic.name()))
+            .setIsInternal(RemoteSegmentsTopic.isInternal(topic.name()))
             .setTopicAuthorizedOperations(shown.operationsOn(topic.name()));
     for (ListenerView.Shown partition : shown.view().partitions(topic)) {
       answer

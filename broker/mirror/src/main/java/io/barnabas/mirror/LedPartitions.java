@@ -1,0 +1,96 @@
+package io.barnabas.mirror;
+
+import io.barnabas.log.LogView;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.mirror.copy.Copiers;
+import io.barnabas.replica.Replica;
+import io.barnabas.replica.manager.Replicas;
+import io.barnabas.reports.mirror.MirrorPartition;
+import io.barnabas.world.World;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.kafka.common.TopicIdPartition;
+
+/** The mirror partitions that this node leads. Starts their copiers on demand. Thread-safe. */
+final class LedPartitions implements AutoCloseable {
+  private final World world;
+  private final int nodeId;
+  private final Replicas replicas;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  // Written under the lock.
+  private volatile Optional<Copiers> copiers = Optional.empty();
+  private boolean closed;
+
+  LedPartitions(World world, int nodeId, Replicas replicas) {
+    this.world = world;
+    this.nodeId = nodeId;
+    this.replicas = replicas;
+  }
+
+  void accept(ClusterImage image) {
+    lock.lock();
+    try {
+      if (!closed && copiers.isEmpty() && !image.mirrors().topics().isEmpty()) {
+        copiers = Optional.of(new Copiers(world, nodeId, replicas));
+      }
+    } finally {
+      lock.unlock();
+    }
+    copiers.ifPresent(running -> running.accept(image));
+  }
+
+  /**
+   * Those of one topic, by number. Leaves out replicas that are not in the image's epoch.
+   *
+   * @param withSealedEnd false for metrics, which must not wait for a log's lock
+   */
+  List<MirrorPartition> of(TopicImage topic, boolean withSealedEnd) {
+    List<MirrorPartition> led = new ArrayList<>();
+    new TreeMap<>(topic.partitions())
+        .forEach(
+            (number, state) ->
+                replicas
+                    .get(new TopicIdPartition(topic.id(), number, topic.name()))
+                    .filter(
+                        replica ->
+                            replica.leadsIn(state.leaderEpoch()) && replica.mirror().isMirrored())
+                    .ifPresent(
+                        replica -> led.add(describe(replica, state.leaderEpoch(), withSealedEnd))));
+    return led;
+  }
+
+  private MirrorPartition describe(Replica replica, int leaderEpoch, boolean withSealedEnd) {
+    TopicIdPartition id = replica.id();
+    Optional<Long> sealedEnd =
+        withSealedEnd ? replica.mirror().sealedEnd().stream().boxed().findAny() : Optional.empty();
+    long highWatermark = replica.highWatermark();
+    LogView log = replica.view();
+    return new MirrorPartition(
+        id.topic(),
+        id.topicId(),
+        id.partition(),
+        leaderEpoch,
+        log.logStartOffset(),
+        highWatermark,
+        log.logEndOffset(),
+        replica.lastStableOffset() < highWatermark,
+        sealedEnd,
+        copiers.flatMap(running -> running.progress(id.topicId(), id.partition())));
+  }
+
+  @Override
+  public void close() {
+    lock.lock();
+    try {
+      closed = true;
+    } finally {
+      lock.unlock();
+    }
+    copiers.ifPresent(Copiers::close);
+  }
+}

@@ -1,0 +1,77 @@
+package io.barnabas.mirror;
+
+import io.barnabas.api.audit.Auditor;
+import io.barnabas.api.audit.Change;
+import io.barnabas.api.audit.Change.Deed;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.mirror.Mirror;
+import io.barnabas.metadata.mirroring.MirrorRequest;
+import io.barnabas.net.Call;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Lists requests to mirrors for the audit, without their client settings.
+ *
+ * @param others audits the requests that are not for a mirror
+ */
+record MirrorChanges(Auditor others) implements Auditor {
+  @Override
+  public boolean covers(ApiMessage request, Call call) {
+    return others.covers(request, call);
+  }
+
+  @Override
+  public Stream<Change> changes(ApiMessage request, ApiMessage answer, ClusterImage before) {
+    Errors error = Errors.forCode(((AlterPartitionReassignmentsResponseData) answer).errorCode());
+    try {
+      return MirrorRequest.in((AlterPartitionReassignmentsRequestData) request)
+          .map(asked -> changes(asked, error))
+          .orElseGet(() -> others.changes(request, answer, before));
+    } catch (InvalidRequestException e) {
+      return Stream.of(new Change(Deed.CONFIGURE, "mirrors", ": an unreadable request", error));
+    }
+  }
+
+  private static Stream<Change> changes(MirrorRequest asked, Errors error) {
+    Deed deed =
+        switch (asked) {
+          case MirrorRequest.Create _ -> Deed.CREATE;
+          case MirrorRequest.Delete _ -> Deed.DELETE;
+          default -> Deed.CONFIGURE;
+        };
+    String what = "mirror " + Change.shortened(asked.name());
+    return details(asked).map(detail -> new Change(deed, what, detail, error));
+  }
+
+  private static Stream<String> details(MirrorRequest asked) {
+    return switch (asked) {
+      case MirrorRequest.Create(Mirror mirror) ->
+          Stream.of(
+              " of the topics %s at %s"
+                  .formatted(
+                      Change.shortened(mirror.topics()),
+                      Change.shortened(mirror.source().bootstrapServers())));
+      case MirrorRequest.Update update ->
+          Stream.of(
+                  update.bootstrapServers().map(servers -> ": source " + Change.shortened(servers)),
+                  update.settings().map(_ -> ": client settings"),
+                  update.topics().map(topics -> ": topics " + Change.shortened(topics)),
+                  update.bytesPerSecond().map(rate -> ": " + rate + " bytes per second"))
+              .flatMap(Optional::stream);
+      case MirrorRequest.Pause _ -> Stream.of(": pause");
+      case MirrorRequest.Resume _ -> Stream.of(": resume");
+      case MirrorRequest.Delete _ -> Stream.of("");
+      case MirrorRequest.Promote(_, List<String> topics, boolean isForced) ->
+          topics.stream()
+              .map(topic -> ": promote " + Change.shortened(topic) + (isForced ? " by force" : ""));
+      case MirrorRequest.CancelPromotion _ -> Stream.of(": cancel the promotion");
+    };
+  }
+}

@@ -1,0 +1,93 @@
+package io.barnabas.mirror;
+
+import io.barnabas.api.Feature;
+import io.barnabas.api.Lifecycle;
+import io.barnabas.api.Reporter;
+import io.barnabas.api.Route;
+import io.barnabas.api.pipeline.InternalClient;
+import io.barnabas.control.Controller;
+import io.barnabas.mirror.control.ControllerNode;
+import io.barnabas.mirror.control.MirrorLoops;
+import io.barnabas.net.Access;
+import io.barnabas.replica.manager.Replicas;
+import io.barnabas.reports.mirror.MirrorPartitionsQuery;
+import io.barnabas.reports.mirror.MirrorsQuery;
+import io.barnabas.reports.mirror.MirrorsReport;
+import io.barnabas.settings.LiveSettings;
+import io.barnabas.world.World;
+import java.util.List;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/**
+ * Copies topics from other clusters, with the same offsets. It serves no API of its own. Until the
+ * cluster has a mirror, it only looks at each new image.
+ */
+public final class MirrorFeature implements Feature {
+  private final World world;
+  private final Controller controller;
+  private final LedPartitions led;
+  private final MirrorReports reports;
+  private final ControllerNode node;
+
+  /**
+   * Starts nothing.
+   *
+   * @param world with the plain network, which has none of this cluster's credentials
+   */
+  public MirrorFeature(
+      World world,
+      LiveSettings live,
+      Controller controller,
+      Replicas replicas,
+      InternalClient client) {
+    this.world = world;
+    this.controller = controller;
+    led = new LedPartitions(world, live.atStart().nodeId(), replicas);
+    reports = new MirrorReports(controller::image, led);
+    node =
+        new ControllerNode(
+            world, live, controller, client, query -> reports.partitions(query, Access.UNLIMITED));
+  }
+
+  @Override
+  public List<Route<?>> routes() {
+    return List.of();
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // The API determines the type of the request.
+  public Route<?> extend(Route<?> route) {
+    if (route.handler().api() != ApiKeys.ALTER_PARTITION_REASSIGNMENTS) {
+      return route;
+    }
+    var carrier = (Route<AlterPartitionReassignmentsRequestData>) route;
+    return new Route<>(
+        new MirrorRequestHandler(world, controller, carrier.handler()),
+        carrier.scope(),
+        carrier.auditor().map(MirrorChanges::new),
+        carrier.arrival());
+  }
+
+  @Override
+  public List<Reporter<?, ?>> reporters() {
+    return List.of(
+        Reporter.of(MirrorsQuery.class, (query, call) -> reports.mirrors(query, call.access())),
+        Reporter.of(
+            MirrorPartitionsQuery.class,
+            (query, call) -> reports.partitions(query, call.access())));
+  }
+
+  @Override
+  public void startTasks(Lifecycle lifecycle) {
+    controller.onImage(lifecycle.add("The mirrors' copiers", led)::accept);
+    MirrorLoops loops = lifecycle.add("The mirrors' loops", new MirrorLoops(node));
+    controller.onImage(_ -> loops.look());
+    controller.onLeadership(_ -> loops.look());
+  }
+
+  /** All mirrors and their topics, for this node's metrics. Does no I/O. */
+  public MirrorsReport report() {
+    return reports.all();
+  }
+}

@@ -1,0 +1,91 @@
+package io.barnabas.mirror;
+
+import io.barnabas.api.Futures;
+import io.barnabas.api.Handler;
+import io.barnabas.control.Controller;
+import io.barnabas.control.FutureFailures;
+import io.barnabas.coordinator.ClientRegex;
+import io.barnabas.metadata.ErrorMessages;
+import io.barnabas.metadata.mirror.Mirror;
+import io.barnabas.metadata.mirroring.DirectMirror;
+import io.barnabas.metadata.mirroring.MirrorRequest;
+import io.barnabas.mirror.source.Source;
+import io.barnabas.net.ApiHandler;
+import io.barnabas.net.Call;
+import io.barnabas.world.World;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/** Carries out a {@link MirrorRequest}. Passes on every other AlterPartitionReassignments. */
+final class MirrorRequestHandler extends Handler<AlterPartitionReassignmentsRequestData> {
+  private final World world;
+  private final Controller controller;
+  private final ApiHandler<AlterPartitionReassignmentsRequestData> next;
+
+  MirrorRequestHandler(
+      World world, Controller controller, ApiHandler<AlterPartitionReassignmentsRequestData> next) {
+    super(next);
+    this.world = world;
+    this.controller = controller;
+    this.next = next;
+  }
+
+  @Override
+  public void handle(AlterPartitionReassignmentsRequestData request, Call call) {
+    Optional<MirrorRequest> asked;
+    try {
+      asked = MirrorRequest.in(request);
+      asked.ifPresent(this::check);
+    } catch (ApiException e) {
+      call.answer(response(e));
+      return;
+    }
+    if (asked.isEmpty()) {
+      next.handle(request, call);
+      return;
+    }
+    int timeoutMs = request.timeoutMs();
+    Futures.answer(
+        call,
+        Futures.within(
+                world, timeoutMs, controller.submit(new DirectMirror(asked.get()), timeoutMs))
+            .handle((_, failure) -> response(failure)));
+  }
+
+  private void check(MirrorRequest request) {
+    if (request instanceof MirrorRequest.Create(Mirror mirror)) {
+      check(mirror.source().bootstrapServers(), mirror.source().settings(), mirror.topics());
+    } else if (request instanceof MirrorRequest.Update update) {
+      // The parts are checked independently, so any valid value stands for one that stays.
+      check(
+          update.bootstrapServers().orElse("unchanged:1"),
+          update.settings().orElse(Map.of()),
+          update.topics().orElse(Mirror.ALL_TOPICS));
+    }
+  }
+
+  /** Opens no connection. */
+  private void check(String servers, Map<String, String> settings, String topics) {
+    var _ = Source.of(world, servers, settings);
+    var _ = ClientRegex.compile("The pattern of topics", topics);
+  }
+
+  private static AlterPartitionReassignmentsResponseData response(@Nullable Throwable failure) {
+    var response = new AlterPartitionReassignmentsResponseData().setErrorMessage(null);
+    if (failure == null) {
+      return response;
+    }
+    Errors error = FutureFailures.error(failure);
+    return response
+        .setErrorCode(error.code())
+        .setErrorMessage(
+            FutureFailures.cause(failure) instanceof ApiException refusal
+                ? ErrorMessages.messageOf(refusal)
+                : error.message());
+  }
+}

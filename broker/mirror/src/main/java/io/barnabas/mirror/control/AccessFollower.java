@@ -1,0 +1,162 @@
+package io.barnabas.mirror.control;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.mirror.MirrorStatus.Kind;
+import io.barnabas.metadata.mirror.MirrorStatus.Note;
+import io.barnabas.metadata.mirror.MirrorTopic;
+import io.barnabas.metadata.mirroring.FollowAcls;
+import io.barnabas.metadata.mirroring.FollowQuotas;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.message.DescribeAclsRequestData;
+import org.apache.kafka.common.message.DescribeAclsResponseData;
+import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
+import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
+import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.requests.DescribeAclsResponse;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** Follows the source's ACLs and quotas, and lists its SCRAM users that are missing here. */
+record AccessFollower(Target target, SourceCluster source) {
+  private static final int ACLS_VERSION = 3;
+  private static final int QUOTAS_VERSION = 1;
+  private static final int USERS_VERSION = 0;
+
+  void followAcls(Consumer<Note> notes) throws IOException {
+    if (!follows()) {
+      return;
+    }
+    var request =
+        new DescribeAclsRequestData()
+            .setResourceTypeFilter(ResourceType.ANY.code())
+            .setResourceNameFilter(null)
+            .setPatternTypeFilter(PatternType.ANY.code())
+            .setPrincipalFilter(null)
+            .setHostFilter(null)
+            .setOperation(AclOperation.ANY.code())
+            .setPermissionType(AclPermissionType.ANY.code());
+    var response =
+        source
+            .client()
+            .callAny(
+                DescribeAclsResponseData.class, ApiKeys.DESCRIBE_ACLS, ACLS_VERSION, _ -> request);
+    if (response.errorCode() == Errors.SECURITY_DISABLED.code()) {
+      return;
+    }
+    if (!SourceCluster.isGranted(response.errorCode(), "its ACLs")) {
+      notes.accept(new Note(Kind.ACL, "", "ACLs need Describe on the source cluster."));
+      return;
+    }
+    List<AclBinding> acls;
+    try {
+      acls = DescribeAclsResponse.aclBindings(response.resources());
+    } catch (IllegalArgumentException e) {
+      throw new IOException("The source lists an invalid ACL.", e);
+    }
+    List<AclBinding> wanted = acls.stream().filter(acl -> isWanted(acl.pattern())).toList();
+    target.decide(new FollowAcls(target.mirror().name(), wanted, target::newId)).forEach(notes);
+  }
+
+  /** Once producers write here, a source that is taken apart must not lock them out. */
+  private boolean follows() {
+    return target.mirror().copiesAccess()
+        && target.topics().values().stream().allMatch(MirrorTopic::isReadOnly);
+  }
+
+  /** An ACL that names one topic comes along only with that topic. */
+  private boolean isWanted(ResourcePattern pattern) {
+    if (pattern.resourceType() != ResourceType.TOPIC
+        || pattern.patternType() != PatternType.LITERAL
+        || pattern.name().equals(ResourcePattern.WILDCARD_RESOURCE)) {
+      return true;
+    }
+    ClusterImage image = target.image();
+    Uuid id = image.topicIds().get(pattern.name());
+    return id == null
+        ? source.selects(pattern.name())
+        : image
+            .mirrors()
+            .topic(id)
+            .filter(topic -> topic.mirror().equals(target.mirror().name()))
+            .isPresent();
+  }
+
+  void followQuotas(Consumer<Note> notes) throws IOException {
+    if (!follows()) {
+      return;
+    }
+    var response =
+        source
+            .client()
+            .callAny(
+                DescribeClientQuotasResponseData.class,
+                ApiKeys.DESCRIBE_CLIENT_QUOTAS,
+                QUOTAS_VERSION,
+                _ -> new DescribeClientQuotasRequestData());
+    if (!SourceCluster.isGranted(response.errorCode(), "its quotas")
+        || response.entries() == null) {
+      notes.accept(new Note(Kind.QUOTA, "", "Quotas need DescribeConfigs on the source cluster."));
+      return;
+    }
+    Map<ClientQuotaEntity, Map<String, Double>> quotas = new HashMap<>();
+    for (var entry : response.entries()) {
+      Map<String, String> entity = new HashMap<>();
+      entry.entity().forEach(part -> entity.put(part.entityType(), part.entityName()));
+      Map<String, Double> values = new HashMap<>();
+      entry.values().forEach(each -> values.put(each.key(), each.value()));
+      quotas.put(new ClientQuotaEntity(entity), values);
+    }
+    target.decide(new FollowQuotas(target.mirror().name(), quotas)).forEach(notes);
+  }
+
+  void tellMissingUsers(Consumer<Note> notes) throws IOException {
+    var response =
+        source
+            .client()
+            .callAny(
+                DescribeUserScramCredentialsResponseData.class,
+                ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
+                USERS_VERSION,
+                _ -> new DescribeUserScramCredentialsRequestData().setUsers(null));
+    if (!SourceCluster.isGranted(response.errorCode(), "its SCRAM users")) {
+      notes.accept(
+          new Note(
+              Kind.USER,
+              "",
+              "SCRAM users are not copied. Listing them needs Describe on the source cluster."));
+      return;
+    }
+    for (var user : response.results()) {
+      for (var credential : user.credentialInfos()) {
+        ScramMechanism mechanism = ScramMechanism.fromType(credential.mechanism());
+        if (!target
+            .image()
+            .security()
+            .scramCredentials()
+            .containsKey(new MetadataRecord.ScramUser(user.user(), mechanism))) {
+          notes.accept(
+              new Note(
+                  Kind.USER,
+                  user.user(),
+                  "Its %s password cannot be read at the source. Set it here."
+                      .formatted(mechanism.mechanismName())));
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,190 @@
+package io.barnabas.mirror.control;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.mirror.MirrorStatus.Kind;
+import io.barnabas.metadata.mirror.MirrorStatus.Note;
+import io.barnabas.mirror.source.SourceMetadata;
+import io.barnabas.reports.mirror.MirrorPartition;
+import io.barnabas.world.HeapShare;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Reads the offsets of the source's groups, and fits them to the logs here. For one thread. */
+final class GroupFollower {
+  private static final int LIST_VERSION = 4;
+  private static final int FIND_VERSION = 3;
+  private static final long MAX_NAME_BYTES = 16 << 20;
+
+  private final SourceCluster source;
+  private final LocalGroups local;
+
+  /** The groups that were listed last. While its coordinator moves, no broker lists a group. */
+  private Set<String> known = Set.of();
+
+  GroupFollower(Target target, SourceCluster source) {
+    this.source = source;
+    local = new LocalGroups(target);
+  }
+
+  /**
+   * Copies the offsets of as many groups as it can.
+   *
+   * @param isFinal whether a transaction's pending offsets of a sealed topic count as a failure
+   * @throws IOException if a group may be missing or outdated here
+   */
+  void follow(SourceMetadata metadata, Leaders leaders, boolean isFinal, Consumer<Note> notes)
+      throws IOException {
+    if (leaders.partitions().isEmpty()) {
+      return;
+    }
+    Map<String, Integer> listed = list(metadata, notes);
+    Set<String> groups = new TreeSet<>(known);
+    groups.addAll(listed.keySet());
+    Optional<IOException> failure = Optional.empty();
+    for (String group : groups) {
+      Integer coordinator = listed.get(group);
+      var offsets = fetch(group, coordinator == null ? find(group) : coordinator, isFinal);
+      try {
+        copy(group, offsets, metadata, leaders)
+            .ifPresent(why -> notes.accept(new Note(Kind.GROUP, group, why)));
+      } catch (IOException e) {
+        notes.accept(new Note(Kind.GROUP, group, String.valueOf(e.getMessage())));
+        failure = Optional.of(e);
+      }
+    }
+    if (failure.isPresent()) {
+      throw new IOException("The offsets of some groups are not copied yet.", failure.get());
+    }
+    known = listed.keySet();
+    SourceMetadata.Topic offsets = metadata.topics().get(Topic.GROUP_METADATA_TOPIC_NAME);
+    if (offsets != null
+        && !offsets.partitions().stream()
+            .allMatch(leader -> metadata.brokers().containsKey(leader.broker()))) {
+      throw new IOException("Some groups of the source have no coordinator.");
+    }
+  }
+
+  /** The groups that may have offsets, with their coordinators. */
+  private Map<String, Integer> list(SourceMetadata metadata, Consumer<Note> notes)
+      throws IOException {
+    Map<String, Integer> groups = new HashMap<>();
+    long bytes = 0;
+    for (int broker : metadata.brokers().keySet()) {
+      var response =
+          source
+              .client()
+              .call(
+                  broker,
+                  ListGroupsResponseData.class,
+                  ApiKeys.LIST_GROUPS,
+                  LIST_VERSION,
+                  _ -> new ListGroupsRequestData());
+      if (!SourceCluster.isGranted(response.errorCode(), "its groups")) {
+        notes.accept(new Note(Kind.GROUP, "", "Offsets need Describe on the source's groups."));
+      }
+      for (var group : response.groups()) {
+        bytes += HeapShare.bytesOf(group.groupId());
+        if (bytes > MAX_NAME_BYTES) {
+          throw new IOException("The source has too many groups. Hide some with its ACLs.");
+        } else if (group.protocolType().equals("share")) {
+          notes.accept(
+              new Note(
+                  Kind.GROUP,
+                  group.groupId(),
+                  "A share group's progress is not copied. Set its offsets here."));
+        } else {
+          groups.put(group.groupId(), broker);
+        }
+      }
+    }
+    return groups;
+  }
+
+  /** The coordinator, or -1 if the source's ACLs hide the group by now. */
+  private int find(String group) throws IOException {
+    var response =
+        source
+            .client()
+            .callAny(
+                FindCoordinatorResponseData.class,
+                ApiKeys.FIND_COORDINATOR,
+                FIND_VERSION,
+                _ -> new FindCoordinatorRequestData().setKey(group));
+    return SourceCluster.isGranted(response.errorCode(), "a group's coordinator")
+        ? response.nodeId()
+        : -1;
+  }
+
+  private OffsetFetchResponseData fetch(String group, int coordinator, boolean isStable)
+      throws IOException {
+    return coordinator < 0
+        ? new OffsetFetchResponseData()
+        : source
+            .client()
+            .call(
+                coordinator,
+                OffsetFetchResponseData.class,
+                ApiKeys.OFFSET_FETCH,
+                LocalGroups.FETCH_VERSION,
+                _ ->
+                    new OffsetFetchRequestData()
+                        .setGroupId(group)
+                        .setTopics(null)
+                        .setRequireStable(isStable));
+  }
+
+  /** Returns why the group is left out, if it is. */
+  private Optional<String> copy(
+      String group, OffsetFetchResponseData offsets, SourceMetadata metadata, Leaders leaders)
+      throws IOException {
+    if (offsets.errorCode() != Errors.GROUP_ID_NOT_FOUND.code()
+        && !SourceCluster.isGranted(offsets.errorCode(), "its offsets")) {
+      return Optional.of("Its offsets need Describe on the group at the source.");
+    }
+    Map<TopicPartition, LocalGroups.Position> wanted = new LinkedHashMap<>();
+    for (var topic : offsets.topics()) {
+      for (var each : topic.partitions()) {
+        TopicPartition id = new TopicPartition(topic.name(), each.partitionIndex());
+        Optional<MirrorPartition> log =
+            leaders.of(id).filter(here -> isSameLog(here, metadata, leaders.image()));
+        if (log.isPresent() && each.errorCode() == 0 && each.committedOffset() >= 0) {
+          wanted.put(id, LocalGroups.Position.of(each).within(log.get()));
+        } else if (each.errorCode() != 0
+            && log.flatMap(MirrorPartition::sealedEndOffset).isPresent()) {
+          throw new IOException(
+              "The source did not list its offsets: %s."
+                  .formatted(Errors.forCode(each.errorCode())));
+        }
+      }
+    }
+    return wanted.isEmpty() ? Optional.empty() : local.commit(group, wanted);
+  }
+
+  /** The source's offsets may mean other records once a partition has stopped. */
+  private static boolean isSameLog(
+      MirrorPartition here, SourceMetadata metadata, ClusterImage image) {
+    return here.copy().flatMap(MirrorPartition.Copy::stop).isEmpty()
+        && image
+            .mirrors()
+            .topic(here.topicId())
+            .filter(topic -> !topic.stopped().containsKey(here.partition()))
+            .flatMap(topic -> SourceCluster.original(metadata, topic))
+            .isPresent();
+  }
+}

@@ -1,0 +1,169 @@
+package io.barnabas.mirror.control;
+
+import io.barnabas.api.pipeline.TopicCreator;
+import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.reports.mirror.MirrorPartition;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Gatherers;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartition;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Commits offsets in this cluster as an admin client does, so a group with members refuses them. A
+ * group that has had members here may have read on, so its offsets only move forward.
+ */
+final class LocalGroups {
+  static final int FETCH_VERSION = 7;
+  private static final int COMMIT_VERSION = 9;
+  private static final int DESCRIBE_VERSION = 5;
+  private static final int NO_EPOCH = -1;
+
+  /** Keeps a commit's records within one batch, unless their metadata is long. */
+  private static final int OFFSETS_AT_ONCE = 200;
+
+  /** A committed offset. */
+  record Position(long offset, int leaderEpoch, String metadata) {
+    static Position of(OffsetFetchResponsePartition fetched) {
+      return new Position(
+          fetched.committedOffset(),
+          fetched.committedLeaderEpoch(),
+          Objects.requireNonNullElse(fetched.metadata(), ""));
+    }
+
+    /** Moves it into a log. Drops an epoch that a consumer could not validate there. */
+    Position within(MirrorPartition log) {
+      long clamped = Math.max(log.logStartOffset(), Math.min(offset, log.highWatermark()));
+      boolean keepsEpoch =
+          clamped == offset && offset > log.logStartOffset() && leaderEpoch < log.leaderEpoch();
+      return new Position(clamped, keepsEpoch ? leaderEpoch : NO_EPOCH, metadata);
+    }
+  }
+
+  private final Target target;
+  private final TopicCreator creator;
+
+  LocalGroups(Target target) {
+    this.target = target;
+    creator = target.node().client().newTopicCreator();
+  }
+
+  /** Commits the offsets that differ. Returns why the group is left out, if it is. */
+  Optional<String> commit(String group, Map<TopicPartition, Position> wanted) throws IOException {
+    int coordinator = coordinator(group);
+    Map<TopicPartition, Position> changed = changed(coordinator, group, wanted);
+    for (var some :
+        changed.entrySet().stream().gather(Gatherers.windowFixed(OFFSETS_AT_ONCE)).toList()) {
+      target.confirmCurrent();
+      var response =
+          target.call(
+              coordinator, OffsetCommitResponseData.class, COMMIT_VERSION, request(group, some));
+      for (var each :
+          response.topics().stream().flatMap(topic -> topic.partitions().stream()).toList()) {
+        if (each.errorCode() == Errors.UNKNOWN_MEMBER_ID.code()) {
+          return Optional.of("It has members in this cluster, so its offsets are not copied.");
+        }
+        check(each.errorCode());
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Map<TopicPartition, Position> changed(
+      int coordinator, String group, Map<TopicPartition, Position> wanted) throws IOException {
+    var present =
+        target.call(
+            coordinator,
+            OffsetFetchResponseData.class,
+            FETCH_VERSION,
+            new OffsetFetchRequestData().setGroupId(group).setTopics(null));
+    check(present.errorCode());
+    Map<TopicPartition, Position> changed = new LinkedHashMap<>(wanted);
+    Set<TopicPartition> notAhead = new HashSet<>();
+    for (var topic : present.topics()) {
+      for (var each : topic.partitions()) {
+        TopicPartition id = new TopicPartition(topic.name(), each.partitionIndex());
+        changed.remove(id, Position.of(each));
+        Position next = changed.get(id);
+        if (next != null && next.offset() <= each.committedOffset()) {
+          notAhead.add(id);
+        }
+      }
+    }
+    if (!notAhead.isEmpty() && hasHadMembers(coordinator, group)) {
+      changed.keySet().removeAll(notAhead);
+    }
+    return changed;
+  }
+
+  /** Offsets alone make an empty classic group without a protocol type. */
+  private boolean hasHadMembers(int coordinator, String group) throws IOException {
+    var request = new DescribeGroupsRequestData().setGroups(List.of(group));
+    var described =
+        target
+            .call(coordinator, DescribeGroupsResponseData.class, DESCRIBE_VERSION, request)
+            .groups()
+            .getFirst();
+    check(described.errorCode());
+    return !described.groupState().equals("Empty") || !described.protocolType().isEmpty();
+  }
+
+  private static OffsetCommitRequestData request(
+      String group, List<Map.Entry<TopicPartition, Position>> offsets) {
+    Map<String, OffsetCommitRequestTopic> topics = new LinkedHashMap<>();
+    for (var each : offsets) {
+      Position position = each.getValue();
+      topics
+          .computeIfAbsent(
+              each.getKey().topic(), name -> new OffsetCommitRequestTopic().setName(name))
+          .partitions()
+          .add(
+              new OffsetCommitRequestPartition()
+                  .setPartitionIndex(each.getKey().partition())
+                  .setCommittedOffset(position.offset())
+                  .setCommittedLeaderEpoch(position.leaderEpoch())
+                  .setCommittedMetadata(position.metadata()));
+    }
+    return new OffsetCommitRequestData().setGroupId(group).setTopics(List.copyOf(topics.values()));
+  }
+
+  private int coordinator(String group) throws IOException {
+    String name = Topic.GROUP_METADATA_TOPIC_NAME;
+    Optional<TopicImage> topic = target.image().topicByName(name);
+    if (topic.isEmpty()) {
+      creator.begin(name);
+    }
+    return topic
+        .map(TopicImage::partitions)
+        .map(all -> all.get(Coordinator.partitionOf(group, all.size())))
+        .map(PartitionImage::leader)
+        .filter(leader -> leader != PartitionImage.NO_LEADER)
+        .orElseThrow(() -> new IOException("It has no coordinator in this cluster yet."));
+  }
+
+  private static void check(short errorCode) throws IOException {
+    if (errorCode != 0) {
+      throw new IOException(
+          "Its coordinator in this cluster responded with %s."
+              .formatted(Errors.forCode(errorCode)));
+    }
+  }
+}

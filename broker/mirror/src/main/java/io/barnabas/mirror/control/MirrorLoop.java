@@ -1,0 +1,102 @@
+package io.barnabas.mirror.control;
+
+import io.barnabas.metadata.mirror.MirrorStatus.Kind;
+import io.barnabas.mirror.source.SourceMetadata;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The rounds of one mirror. Each compares the source, the leaders here and the image, so a new
+ * active controller needs nothing from the last one. For one thread.
+ */
+final class MirrorLoop {
+  private static final Logger LOG = LoggerFactory.getLogger(MirrorLoop.class);
+  private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long PROMOTING_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /** For settings, ACLs, quotas and users. */
+  private static final long FULL_ROUND_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /** Lets the leaders act on a change before they are asked. */
+  private static final long LEAST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private final Target target;
+  private final SourceCluster source;
+  private final Notes notes;
+  private final TopicFollower topics;
+  private final GroupFollower groups;
+  private final AccessFollower access;
+  private final Promoter promoter;
+  private long sourceDueNanos;
+  private long fullRoundDueNanos;
+
+  /** Whether this round has copied all that topics need before they become writable. */
+  private boolean isComplete;
+
+  private boolean isSourceUsable = true;
+
+  MirrorLoop(Target target) {
+    this.target = target;
+    source = new SourceCluster(target);
+    notes = new Notes(target);
+    topics = new TopicFollower(target, source);
+    groups = new GroupFollower(target, source);
+    access = new AccessFollower(target, source);
+    promoter = new Promoter(target, source);
+    sourceDueNanos = target.nowNanos();
+    fullRoundDueNanos = sourceDueNanos;
+  }
+
+  void run() {
+    String name = target.mirror().name();
+    while (target.signal().goesOnAfter(LEAST_PAUSE_NANOS)) {
+      try {
+        round();
+        notes.store();
+      } catch (IOException e) {
+        if (!target.signal().isClosed()) {
+          LOG.warn("Mirror {} could not store its status: {}", name, e.getMessage());
+        }
+      } catch (RuntimeException e) {
+        LOG.error("A defect in the loop of mirror {}; it goes on in 30 s", name, e);
+        boolean _ = target.signal().goesOnAfter(FULL_ROUND_NANOS);
+      }
+      target.signal().pause(promoter.hasWork() ? PROMOTING_ROUND_NANOS : ROUND_NANOS);
+    }
+  }
+
+  private void round() {
+    Leaders leaders = Leaders.ask(target);
+    isComplete = false;
+    if (!target.mirror().isPaused() && target.nowNanos() - sourceDueNanos >= 0) {
+      isSourceUsable = notes.take(Kind.SOURCE, _ -> follow(source.metadata(), leaders));
+      // The timeouts of a dead source must not hold up every round of a forced promotion.
+      sourceDueNanos = target.nowNanos() + (isSourceUsable ? 0 : ROUND_NANOS);
+    }
+    notes.take(
+        Kind.PROMOTION,
+        waits -> {
+          promoter.advanceForced(leaders, waits);
+          promoter.advancePlanned(
+              leaders, isSourceUsable && !target.mirror().isPaused(), isComplete, waits);
+        });
+  }
+
+  private void follow(SourceMetadata metadata, Leaders leaders) {
+    boolean isFinal = promoter.hasSealed(leaders);
+    boolean isFull = isFinal || target.nowNanos() - fullRoundDueNanos >= 0;
+    boolean hasAll = notes.take(Kind.TOPIC, each -> topics.follow(metadata, leaders, isFull, each));
+    if (isFull) {
+      fullRoundDueNanos = target.nowNanos() + FULL_ROUND_NANOS;
+      notes.take(Kind.SETTING, topics::tellLeftOutSettings);
+      hasAll &= notes.take(Kind.ACL, access::followAcls);
+      notes.take(Kind.QUOTA, access::followQuotas);
+      notes.take(Kind.USER, access::tellMissingUsers);
+    }
+    hasAll &= notes.take(Kind.GROUP, each -> groups.follow(metadata, leaders, isFinal, each));
+    notes.take(Kind.LATE_WRITE, each -> promoter.tellLateWrites(metadata, each));
+    isComplete = isFinal && hasAll;
+  }
+}

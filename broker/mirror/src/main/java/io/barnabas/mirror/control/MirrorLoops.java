@@ -1,0 +1,94 @@
+package io.barnabas.mirror.control;
+
+import io.barnabas.metadata.MirrorsImage;
+import io.barnabas.metadata.mirror.Mirror;
+import io.barnabas.metadata.mirror.MirrorTopic;
+import io.barnabas.world.WorldThread;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Runs a {@link MirrorLoop} for each mirror while this node is the active controller. A loop serves
+ * one definition of its mirror in one term, and begins when the one before has ended. Thread-safe.
+ */
+public final class MirrorLoops implements AutoCloseable {
+  private record Running(Target target, WorldThread thread) {}
+
+  private final ControllerNode node;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  // Under the lock.
+  private final Map<String, Running> loops = new TreeMap<>();
+  private Map<Uuid, MirrorTopic> seenTopics = Map.of();
+  private boolean closed;
+
+  public MirrorLoops(ControllerNode node) {
+    this.node = node;
+  }
+
+  /** Notes that the metadata or the leadership has changed. Never waits. */
+  public void look() {
+    lock.lock();
+    try {
+      MirrorsImage mirrors = node.controller().image().mirrors();
+      for (Running each : loops.values()) {
+        if (!each.target().isCurrent()) {
+          each.target().stop();
+        } else if (mirrors.topics() != seenTopics) {
+          each.target().signal().wake();
+        }
+      }
+      seenTopics = mirrors.topics();
+      mirrors.byName().values().forEach(this::start);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void start(Mirror mirror) {
+    Optional<Running> last = Optional.ofNullable(loops.get(mirror.name()));
+    if (closed
+        || !node.controller().isActive()
+        || last.filter(each -> !each.target().signal().isClosed()).isPresent()) {
+      return;
+    }
+    Target target = new Target(node, mirror);
+    // A round for many partitions computes for a while, which would keep a carrier thread.
+    WorldThread thread =
+        node.world()
+            .threads()
+            .startPlatform("barnabas-mirror-" + mirror.name(), () -> run(target, last));
+    loops.put(mirror.name(), new Running(target, thread));
+  }
+
+  private void run(Target target, Optional<Running> last) {
+    last.ifPresent(each -> each.thread().join());
+    try (target) {
+      new MirrorLoop(target).run();
+    }
+    lock.lock();
+    try {
+      loops.values().removeIf(each -> each.target().equals(target));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public void close() {
+    List<Running> all;
+    lock.lock();
+    try {
+      closed = true;
+      all = List.copyOf(loops.values());
+    } finally {
+      lock.unlock();
+    }
+    all.forEach(each -> each.target().stop());
+    all.forEach(each -> each.thread().join());
+  }
+}

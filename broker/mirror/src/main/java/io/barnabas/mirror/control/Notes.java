@@ -1,0 +1,96 @@
+package io.barnabas.mirror.control;
+
+import io.barnabas.metadata.mirror.MirrorStatus.Kind;
+import io.barnabas.metadata.mirror.MirrorStatus.Note;
+import io.barnabas.metadata.mirroring.ChangeStatus;
+import io.barnabas.world.Printable;
+import io.barnabas.world.RareLog;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.errors.ApiException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A mirror's notes. Each step of a round replaces those of its kind. For the loop's thread. */
+final class Notes {
+  private static final Logger LOG = LoggerFactory.getLogger(Notes.class);
+  private static final int MAX_OF_KIND = 100;
+  private static final int MAX_CHARACTERS = 300;
+  private static final long LOG_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+  /** A step of a round, which tells what it leaves out. */
+  interface Step {
+    void run(Consumer<Note> notes) throws IOException;
+  }
+
+  private final Target target;
+  private final RareLog warnings;
+  private final Map<Kind, List<Note>> byKind = new EnumMap<>(Kind.class);
+
+  Notes(Target target) {
+    this.target = target;
+    warnings = new RareLog(target.node().world().clock(), LOG_PAUSE_NANOS, Kind.values().length);
+    byKind.putAll(
+        target.image().mirrors().status(target.mirror().name()).notes().stream()
+            .collect(Collectors.groupingBy(Note::kind)));
+  }
+
+  /**
+   * Runs a step. Its failure becomes a note, and does not keep the other steps from running.
+   *
+   * @return whether it has succeeded
+   */
+  boolean take(Kind kind, Step step) {
+    Set<Note> notes = new LinkedHashSet<>();
+    boolean hasSucceeded = true;
+    try {
+      step.run(
+          note -> {
+            if (notes.size() < MAX_OF_KIND) {
+              notes.add(printable(note));
+            } else if (!notes.contains(printable(note))) {
+              notes.add(new Note(kind, "", "More are not listed."));
+            }
+          });
+    } catch (IOException | ApiException e) {
+      Note failure = printable(new Note(kind, "", String.valueOf(e.getMessage())));
+      notes.add(failure);
+      hasSucceeded = false;
+      if (target.isCurrent() && !target.signal().isClosed() && warnings.isDue(kind.name())) {
+        LOG.warn("Mirror {} will try again: {}", target.mirror().name(), failure.sentence());
+      }
+    }
+    byKind.put(kind, List.copyOf(notes));
+    return hasSucceeded;
+  }
+
+  private static Note printable(Note note) {
+    return new Note(
+        note.kind(),
+        Printable.line(note.subject(), MAX_CHARACTERS),
+        Printable.line(note.sentence(), MAX_CHARACTERS));
+  }
+
+  /** Writes them to the metadata if they have changed. */
+  void store() throws IOException {
+    List<Note> all =
+        byKind.values().stream()
+            .flatMap(List::stream)
+            .sorted(
+                Comparator.comparing(Note::kind)
+                    .thenComparing(Note::subject)
+                    .thenComparing(Note::sentence))
+            .toList();
+    if (!target.signal().isClosed()) {
+      target.decide(new ChangeStatus(target.mirror().name(), status -> status.withNotes(all)));
+    }
+  }
+}

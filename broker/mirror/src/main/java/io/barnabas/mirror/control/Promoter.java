@@ -1,0 +1,225 @@
+package io.barnabas.mirror.control;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.mirror.MirrorStatus.Kind;
+import io.barnabas.metadata.mirror.MirrorStatus.Note;
+import io.barnabas.metadata.mirror.MirrorTopic;
+import io.barnabas.metadata.mirror.MirrorTopic.Phase;
+import io.barnabas.metadata.mirror.MirrorTopic.Promotion;
+import io.barnabas.metadata.mirroring.AdvancePromotion;
+import io.barnabas.mirror.source.SourceMetadata;
+import io.barnabas.reports.mirror.MirrorPartition;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes topics writable. The topics of planned promotions take each step together, because one
+ * application may write to several. Forced ones do not wait for each other. For one thread.
+ */
+final class Promoter {
+  private static final Logger LOG = LoggerFactory.getLogger(Promoter.class);
+
+  /** For how long the source's end offsets must stay the same before topics are sealed. */
+  private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  private static final String NOT_REPLICATED =
+      "A partition here has no leader, or too few in-sync replicas.";
+
+  /** A topic's end offsets at the source, and when they were first seen. */
+  private record Ends(List<Long> offsets, long sinceNanos) {}
+
+  private final Target target;
+  private final SourceCluster source;
+  private final Map<Uuid, Ends> ends = new HashMap<>();
+
+  Promoter(Target target, SourceCluster source) {
+    this.target = target;
+    this.source = source;
+  }
+
+  boolean hasWork() {
+    return !promoting(target.image(), _ -> true).isEmpty();
+  }
+
+  /** Whether a topic only waits for the last copy of the source's offsets and settings. */
+  boolean hasSealed(Leaders leaders) {
+    return promoting(leaders.image(), _ -> true).keySet().stream()
+        .anyMatch(id -> leaders.sealedEnds(id).isPresent());
+  }
+
+  private Map<Uuid, MirrorTopic> promoting(ClusterImage image, Predicate<MirrorTopic> filter) {
+    Map<Uuid, MirrorTopic> topics = image.mirrors().topicsOf(target.mirror().name());
+    topics
+        .values()
+        .removeIf(
+            each -> !each.isReadOnly() || each.promotion() == Promotion.NONE || !filter.test(each));
+    return topics;
+  }
+
+  void advanceForced(Leaders leaders, Consumer<Note> waits) throws IOException {
+    Map<Uuid, MirrorTopic> next = new TreeMap<>();
+    promoting(leaders.image(), MirrorTopic::isForced)
+        .forEach(
+            (id, topic) ->
+                leaders
+                    .sealedEnds(id)
+                    .ifPresentOrElse(
+                        offsets -> next.put(id, topic.promotedAt(offsets)),
+                        () -> waits.accept(waiting(topic.name(), NOT_REPLICATED))));
+    advance(leaders, next);
+  }
+
+  /**
+   * Takes the next step, after a new look at the source.
+   *
+   * @param isComplete whether offsets and settings were copied after the leaders' reports
+   */
+  void advancePlanned(Leaders leaders, boolean hasSource, boolean isComplete, Consumer<Note> waits)
+      throws IOException {
+    Map<Uuid, MirrorTopic> topics = promoting(leaders.image(), topic -> !topic.isForced());
+    ends.keySet().retainAll(topics.keySet());
+    if (topics.isEmpty()) {
+      return;
+    } else if (!hasSource) {
+      waits.accept(waiting("", "The mirror is paused, or its source fails."));
+      return;
+    }
+    readEnds(topics);
+    Map<Uuid, MirrorTopic> late = new TreeMap<>();
+    List<Note> obstacles = new ArrayList<>();
+    topics.forEach(
+        (id, topic) -> {
+          if (topic.phase() == Phase.SEALED && !isWhole(leaders, id)) {
+            late.put(id, topic.in(Phase.COPYING, Promotion.PLANNED));
+          }
+          obstacle(leaders, id, topic).ifPresent(why -> obstacles.add(waiting(topic.name(), why)));
+        });
+    obstacles.forEach(waits);
+    if (!obstacles.isEmpty()) {
+      advance(leaders, late);
+    } else if (topics.values().stream().anyMatch(topic -> topic.phase() == Phase.COPYING)) {
+      topics.replaceAll((_, topic) -> topic.in(Phase.SEALED, Promotion.PLANNED));
+      advance(leaders, topics);
+    } else if (isComplete) {
+      topics.replaceAll((id, topic) -> topic.promotedAt(leaders.sealedEnds(id).orElseThrow()));
+      advance(leaders, topics);
+    } else {
+      waits.accept(waiting("", "The last copy of offsets, settings and ACLs is not complete."));
+    }
+  }
+
+  private void readEnds(Map<Uuid, MirrorTopic> topics) throws IOException {
+    SourceMetadata metadata = source.metadata();
+    Map<TopicPartition, Long> all = source.ends(metadata, topics.values());
+    topics.forEach(
+        (id, topic) -> {
+          int count =
+              SourceCluster.original(metadata, topic)
+                  .map(there -> there.partitions().size())
+                  .orElse(0);
+          List<TopicPartition> ids = Leaders.ids(topic.name(), count);
+          if (count == 0 || !all.keySet().containsAll(ids)) {
+            ends.remove(id);
+          } else {
+            Ends now = new Ends(ids.stream().map(all::get).toList(), target.nowNanos());
+            ends.merge(id, now, (old, _) -> old.offsets().equals(now.offsets()) ? old : now);
+          }
+        });
+  }
+
+  /** False if the logs here are known to differ from the source's, or to end in a transaction. */
+  private boolean isWhole(Leaders leaders, Uuid id) {
+    Ends there = ends.get(id);
+    return there == null
+        || (there.offsets().size() == leaders.ids(id).size()
+            && reports(leaders, id)
+                .allMatch(
+                    here ->
+                        !here.hasOpenTransaction()
+                            && here.logEndOffset() == there.offsets().get(here.partition())));
+  }
+
+  private static Stream<MirrorPartition> reports(Leaders leaders, Uuid id) {
+    return leaders.ids(id).stream().flatMap(each -> leaders.of(each).stream());
+  }
+
+  private Optional<String> obstacle(Leaders leaders, Uuid id, MirrorTopic topic) {
+    Ends there = ends.get(id);
+    if (!topic.stopped().isEmpty()) {
+      return Optional.of("It has stopped partitions, so only --force promotes it.");
+    } else if (there == null) {
+      return Optional.of("The source does not tell the end offsets of all its partitions.");
+    } else if (target.nowNanos() - there.sinceNanos() < QUIET_NANOS) {
+      return Optional.of("Producers at the source must have stopped for 3 seconds.");
+    } else if (reports(leaders, id).anyMatch(MirrorPartition::hasOpenTransaction)) {
+      return Optional.of("A transaction is open.");
+    } else if (!isWhole(leaders, id)) {
+      return Optional.of("The copy has not reached the source's end offsets.");
+    } else if (topic.phase() == Phase.SEALED) {
+      return leaders.sealedEnds(id).isPresent() ? Optional.empty() : Optional.of(NOT_REPLICATED);
+    }
+    return reports(leaders, id).filter(Promoter::isCaughtUp).count() == there.offsets().size()
+        ? Optional.empty()
+        : Optional.of("A leader here has not confirmed and replicated the end of its copy.");
+  }
+
+  /** Equal end offsets prove nothing until the leader's fetch has shown no divergence. */
+  private static boolean isCaughtUp(MirrorPartition here) {
+    return here.copy().filter(copy -> copy.error().isEmpty() && copy.stop().isEmpty()).isPresent()
+        && here.lagRecords().equals(Optional.of(0L))
+        && here.highWatermark() == here.logEndOffset();
+  }
+
+  private void advance(Leaders leaders, Map<Uuid, MirrorTopic> next) throws IOException {
+    if (target.decide(new AdvancePromotion(leaders.image(), next))) {
+      for (MirrorTopic topic : next.values()) {
+        LOG.info(
+            "Topic {} of mirror {} {}",
+            topic.name(),
+            topic.mirror(),
+            switch (topic.phase()) {
+              case COPYING -> "is copied again, because the source has changed since it was sealed";
+              case SEALED -> "is sealed";
+              case PROMOTED -> "is promoted, and accepts producers";
+            });
+      }
+    }
+  }
+
+  private static Note waiting(String topic, String why) {
+    return new Note(Kind.PROMOTION, topic, why);
+  }
+
+  /** Finds producers that were not moved, and what a forced promotion has left behind. */
+  void tellLateWrites(SourceMetadata metadata, Consumer<Note> notes) throws IOException {
+    List<MirrorTopic> promoted =
+        target.topics().values().stream().filter(topic -> !topic.isReadOnly()).toList();
+    Map<TopicPartition, Long> all = source.ends(metadata, promoted);
+    for (MirrorTopic topic : promoted) {
+      for (TopicPartition id : Leaders.ids(topic.name(), topic.endOffsets().size())) {
+        long end = topic.endOffsets().get(id.partition());
+        if (all.getOrDefault(id, end) > end) {
+          notes.accept(
+              new Note(
+                  Kind.LATE_WRITE,
+                  topic.name(),
+                  "The source has records in partition %s from offset %s on that are not here."
+                      .formatted(id.partition(), end)));
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,107 @@
+package io.barnabas.mirror.control;
+
+import io.barnabas.coordinator.ClientRegex;
+import io.barnabas.metadata.mirror.MirrorSource;
+import io.barnabas.metadata.mirror.MirrorTopic;
+import io.barnabas.metadata.mirroring.ChangeStatus;
+import io.barnabas.metadata.mirroring.MirrorRules;
+import io.barnabas.mirror.source.Source;
+import io.barnabas.mirror.source.SourceClient;
+import io.barnabas.mirror.source.SourceMetadata;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.jspecify.annotations.Nullable;
+
+/** A mirror's source, as its loop reads it. For the loop's thread. */
+final class SourceCluster {
+  private final Target target;
+  private final Predicate<String> pattern;
+  private @Nullable SourceClient client;
+
+  SourceCluster(Target target) {
+    this.target = target;
+    pattern = ClientRegex.compile("The pattern of topics", target.mirror().topics())::matches;
+  }
+
+  boolean selects(String topic) {
+    return !MirrorRules.isInternal(topic) && pattern.test(topic);
+  }
+
+  /** Built on demand, so that settings which are no longer valid do not block a promotion. */
+  SourceClient client() {
+    if (client == null) {
+      MirrorSource source = target.mirror().source();
+      client =
+          Source.of(target.node().world(), source.bootstrapServers(), source.settings()).client();
+      target.onStop(client::close);
+    }
+    return client;
+  }
+
+  /** New metadata of the cluster that the mirror first reached. */
+  SourceMetadata metadata() throws IOException {
+    SourceMetadata metadata = client().metadata();
+    String id = metadata.clusterId();
+    if (id.equals(target.image().clusterId())) {
+      throw new IOException(
+          "The source has this cluster's id. Check its address; a mirror needs an id of its own.");
+    }
+    String first =
+        target
+            .decide(
+                new ChangeStatus(
+                    target.mirror().name(),
+                    status -> status.ofCluster(status.sourceClusterId().orElse(id))))
+            .sourceClusterId()
+            .orElseThrow();
+    if (!id.equals(first)) {
+      throw new IOException(
+          "The source's address leads to cluster %s now, not to %s. Correct the address."
+              .formatted(id, first));
+    }
+    return metadata;
+  }
+
+  /** The source's topic that a mirror topic is a copy of, if it is still there. */
+  static Optional<SourceMetadata.Topic> original(SourceMetadata metadata, MirrorTopic topic) {
+    return Optional.ofNullable(metadata.topics().get(topic.name()))
+        .filter(there -> there.error() == Errors.NONE && topic.isCopyOf(there.id()));
+  }
+
+  /** The high watermarks of all partitions of the originals. Omits those without a leader. */
+  Map<TopicPartition, Long> ends(SourceMetadata metadata, Collection<MirrorTopic> topics)
+      throws IOException {
+    List<TopicPartition> ids = new ArrayList<>();
+    for (MirrorTopic topic : topics) {
+      original(metadata, topic)
+          .ifPresent(there -> ids.addAll(Leaders.ids(topic.name(), there.partitions().size())));
+    }
+    return client()
+        .offsets(
+            metadata, ids, ListOffsetsRequest.LATEST_TIMESTAMP, IsolationLevel.READ_UNCOMMITTED);
+  }
+
+  /**
+   * Whether the source has granted a request. False if the mirror's principal lacks an ACL.
+   *
+   * @param what completes "The source did not list"
+   * @throws IOException for any other error
+   */
+  static boolean isGranted(short errorCode, String what) throws IOException {
+    Errors error = Errors.forCode(errorCode);
+    if (error != Errors.NONE && !(error.exception() instanceof AuthorizationException)) {
+      throw new IOException("The source did not list %s: %s.".formatted(what, error));
+    }
+    return error == Errors.NONE;
+  }
+}

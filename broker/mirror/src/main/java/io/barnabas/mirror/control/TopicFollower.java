@@ -1,0 +1,277 @@
+package io.barnabas.mirror.control;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.mirror.MirrorStatus.Kind;
+import io.barnabas.metadata.mirror.MirrorStatus.Note;
+import io.barnabas.metadata.mirror.MirrorStop;
+import io.barnabas.metadata.mirror.MirrorTopic;
+import io.barnabas.metadata.mirroring.FollowTopics;
+import io.barnabas.metadata.mirroring.FollowTopics.SourceTopic;
+import io.barnabas.metadata.mirroring.MirrorRules;
+import io.barnabas.metadata.mirroring.StopPartitions;
+import io.barnabas.metadata.mirroring.StopPartitions.Found;
+import io.barnabas.metadata.settings.TopicSettings;
+import io.barnabas.metadata.topic.TopicDefaults;
+import io.barnabas.mirror.source.SourceMetadata;
+import io.barnabas.reports.mirror.MirrorPartition;
+import io.barnabas.settings.NewTopicSettings;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.world.Printable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Gatherers;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Follows the source's topics, partitions and settings, and stores stops. For one thread. */
+final class TopicFollower {
+  private static final Logger LOG = LoggerFactory.getLogger(TopicFollower.class);
+  private static final int TOPICS_AT_ONCE = 50;
+  private static final int DESCRIBE_CONFIGS_VERSION = 4;
+  private static final int MAX_LEFT_OUT = 200;
+  private static final int MAX_CHARACTERS = 300;
+
+  private final Target target;
+  private final SourceCluster source;
+
+  /** The reasons by the settings' names, since they were last told. */
+  private final Map<String, String> leftOut = new TreeMap<>();
+
+  /** What the last round with settings has noted. The rounds between do not see all of it. */
+  private List<Note> ofSettings = List.of();
+
+  TopicFollower(Target target, SourceCluster source) {
+    this.target = target;
+    this.source = source;
+  }
+
+  /**
+   * Follows once.
+   *
+   * @param withSettings whether the settings of existing topics follow too
+   */
+  void follow(SourceMetadata metadata, Leaders leaders, boolean withSettings, Consumer<Note> notes)
+      throws IOException {
+    if (!leaders.refusing().isEmpty()) {
+      notes.accept(
+          new Note(
+              Kind.TOPIC,
+              "",
+              "Brokers here refuse the active controller. Add all nodes to super.users."));
+    }
+    stop(metadata, leaders);
+    List<Note> found = new ArrayList<>();
+    for (List<String> some :
+        names(metadata, notes).stream().gather(Gatherers.windowFixed(TOPICS_AT_ONCE)).toList()) {
+      ClusterImage image = target.image();
+      NodeSettings node = target.node().live().asOf(image);
+      TopicDefaults defaults =
+          new TopicDefaults(
+              1,
+              NewTopicSettings.replicas(node, NewTopicSettings.REPLICATION_FACTOR, image),
+              node.topicDefaults());
+      Map<String, DescribeConfigsResult> described =
+          describe(
+              some.stream()
+                  .filter(name -> withSettings || !image.topicIds().containsKey(name))
+                  .toList());
+      List<SourceTopic> topics = new ArrayList<>();
+      for (String name : some) {
+        DescribeConfigsResult result = described.get(name);
+        if (result == null
+            ? image.topicIds().containsKey(name)
+            : result.errorCode() != Errors.UNKNOWN_TOPIC_OR_PARTITION.code()) {
+          SourceMetadata.Topic there = Objects.requireNonNull(metadata.topics().get(name));
+          topics.add(
+              new SourceTopic(
+                  name,
+                  there.id(),
+                  epochs(name, there, leaders),
+                  result == null ? Optional.empty() : settings(result, defaults, found)));
+        }
+      }
+      found.addAll(
+          target.decide(new FollowTopics(target.mirror().name(), topics, defaults, target::newId)));
+    }
+    if (withSettings) {
+      ofSettings = found.stream().limit(MAX_LEFT_OUT).toList();
+    }
+    found.forEach(notes);
+    ofSettings.forEach(notes);
+  }
+
+  /** The topics to follow. A copy goes on even if the pattern no longer selects it. */
+  private Set<String> names(SourceMetadata metadata, Consumer<Note> notes) {
+    Set<String> names = new TreeSet<>();
+    metadata
+        .topics()
+        .forEach(
+            (name, topic) -> {
+              if (!topic.internal() && topic.error() == Errors.NONE && source.selects(name)) {
+                names.add(name);
+              }
+            });
+    for (MirrorTopic topic : target.topics().values()) {
+      if (!topic.isReadOnly()) {
+        names.remove(topic.name());
+      } else if (metadata.topics().containsKey(topic.name())) {
+        names.add(topic.name());
+      } else {
+        notes.accept(
+            new Note(
+                Kind.TOPIC,
+                topic.name(),
+                "The source no longer lists it. Delete it here, or promote it with --force."));
+      }
+    }
+    return names;
+  }
+
+  private static List<Integer> epochs(String name, SourceMetadata.Topic there, Leaders leaders) {
+    List<Integer> epochs = new ArrayList<>();
+    for (TopicPartition id : Leaders.ids(name, there.partitions().size())) {
+      int fetched =
+          leaders
+              .of(id)
+              .flatMap(MirrorPartition::copy)
+              .map(MirrorPartition.Copy::sourceEpoch)
+              .orElse(-1);
+      epochs.add(Math.max(fetched, there.partitions().get(id.partition()).epoch()));
+    }
+    return epochs;
+  }
+
+  private Map<String, DescribeConfigsResult> describe(List<String> topics) throws IOException {
+    Map<String, DescribeConfigsResult> results = new HashMap<>();
+    if (!topics.isEmpty()) {
+      DescribeConfigsRequestData request = new DescribeConfigsRequestData();
+      for (String name : topics) {
+        request
+            .resources()
+            .add(
+                new DescribeConfigsResource()
+                    .setResourceType(ConfigResource.Type.TOPIC.id())
+                    .setResourceName(name)
+                    .setConfigurationKeys(null));
+      }
+      source
+          .client()
+          .callAny(
+              DescribeConfigsResponseData.class,
+              ApiKeys.DESCRIBE_CONFIGS,
+              DESCRIBE_CONFIGS_VERSION,
+              _ -> request)
+          .results()
+          .forEach(result -> results.put(result.resourceName(), result));
+    }
+    return results;
+  }
+
+  private Optional<Map<String, String>> settings(
+      DescribeConfigsResult result, TopicDefaults defaults, List<Note> notes) throws IOException {
+    if (!SourceCluster.isGranted(result.errorCode(), "the settings of a topic")) {
+      notes.add(
+          new Note(
+              Kind.TOPIC,
+              result.resourceName(),
+              "Its settings need DescribeConfigs at the source. A copy begins without them, and"
+                  + " keeps all records: set its retention and cleanup.policy here."));
+      return Optional.empty();
+    }
+    Map<String, String> copied = new TreeMap<>();
+    for (var each : result.configs()) {
+      String name = each.name();
+      String value = Objects.requireNonNullElse(each.value(), "");
+      if (each.configSource() == ConfigSource.TOPIC_CONFIG.id()
+          || (MirrorRules.followsDefault(name)
+              && !value.equals(TopicSettings.valueOf(name, Map.of(), defaults.settings())))) {
+        MirrorRules.whyLeftOut(name, value)
+            .ifPresentOrElse(
+                why -> leaveOut(name, why),
+                () -> copied.put(name, TopicSettings.plain(name, value)));
+      }
+    }
+    return Optional.of(copied);
+  }
+
+  private void leaveOut(String setting, String why) {
+    if (leftOut.size() < MAX_LEFT_OUT) {
+      leftOut.putIfAbsent(
+          Printable.line(setting, MAX_CHARACTERS), Printable.line(why, MAX_CHARACTERS));
+    }
+  }
+
+  void tellLeftOutSettings(Consumer<Note> notes) {
+    leftOut.forEach((setting, why) -> notes.accept(new Note(Kind.SETTING, setting, why)));
+    leftOut.clear();
+  }
+
+  private void stop(SourceMetadata metadata, Leaders leaders) throws IOException {
+    Set<Uuid> recreated = recreated(metadata);
+    if (!recreated.isEmpty()) {
+      // The next broker must say so too, because a stop is for good.
+      recreated.retainAll(recreated(source.metadata()));
+    }
+    List<Found> found = new ArrayList<>();
+    for (MirrorPartition each : leaders.partitions().values()) {
+      TopicIdPartition id = new TopicIdPartition(each.topicId(), each.partition(), each.topic());
+      Optional<MirrorStop> stop =
+          recreated.contains(each.topicId())
+              ? Optional.of(new MirrorStop(MirrorStop.Reason.RECREATED, each.logEndOffset(), -1))
+              : each.copy().flatMap(MirrorPartition.Copy::stop).map(TopicFollower::stored);
+      stop.ifPresent(cause -> found.add(new Found(id, each.leaderEpoch(), cause)));
+    }
+    for (Found each : target.decide(new StopPartitions(found))) {
+      LOG.warn(
+          "Mirror {} has stopped {}. {}",
+          target.mirror().name(),
+          each.id().topicPartition(),
+          each.stop().inWords());
+    }
+  }
+
+  private static MirrorStop stored(MirrorPartition.Stop stop) {
+    return new MirrorStop(
+        MirrorStop.Reason.valueOf(stop.reason()), stop.offset(), stop.sourceOffset());
+  }
+
+  /** An id that an earlier copy had is the old topic's, from a broker with outdated metadata. */
+  private Set<Uuid> recreated(SourceMetadata metadata) {
+    Set<Uuid> used = target.image().mirrors().usedIds();
+    Set<Uuid> ids = new HashSet<>();
+    target
+        .topics()
+        .forEach(
+            (id, topic) -> {
+              SourceMetadata.Topic there = metadata.topics().get(topic.name());
+              if (there != null
+                  && topic.isReadOnly()
+                  && !topic.isCopyOf(there.id())
+                  && !used.contains(there.id())) {
+                ids.add(id);
+              }
+            });
+    return ids;
+  }
+}

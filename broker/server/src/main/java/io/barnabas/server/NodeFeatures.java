@@ -1,0 +1,142 @@
+package io.barnabas.server;
+
+import io.barnabas.api.Feature;
+import io.barnabas.api.Lifecycle;
+import io.barnabas.api.MetadataWriter;
+import io.barnabas.api.audit.AuditLog;
+import io.barnabas.api.audit.AuditTrail;
+import io.barnabas.api.pipeline.InternalClient;
+import io.barnabas.api.pipeline.RequestPipeline;
+import io.barnabas.api.quotas.Quotas;
+import io.barnabas.api.verification.TransactionVerifier;
+import io.barnabas.balancer.BalancerFeature;
+import io.barnabas.balancer.BalancerReports;
+import io.barnabas.cluster.configs.ConfigsFeature;
+import io.barnabas.cluster.discovery.DiscoveryFeature;
+import io.barnabas.cluster.partitions.LogDirsFeature;
+import io.barnabas.cluster.partitions.PartitionsFeature;
+import io.barnabas.cluster.quorum.QuorumFeature;
+import io.barnabas.cluster.telemetry.TelemetryFeature;
+import io.barnabas.cluster.topics.TopicsFeature;
+import io.barnabas.control.Controller;
+import io.barnabas.control.membership.MembershipRequests;
+import io.barnabas.diagnostics.DiagnosticsFeature;
+import io.barnabas.diagnostics.clients.ClientsFeature;
+import io.barnabas.diagnostics.history.HistoryFeature;
+import io.barnabas.groups.GroupsFeature;
+import io.barnabas.log.LogDirectories;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.mirror.MirrorFeature;
+import io.barnabas.net.server.ClientServer;
+import io.barnabas.queues.QueuesFeature;
+import io.barnabas.queues.state.ShareStateFeature;
+import io.barnabas.records.RecordsFeature;
+import io.barnabas.records.fetch.FetchLimits;
+import io.barnabas.replica.manager.Replicas;
+import io.barnabas.security.NodeSecurity;
+import io.barnabas.server.audit.AuditFeature;
+import io.barnabas.server.membership.DiskHealth;
+import io.barnabas.settings.LiveSettings;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.tiering.TieringFeature;
+import io.barnabas.transactions.OffsetMarkers;
+import io.barnabas.transactions.TransactionCoordinators;
+import io.barnabas.transactions.TransactionsFeature;
+import io.barnabas.world.World;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The list of a node's features, and the parts from which they are built.
+ *
+ * @param members empty on a lone node
+ */
+record NodeFeatures(
+    World world,
+    LiveSettings live,
+    NodeSecurity security,
+    Controller controller,
+    Replicas replicas,
+    LogDirectories directories,
+    Quotas quotas,
+    AuditLog audit,
+    AuditTrail trail,
+    RequestPipeline pipeline,
+    DiagnosticsFeature diagnostics,
+    Optional<MembershipRequests> members) {
+  record Started(List<Feature> all, QueuesFeature queues) {}
+
+  /** Builds all features, then starts them in the order of the list. */
+  Started start(Lifecycle lifecycle, ClientServer server, NodeWatch watch) {
+    NodeSettings settings = live.atStart();
+    InternalClient client = client(settings);
+    int nodeId = settings.nodeId();
+    Supplier<ClusterImage> images = controller::image;
+    MetadataWriter writer =
+        new MetadataWriter(world, controller, () -> replicas.reconciled(DiskHealth.HUNG_NANOS));
+    TransactionCoordinators coordinators =
+        lifecycle.add(
+            "The connections to coordinators", new TransactionCoordinators(images, client));
+    TransactionVerifier verifier = new TransactionVerifier(world, coordinators);
+    FetchLimits fetchLimits = FetchLimits.of(settings, security.listenersForNodes());
+    QueuesFeature queues =
+        new QueuesFeature(
+            world, live, images, replicas, client, quotas, fetchLimits.fetchMaxBytes());
+    GroupsFeature groups =
+        new GroupsFeature(world, settings, controller, replicas, client, verifier, queues.store());
+    OffsetMarkers offsets = groups.coordinator()::endTransaction;
+    TieringFeature tiering =
+        new TieringFeature(
+            world, live, controller, replicas, client, groups.coordinator(), pipeline::topic);
+    MirrorFeature mirror = new MirrorFeature(world, live, controller, replicas, client);
+    List<Feature> features =
+        List.of(
+            new RecordsFeature(world, images, replicas, quotas, verifier, fetchLimits),
+            new DiscoveryFeature(settings, images, replicas, client),
+            new TopicsFeature(world.randomness(), live, images, writer, quotas),
+            new PartitionsFeature(
+                world, settings, controller, writer, members.map(MembershipRequests::replicas)),
+            new LogDirsFeature(world.disk(), live, images, replicas, directories),
+            new ConfigsFeature(live, images, writer, settings::hasTlsValue),
+            new QuorumFeature(world, settings, controller, members),
+            new TelemetryFeature(world, settings, images, watch.clientMetrics()),
+            security.feature(controller, writer, audit),
+            new ShareStateFeature(world, settings, controller, replicas),
+            queues,
+            groups,
+            new TransactionsFeature(
+                world, settings, controller, replicas, client, coordinators, offsets),
+            tiering,
+            mirror,
+            diagnostics,
+            new HistoryFeature(controller::history),
+            new ClientsFeature(world.clock(), nodeId, images, server.table()),
+            new BalancerFeature(world, live, controller, client, pipeline::topic),
+            new BalancerReports(world.clock(), nodeId, live, controller, replicas::sizeBytes),
+            new AuditFeature(world, settings, images, client, trail));
+    pipeline.install(features);
+    features.forEach(feature -> feature.start(lifecycle));
+    watch.has(
+        new NodeParts(
+            controller,
+            replicas,
+            directories,
+            groups.coordinator(),
+            queues.stats(),
+            server,
+            quotas,
+            security,
+            mirror::report,
+            tiering.stats()));
+    return new Started(features, queues);
+  }
+
+  private InternalClient client(NodeSettings settings) {
+    return new InternalClient(
+        security.amongNodes(),
+        settings.nodeId(),
+        settings.cluster().interBrokerListener(),
+        pipeline);
+  }
+}
