@@ -1,0 +1,270 @@
+package io.barnabas.tiering.read;
+
+import io.barnabas.world.Clock;
+import io.barnabas.world.Monitor;
+import io.barnabas.world.World;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Values that are loaded in the background, once for all readers, within a limit of bytes. A load
+ * outlives the request that began it. No method blocks. Thread-safe.
+ *
+ * <p>A new value is reserved for a few seconds, or until a reader has finished with it. Loads wait
+ * for space rather than evict reserved values, so readers progress however many they are.
+ *
+ * @param <V> the type of the values
+ */
+final class DownloadCache<V> {
+  private static final long RESERVED_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** A failed load is not repeated sooner. */
+  private static final long BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** A position in an object, or an offset in a partition. */
+  record Key(String name, long position) {}
+
+  @FunctionalInterface
+  interface Loader<V> {
+    V load() throws IOException;
+  }
+
+  /** How to get a value, and the memory that it takes. */
+  record Download<V>(Key key, long bytes, Loader<V> loader) {}
+
+  /** Keeps a value in the cache until it is closed, which must happen once. */
+  final class Lease implements AutoCloseable {
+    private final Entry entry;
+
+    private Lease(Entry entry) {
+      this.entry = entry;
+    }
+
+    V value() {
+      return Objects.requireNonNull(entry.value);
+    }
+
+    /** Ends the value's reservation: this reader does not come back for it. */
+    void finish() {
+      monitor.runLocked(() -> entry.reservedUntilNanos = clock.nanoTime());
+    }
+
+    @Override
+    public void close() {
+      monitor.update(() -> entry.leases--);
+    }
+  }
+
+  private final class Entry {
+    final Download<V> download;
+    final Set<Runnable> waiters = new LinkedHashSet<>();
+    @Nullable V value;
+    @Nullable IOException unreported;
+    int leases;
+    long reservedUntilNanos;
+
+    Entry(Download<V> download) {
+      this.download = download;
+    }
+
+    boolean isEvictable(long nowNanos) {
+      return value != null && leases == 0 && reservedUntilNanos - nowNanos <= 0;
+    }
+  }
+
+  private final Clock clock;
+  private final Monitor monitor;
+  private final TaskQueue tasks;
+  private final long maxBytes;
+  private final Consumer<V> discard;
+
+  // Under the monitor.
+  private final NavigableMap<Key, Entry> entries =
+      new TreeMap<>(Comparator.comparing(Key::name).thenComparingLong(Key::position));
+  private final LinkedHashSet<Entry> leastRecentFirst = new LinkedHashSet<>();
+  private final Deque<Entry> waitingForSpace = new ArrayDeque<>();
+  private long usedBytes;
+  private boolean isClosed;
+
+  /** A single value may exceed the limit, and is then the only one. */
+  DownloadCache(World world, TaskQueue tasks, long maxBytes, Consumer<V> discard) {
+    this.tasks = tasks;
+    this.maxBytes = maxBytes;
+    this.discard = discard;
+    clock = world.clock();
+    monitor = world.threads().newMonitor();
+  }
+
+  /**
+   * The value if it is here; otherwise begins its load.
+   *
+   * @param arrived runs when another call may succeed, unless too many loads wait
+   * @throws IOException once for a failed load, so that readers do not retry in a tight loop
+   */
+  Optional<Lease> lease(Download<V> download, Runnable arrived) throws IOException {
+    monitor.lock();
+    try {
+      Entry known = entries.get(download.key());
+      Entry entry = known == null ? begin(download) : known;
+      if (entry.value != null) {
+        entry.leases++;
+        leastRecentFirst.addLast(entry);
+        return Optional.of(new Lease(entry));
+      }
+      entry.waiters.add(arrived);
+      IOException failure = entry.unreported;
+      entry.unreported = null;
+      if (failure != null) {
+        throw failure;
+      }
+      return Optional.empty();
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  /** As {@link #lease}, for a value that stays valid after its eviction. */
+  Optional<V> get(Download<V> download, Runnable arrived) throws IOException {
+    Optional<Lease> lease = lease(download, arrived);
+    lease.ifPresent(Lease::finish);
+    lease.ifPresent(Lease::close);
+    return lease.map(Lease::value);
+  }
+
+  /** The value if it is here; otherwise begins its load, unless half of the cache is needed. */
+  Optional<V> prefetch(Download<V> download) {
+    return monitor.locked(
+        () -> {
+          Entry entry = entries.get(download.key());
+          if (entry == null && neededBytes() + download.bytes() <= maxBytes / 2) {
+            begin(download);
+          }
+          return entry == null ? Optional.empty() : Optional.ofNullable(entry.value);
+        });
+  }
+
+  /** The nearest key of the same name at or below this one, if its value passes a test. */
+  Optional<Key> floor(Key key, Predicate<V> test) {
+    return monitor.locked(
+        () ->
+            Optional.ofNullable(entries.floorEntry(key))
+                .map(Map.Entry::getValue)
+                .filter(entry -> entry.value != null && test.test(entry.value))
+                .map(entry -> entry.download.key())
+                .filter(found -> found.name().equals(key.name())));
+  }
+
+  /** Makes all values of a name load again. The old ones are evicted as usual. */
+  void forget(String name) {
+    monitor.runLocked(
+        () -> entries.subMap(new Key(name, 0), new Key(name, Long.MAX_VALUE)).clear());
+  }
+
+  long usedBytes() {
+    return monitor.locked(() -> usedBytes);
+  }
+
+  /** No further load begins. */
+  void close() {
+    monitor.update(() -> isClosed = true);
+  }
+
+  private long neededBytes() {
+    long now = clock.nanoTime();
+    return entries.values().stream()
+        .filter(entry -> !entry.isEvictable(now))
+        .mapToLong(entry -> entry.download.bytes())
+        .sum();
+  }
+
+  private Entry begin(Download<V> download) {
+    Entry entry = new Entry(download);
+    if (!isClosed && tasks.offer(() -> load(entry))) {
+      entries.put(download.key(), entry);
+    }
+    return entry;
+  }
+
+  private void load(Entry entry) {
+    if (!monitor.locked(() -> awaitSpace(entry))) {
+      return;
+    }
+    try {
+      V value = entry.download.loader().load();
+      change(
+          entry,
+          () -> {
+            entry.value = value;
+            entry.reservedUntilNanos = clock.nanoTime() + RESERVED_NANOS;
+            leastRecentFirst.add(entry);
+          });
+    } catch (IOException | RuntimeException e) {
+      change(
+          entry,
+          () -> {
+            entry.unreported = e instanceof IOException io ? io : new IOException(e);
+            usedBytes -= entry.download.bytes();
+          });
+      clock.schedule(
+          BACKOFF_NANOS, () -> change(entry, () -> entries.remove(entry.download.key(), entry)));
+    }
+  }
+
+  /** Changes an entry, and then wakes its readers without the lock. */
+  private void change(Entry entry, Runnable change) {
+    List<Runnable> waiters = new ArrayList<>();
+    monitor.update(
+        () -> {
+          change.run();
+          waiters.addAll(entry.waiters);
+          entry.waiters.clear();
+        });
+    waiters.forEach(Runnable::run);
+  }
+
+  /** Loads get their space in turn, so that small ones cannot starve a large one. */
+  private boolean awaitSpace(Entry entry) {
+    long bytes = entry.download.bytes();
+    waitingForSpace.add(entry);
+    while (!isClosed && !(waitingForSpace.peek() == entry && evictFor(bytes))) {
+      // Reservations end without a signal.
+      monitor.awaitUntil(clock.nanoTime() + RESERVED_NANOS / 10);
+    }
+    waitingForSpace.remove(entry);
+    monitor.signalAll();
+    usedBytes += isClosed ? 0 : bytes;
+    return !isClosed;
+  }
+
+  private boolean evictFor(long bytes) {
+    long now = clock.nanoTime();
+    long allowed = Math.max(0, maxBytes - bytes);
+    for (Iterator<Entry> all = leastRecentFirst.iterator();
+        all.hasNext() && usedBytes > allowed; ) {
+      Entry entry = all.next();
+      if (entry.isEvictable(now)) {
+        all.remove();
+        entries.remove(entry.download.key(), entry);
+        usedBytes -= entry.download.bytes();
+        discard.accept(Objects.requireNonNull(entry.value));
+      }
+    }
+    return usedBytes <= allowed;
+  }
+}
