@@ -88,6 +88,10 @@ public record ClientAccess(Map<String, String> settings) {
     return all;
   }
 
+  public String bootstrapServers() {
+    return settings.getOrDefault("bootstrap.servers", "");
+  }
+
   public Admin admin() {
     return Admin.create(with(Map.of()));
   }
