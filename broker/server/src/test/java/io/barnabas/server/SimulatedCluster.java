@@ -36,6 +36,8 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 final class SimulatedCluster {
   static final String ID = "iyTk3ZqORyeKZjkWMZsPDg";
 
+  static final String OTHER_ID = "c291cmNlLWNsdXN0ZXItMQ";
+  private static final int OTHER_FIRST_ID = 11;
   private static final long MILLISECOND_NANOS = 1_000_000;
   private static final int PORT = 9092;
   private static final int QUORUM_PORT = 9093;
@@ -43,6 +45,7 @@ final class SimulatedCluster {
 
   private final SimulatedWorld world;
   private final SimulatedQuorum quorum;
+  private final int firstId;
   private final int count;
   private final boolean ownListener;
   private final Map<String, String> inFile;
@@ -56,12 +59,21 @@ final class SimulatedCluster {
 
   SimulatedCluster(
       SimulatedWorld world, int count, boolean ownListener, Map<String, String> inFile) {
+    this(world, 1, count, ownListener, inFile);
+  }
+
+  private SimulatedCluster(
+      SimulatedWorld world,
+      int firstId,
+      int count,
+      boolean ownListener,
+      Map<String, String> inFile) {
     this.world = world;
+    this.firstId = firstId;
     this.count = count;
     this.ownListener = ownListener;
     this.inFile = new HashMap<>(inFile);
-    List<QuorumMember> voters =
-        IntStream.rangeClosed(1, count).mapToObj(SimulatedCluster::member).toList();
+    List<QuorumMember> voters = all().stream().map(SimulatedCluster::member).toList();
     quorum = new SimulatedQuorum(world, SimulatedQuorumOptions.defaults(), voters);
   }
 
@@ -102,6 +114,18 @@ final class SimulatedCluster {
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
+  /** Starts a second cluster in the same world, with the nodes 11, 12 and so on. */
+  SimulatedCluster startOther(int nodeCount, Map<String, String> settings) {
+    SimulatedCluster other =
+        new SimulatedCluster(world, OTHER_FIRST_ID, nodeCount, false, settings);
+    other.startAll();
+    return other;
+  }
+
+  String bootstrapServers() {
+    return all().stream().map(id -> machine(id) + ":" + PORT).collect(Collectors.joining(","));
+  }
+
   static String machine(int id) {
     return "n" + id;
   }
@@ -140,7 +164,8 @@ final class SimulatedCluster {
                         on,
                         settings(id),
                         (w, settings, identity) ->
-                            new QuorumFactory.Opened(quorum.open(on, member(id)), ID),
+                            new QuorumFactory.Opened(
+                                quorum.open(on, member(id)), firstId == 1 ? ID : OTHER_ID),
                         watch));
               } catch (Exception e) {
                 started.completeExceptionally(e);
@@ -166,7 +191,7 @@ final class SimulatedCluster {
           "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,NODES:PLAINTEXT");
     }
     settings.put("log.dirs", "/data");
-    if (id > count) {
+    if (id >= firstId + count) {
       settings.put("process.roles", "broker");
       // Voters would connect to this address, if the quorum were not in memory.
       settings.put(
@@ -176,8 +201,8 @@ final class SimulatedCluster {
     }
     settings.put(
         "controller.quorum.voters",
-        IntStream.rangeClosed(1, count)
-            .mapToObj(each -> "%s@%s:%s".formatted(each, machine(each), QUORUM_PORT))
+        all().stream()
+            .map(each -> "%s@%s:%s".formatted(each, machine(each), QUORUM_PORT))
             .collect(Collectors.joining(",")));
     inFile.forEach(
         (name, value) -> settings.put(name, value.replace("{id}", Integer.toString(id))));
@@ -187,7 +212,7 @@ final class SimulatedCluster {
   /** Starts all nodes, and waits until each knows that all have joined. */
   void startAll() {
     List<CompletableFuture<Node>> started = new ArrayList<>();
-    for (int id = 1; id <= count; id++) {
+    for (int id : all()) {
       started.add(begin(id));
     }
     started.forEach(CompletableFuture::join);
@@ -195,7 +220,7 @@ final class SimulatedCluster {
   }
 
   private List<Integer> all() {
-    return IntStream.rangeClosed(1, count).boxed().toList();
+    return IntStream.range(firstId, firstId + count).boxed().toList();
   }
 
   /** Whether all running nodes have a broker as unfenced. */

@@ -8,12 +8,16 @@ import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationException;
 import io.barnabas.world.simulated.SimulationOptions;
 import io.barnabas.world.simulated.seeds.Seeds;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 
 /** One seed's cluster, and what all parts of a run use of it. */
 abstract class ClusterRun {
@@ -58,7 +62,14 @@ abstract class ClusterRun {
     world = new SimulatedWorld(seed, options.withDiskBytes(diskBytes));
     Map<String, String> all = new HashMap<>(settings);
     all.putIfAbsent("num.replica.fetchers", isBusy(seed) ? "2" : "1");
-    nodes = new Nodes(world, nodeCount, diskBytes, all, isBusy(seed) ? 1 : 0);
+    nodes = new Nodes(world, 1, nodeCount, diskBytes, all, isBusy(seed) ? 1 : 0);
+  }
+
+  /** A second cluster in the world of another run, with the nodes 11, 12 and so on. */
+  ClusterRun(ClusterRun first, int nodeCount, Map<String, String> settings) {
+    seed = first.seed;
+    world = first.world;
+    nodes = new Nodes(world, 11, nodeCount, first.nodes.diskBytes(), settings, 0);
   }
 
   /** Whether nodes have two fetchers per leader, and let requests gather as if they lacked CPU. */
@@ -117,6 +128,31 @@ abstract class ClusterRun {
         .partition(topic, partition)
         .map(PartitionImage::leaderEpoch)
         .orElse(Integer.MAX_VALUE);
+  }
+
+  /** As the newest image has it. */
+  Optional<PartitionImage> partition(String topic, int number) {
+    return nodes().newest().topicByName(topic).map(found -> found.partitions().get(number));
+  }
+
+  Optional<Integer> leader(String topic, int number) {
+    return partition(topic, number).map(PartitionImage::leader).filter(id -> id >= 0);
+  }
+
+  /** Sends a request to a partition's leader. Empty if there is no leader or no response. */
+  <T extends ApiMessage> Optional<T> askLeader(
+      Client client, String topic, int number, ApiMessage request, Class<T> response) {
+    ApiKeys api = ApiKeys.forId(request.apiKey());
+    return leader(topic, number)
+        .flatMap(node -> client.ask(node, api, api.latestVersion(false), request))
+        .map(response::cast);
+  }
+
+  /** Repeats an attempt until it has a result. */
+  <T> T awaitResult(String what, Supplier<Optional<T>> attempt) {
+    List<T> results = new ArrayList<>();
+    await(what, () -> attempt.get().map(results::add).isPresent());
+    return results.getFirst();
   }
 
   /** Below it no replica of a partition may have anything in the end. */

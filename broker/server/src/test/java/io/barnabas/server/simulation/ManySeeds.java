@@ -1,11 +1,14 @@
 package io.barnabas.server.simulation;
 
 import io.barnabas.world.simulated.seeds.SeedRange;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongFunction;
 
 /**
  * Runs many seeds: {@code java ... ManySeeds first count}, of the whole cluster, or with {@code
- * groups}, {@code queues} or {@code transactions} after that of these. Each seed of {@code
- * transactions} also compacts.
+ * groups}, {@code mirror}, {@code queues}, {@code tiering} or {@code transactions} after that of
+ * these. Each seed of {@code transactions} also compacts.
  */
 final class ManySeeds {
   private ManySeeds() {}
@@ -25,6 +28,13 @@ final class ManySeeds {
       case "queues" -> {
         QueueTotals totals = new QueueTotals();
         seeds.run(seed -> totals.add(QueuesRun.run(seed)), System.out);
+        System.out.println(totals);
+      }
+      case "mirror", "tiering" -> {
+        LongFunction<MirrorRun.Result> run =
+            what.equals("mirror") ? MirrorRun::run : TieringRun::run;
+        Map<String, Long> totals = new TreeMap<>();
+        seeds.run(seed -> run.apply(seed).addTo(totals), System.out);
         System.out.println(totals);
       }
       default -> seeds.run(WholeClusterRun::run, System.out);

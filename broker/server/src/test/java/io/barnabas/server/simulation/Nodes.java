@@ -50,6 +50,7 @@ final class Nodes {
   static final Map<String, String> TWO_DIRECTORIES = Map.of("log.dirs", DATA + "," + MORE_DATA);
 
   private static final String CLUSTER = "iyTk3ZqORyeKZjkWMZsPDg";
+  private static final String OTHER_CLUSTER = "c291cmNlLWNsdXN0ZXItMQ";
   private static final long MILLISECOND_NANOS = 1_000_000;
   private static final int LONGEST_ABSENCE_MS = 700;
 
@@ -83,6 +84,7 @@ final class Nodes {
 
   Nodes(
       SimulatedWorld world,
+      int firstId,
       int count,
       long diskBytes,
       Map<String, String> settings,
@@ -92,7 +94,7 @@ final class Nodes {
     this.diskBytes = diskBytes;
     special = settings;
     events = new EventChecker(world.clock(), faults);
-    ids = IntStream.rangeClosed(1, count).boxed().toList();
+    ids = IntStream.range(firstId, firstId + count).boxed().toList();
     SimulatedQuorumOptions options =
         SimulatedQuorumOptions.defaults()
             .withMessageFaults(
@@ -195,7 +197,7 @@ final class Nodes {
                     quorum.open(machine, member(id)),
                     () -> onEntry.accept(id),
                     (index, state) -> events.see(id, index, state)),
-                CLUSTER);
+                ids.getFirst() == 1 ? CLUSTER : OTHER_CLUSTER);
     changeFilesIfDue(id, machine);
     try {
       Node node = Node.start(machine, settings(id), quorums, life.watch);

@@ -102,7 +102,7 @@ final class Operator {
     return true;
   }
 
-  private void create(String name, int partitions, int minInSync) {
+  void create(String name, int partitions, int minInSync) {
     CreatableTopic topic =
         new CreatableTopic()
             .setName(name)

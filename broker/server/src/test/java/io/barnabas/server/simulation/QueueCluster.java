@@ -1,17 +1,11 @@
 package io.barnabas.server.simulation;
 
 import io.barnabas.metadata.Features;
-import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 
 /** Three nodes with one share group, its topic and its dead letter topic. */
 abstract class QueueCluster extends ClusterRun {
@@ -64,31 +58,6 @@ abstract class QueueCluster extends ClusterRun {
 
   Uuid idOf(String topic) {
     return nodes().newest().topicByName(topic).map(TopicImage::id).orElse(Uuid.ZERO_UUID);
-  }
-
-  /** As the newest image has it. */
-  Optional<PartitionImage> partition(String topic, int number) {
-    return nodes().newest().topicByName(topic).map(found -> found.partitions().get(number));
-  }
-
-  Optional<Integer> leader(String topic, int number) {
-    return partition(topic, number).map(PartitionImage::leader).filter(id -> id >= 0);
-  }
-
-  /** Sends a request to a partition's leader. Empty if there is no leader or no response. */
-  <T extends ApiMessage> Optional<T> askLeader(
-      Client client, String topic, int number, ApiMessage request, Class<T> response) {
-    ApiKeys api = ApiKeys.forId(request.apiKey());
-    return leader(topic, number)
-        .flatMap(node -> client.ask(node, api, api.latestVersion(false), request))
-        .map(response::cast);
-  }
-
-  /** Repeats an attempt until it has a result. */
-  <T> T awaitResult(String what, Supplier<Optional<T>> attempt) {
-    List<T> results = new ArrayList<>();
-    await(what, () -> attempt.get().map(results::add).isPresent());
-    return results.getFirst();
   }
 
   @Override

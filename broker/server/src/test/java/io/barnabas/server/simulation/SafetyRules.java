@@ -98,6 +98,8 @@ final class SafetyRules {
             groups(),
             transactions(),
             QueueRules.all(),
+            MirroringRules.all(),
+            TieringRules.all(),
             CompactionRules.all())
         .flatMap(List::stream)
         .toList();
@@ -246,7 +248,7 @@ final class SafetyRules {
             Moment.EPOCH,
             ANY,
             Mutation.call(
-                REPLICA + "Replica",
+                REPLICA + "RoleChecks",
                 "role",
                 ClassDesc.of("java.util.OptionalInt"),
                 "orElse",

@@ -1,0 +1,29 @@
+package io.barnabas.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.barnabas.world.simulated.seeds.Seeds;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A mirror between two clusters with faults. {@link MirroredPartition} has the rules. */
+class MirrorSimulationTest {
+  private static final Seeds SEEDS = Seeds.scaled(50);
+
+  @Test
+  @Tag("seeded")
+  void eachReplicaIsAPrefixOfTheSourceAndNewProducersLoseNothing() {
+    Map<String, Long> totals = new TreeMap<>();
+    SEEDS.forEach(seed -> MirrorRun.run(seed).addTo(totals));
+    if (SEEDS.isFullScale()) {
+      assertThat(totals).containsKeys("planned", "forced", "deletions").doesNotContainValue(0L);
+    }
+  }
+
+  @Test
+  void theSameSeedIsTheSameRun() {
+    assertThat(MirrorRun.run(SEEDS.first())).isEqualTo(MirrorRun.run(SEEDS.first()));
+  }
+}
