@@ -99,7 +99,6 @@ public final class Node implements AutoCloseable {
     this.world = world;
     this.settings = settings;
     this.lifecycle = lifecycle;
-
     this.watch = watch;
     live = new LiveSettings(settings);
     trail = AuditFeature.newTrail(world, settings);

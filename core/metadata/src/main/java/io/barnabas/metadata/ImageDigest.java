@@ -1,5 +1,6 @@
 package io.barnabas.metadata;
 
+import io.barnabas.metadata.encoding.RecordOutput;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +28,7 @@ public final class ImageDigest {
   public static long of(ClusterImage image) {
     RecordOutput id = new RecordOutput();
     id.string(image.clusterId());
-    ImageDigest digest = new ImageDigest(id.hash());
+    ImageDigest digest = new ImageDigest(Hash64.of(id));
     ImageCodec.records(image).forEach(record -> digest.replace(null, record));
     return digest.value;
   }
@@ -53,6 +54,6 @@ public final class ImageDigest {
   private long hash(MetadataRecord record) {
     out.clear();
     RecordCodec.writeContent(out, record);
-    return out.hash();
+    return Hash64.of(out);
   }
 }

@@ -8,6 +8,9 @@ import io.barnabas.metadata.MetadataRecord.FormerDirectory;
 import io.barnabas.metadata.MetadataRecord.LeaderAndIsr;
 import io.barnabas.metadata.MetadataRecord.ScramUser;
 import io.barnabas.metadata.SecurityImage.StoredScramCredential;
+import io.barnabas.metadata.encoding.RecordInput;
+import io.barnabas.metadata.encoding.RecordOutput;
+import io.barnabas.metadata.encoding.UnreadableMetadataException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -154,8 +157,7 @@ public final class RecordCodec {
         yield TOPIC_DELETED;
       }
       case MetadataRecord.ConfigChanged changed -> {
-        body.count(changed.resource().type().id());
-        body.string(changed.resource().name());
+        writeResource(body, changed.resource());
         body.string(changed.name());
         body.optionalString(changed.value());
         yield CONFIG_CHANGED;
@@ -347,6 +349,11 @@ public final class RecordCodec {
       case MIRROR_CHANGED -> MirrorChange.read(in).record();
       default -> throw new IllegalStateException("Kind " + kind);
     };
+  }
+
+  private static void writeResource(RecordOutput out, ConfigResource resource) {
+    out.count(resource.type().id());
+    out.string(resource.name());
   }
 
   private static ConfigResource readResource(RecordInput in) {

@@ -3,8 +3,9 @@ package io.barnabas.metadata.mirroring;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
+import io.barnabas.metadata.Hash64;
 import io.barnabas.metadata.MetadataRecord;
-import io.barnabas.metadata.RecordOutput;
+import io.barnabas.metadata.encoding.RecordOutput;
 import io.barnabas.metadata.mirror.MirrorStatus;
 import io.barnabas.metadata.mirror.MirrorStatus.Note;
 import io.barnabas.metadata.security.CreateAcls;
@@ -32,7 +33,7 @@ public record FollowAcls(String mirror, List<AclBinding> acls, Supplier<Uuid> ne
     RecordOutput owner = new RecordOutput();
     owner.string(mirror);
     owner.string(image.mirrors().status(mirror).sourceClusterId().orElse(""));
-    long mark = owner.hash();
+    long mark = Hash64.of(owner);
     List<Note> notes = new ArrayList<>();
     List<AclBinding> wanted = new ArrayList<>();
     for (AclBinding acl : acls) {

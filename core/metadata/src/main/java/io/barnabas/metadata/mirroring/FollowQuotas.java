@@ -3,9 +3,10 @@ package io.barnabas.metadata.mirroring;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
+import io.barnabas.metadata.Hash64;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MirrorChange;
-import io.barnabas.metadata.RecordOutput;
+import io.barnabas.metadata.encoding.RecordOutput;
 import io.barnabas.metadata.mirror.MirrorStatus;
 import io.barnabas.metadata.mirror.MirrorStatus.Note;
 import io.barnabas.metadata.security.AlterClientQuotas;
@@ -87,7 +88,7 @@ public record FollowQuotas(String mirror, Map<ClientQuotaEntity, Map<String, Dou
         new TreeMap<>(values),
         RecordOutput::string,
         (each, value) -> each.int64(Double.doubleToLongBits(value)));
-    return out.hash();
+    return Hash64.of(out);
   }
 
   private static Note note(ClientQuotaEntity entity, String why) {

@@ -78,7 +78,11 @@ public record FollowTopics(
           create(image, source, more);
         }
       } catch (ApiException e) {
-        notes.add(new Note(MirrorStatus.Kind.TOPIC, source.name(), ErrorMessages.messageOf(e)));
+        notes.add(
+            new Note(
+                MirrorStatus.Kind.TOPIC,
+                source.name(),
+                String.valueOf(ErrorMessages.messageOf(e))));
       }
       image = image.apply(more);
       records.addAll(more);

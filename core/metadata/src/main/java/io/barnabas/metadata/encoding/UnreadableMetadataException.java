@@ -1,4 +1,4 @@
-package io.barnabas.metadata;
+package io.barnabas.metadata.encoding;
 
 /**
  * Bytes that should hold metadata records or an image do not, or hold a kind of metadata record

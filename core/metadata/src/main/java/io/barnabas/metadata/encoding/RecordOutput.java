@@ -1,5 +1,6 @@
-package io.barnabas.metadata;
+package io.barnabas.metadata.encoding;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -19,13 +20,13 @@ public final class RecordOutput {
     return Arrays.copyOf(bytes, length);
   }
 
-  void clear() {
+  public void clear() {
     length = 0;
   }
 
-  /** The hash of all written bytes; see {@link Hash64}. */
-  public long hash() {
-    return Hash64.of(bytes, length);
+  /** The written bytes, without a copy. Valid until the next write. */
+  public ByteBuffer written() {
+    return ByteBuffer.wrap(bytes, 0, length);
   }
 
   private void write(int value) {
@@ -52,7 +53,7 @@ public final class RecordOutput {
     write(rest);
   }
 
-  void int32(int value) {
+  public void int32(int value) {
     for (int shift = 24; shift >= 0; shift -= 8) {
       write(value >>> shift);
     }
@@ -74,7 +75,7 @@ public final class RecordOutput {
   }
 
   /** Writes the bytes of another output, as {@link #blob(byte[])} does. */
-  void blob(RecordOutput value) {
+  public void blob(RecordOutput value) {
     count(value.length);
     writeAll(value.bytes, value.length);
   }
@@ -83,7 +84,7 @@ public final class RecordOutput {
     blob(value.getBytes(StandardCharsets.UTF_8));
   }
 
-  void optionalString(Optional<String> value) {
+  public void optionalString(Optional<String> value) {
     optional(value, RecordOutput::string);
   }
 
@@ -97,7 +98,7 @@ public final class RecordOutput {
   }
 
   @SuppressWarnings("EnumOrdinal") // Tests pin the ordinals.
-  void constant(Enum<?> value) {
+  public void constant(Enum<?> value) {
     count(value.ordinal());
   }
 

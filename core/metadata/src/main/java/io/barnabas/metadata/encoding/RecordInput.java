@@ -1,4 +1,4 @@
-package io.barnabas.metadata;
+package io.barnabas.metadata.encoding;
 
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -63,7 +63,7 @@ public final class RecordInput {
     return constants.get(ordinal);
   }
 
-  int int32() {
+  public int int32() {
     return bytes.getInt();
   }
 
@@ -90,7 +90,7 @@ public final class RecordInput {
     return new String(blob(), StandardCharsets.UTF_8);
   }
 
-  Optional<String> optionalString() {
+  public Optional<String> optionalString() {
     return optional(RecordInput::string);
   }
 
