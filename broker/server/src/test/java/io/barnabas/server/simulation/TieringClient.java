@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
@@ -162,9 +163,7 @@ final class TieringClient {
 
   /** Sends one record of this size. Returns whether it was acknowledged. */
   boolean writeOnce(int bytes) {
-    var topic =
-        new TopicProduceData()
-            .setTopicId(run.nodes().newest().topicByName(TOPIC).orElseThrow().id());
+    var topic = new TopicProduceData().setTopicId(topicId());
     var record = new SimpleRecord(client.machine().clock().wallTimeMillis(), new byte[bytes]);
     topic
         .partitionData()
@@ -212,6 +211,10 @@ final class TieringClient {
     return awaitRestore();
   }
 
+  private Uuid topicId() {
+    return run.nodes().newest().topicIds().getOrDefault(TOPIC, Uuid.ONE_UUID);
+  }
+
   Optional<Long> logStart() {
     var topic = new ListOffsetsRequestData.ListOffsetsTopic().setName(TOPIC);
     topic
@@ -229,15 +232,12 @@ final class TieringClient {
   Optional<FetchResponseData.PartitionData> fetch(long offset) {
     var topic =
         new FetchTopic()
-            .setTopic(TOPIC)
+            .setTopicId(topicId())
             .setPartitions(
                 List.of(new FetchPartition().setFetchOffset(offset).setPartitionMaxBytes(1 << 18)));
     var request = new FetchRequestData().setMaxWaitMs(100).setMinBytes(1).setTopics(List.of(topic));
-    return run.leader(TOPIC, 0)
-        .flatMap(node -> client.ask(node, ApiKeys.FETCH, 12, request))
-        .map(
-            response ->
-                ((FetchResponseData) response).responses().getFirst().partitions().getFirst());
+    return run.askLeader(client, TOPIC, 0, request, FetchResponseData.class)
+        .map(response -> response.responses().getFirst().partitions().getFirst());
   }
 
   /** The whole batches from an offset on, if the leader serves them now. */

@@ -101,7 +101,7 @@ public final class SegmentRecords {
   private static RemoteSegment segment(
       LogKey key, TieredLog log, long endOffset, FieldReader value) {
     // All segments of a log share one copy of the topic id and of the namespace.
-    Map.Entry<Long, RemoteSegment> last = log.stored().lastEntry();
+    Map.Entry<Long, RemoteSegment> last = log.stored().floorEntry(Long.MAX_VALUE);
     Uuid topicId = last == null ? key.topicId() : last.getValue().id().topicId();
     SegmentId id =
         new SegmentId(

@@ -45,7 +45,7 @@ public record TieredLog(Head head, PSortedMap<Long, RemoteSegment> stored, long 
 
   public TieredRange range() {
     long start = head.startOffset();
-    Map.Entry<Long, RemoteSegment> last = stored.lastEntry();
+    Map.Entry<Long, RemoteSegment> last = stored.floorEntry(Long.MAX_VALUE);
     return last == null || last.getKey() <= start
         ? new TieredRange(start, start, -1)
         : new TieredRange(start, last.getKey(), last.getValue().lastEpoch());
