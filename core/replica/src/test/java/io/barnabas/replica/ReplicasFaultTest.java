@@ -375,7 +375,8 @@ class ReplicasFaultTest {
                   PartitionImage led = new PartitionImage(List.of(1, 2), List.of(1, 2), 2, 1, 1);
                   replica.update(Role.of(led, 1, true), TopicConfig.of("t", Map.of(), Map.of()));
                   assertThat(replica.replication().isSettled()).isFalse();
-                  ReplicaReads reads = new ReplicaReads(replica.log(), replica.replication());
+                  ReplicaReads reads =
+                      new ReplicaReads(replica.log(), replica.replication(), replica.tiering());
                   assertThatThrownBy(() -> reads.endOffsetForEpoch(before, 0))
                       .isInstanceOf(NotLeaderOrFollowerException.class);
                   assertThatThrownBy(

@@ -10,8 +10,6 @@ public final class LogSlice implements AutoCloseable {
   /** An aborted transaction counts as so many bytes of a fetch. Unlike batches, it takes heap. */
   public static final int BYTES_PER_ABORTED = 1_024;
 
-  private static final Runnable NOTHING = () -> {};
-
   public static final LogSlice EMPTY = new LogSlice(List.of(), List.of(), false).with(List.of());
 
   /** There are batches, but the first one exceeds the limit. */
@@ -29,7 +27,7 @@ public final class LogSlice implements AutoCloseable {
   private final AtomicBoolean closed = new AtomicBoolean();
 
   public LogSlice(List<FileRegion> regions, List<Segment> held, boolean cut) {
-    this(regions, held, NOTHING, cut, Optional.empty());
+    this(regions, held, () -> {}, cut, Optional.empty());
   }
 
   private LogSlice(
