@@ -7,6 +7,7 @@ import io.barnabas.metadata.BalancerImage.Mark;
 import io.barnabas.metadata.BalancerImage.PartitionId;
 import io.barnabas.metadata.encoding.RecordOutput;
 import io.barnabas.metadata.encoding.UnreadableMetadataException;
+import io.barnabas.metadata.mirror.MirrorTopic;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -102,6 +103,10 @@ class ImageCodecTest {
       image = image.apply(List.of(randomFact(random, image)));
       image = image.apply(List.of(randomBalancerChange(random, image).record()));
     }
+    for (TopicImage topic : image.topics().values()) {
+      MirrorTopic copy = MirrorTopic.copying("m", topic.name(), topic.id());
+      image = image.apply(List.of(MirrorChange.of(topic.id(), copy).record()));
+    }
     return image.apply(
         List.of(new MetadataRecord.FeatureLevelSet(Features.RELEASE, ReleaseLevels.BALANCER)));
   }
@@ -128,7 +133,7 @@ class ImageCodecTest {
   }
 
   @Test
-  void theBalancerForgetsADeletedTopic() {
+  void theBalancerAndMirrorsForgetADeletedTopic() {
     ClusterImage image = randomImage(new Random(1), 300);
     assertThat(image.balancer().hasMoves()).isTrue();
     ClusterImage emptied =
@@ -138,6 +143,7 @@ class ImageCodecTest {
                 .toList());
     assertThat(emptied.balancer().hasMoves()).isFalse();
     assertThat(emptied.balancer().pinned()).isEmpty();
+    assertThat(emptied.mirrors().topics()).isEmpty();
     assertThat(emptied.digest()).isEqualTo(ImageDigest.of(emptied));
   }
 

@@ -1,8 +1,10 @@
 package io.barnabas.net;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
@@ -37,6 +39,11 @@ public final class ErrorResponses {
     } catch (IllegalArgumentException | KafkaException e) {
       LOG.debug("A refused request has values that Kafka's library does not take", e);
       return Optional.empty();
+    }
+    if (parsed.data() instanceof DescribeUserScramCredentialsRequestData all
+        && all.users() == null) {
+      // The library fails on null, which means the same.
+      all.setUsers(List.of());
     }
     AbstractResponse answer = parsed.getErrorResponse(0, error.exception());
     return Optional.ofNullable(answer).map(AbstractResponse::data);

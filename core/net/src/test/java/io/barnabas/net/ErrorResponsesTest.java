@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Optional;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
+import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -27,6 +28,18 @@ class ErrorResponsesTest {
             .setOperation(operation);
     return ErrorResponses.of(
         RequestUtils.serialize(header.data(), header.headerVersion(), request, VERSION), ERROR);
+  }
+
+  @Test
+  void aRequestForAllScramUsersCanBeRefused() {
+    RequestHeader header =
+        new RequestHeader(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, (short) 0, "client", 1);
+    var request = new DescribeUserScramCredentialsRequestData().setUsers(null);
+    assertThat(
+            ErrorResponses.of(
+                RequestUtils.serialize(header.data(), header.headerVersion(), request, (short) 0),
+                ERROR))
+        .isPresent();
   }
 
   @Test

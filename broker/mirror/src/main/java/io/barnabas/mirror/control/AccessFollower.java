@@ -132,7 +132,7 @@ record AccessFollower(Target target, SourceCluster source) {
                 DescribeUserScramCredentialsResponseData.class,
                 ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
                 USERS_VERSION,
-                _ -> new DescribeUserScramCredentialsRequestData().setUsers(null));
+                _ -> new DescribeUserScramCredentialsRequestData());
     if (!SourceCluster.isGranted(response.errorCode(), "its SCRAM users")) {
       notes.accept(
           new Note(

@@ -95,7 +95,11 @@ final class MirrorLoop {
       notes.take(Kind.QUOTA, access::followQuotas);
       notes.take(Kind.USER, access::tellMissingUsers);
     }
-    hasAll &= notes.take(Kind.GROUP, each -> groups.follow(metadata, leaders, isFinal, each));
+    // After a failed step, the client knows no brokers until it has new metadata.
+    hasAll &=
+        notes.take(
+            Kind.GROUP,
+            each -> groups.follow(isFull ? source.metadata() : metadata, leaders, isFinal, each));
     notes.take(Kind.LATE_WRITE, each -> promoter.tellLateWrites(metadata, each));
     isComplete = isFinal && hasAll;
   }

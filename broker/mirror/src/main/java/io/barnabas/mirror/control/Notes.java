@@ -8,6 +8,7 @@ import io.barnabas.world.RareLog;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,7 @@ final class Notes {
 
   private final Target target;
   private final RareLog warnings;
+  private final Set<Kind> failing = EnumSet.noneOf(Kind.class);
   private final Map<Kind, List<Note>> byKind = new EnumMap<>(Kind.class);
 
   Notes(Target target) {
@@ -64,9 +66,13 @@ final class Notes {
       Note failure = printable(new Note(kind, "", String.valueOf(e.getMessage())));
       notes.add(failure);
       hasSucceeded = false;
-      if (target.isCurrent() && !target.signal().isClosed() && warnings.isDue(kind.name())) {
+      // One failure is normal while a leader or a coordinator moves.
+      if (!failing.add(kind) && !target.signal().isClosed() && warnings.isDue(kind.name())) {
         LOG.warn("Mirror {} will try again: {}", target.mirror().name(), failure.sentence());
       }
+    }
+    if (hasSucceeded) {
+      failing.remove(kind);
     }
     byKind.put(kind, List.copyOf(notes));
     return hasSucceeded;
