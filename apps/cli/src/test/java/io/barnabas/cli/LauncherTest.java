@@ -169,13 +169,13 @@ class LauncherTest {
   @ParameterizedTest
   @CsvSource({
     // processors, GiB, memory.max, cpu.max, collector, direct MiB
-    "2, 64, max, max, Serial, 384",
-    "16, 8, max, max, Serial, 384",
+    "2, 64, max, max, Serial, 512",
+    "16, 8, max, max, Serial, 512",
     "4, 16, max, max, G1, 1024",
     "64, 512, max, max, G1, 4096",
     "64, 512, 34359738368, max, G1, 2048",
-    "64, 512, 1073741824, max, Serial, 384",
-    "64, 512, max, 200000, Serial, 384"
+    "64, 512, 1073741824, max, Serial, 512",
+    "64, 512, max, 200000, Serial, 512"
   })
   void theMachinesSizeChoosesCollectorAndDirectMemory(
       int processors,

@@ -92,6 +92,13 @@ class RestoreCommandTest {
   }
 
   @Test
+  void takesEitherDirectoriesOrTheBucket() {
+    assertThat(Commands.run("restore")).isEqualTo(2);
+    assertThat(Commands.run("restore", "--from-bucket", data.toString())).isEqualTo(2);
+    assertThat(Commands.run("restore", "--execute", data.toString())).isEqualTo(2);
+  }
+
+  @Test
   void refusesWhatIsNoDirectory() {
     assertThat(Commands.run("restore", data + "/away")).isEqualTo(1);
     assertThat(err()).startsWith("There is no directory " + data + "/away");

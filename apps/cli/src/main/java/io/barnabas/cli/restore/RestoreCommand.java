@@ -1,6 +1,10 @@
 package io.barnabas.cli.restore;
 
 import io.barnabas.admin.AdminException;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.cli.client.ClientCommand;
+import io.barnabas.cli.client.ClientFactory;
+import io.barnabas.cli.text.Output;
 import io.barnabas.control.membership.RestoreMark;
 import io.barnabas.world.World;
 import io.barnabas.world.real.RealWorld;
@@ -13,23 +17,31 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Callable;
+import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code restore}: the data in a directory is an older copy, and the newer data is lost. */
 @Command(
     name = "restore",
     description = {
-      "Mark a node's data directories as restored from a backup.",
+      "Mark a node's data directories as restored from a backup, or restore from a bucket.",
       "",
       "Use it when the newer files are lost. Put the copy in the place of the data directories, run"
           + " this command with all of them, then start the node. The cluster compares the copies"
           + " of all nodes, and continues with the newest records and the newest cluster metadata"
           + " that any of them has. Without this command the cluster may wait for files"
-          + " that are lost, or continue with older metadata than one of the nodes has."
+          + " that are lost, or continue with older metadata than one of the nodes has.",
+      "",
+      "With --from-bucket, a running, empty cluster restores another cluster's topics, settings,"
+          + " ACLs and groups' offsets from tiered storage. All options belong to this form."
     })
-public final class RestoreCommand implements Callable<Integer> {
+public final class RestoreCommand extends ClientCommand {
   private static final String IDENTITY = "meta.properties";
   private static final String LOCK = ".lock";
 
@@ -41,15 +53,38 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "DIR",
-      arity = "1..*",
+      arity = "0..*",
       description =
           "A data directory of a node that is stopped, as in its log.dirs or metadata.log.dir.")
   private Set<Path> directories = Set.of();
 
+  @Option(names = "--from-bucket", description = "Restore from the bucket of tiered storage.")
+  private boolean fromBucket;
+
+  @Mixin private BucketRestore bucket = new BucketRestore();
+  @Spec private CommandSpec spec = CommandSpec.create();
+
   private final World world = RealWorld.create();
 
   @Override
-  public Integer call() {
+  protected void run(ClientFactory cluster, Output out) {
+    boolean hasOptions =
+        spec.commandLine().getParseResult().matchedOptions().stream()
+            .anyMatch(option -> !option.inherited());
+    if (fromBucket && directories.isEmpty()) {
+      try (Admin admin = cluster.admin();
+          Reports reports = cluster.reports()) {
+        bucket.run(admin, reports, out);
+      }
+    } else if (!hasOptions && !directories.isEmpty()) {
+      markAll();
+    } else {
+      throw new ParameterException(
+          spec.commandLine(), "Give either data directories, or --from-bucket and its options.");
+    }
+  }
+
+  private void markAll() {
     Map<Path, Set<RestoreMark>> wanted = new LinkedHashMap<>();
     List<Closeable> held = new ArrayList<>();
     try {
@@ -63,7 +98,7 @@ public final class RestoreCommand implements Callable<Integer> {
       mark(wanted, RestoreMark.PARTITIONS);
       wanted.keySet().forEach(each -> System.out.println(each + " is marked as an older copy."));
       explain(wanted.values().stream().anyMatch(marks -> marks.contains(RestoreMark.METADATA)));
-      return 0;
+
     } catch (IOException e) {
       throw new AdminException("The directory cannot be marked: %s.".formatted(e.getMessage()), e);
     } finally {

@@ -1,0 +1,156 @@
+package io.barnabas.cli.restore;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.Blocking;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.admin.units.Times;
+import io.barnabas.cli.text.Output;
+import io.barnabas.cli.text.Table;
+import io.barnabas.reports.tiering.RestoreQuery;
+import io.barnabas.reports.tiering.RestoreReport;
+import io.barnabas.reports.tiering.RestoreReport.Outcome;
+import io.barnabas.reports.tiering.RestoreReport.Source;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TimeoutException;
+import picocli.CommandLine.Option;
+
+/** {@code restore --from-bucket}: asks a running cluster to restore another, and waits for it. */
+final class BucketRestore {
+  private static final int POLL_MS = 500;
+  private static final int FIRST_REPORT_MS = 60_000;
+
+  @Option(
+      names = "--source",
+      paramLabel = "NAME",
+      description = "The cluster to restore, if the bucket has several.")
+  private Optional<String> name = Optional.empty();
+
+  @Option(
+      names = "--adopt",
+      description =
+          "The old cluster is gone for good, so retention may delete its objects."
+              + " Default: only read them.")
+  private boolean adopt;
+
+  @Option(names = "--execute", description = "Restore from the bucket. Default: only preview.")
+  private boolean execute;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "TIME",
+      description = "How long to wait for the restore. Default: 10m.")
+  private String timeout = "10m";
+
+  void run(Admin admin, Reports reports, Output out) {
+    Duration limit =
+        Times.duration(timeout)
+            .orElseThrow(() -> new AdminException("--timeout takes a time such as 90s or 10m."));
+    RestoreReport before = firstReport(reports);
+    if (!execute) {
+      out.show(before, () -> preview(before, out));
+      return;
+    }
+    Source source = choose(before.sources());
+    List<AlterConfigOp> request =
+        List.of(set(RestoreQuery.FROM, source.name()), set(RestoreQuery.ADOPT, adopt));
+    ConfigResource cluster = new ConfigResource(ConfigResource.Type.BROKER, "");
+    Blocking.await(admin.incrementalAlterConfigs(Map.of(cluster, request)).all());
+    out.progress(
+        "Restoring %s with its metadata of %s."
+            .formatted(source.name(), Times.format(source.copiedMs())));
+    Outcome outcome = await(reports, before.outcome(), limit);
+    if (outcome.refusal().isPresent()) {
+      throw new AdminException(outcome.refusal().orElseThrow());
+    }
+    out.show(outcome, () -> print(outcome, out));
+  }
+
+  /** A node's first look into the bucket can take longer than a query may. */
+  private static RestoreReport firstReport(Reports reports) {
+    long deadlineMs = Times.nowMs() + FIRST_REPORT_MS;
+    while (true) {
+      try {
+        return reports.askAny(new RestoreQuery()).orThrow();
+      } catch (TimeoutException e) {
+        if (Times.nowMs() > deadlineMs) {
+          throw new AdminException(
+              "The nodes cannot list the bucket in time. Check its endpoint and their logs.", e);
+        }
+        Blocking.sleep(POLL_MS);
+      }
+    }
+  }
+
+  private static AlterConfigOp set(String setting, Object value) {
+    return new AlterConfigOp(new ConfigEntry(setting, value.toString()), AlterConfigOp.OpType.SET);
+  }
+
+  private Source choose(List<Source> sources) {
+    if (sources.isEmpty()) {
+      throw new AdminException(
+          "The bucket has no other cluster. Give the nodes the old cluster's bucket and prefix.");
+    }
+    List<Source> named =
+        sources.stream().filter(each -> name.map(each.name()::equals).orElse(true)).toList();
+    if (named.size() != 1) {
+      throw new AdminException(
+          "Choose one of the bucket's clusters with --source: %s."
+              .formatted(Amounts.list(sources.stream().map(Source::name).toList())));
+    }
+    return named.getFirst();
+  }
+
+  private static Outcome await(Reports reports, Optional<Outcome> earlier, Duration limit) {
+    long startMs = Times.nowMs();
+    do {
+      Blocking.sleep(POLL_MS);
+      Optional<Outcome> outcome =
+          reports.askAny(new RestoreQuery()).first().flatMap(RestoreReport::outcome);
+      if (outcome.isPresent() && !outcome.equals(earlier)) {
+        return outcome.orElseThrow();
+      }
+    } while (Times.nowMs() - startMs < limit.toMillis());
+    throw new AdminException(
+        "The restore continues on the active controller, whose log has any errors. Run the command"
+            + " without --execute to see the result.");
+  }
+
+  private static void preview(RestoreReport report, Output out) {
+    Table table = new Table("source", "metadata copied");
+    report.sources().forEach(each -> table.add(each.name(), Times.format(each.copiedMs())));
+    out.show(report.sources(), table, "The bucket has no other cluster.");
+    report.outcome().ifPresent(last -> print(last, out));
+    if (!report.sources().isEmpty()) {
+      out.line("Nothing was changed. To restore into an empty cluster, add --execute.");
+    }
+  }
+
+  private static void print(Outcome outcome, Output out) {
+    if (outcome.refusal().isPresent()) {
+      out.line("The last restore was refused: " + outcome.refusal().orElseThrow());
+      return;
+    }
+    Table table = new Table("topic", ">partition", ">start", ">end", "records up to");
+    for (RestoreReport.Partition each : outcome.partitions()) {
+      String time = each.maxTimestampMs() < 0 ? "-" : Times.format(each.maxTimestampMs());
+      table.add(each.topic(), each.partition(), each.startOffset(), each.endOffset(), time);
+    }
+    out.show(outcome.partitions(), table, "No partition has records in the bucket.");
+    outcome.notes().forEach(out::line);
+    out.line(
+        "Restored %s, %s and the offsets of %s from %s."
+            .formatted(
+                Amounts.count(outcome.topics(), "topic"),
+                Amounts.count(outcome.acls(), "ACL"),
+                Amounts.count(outcome.groups(), "group"),
+                outcome.source()));
+  }
+}
