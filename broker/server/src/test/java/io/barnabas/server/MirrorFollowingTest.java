@@ -241,4 +241,75 @@ class MirrorFollowingTest {
               .isEqualTo("There is no mirror move.");
         });
   }
+
+  @Test
+  void aPlannedPromotionWaitsForOffsetsThatAGroupWithMembersRefuses() {
+    MirroredPair.run(
+        7,
+        1,
+        pair -> {
+          write(pair.source(), 0, "a", "b");
+          pair.create();
+          heartbeat(pair, 0);
+          pair.commit(pair.source(), "moved", 1, 0);
+          pair.promote(false);
+          pair.awaitNote(Kind.PROMOTION, "not complete");
+          heartbeat(pair, -1);
+          pair.awaitPhase(Phase.PROMOTED);
+          assertThat(pair.committed("moved")).isEqualTo("1@0");
+        });
+  }
+
+  @Test
+  void aTopicThatIsCopiedAfterAPromotionGetsItsAcls() {
+    MirroredPair.run(
+        8,
+        1,
+        pair -> {
+          promoteWithAcl(pair);
+          apply(pair.source(), new MetadataRecord.AclRemoved(new Uuid(1, 1)));
+          addSecretTopic(pair);
+          awaitBothAcls(pair);
+          pair.awaitNote(Kind.ACL, "first promotion");
+        });
+  }
+
+  @Test
+  void aNewMirrorOfTheSameNameLeavesTheAclsOfPromotedTopics() {
+    MirroredPair.run(
+        9,
+        1,
+        pair -> {
+          promoteWithAcl(pair);
+          pair.direct(new MirrorRequest.Delete(MIRROR));
+          addSecretTopic(pair);
+          pair.direct(creation(pair.source().bootstrapServers(), Map.of(), "secret"));
+          awaitBothAcls(pair);
+        });
+  }
+
+  private static void promoteWithAcl(MirroredPair pair) {
+    apply(pair.source(), new MetadataRecord.AclAdded(new Uuid(1, 1), denial(TOPIC)));
+    pair.create();
+    pair.promote(false);
+    pair.awaitPhase(Phase.PROMOTED);
+  }
+
+  private static void addSecretTopic(MirroredPair pair) throws IOException {
+    apply(pair.source(), new MetadataRecord.AclAdded(new Uuid(2, 2), denial("secret")));
+    pair.source().createTopic("secret", 1, 1);
+  }
+
+  private static void awaitBothAcls(MirroredPair pair) {
+    pair.await(
+        "the new ACL",
+        () -> pair.target().newest().security().acls().containsValue(denial("secret")));
+    assertThat(pair.target().newest().security().acls()).containsValue(denial(TOPIC));
+  }
+
+  private static AclBinding denial(String topic) {
+    return new AclBinding(
+        new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
+        new AccessControlEntry("User:ann", "*", AclOperation.READ, AclPermissionType.DENY));
+  }
 }

@@ -10,10 +10,12 @@ import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.log.segment.LeaderEpoch;
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.Decision;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.mirror.MirrorStatus.Kind;
 import io.barnabas.metadata.mirror.MirrorTopic.Phase;
 import io.barnabas.metadata.mirroring.MirrorRequest;
 import io.barnabas.replica.Replica;
+import java.util.Map;
 import java.util.OptionalInt;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -166,6 +168,81 @@ class MirrorPromotionTest {
           assertThat(write(pair.target(), 1, "new")).isEqualTo(Errors.NONE);
           assertThat(pair.values()).containsExactly("early", "late", "new");
           assertThat(pair.committed("readers")).isEqualTo("1@0");
+        });
+  }
+
+  @Test
+  void aForcedPromotionClampsOffsetsBelowItsOwnMarkers() {
+    MirroredPair.run(
+        7,
+        1,
+        pair -> {
+          openTransaction(pair);
+          pair.commit(pair.source(), "readers", 2, 0);
+          pair.awaitCommitted("readers", "1@-1");
+          pair.promote(true);
+          pair.awaitPhase(Phase.PROMOTED);
+          assertThat(pair.committed("readers")).isEqualTo("1@-1");
+        });
+  }
+
+  @Test
+  void theLastCopyOfOffsetsFailsIfTheSourceOmitsASealedTopic() {
+    MirroredPair.run(
+        8,
+        1,
+        pair -> {
+          pair.create();
+          holdSealed(pair);
+          deleteAtSource(pair);
+          pair.direct(new MirrorRequest.Resume(MIRROR));
+          pair.awaitNote(Kind.GROUP, "did not list the topic " + TOPIC);
+        });
+  }
+
+  private static void deleteAtSource(MirroredPair pair) {
+    MirroredPair.apply(
+        pair.source(), new MetadataRecord.TopicDeleted(MirroredPair.id(pair.source())));
+  }
+
+  @Test
+  void aLateWriteStaysReportedWhenTheSourceNoLongerShowsIt() {
+    MirroredPair.run(
+        9,
+        1,
+        pair -> {
+          pair.create();
+          pair.promote(true);
+          pair.awaitPhase(Phase.PROMOTED);
+          write(pair.source(), 0, "late");
+          pair.awaitNote(Kind.LATE_WRITE, "from offset 0 on");
+          deleteAtSource(pair);
+          pair.target().createTopic("taken", 1, 1);
+          pair.source().createTopic("taken", 1, 1);
+          pair.awaitNote(Kind.TOPIC, "another topic");
+          assertThat(pair.notes(Kind.LATE_WRITE)).hasSize(1);
+        });
+  }
+
+  @Test
+  void anUnreachableLeaderAtTheSourceIsNoLateWrite() {
+    SimulatedCluster.run(
+        10,
+        1,
+        target -> {
+          MirroredPair pair = new MirroredPair(target.startOther(2, Map.of()), target);
+          pair.source().createTopic(TOPIC, 1, 1);
+          pair.direct(
+              MirroredPair.creation(
+                  pair.source().bootstrapServers(), Map.of("request.timeout.ms", "1000"), TOPIC));
+          pair.awaitPhase(Phase.COPYING);
+          pair.promote(true);
+          pair.awaitPhase(Phase.PROMOTED);
+          int leader = MirroredPair.partition(pair.source(), TOPIC).leader();
+          target.world().silence(SimulatedCluster.machine(1), SimulatedCluster.machine(leader));
+          pair.await("a note", () -> !target.newest().mirrors().status(MIRROR).notes().isEmpty());
+          assertThat(pair.notes(Kind.LATE_WRITE)).isEmpty();
+          assertThat(pair.notes(Kind.SOURCE)).hasSize(1);
         });
   }
 }

@@ -90,6 +90,8 @@ final class ImageBytes {
               (name, value) -> ofConfig(config.resource(), name, value));
       case MetadataRecord.AclAdded acl ->
           ofEntry(security.acls(), acl.id(), (_, known) -> ofAcl(known));
+      case MetadataRecord.AclRemoved acl ->
+          ofEntry(security.acls(), acl.id(), (_, known) -> ofAcl(known));
       case MetadataRecord.QuotaChanged quota ->
           ofEntry(
               security.quotas(),

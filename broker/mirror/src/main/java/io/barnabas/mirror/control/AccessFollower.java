@@ -11,7 +11,10 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBinding;
@@ -38,8 +41,17 @@ record AccessFollower(Target target, SourceCluster source) {
   private static final int USERS_VERSION = 0;
 
   void followAcls(Consumer<Note> notes) throws IOException {
-    if (!follows()) {
-      return;
+    boolean followsAll = follows();
+    if (!followsAll) {
+      if (!target.mirror().copiesAccess() || readOnlyTopics().isEmpty()) {
+        return;
+      }
+      notes.accept(
+          new Note(
+              Kind.ACL,
+              "",
+              "Since the first promotion, only ACLs that name a read-only topic follow,"
+                  + " and no quotas."));
     }
     var request =
         new DescribeAclsRequestData()
@@ -69,7 +81,19 @@ record AccessFollower(Target target, SourceCluster source) {
       throw new IOException("The source lists an invalid ACL.", e);
     }
     List<AclBinding> wanted = acls.stream().filter(acl -> isWanted(acl.pattern())).toList();
-    target.decide(new FollowAcls(target.mirror().name(), wanted, target::newId)).forEach(notes);
+    Set<String> readOnly = readOnlyTopics();
+    Predicate<ResourcePattern> scope =
+        pattern -> followsAll || (namesOneTopic(pattern) && readOnly.contains(pattern.name()));
+    target
+        .decide(new FollowAcls(target.mirror().name(), wanted, scope, target::newId))
+        .forEach(notes);
+  }
+
+  Set<String> readOnlyTopics() {
+    return target.topics().values().stream()
+        .filter(MirrorTopic::isReadOnly)
+        .map(MirrorTopic::name)
+        .collect(Collectors.toSet());
   }
 
   /** Once producers write here, a source that is taken apart must not lock them out. */
@@ -80,9 +104,7 @@ record AccessFollower(Target target, SourceCluster source) {
 
   /** An ACL that names one topic comes along only with that topic. */
   private boolean isWanted(ResourcePattern pattern) {
-    if (pattern.resourceType() != ResourceType.TOPIC
-        || pattern.patternType() != PatternType.LITERAL
-        || pattern.name().equals(ResourcePattern.WILDCARD_RESOURCE)) {
+    if (!namesOneTopic(pattern)) {
       return true;
     }
     ClusterImage image = target.image();
@@ -94,6 +116,12 @@ record AccessFollower(Target target, SourceCluster source) {
             .topic(id)
             .filter(topic -> topic.mirror().equals(target.mirror().name()))
             .isPresent();
+  }
+
+  private static boolean namesOneTopic(ResourcePattern pattern) {
+    return pattern.resourceType() == ResourceType.TOPIC
+        && pattern.patternType() == PatternType.LITERAL
+        && !pattern.name().equals(ResourcePattern.WILDCARD_RESOURCE);
   }
 
   void followQuotas(Consumer<Note> notes) throws IOException {

@@ -78,6 +78,23 @@ final class GroupFollower {
             .allMatch(leader -> metadata.brokers().containsKey(leader.broker()))) {
       throw new IOException("Some groups of the source have no coordinator.");
     }
+    checkSealedAreListed(metadata, leaders);
+  }
+
+  /** A broker with outdated metadata may omit a topic, whose offsets were then skipped. */
+  private static void checkSealedAreListed(SourceMetadata metadata, Leaders leaders)
+      throws IOException {
+    for (MirrorPartition here : leaders.partitions().values()) {
+      if (here.sealedEndOffset().isPresent()
+          && leaders
+              .image()
+              .mirrors()
+              .topic(here.topicId())
+              .flatMap(topic -> SourceCluster.original(metadata, topic))
+              .isEmpty()) {
+        throw new IOException("The source did not list the topic %s.".formatted(here.topic()));
+      }
+    }
   }
 
   /** The groups that may have offsets, with their coordinators. */
@@ -173,7 +190,16 @@ final class GroupFollower {
         }
       }
     }
-    return wanted.isEmpty() ? Optional.empty() : local.commit(group, wanted);
+    Optional<String> refusal = wanted.isEmpty() ? Optional.empty() : local.commit(group, wanted);
+    // The offsets of sealed partitions get no later chance.
+    wanted
+        .keySet()
+        .removeIf(id -> leaders.of(id).flatMap(MirrorPartition::sealedEndOffset).isEmpty());
+    if (refusal.isPresent() && !wanted.isEmpty() && local.commit(group, wanted).isPresent()) {
+      throw new IOException(
+          "It is ahead at the source. Stop its members here until the promotion is complete.");
+    }
+    return refusal;
   }
 
   /** The source's offsets may mean other records once a partition has stopped. */

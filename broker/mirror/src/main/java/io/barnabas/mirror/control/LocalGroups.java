@@ -51,7 +51,8 @@ final class LocalGroups {
 
     /** Moves it into a log. Drops an epoch that a consumer could not validate there. */
     Position within(MirrorPartition log) {
-      long clamped = Math.max(log.logStartOffset(), Math.min(offset, log.highWatermark()));
+      long end = log.sealedEndOffset().orElse(log.highWatermark());
+      long clamped = Math.max(log.logStartOffset(), Math.min(offset, end));
       boolean keepsEpoch =
           clamped == offset && offset > log.logStartOffset() && leaderEpoch < log.leaderEpoch();
       return new Position(clamped, keepsEpoch ? leaderEpoch : NO_EPOCH, metadata);

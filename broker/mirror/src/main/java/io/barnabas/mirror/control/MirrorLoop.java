@@ -3,6 +3,7 @@ package io.barnabas.mirror.control;
 import io.barnabas.metadata.mirror.MirrorStatus.Kind;
 import io.barnabas.mirror.source.SourceMetadata;
 import java.io.IOException;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,9 +85,10 @@ final class MirrorLoop {
         });
   }
 
-  private void follow(SourceMetadata metadata, Leaders leaders) {
+  private void follow(SourceMetadata metadata, Leaders leaders) throws IOException {
     boolean isFinal = promoter.hasSealed(leaders);
     boolean isFull = isFinal || target.nowNanos() - fullRoundDueNanos >= 0;
+    Set<String> before = access.readOnlyTopics();
     boolean hasAll = notes.take(Kind.TOPIC, each -> topics.follow(metadata, leaders, isFull, each));
     if (isFull) {
       fullRoundDueNanos = target.nowNanos() + FULL_ROUND_NANOS;
@@ -94,13 +96,17 @@ final class MirrorLoop {
       hasAll &= notes.take(Kind.ACL, access::followAcls);
       notes.take(Kind.QUOTA, access::followQuotas);
       notes.take(Kind.USER, access::tellMissingUsers);
+    } else if (!before.containsAll(access.readOnlyTopics())) {
+      // A new topic is readable at once.
+      notes.take(Kind.ACL, access::followAcls);
     }
     // After a failed step, the client knows no brokers until it has new metadata.
     hasAll &=
         notes.take(
             Kind.GROUP,
             each -> groups.follow(isFull ? source.metadata() : metadata, leaders, isFinal, each));
-    notes.take(Kind.LATE_WRITE, each -> promoter.tellLateWrites(metadata, each));
+    // Read outside the step, whose failure would look like a late write.
+    notes.take(Kind.LATE_WRITE, promoter.lateWrites(metadata)::forEach);
     isComplete = isFinal && hasAll;
   }
 }

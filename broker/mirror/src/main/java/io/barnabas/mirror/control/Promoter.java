@@ -203,8 +203,14 @@ final class Promoter {
     return new Note(Kind.PROMOTION, topic, why);
   }
 
-  /** Finds producers that were not moved, and what a forced promotion has left behind. */
-  void tellLateWrites(SourceMetadata metadata, Consumer<Note> notes) throws IOException {
+  /**
+   * Finds producers that were not moved, and what a forced promotion has left behind. A finding
+   * stays, even if the source no longer shows it.
+   */
+  List<Note> lateWrites(SourceMetadata metadata) throws IOException {
+    List<Note> notes =
+        new ArrayList<>(target.image().mirrors().status(target.mirror().name()).notes());
+    notes.removeIf(note -> note.kind() != Kind.LATE_WRITE || note.subject().isEmpty());
     List<MirrorTopic> promoted =
         target.topics().values().stream().filter(topic -> !topic.isReadOnly()).toList();
     Map<TopicPartition, Long> all = source.ends(metadata, promoted);
@@ -212,7 +218,7 @@ final class Promoter {
       for (TopicPartition id : Leaders.ids(topic.name(), topic.endOffsets().size())) {
         long end = topic.endOffsets().get(id.partition());
         if (all.getOrDefault(id, end) > end) {
-          notes.accept(
+          notes.add(
               new Note(
                   Kind.LATE_WRITE,
                   topic.name(),
@@ -221,5 +227,6 @@ final class Promoter {
         }
       }
     }
+    return notes;
   }
 }

@@ -134,6 +134,7 @@ public record DirectMirror(MirrorRequest request) implements Command<Boolean> {
                       + " delete them.");
               records.add(new MirrorChange.TopicChanged(id, Optional.empty()).record());
             });
+    records.addAll(FollowAcls.release(image, request.name()));
     records.add(new MirrorChange.Observed(request.name(), Optional.empty()).record());
     records.add(new MirrorChange.Defined(request.name(), Optional.empty()).record());
     return records;

@@ -157,10 +157,13 @@ class MirrorCommandsTest {
     assertThat(
             decide(
                 new FollowAcls(
-                    "m", List.of(own, copied, acl(ResourceType.CLUSTER, "kafka-cluster")), ids)))
+                    "m",
+                    List.of(own, copied, acl(ResourceType.CLUSTER, "kafka-cluster")),
+                    _ -> true,
+                    ids)))
         .hasSize(1);
     assertThat(image.security().acls().values()).containsExactlyInAnyOrder(own, copied);
-    decide(new FollowAcls("m", List.of(), ids));
+    decide(new FollowAcls("m", List.of(), _ -> true, ids));
     assertThat(image.security().acls().values()).containsExactly(own);
   }
 
