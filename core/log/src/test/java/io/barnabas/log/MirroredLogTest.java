@@ -12,6 +12,8 @@ import io.barnabas.log.settings.LogConfig;
 import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.message.LeaderChangeMessage;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -137,6 +139,43 @@ class MirroredLogTest {
             assertThat(log.append(Samples.idempotent(5, 0, i, 1), CLIENT).firstOffset())
                 .isEqualTo(first + i);
           }
+        });
+  }
+
+  @Test
+  void aNewCopyStartsAtAnOffsetWithoutWaitingForTheCheckpoint() {
+    restarted.run(
+        log -> {
+          CompletableFuture<Void> started = new CompletableFuture<>();
+          log.parts().context().directory.later(0, started::join);
+          log.beginToFollow(OWN);
+          log.truncateFullyAndStartAt(50, OWN);
+          long checkpointed = log.startOnDisk();
+          started.complete(null);
+          assertThat(checkpointed).isZero();
+        });
+    restarted.run(log -> assertThat(log.view().logStartOffset()).isEqualTo(50));
+  }
+
+  @ParameterizedTest
+  @EnumSource(CrashMode.class)
+  void aPowerLossKeepsTheStartAndTheRecordsOfANewCopy(CrashMode mode) {
+    AtomicLong promised = new AtomicLong();
+    RestartedLog.cutPowerEverywhere(
+        CONFIG,
+        mode,
+        log -> {
+          log.beginToFollow(OWN);
+          log.truncateFullyAndStartAt(50, OWN);
+          promised.set(50);
+          copy(log, at(50, 7, Samples.batch("v")));
+          Samples.flushed(log);
+          promised.set(log.acknowledgedEnd());
+        },
+        log -> {
+          long end = log.view().logEndOffset();
+          assertThat(end).isGreaterThanOrEqualTo(promised.getAndSet(0));
+          assertThat(log.view().logStartOffset()).isEqualTo(Math.min(end, 50));
         });
   }
 }

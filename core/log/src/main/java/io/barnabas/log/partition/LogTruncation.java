@@ -5,6 +5,7 @@ import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.producer.ProducerStates;
 import io.barnabas.log.producer.ProducerTimes;
+import io.barnabas.log.segment.LeaderEpoch;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.log.segment.SegmentFiles;
 import java.io.IOException;
@@ -218,8 +219,15 @@ public final class LogTruncation {
   private void restart(long offset, Optional<ByteBuffer> snapshot) throws IOException {
     LogState old = segments.state();
     segments.publishTruncated(old.withStart(Math.min(offset, old.startOffset())));
+    // No checkpoint has anything to take back of a log that ends at 0. A mirror starts thousands of
+    // those at once, and each checkpoint lists all logs.
+    boolean isNewCopy = old.endOffset() == 0 && LeaderEpoch.eraOf(epochs.leaderEpoch()) > 0;
     try {
-      announce(0, offset);
+      if (isNewCopy) {
+        log.directory.room().take(1);
+      } else {
+        announce(0, offset);
+      }
     } catch (NotWrittenException e) {
       segments.publishTruncated(old);
       throw e;
@@ -242,6 +250,10 @@ public final class LogTruncation {
     producers.reset(snapshot);
     segments.publishTruncated(new LogState(List.of(fresh), offset, offset, 0));
     flushes.allDurable(offset);
+    if (isNewCopy) {
+      log.directory.checkpointSoon();
+      return;
+    }
     try {
       log.directory.checkpoint();
     } catch (NotWrittenException e) {
