@@ -86,11 +86,12 @@ class CommandsTest {
   @CsvSource(
       quoteCharacter = '"',
       value = {
-        "status, 'barnabas cluster status'",
-        "doctor, 'barnabas cluster status'",
+        "status, 'barnabas cluster status' or 'barnabas mirror status'",
+        "doctor, 'barnabas cluster status' or 'barnabas mirror status'",
         "reset, 'barnabas groups reset'",
         "delete, 'barnabas topics delete' or 'barnabas groups delete'"
-            + " or 'barnabas users delete' or 'barnabas acls delete'",
+            + " or 'barnabas users delete' or 'barnabas acls delete'"
+            + " or 'barnabas mirror delete'",
         "strat, 'barnabas start'",
         "--verison, '--version'",
         "topics rm, 'barnabas topics delete'",

@@ -75,7 +75,7 @@ class MirrorCommandsTest {
 
       here.output("mirror pause old");
       there.output(produce("orders"));
-      assertThat(here.output("mirror status old")).contains("paused. Lag: unknown");
+      assertThat(here.output("mirror status old")).contains("The mirror old is paused.");
       assertThat(here.output("mirror update old --throttle 1MiB --json")).contains("1048576");
       here.output("mirror resume old");
       assertThat(here.output("mirror promote old --execute")).contains("1 topic is writable");
@@ -88,9 +88,35 @@ class MirrorCommandsTest {
       Terminal.Result late = here.run("mirror verify old");
       assertThat(late.exitCode()).isEqualTo(3);
       assertThat(late.output()).contains("The source ends at offset 9, and its copy at 6.");
+      assertThat(here.run("explain topic orders").output()).contains("retention.ms (7d)");
       here.output("mirror delete old");
       assertThat(here.output("mirror list --json")).isEqualTo("[]\n");
       assertThat(here.output("consume orders").lines()).hasSize(9);
+    }
+  }
+
+  @Test
+  void aPartitionStopsIfTheSourceDeletesWhatItLacks() throws Exception {
+    try (ServedNode source = start("source", Map.of());
+        ServedNode target = start("target", Map.of())) {
+      Terminal there = source.terminal();
+      Terminal here = target.terminal();
+      there.output(produce("orders"));
+      here.output("mirror create old --from " + source.address());
+      awaitCopy(here);
+      here.output("mirror pause old");
+      // A fetch that was already waiting can bring the first of these.
+      there.output(produce("orders"));
+      there.output(produce("orders"));
+      here.await("mirror status old", it -> it.matches("(?s).*paused. Lag: [36] records.*"));
+      there.output("topics trim orders --before end --execute");
+      here.output("mirror resume old");
+      here.await("mirror status old --json", it -> it.contains("DELETED_BEFORE_COPIED"));
+      Terminal.Result status = here.run("mirror status old");
+      assertThat(status.exitCode()).isEqualTo(3);
+      assertThat(status.output()).contains("no longer copies 1 partition", "orders-0: ", "--force");
+      assertThat(target.get("/metrics")).contains("mirror_stopped_partitions{mirror=\"old\"} 1");
+      assertThat(here.run("mirror verify old").exitCode()).isEqualTo(3);
     }
   }
 
@@ -173,11 +199,13 @@ class MirrorCommandsTest {
       List<String> shown = new ArrayList<>();
       shown.add(here.output("mirror create old --json" + withStores));
       awaitCopy(here);
+      here.await("mirror status old", it -> it.contains("SCRAM users are not copied"));
       shown.add(here.output("mirror update old --json" + withPem));
       there.output(produce("orders"));
       here.await("consume orders", it -> it.lines().count() == 6);
       assertThat(here.output("mirror verify old" + withPem)).contains("6 records are equal");
 
+      assertThat(here.errors(2, "mirror verify old --from-config " + root)).contains("--from.");
       here.await("consume audit", it -> it.contains(source.address()));
       for (String command :
           List.of(

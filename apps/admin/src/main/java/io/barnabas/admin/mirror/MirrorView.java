@@ -128,11 +128,7 @@ public record MirrorView(
       if (topic.phase() == Phase.PROMOTED) {
         promoted.add(new Promoted(topic.name(), topic.endOffsets()));
       } else {
-        // A paused mirror does not see the source grow.
-        topics.add(
-            Topic.of(
-                topic,
-                mirror.isPaused() ? List.of() : leaders.getOrDefault(topic.name(), List.of())));
+        topics.add(Topic.of(topic, leaders.getOrDefault(topic.name(), List.of())));
       }
       for (MirrorsReport.Stopped each : topic.stopped()) {
         stopped.add(new Stopped(topic.name(), each.partition(), each.reason(), each.sentence()));
@@ -145,7 +141,8 @@ public record MirrorView(
         mirror.topics(),
         mirror.bytesPerSecond(),
         mirror.isPaused(),
-        lag.lagRecords().equals(Optional.of(0L))
+        !mirror.isPaused()
+            && lag.lagRecords().equals(Optional.of(0L))
             && topics.stream().allMatch(it -> it.failing() == 0),
         lag,
         topics,

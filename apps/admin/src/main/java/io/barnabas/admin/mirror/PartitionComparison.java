@@ -172,7 +172,7 @@ final class PartitionComparison {
   private Optional<String> ofBounds(OptionalLong promotedAt) {
     long sourceEnd = source.log().highWatermark();
     long end = promotedAt.orElse(mirror.log().highWatermark());
-    if (promotedAt.isPresent() ? end < sourceEnd : end > sourceEnd) {
+    if (promotedAt.isPresent() ? end < sourceEnd : end > sourceEnd || end < source.log().start()) {
       return Optional.of(
           "The source ends at offset %s, and its copy at %s.".formatted(sourceEnd, end));
     } else if (promotedAt.isEmpty() && mirror.log().start() > source.log().start()) {

@@ -147,9 +147,11 @@ public final class MirrorCommand extends CommandGroup {
       if (!from.isGiven() && topics == null && rate == null) {
         throw new InvalidArgumentException("Give --from, --from-config, --topics or --throttle.");
       }
-      Optional<String> present = Optional.of(Mirrors.named(reports, mirror).source());
+
       Optional<MirrorSource> source =
-          from.isGiven() ? Optional.of(from.reach(present, out).forNodes()) : Optional.empty();
+          from.isGiven()
+              ? Optional.of(from.reach(Optional.empty(), out).forNodes())
+              : Optional.empty();
       var update =
           new MirrorRequest.Update(
               mirror,

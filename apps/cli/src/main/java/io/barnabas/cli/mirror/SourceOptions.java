@@ -19,7 +19,8 @@ final class SourceOptions {
   @Option(
       names = "--from",
       paramLabel = "HOST:PORT",
-      description = "The source's bootstrap servers. Default: those of the mirror, if it exists.")
+      description =
+          "The source's bootstrap servers. Without --from-config, verify takes the" + " mirror's.")
   private @Nullable String servers;
 
   @Option(
@@ -38,12 +39,13 @@ final class SourceOptions {
   /**
    * Connects and authenticates once, so that a mistake is known to be about the source.
    *
-   * @param otherwise the servers of an existing mirror
+   * @param otherwise the servers of an existing mirror. Another user may have chosen them, so they
+   *     get no credentials
    */
   Reached reach(Optional<String> otherwise, Output out) {
     String address =
         Optional.ofNullable(servers)
-            .or(() -> otherwise)
+            .or(() -> otherwise.filter(_ -> file == null))
             .orElseThrow(() -> new InvalidArgumentException("Name the source with --from."));
     ClientFactory clients = ClientFactory.of(address, Optional.ofNullable(file));
     Map<String, String> settings = new SourceCredentials(clients.settings(out)).forNodes(out::warn);

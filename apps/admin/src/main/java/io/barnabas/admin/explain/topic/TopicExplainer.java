@@ -118,10 +118,16 @@ public final class TopicExplainer {
         MirrorFindings.read(admin, reports, tiering.byNode().keySet(), Optional.of(topic));
     List<Finding> tiered = tiered(tiering, page.timeMs());
     out.findings(mirrored).findings(tiered);
-    addRetention(
-        out,
-        brokers,
-        tiered.isEmpty() && mirrored.stream().noneMatch(it -> it.is(MirrorCause.MIRROR_COPYING)));
+    RetentionFindings retention = retention(out, brokers);
+    // In a mirrored or a tiered topic, the segments on disk do not decide the log start.
+    if (mirrored.stream().anyMatch(it -> it.is(MirrorCause.MIRROR_COPYING))) {
+      out.findings(retention.compactions());
+    } else if (!tiered.isEmpty()) {
+      retention.policy().forEach(out::fact);
+    } else {
+      out.findings(retention.findings());
+      retention.facts().forEach(out::fact);
+    }
     ClusterHistory history =
         ClusterHistory.read(
             reports, EventsQuery.latest(Explanation.MAX_EVENTS).ofTopic(topic, partition));
@@ -195,9 +201,7 @@ public final class TopicExplainer {
         : TieringFindings.of(partitions, TopicConfigs.read(admin, List.of(topic)), nowMs);
   }
 
-  /** In a tiered or a mirrored topic, the segments on disk do not decide the log start. */
-  private void addRetention(
-      Explanation.Builder out, BrokerStates brokers, boolean isByLocalSegments) {
+  private RetentionFindings retention(Explanation.Builder out, BrokerStates brokers) {
     Answers<RetentionReport> answers = reports.askAll(new RetentionQuery(topic, partition));
     List<RetentionReport> all = List.copyOf(answers.byNode().values());
     RetentionFindings retention =
@@ -206,14 +210,13 @@ public final class TopicExplainer {
             partition,
             all.stream().flatMap(each -> each.partitions().stream()).toList(),
             all.stream().mapToLong(RetentionReport::timeMs).max().orElse(0));
-    out.findings(isByLocalSegments ? retention.findings() : retention.compactions());
     for (Unknown gap : brokers.gaps(answers.missing())) {
       boolean isRefused = gap.reason() == Unknown.Reason.NOT_AUTHORIZED;
       out.unknown(
           gap.reason(),
           isRefused ? "Retention is left out: it needs DescribeConfigs on the topic." : gap.text());
     }
-    (isByLocalSegments ? retention.facts() : retention.policy()).forEach(out::fact);
+    return retention;
   }
 
   private static List<String> facts(TopicReport topic) {
