@@ -48,7 +48,9 @@ class ArchitectureTest {
           "security",
           "diagnostics",
           "balancer",
-          "queues");
+          "queues",
+          "mirror",
+          "tiering");
 
   /** Each module that is not a feature, with the modules that it may use. */
   private static final Map<String, Set<String>> MODULES =
@@ -126,7 +128,11 @@ class ArchitectureTest {
                   "log.directory",
                   "log.partition",
                   "log.compaction",
+                  "log.tiered",
                   "log.journal")),
+          entry(
+              "log.tiered",
+              Set.of("log.settings", "log.batch", "log.segment", "log.producer", "log.partition")),
           entry(
               "console",
               Set.of(
@@ -183,6 +189,7 @@ class ArchitectureTest {
           "log.batch.BatchFormat",
           "log.batch.CodecLibraries",
           "log.batch.Decompression",
+          "log.batch.MirroredBatches",
           "log.batch.Origin",
           "log.batch.RefusedRecordsException",
           "log.directory.DataDirectory",
@@ -207,8 +214,12 @@ class ArchitectureTest {
           "log.settings.CleanerOptions",
           "log.settings.HeapLimits",
           "log.settings.JournalOptions",
+          "log.settings.LocalRetention",
           "log.settings.LogConfig",
-          "log.settings.LogDirectoryOptions");
+          "log.settings.LogDirectoryOptions",
+          "log.tiered.LogUploads",
+          "log.tiered.Upload",
+          "log.tiered.UploadBacklog");
 
   @Test
   void everyClassBelongsToAKnownModule() {

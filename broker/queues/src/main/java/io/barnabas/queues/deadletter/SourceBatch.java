@@ -1,6 +1,7 @@
 package io.barnabas.queues.deadletter;
 
 import io.barnabas.log.batch.BatchFormat;
+import io.barnabas.log.batch.CodecLibraries;
 import io.barnabas.log.batch.Decompression;
 import io.barnabas.queues.deadletter.RecordCopy.Omission;
 import java.io.DataInputStream;
@@ -11,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.internal.CompressionType;
@@ -42,6 +42,7 @@ final class SourceBatch implements AutoCloseable {
   private final boolean withPayload;
 
   private @Nullable DataInputStream stream;
+  private CompressionType codec = CompressionType.NONE;
   private boolean isUnreadable;
   private int remainingRecords;
 
@@ -72,10 +73,8 @@ final class SourceBatch implements AutoCloseable {
     if (!isUnreadable) {
       try {
         return read(offset);
-      } catch (LinkageError e) {
-        throw new KafkaStorageException(
-            "The leader of %s cannot load a compression library: %s".formatted(partition, e), e);
-      } catch (IOException | RuntimeException e) {
+      } catch (IOException | RuntimeException | LinkageError e) {
+        CodecLibraries.check(codec, e);
         // Decompressors throw exceptions of any type on bad input.
         LOG.warn(
             "The batch at offset {} of {} is unreadable, so its dead letters have no key, value or"
@@ -95,8 +94,7 @@ final class SourceBatch implements AutoCloseable {
       ByteBuffer packed =
           bytes.slice(BatchFormat.HEADER_BYTES, bytes.limit() - BatchFormat.HEADER_BYTES);
       remainingRecords = batch.countOrNull();
-      CompressionType codec =
-          remainingRecords == 0 ? CompressionType.NONE : batch.compressionType();
+      codec = remainingRecords == 0 ? CompressionType.NONE : batch.compressionType();
       if (!limit.admits(codecBufferBytes(codec, packed))) {
         return Optional.of(RecordCopy.omitted(Omission.TOO_LARGE));
       }

@@ -9,9 +9,11 @@ import io.barnabas.settings.ShareGroupConfig;
 import io.barnabas.world.HeapShare;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.Signal;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
@@ -39,6 +41,7 @@ final class ShareSession {
   private final LinkedHashMap<SharePartitionKey, Optional<SharePartition>> fetched =
       new LinkedHashMap<>();
 
+  private final Set<SharePartitionKey> unreadable = new HashSet<>();
   private Optional<Signal> waitingFetch = Optional.empty();
   private int nextEpoch = 1;
   private long chargedBytes;
@@ -90,7 +93,7 @@ final class ShareSession {
    * session.
    *
    * <p>A client may know a topic before this broker does, so the session keeps partitions that it
-   * cannot read. As they may be made up, it then gets only heap that others do not need.
+   * cannot read. As they may be made up, they have a lower limit.
    */
   boolean update(
       List<SharePartitionKey> added,
@@ -101,12 +104,20 @@ final class ShareSession {
           if (closed) {
             return true;
           }
-          added.forEach(each -> fetched.putIfAbsent(each, Optional.empty()));
+          for (SharePartitionKey each : added) {
+            if (fetched.putIfAbsent(each, Optional.empty()) == null && !isReadable.test(each)) {
+              if (!memory.tryCountUnreadable(PARTITION_BYTES)) {
+                return false;
+              }
+              unreadable.add(each);
+            }
+          }
           for (SharePartitionKey each : forgotten) {
             fetched
                 .getOrDefault(each, Optional.empty())
                 .ifPresent(joined -> joined.leave(key.member(), false));
             fetched.remove(each);
+            uncount(each);
           }
           long moreBytes =
               SESSION_BYTES
@@ -115,10 +126,7 @@ final class ShareSession {
                   - chargedBytes;
           if (moreBytes < 0) {
             memory.add(moreBytes);
-          } else if (moreBytes > 0
-              && !(added.stream().allMatch(isReadable)
-                  ? partitions.reserve(moreBytes)
-                  : memory.tryTakeSpare(moreBytes))) {
+          } else if (moreBytes > 0 && !partitions.reserve(moreBytes)) {
             return false;
           }
           chargedBytes += moreBytes;
@@ -153,9 +161,16 @@ final class ShareSession {
           if (isNew) {
             fetched.put(partition.key(), joined);
             partition.join(key.member());
+            uncount(partition.key());
           }
           return isNew;
         });
+  }
+
+  private void uncount(SharePartitionKey partition) {
+    if (unreadable.remove(partition)) {
+      memory.uncountUnreadable(PARTITION_BYTES);
+    }
   }
 
   /** Ends the session, and perhaps releases the member's records. */
@@ -167,6 +182,7 @@ final class ShareSession {
           fetched
               .values()
               .forEach(each -> each.ifPresent(joined -> joined.leave(key.member(), release)));
+          fetched.keySet().forEach(this::uncount);
           fetched.clear();
           memory.add(-chargedBytes);
           chargedBytes = 0;

@@ -9,6 +9,7 @@ public final class QueueMemory {
 
   private final long maxBytes;
   private final AtomicLong usedBytes = new AtomicLong();
+  private final AtomicLong unreadableBytes = new AtomicLong();
 
   public QueueMemory(long maxBytes) {
     this.maxBytes = maxBytes;
@@ -16,16 +17,20 @@ public final class QueueMemory {
 
   /** Counts these bytes if they fit. */
   public boolean tryTake(long bytes) {
-    return takeUpTo(maxBytes, bytes);
+    return addUpTo(usedBytes, maxBytes, bytes);
   }
 
-  /** Counts these bytes if half of the heap stays free. */
-  public boolean tryTakeSpare(long bytes) {
-    return takeUpTo(maxBytes / 2, bytes);
+  /** Partitions that their sessions cannot read may have half of the heap. */
+  public boolean tryCountUnreadable(long bytes) {
+    return addUpTo(unreadableBytes, maxBytes / 2, bytes);
   }
 
-  private boolean takeUpTo(long limitBytes, long bytes) {
-    return usedBytes.getAndUpdate(used -> used + bytes <= limitBytes ? used + bytes : used) + bytes
+  public void uncountUnreadable(long bytes) {
+    unreadableBytes.addAndGet(-bytes);
+  }
+
+  private static boolean addUpTo(AtomicLong counter, long limitBytes, long bytes) {
+    return counter.getAndUpdate(used -> used + bytes <= limitBytes ? used + bytes : used) + bytes
         <= limitBytes;
   }
 

@@ -41,6 +41,12 @@ class ShareSessionTest {
                   assertThat(memory.usedBytes()).isZero();
                   ShareSession reader = sessions.open(new ShareSession.Key("workers", "b"), 2);
                   assertThat(reader.update(many, List.of(), _ -> true)).isTrue();
+                  List<SharePartitionKey> madeUp =
+                      many.stream()
+                          .map(each -> reader.keyOf(Uuid.ZERO_UUID, each.partition()))
+                          .toList();
+                  assertThat(reader.update(madeUp.subList(0, 1), List.of(), _ -> false)).isTrue();
+                  assertThat(reader.update(madeUp, many, _ -> false)).as("an exchange").isFalse();
                 }));
   }
 

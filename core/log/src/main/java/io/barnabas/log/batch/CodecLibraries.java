@@ -98,7 +98,7 @@ public final class CodecLibraries {
    * @throws KafkaStorageException if the library does not load. A producer then tries again: its
    *     records are good, and a node with other JVM options takes them
    */
-  static void check(CompressionType type, Throwable failure) {
+  public static void check(CompressionType type, Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof LinkageError) {
         // From the second time on the JVM throws NoClassDefFoundError.
