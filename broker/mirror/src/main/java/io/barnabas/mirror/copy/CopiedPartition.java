@@ -60,6 +60,7 @@ final class CopiedPartition {
   private OptionalLong transactionInDoubt = OptionalLong.empty();
   private int failedAppends;
   private int invalidFetches;
+  private boolean hasWarnedOfTombstones;
   private long notBeforeNanos;
 
   CopiedPartition(Clock clock, Replica replica, int leaderEpoch, Uuid sourceId) {
@@ -256,12 +257,26 @@ final class CopiedPartition {
   }
 
   private AppendTicket append(MemoryRecords batches) {
+    warnOfMissedTombstones(batches);
     AppendTicket ticket = replica.mirror().append(batches.buffer(), leaderEpoch);
     progress.copied(batches.sizeInBytes(), batches.lastBatch().orElseThrow().maxTimestamp());
     markers.forgetFound();
     failedAppends = 0;
     invalidFetches = 0;
     return ticket;
+  }
+
+  private void warnOfMissedTombstones(MemoryRecords batches) {
+    if (!hasWarnedOfTombstones
+        && progress.behindForMs() > deleteRetentionMs
+        && logEnd() > 0
+        && SourceBatches.lackRecords(batches, logEnd())) {
+      hasWarnedOfTombstones = true;
+      LOG.warn(
+          "The copy of {} was behind for longer than delete.retention.ms, so it may keep keys"
+              + " that the source has deleted. Check it with: barnabas mirror verify",
+          name());
+    }
   }
 
   /** Takes the bounds of the source's log, which does not have the offset that was asked for. */

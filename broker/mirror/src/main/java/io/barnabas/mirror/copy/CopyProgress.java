@@ -97,10 +97,15 @@ final class CopyProgress {
     if (last == null && timestampMs >= 0) {
       return Math.max(0, clock.wallTimeMillis() - timestampMs);
     }
-    long sinceMs =
-        TimeUnit.NANOSECONDS.toMillis(
-            clock.nanoTime() - (last == null ? beganNanos : last.nanos()));
+    long sinceMs = behindForMs();
     return last != null && replica.highWatermark() >= sourceEnd && sinceMs < FRESH_MS ? 0 : sinceMs;
+  }
+
+  /** For how long this leader has not had all that the source had. */
+  long behindForMs() {
+    Sample last = reached;
+    return TimeUnit.NANOSECONDS.toMillis(
+        clock.nanoTime() - (last == null ? beganNanos : last.nanos()));
   }
 
   MirrorPartition.Copy report(Optional<String> error, Optional<MirrorStop> stop) {

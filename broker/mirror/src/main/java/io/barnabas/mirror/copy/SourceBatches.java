@@ -35,6 +35,18 @@ final class SourceBatches {
     return fetched.slice(0, bytes);
   }
 
+  /** Whether compaction has removed any record from this offset to the end of the batches. */
+  static boolean lackRecords(MemoryRecords batches, long fromOffset) {
+    long next = fromOffset;
+    for (RecordBatch batch : batches.batches()) {
+      next += batch.countOrNull();
+      if (next < batch.nextOffset()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private static MemoryRecords converted(MemoryRecords fetched) {
     ByteBufferOutputStream out =
         new ByteBufferOutputStream(Math.min(fetched.sizeInBytes(), MAX_CONVERTED_BYTES));

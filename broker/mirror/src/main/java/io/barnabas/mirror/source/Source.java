@@ -28,6 +28,7 @@ public final class Source {
   private final Network network;
   private final String clientId;
   private final PeerLimits limits;
+  private final ResponseMemory memory = new ResponseMemory();
 
   private Source(World world, List<InetSocketAddress> bootstrap, SourceSettings settings) {
     this.world = world;
@@ -75,6 +76,8 @@ public final class Source {
 
   /** A connection to one broker. It opens with the first request. */
   public SourceBroker broker(InetSocketAddress address) {
-    return new SourceBroker(address, new PeerLine(world, network, clientId, limits));
+    ResponseMemory.Share share = memory.newShare();
+    return new SourceBroker(
+        address, new PeerLine(world, network, clientId, limits, share::resize), share);
   }
 }

@@ -31,10 +31,12 @@ public final class SourceBroker implements AutoCloseable {
 
   private final InetSocketAddress address;
   private final PeerLine line;
+  private final ResponseMemory.Share memory;
 
-  SourceBroker(InetSocketAddress address, PeerLine line) {
+  SourceBroker(InetSocketAddress address, PeerLine line, ResponseMemory.Share memory) {
     this.address = address;
     this.line = line;
+    this.memory = memory;
   }
 
   /**
@@ -102,5 +104,6 @@ public final class SourceBroker implements AutoCloseable {
   @Override
   public void close() {
     line.close();
+    memory.close();
   }
 }

@@ -186,6 +186,14 @@ class CopiersTest {
   }
 
   @Test
+  void onlyCompactedBatchesMayHaveLostATombstone() {
+    assertThat(SourceBatches.lackRecords(batch(3, 0), 3)).isFalse();
+    assertThat(SourceBatches.lackRecords(batch(3, 0), 2)).isTrue();
+    assertThat(SourceBatches.lackRecords(legacy(2, "none", TimestampType.CREATE_TIME, 3), 3))
+        .isTrue();
+  }
+
+  @Test
   void oldFormatsAreConvertedAtTheSameOffsets() {
     CopyingNode.run(
         (node, source) -> {

@@ -37,7 +37,7 @@ final class MirrorRun extends MirrorSide {
   private final MirrorProducer early = new MirrorProducer(this, "early", false);
 
   private final MirrorProducer late = new MirrorProducer(this, "late", below(4) == 0);
-  private final boolean isForced = below(2) == 0;
+  private final boolean isForced = below(3) > 0;
 
   /** Whether the source may delete records that were not copied. Nothing else stops a copy. */
   private final boolean deletesEarly = isForced && below(3) == 0;

@@ -15,6 +15,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -55,6 +56,7 @@ public final class PeerLine implements AutoCloseable {
   private final Network network;
   private final String purpose;
   private final PeerLimits limits;
+  private final IntPredicate resize;
   private final ReentrantLock lock = new ReentrantLock();
 
   // Under the lock.
@@ -93,11 +95,17 @@ public final class PeerLine implements AutoCloseable {
    * @param limits for each connection
    */
   public PeerLine(World world, String purpose, PeerLimits limits) {
-    this(world, world.network(), purpose, limits);
+    this(world, world.network(), purpose, limits, _ -> true);
   }
 
-  /** Connects over another network than the world's. */
-  public PeerLine(World world, Network network, String purpose, PeerLimits limits) {
+  /**
+   * Connects over another network than the world's.
+   *
+   * @param resize is asked before the reply buffer gets another capacity
+   */
+  public PeerLine(
+      World world, Network network, String purpose, PeerLimits limits, IntPredicate resize) {
+    this.resize = resize;
     this.world = world;
     this.network = network;
     this.purpose = purpose;
@@ -293,6 +301,9 @@ public final class PeerLine implements AutoCloseable {
       throw new IOException("a response to no request, or not to the last");
     }
     if (bytes.capacity() < end) {
+      if (!resize.test(capacityFor(end))) {
+        throw new IOException("there is no memory now for a response of %s bytes".formatted(end));
+      }
       bytes = ByteBuffer.allocateDirect(capacityFor(end)).put(bytes.flip());
       memory = bytes;
     }
@@ -318,7 +329,9 @@ public final class PeerLine implements AutoCloseable {
    * together fill the memory outside the heap.
    */
   private void shrink() {
-    if (memory.capacity() > 2 * MAX_SPARE_BYTES && lastAskedNanos - lastLongNanos > KEEP_NANOS) {
+    if (memory.capacity() > 2 * MAX_SPARE_BYTES
+        && lastAskedNanos - lastLongNanos > KEEP_NANOS
+        && resize.test(SMALLEST_BYTES)) {
       memory = ByteBuffer.allocateDirect(SMALLEST_BYTES);
     }
   }
