@@ -1,5 +1,8 @@
 package io.barnabas.metadata;
 
+import io.barnabas.metadata.encoding.RecordInput;
+import io.barnabas.metadata.encoding.RecordOutput;
+import io.barnabas.metadata.encoding.UnreadableMetadataException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -90,6 +93,7 @@ public final class ImageCodec {
     addConfigs(image, records);
     addSecurity(image.security(), records);
     image.balancer().changes().forEach(change -> records.add(change.record()));
+    image.mirrors().changes().forEach(change -> records.add(change.record()));
     records.add(new MetadataRecord.ProducerIdsAllocated(image.nextProducerId()));
     return records;
   }

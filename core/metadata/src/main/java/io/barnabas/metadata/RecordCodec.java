@@ -8,6 +8,9 @@ import io.barnabas.metadata.MetadataRecord.FormerDirectory;
 import io.barnabas.metadata.MetadataRecord.LeaderAndIsr;
 import io.barnabas.metadata.MetadataRecord.ScramUser;
 import io.barnabas.metadata.SecurityImage.StoredScramCredential;
+import io.barnabas.metadata.encoding.RecordInput;
+import io.barnabas.metadata.encoding.RecordOutput;
+import io.barnabas.metadata.encoding.UnreadableMetadataException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -58,6 +61,7 @@ public final class RecordCodec {
   static final int DELEGATION_TOKEN_CHANGED = 20;
   static final int DELEGATION_TOKENS_USED = 21;
   static final int BALANCER_CHANGED = 22;
+  static final int MIRROR_CHANGED = 23;
 
   private RecordCodec() {}
 
@@ -153,8 +157,7 @@ public final class RecordCodec {
         yield TOPIC_DELETED;
       }
       case MetadataRecord.ConfigChanged changed -> {
-        body.count(changed.resource().type().id());
-        body.string(changed.resource().name());
+        writeResource(body, changed.resource());
         body.string(changed.name());
         body.optionalString(changed.value());
         yield CONFIG_CHANGED;
@@ -171,6 +174,10 @@ public final class RecordCodec {
       case MetadataRecord.BalancerChanged(BalancerChange change) -> {
         change.write(body);
         yield BALANCER_CHANGED;
+      }
+      case MetadataRecord.MirrorChanged(MirrorChange change) -> {
+        change.write(body);
+        yield MIRROR_CHANGED;
       }
       case MetadataRecord.BrokerRegistered _,
           MetadataRecord.BrokerChanged _,
@@ -339,8 +346,14 @@ public final class RecordCodec {
               in.string(), in.optional(RecordCodec::readDelegationToken));
       case DELEGATION_TOKENS_USED -> new MetadataRecord.DelegationTokensUsed();
       case BALANCER_CHANGED -> BalancerChange.read(in).record();
+      case MIRROR_CHANGED -> MirrorChange.read(in).record();
       default -> throw new IllegalStateException("Kind " + kind);
     };
+  }
+
+  private static void writeResource(RecordOutput out, ConfigResource resource) {
+    out.count(resource.type().id());
+    out.string(resource.name());
   }
 
   private static ConfigResource readResource(RecordInput in) {

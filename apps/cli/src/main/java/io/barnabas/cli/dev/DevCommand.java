@@ -50,6 +50,9 @@ public final class DevCommand implements Callable<Integer> {
               + " goes to standard error.")
   private boolean isJson;
 
+  @Option(names = "--tiered", description = "Turn on tiered storage, with a folder as the store.")
+  private boolean isTiered;
+
   /** Refuses a wrong number while arguments are read, before the launcher prepares anything. */
   @Option(
       names = {"-n", "--nodes"},
@@ -74,6 +77,9 @@ public final class DevCommand implements Callable<Integer> {
     Path place =
         given == null ? Files.createTempDirectory("barnabas-dev-") : given.toAbsolutePath();
     List<DevMember> members = open(place.normalize(), nodes, first, isTemporary);
+    if (isTiered) {
+      DevLayout.addStore(place.normalize(), members);
+    }
     return new DevCluster(members, place, isTemporary, isJson).run();
   }
 

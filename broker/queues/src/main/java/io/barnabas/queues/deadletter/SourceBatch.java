@@ -1,6 +1,7 @@
 package io.barnabas.queues.deadletter;
 
 import io.barnabas.log.batch.BatchFormat;
+import io.barnabas.log.batch.CodecLibraries;
 import io.barnabas.log.batch.Decompression;
 import io.barnabas.queues.deadletter.RecordCopy.Omission;
 import java.io.DataInputStream;
@@ -41,6 +42,7 @@ final class SourceBatch implements AutoCloseable {
   private final boolean withPayload;
 
   private @Nullable DataInputStream stream;
+  private CompressionType codec = CompressionType.NONE;
   private boolean isUnreadable;
   private int remainingRecords;
 
@@ -72,6 +74,7 @@ final class SourceBatch implements AutoCloseable {
       try {
         return read(offset);
       } catch (IOException | RuntimeException | LinkageError e) {
+        CodecLibraries.check(codec, e);
         // Decompressors throw exceptions of any type on bad input.
         LOG.warn(
             "The batch at offset {} of {} is unreadable, so its dead letters have no key, value or"
@@ -91,12 +94,11 @@ final class SourceBatch implements AutoCloseable {
       ByteBuffer packed =
           bytes.slice(BatchFormat.HEADER_BYTES, bytes.limit() - BatchFormat.HEADER_BYTES);
       remainingRecords = batch.countOrNull();
-      CompressionType codec =
-          remainingRecords == 0 ? CompressionType.NONE : batch.compressionType();
+      codec = remainingRecords == 0 ? CompressionType.NONE : batch.compressionType();
       if (!limit.admits(codecBufferBytes(codec, packed))) {
         return Optional.of(RecordCopy.omitted(Omission.TOO_LARGE));
       }
-      batch.ensureValid();
+
       if (batch.isControlBatch() && offset == batch.baseOffset()) {
         return Optional.empty();
       }

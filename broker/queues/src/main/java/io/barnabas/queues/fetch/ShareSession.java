@@ -9,9 +9,12 @@ import io.barnabas.settings.ShareGroupConfig;
 import io.barnabas.world.HeapShare;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.Signal;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 
@@ -38,6 +41,7 @@ final class ShareSession {
   private final LinkedHashMap<SharePartitionKey, Optional<SharePartition>> fetched =
       new LinkedHashMap<>();
 
+  private final Set<SharePartitionKey> unreadable = new HashSet<>();
   private Optional<Signal> waitingFetch = Optional.empty();
   private int nextEpoch = 1;
   private long chargedBytes;
@@ -87,19 +91,33 @@ final class ShareSession {
   /**
    * Adds and removes partitions. If the heap has no space for them, the caller must close the
    * session.
+   *
+   * <p>A client may know a topic before this broker does, so the session keeps partitions that it
+   * cannot read. As they may be made up, they have a lower limit.
    */
-  boolean update(List<SharePartitionKey> added, List<SharePartitionKey> forgotten) {
+  boolean update(
+      List<SharePartitionKey> added,
+      List<SharePartitionKey> forgotten,
+      Predicate<SharePartitionKey> isReadable) {
     return lock.locked(
         () -> {
           if (closed) {
             return true;
           }
-          added.forEach(each -> fetched.putIfAbsent(each, Optional.empty()));
+          for (SharePartitionKey each : added) {
+            if (fetched.putIfAbsent(each, Optional.empty()) == null && !isReadable.test(each)) {
+              if (!memory.tryCountUnreadable(PARTITION_BYTES)) {
+                return false;
+              }
+              unreadable.add(each);
+            }
+          }
           for (SharePartitionKey each : forgotten) {
             fetched
                 .getOrDefault(each, Optional.empty())
                 .ifPresent(joined -> joined.leave(key.member(), false));
             fetched.remove(each);
+            uncount(each);
           }
           long moreBytes =
               SESSION_BYTES
@@ -143,9 +161,16 @@ final class ShareSession {
           if (isNew) {
             fetched.put(partition.key(), joined);
             partition.join(key.member());
+            uncount(partition.key());
           }
           return isNew;
         });
+  }
+
+  private void uncount(SharePartitionKey partition) {
+    if (unreadable.remove(partition)) {
+      memory.uncountUnreadable(PARTITION_BYTES);
+    }
   }
 
   /** Ends the session, and perhaps releases the member's records. */
@@ -157,6 +182,7 @@ final class ShareSession {
           fetched
               .values()
               .forEach(each -> each.ifPresent(joined -> joined.leave(key.member(), release)));
+          fetched.keySet().forEach(this::uncount);
           fetched.clear();
           memory.add(-chargedBytes);
           chargedBytes = 0;

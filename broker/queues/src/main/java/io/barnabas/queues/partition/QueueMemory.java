@@ -9,6 +9,7 @@ public final class QueueMemory {
 
   private final long maxBytes;
   private final AtomicLong usedBytes = new AtomicLong();
+  private final AtomicLong unreadableBytes = new AtomicLong();
 
   public QueueMemory(long maxBytes) {
     this.maxBytes = maxBytes;
@@ -16,8 +17,21 @@ public final class QueueMemory {
 
   /** Counts these bytes if they fit. */
   public boolean tryTake(long bytes) {
-    return usedBytes.getAndUpdate(used -> used + bytes <= maxBytes ? used + bytes : used) + bytes
-        <= maxBytes;
+    return addUpTo(usedBytes, maxBytes, bytes);
+  }
+
+  /** Partitions that their sessions cannot read may have half of the heap. */
+  public boolean tryCountUnreadable(long bytes) {
+    return addUpTo(unreadableBytes, maxBytes / 2, bytes);
+  }
+
+  public void uncountUnreadable(long bytes) {
+    unreadableBytes.addAndGet(-bytes);
+  }
+
+  private static boolean addUpTo(AtomicLong counter, long limitBytes, long bytes) {
+    return counter.getAndUpdate(used -> used + bytes <= limitBytes ? used + bytes : used) + bytes
+        <= limitBytes;
   }
 
   /** Counts bytes whether they fit or not; negative ones are given back. */
