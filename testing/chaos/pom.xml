@@ -22,5 +22,18 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
+    <!-- For the order of the build only: its programs run as processes, with class paths of their own. -->
+    <dependency>
+      <groupId>io.barnabas</groupId>
+      <artifactId>barnabas-frameworks</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 </project>

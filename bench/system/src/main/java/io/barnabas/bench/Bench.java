@@ -8,6 +8,8 @@ import io.barnabas.bench.cluster.FailoverMeasure;
 import io.barnabas.bench.cluster.GroupsMeasure;
 import io.barnabas.bench.limits.FloorMeasure;
 import io.barnabas.bench.limits.PausesMeasure;
+import io.barnabas.bench.mirror.MirrorMeasure;
+import io.barnabas.bench.mirror.MirrorPartitionsMeasure;
 import io.barnabas.bench.node.ColdReadersMeasure;
 import io.barnabas.bench.node.ConsumeMeasure;
 import io.barnabas.bench.node.CrashStartMeasure;
@@ -23,6 +25,8 @@ import io.barnabas.bench.node.SearchMeasure;
 import io.barnabas.bench.node.SecurityMeasure;
 import io.barnabas.bench.node.StartMeasure;
 import io.barnabas.bench.queues.QueueMeasure;
+import io.barnabas.bench.tiering.RemoteSegmentsMeasure;
+import io.barnabas.bench.tiering.TieringMeasure;
 import io.barnabas.bench.transactions.TransactionMeasure;
 import io.barnabas.bench.trial.Contender;
 import io.barnabas.bench.trial.Fault;
@@ -81,8 +85,9 @@ public final class Bench implements Runnable {
               + " security, scrape, search, cluster-produce, cluster-librdkafka, cluster-paced,"
               + " failover, cluster-restart, groups,"
               + " transactions, cluster-transactions, transactional-ids,"
-              + " cluster-transactional-ids, queues, cluster-queues, queue-memory."
-              + " By default all but security.")
+              + " cluster-transactional-ids, queues, cluster-queues, queue-memory,"
+              + " mirror-100, mirror-1000, mirror-partitions, tiering, remote-segments."
+              + " By default all but security; tiering needs SeaweedFS's weed on the PATH.")
   private List<String> measures = List.of();
 
   @Option(
@@ -106,7 +111,9 @@ public final class Bench implements Runnable {
 
   @Option(
       names = "--many-partitions",
-      description = "Most partitions of many-partitions, growth, crash-start and scrape.")
+      description =
+          "Most partitions of many-partitions, growth, crash-start, scrape and mirror-partitions."
+              + " remote-segments uploads as many segments, then ten times as many.")
   private int manyPartitions;
 
   @Option(names = "--cold-mib", description = "Data that cold-readers sweep through, MiB.")
@@ -249,6 +256,11 @@ public final class Bench implements Runnable {
         TransactionMeasure.ofIds("cluster-transactional-ids", /* isCluster= */ true),
         QueueMeasure.ofLoads("queues", /* isCluster= */ false),
         QueueMeasure.ofLoads("cluster-queues", /* isCluster= */ true),
-        QueueMeasure.ofMemory("queue-memory"));
+        QueueMeasure.ofMemory("queue-memory"),
+        new MirrorMeasure(100),
+        new MirrorMeasure(1_000),
+        new MirrorPartitionsMeasure(),
+        new TieringMeasure(),
+        new RemoteSegmentsMeasure());
   }
 }

@@ -6,6 +6,9 @@ import io.barnabas.chaos.scenario.metadata.ControllerKillScenario;
 import io.barnabas.chaos.scenario.metadata.FrozenControllerScenario;
 import io.barnabas.chaos.scenario.metadata.MetadataScaleScenario;
 import io.barnabas.chaos.scenario.metadata.RecreatedTopicScenario;
+import io.barnabas.chaos.scenario.mirror.MoveScenario;
+import io.barnabas.chaos.scenario.mirror.OldMoveScenario;
+import io.barnabas.chaos.scenario.mirror.StandbyScenario;
 import io.barnabas.chaos.scenario.operations.HealingScenario;
 import io.barnabas.chaos.scenario.operations.ReleasedDataScenario;
 import io.barnabas.chaos.scenario.operations.RestoreScenario;
@@ -14,6 +17,7 @@ import io.barnabas.chaos.scenario.operations.UpgradeScenario;
 import io.barnabas.chaos.scenario.quorum.QuorumJourneyScenario;
 import io.barnabas.chaos.scenario.records.KillScenario;
 import io.barnabas.chaos.scenario.records.TextScenario;
+import io.barnabas.chaos.scenario.tiering.TieringScenario;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -42,6 +46,10 @@ import picocli.CommandLine.Spec;
       SecuringScenario.class,
       QuotasScenario.class,
       LoginsScenario.class,
+      MoveScenario.class,
+      OldMoveScenario.class,
+      StandbyScenario.class,
+      TieringScenario.class,
       ReleasedDataScenario.class
     })
 final class Scenarios implements Callable<Integer> {

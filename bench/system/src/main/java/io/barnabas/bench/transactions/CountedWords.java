@@ -2,10 +2,14 @@ package io.barnabas.bench.transactions;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.barnabas.bench.trial.ClusterTrial;
 import io.barnabas.bench.trial.NodesTrial;
+import io.barnabas.harness.ChildProcess;
+import io.barnabas.harness.WordCounts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -17,8 +21,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  * time runs from the first line that is written to the last count that is read as committed.
  */
 final class CountedWords {
-  private static final String LINES = "lines";
-  private static final String COUNTS = "counts";
+  private static final String LINES = WordCounts.LINES;
+  private static final String COUNTS = WordCounts.COUNTS;
   private static final int DIFFERENT_WORDS = 1_000;
   private static final int WORDS_IN_LINE = 10;
   private static final String FIGURE = "Streams word count, exactly_once_v2: ";
@@ -38,7 +42,7 @@ final class CountedWords {
     trial.topics().create(COUNTS, NodesTrial.PARTITIONS);
     int lines = trial.sizes().countedWords() / WORDS_IN_LINE;
     int words = lines * WORDS_IN_LINE;
-    try (var _ = new WordCountProcess(trial, LINES, COUNTS);
+    try (var _ = launch(trial);
         Producer<byte[], byte[]> producer = trial.producer(Map.of());
         CommittedReader reader = new CommittedReader(trial, COUNTS)) {
       CountedWords counts = new CountedWords(producer, reader);
@@ -50,6 +54,19 @@ final class CountedWords {
           FIGURE + "broker CPU for a million words, s",
           (trial.cpuSeconds() - cpuBefore) / (words / 1e6));
     }
+  }
+
+  private static ChildProcess launch(NodesTrial trial) throws IOException {
+    return WordCounts.launch(
+        trial.bootstrapServers(),
+        trial.turn().directory().resolve("word-count"),
+        trial.turn().scratch().resolve("word-count.log"),
+        List.of(
+            // The default of Kafka Streams with this guarantee.
+            "commit.interval.ms=100",
+            // The brokers' defaults for the topics of Kafka Streams differ.
+            "replication.factor=" + trial.nodes().size(),
+            "topic.min.insync.replicas=" + (trial.isCluster() ? ClusterTrial.MIN_IN_SYNC : "1")));
   }
 
   private double secondsFor(int lines) throws IOException {

@@ -5,6 +5,7 @@ import io.barnabas.bench.client.FirstRecord;
 import io.barnabas.bench.client.KafkaTools;
 import io.barnabas.bench.meter.Figures;
 import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.Operator;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -66,6 +67,12 @@ public record Trial(BrokerProcess broker, Turn turn, Protection protection)
   /** Carries out a load and notes what it cost the broker. */
   public void metered(String figure, Load load) throws Exception {
     metered(List.of(broker.pid()), figure, load);
+  }
+
+  /** The command line of Barnabas, pointed at the broker. */
+  public Operator operator() {
+    return new Operator(
+        List.of(turn.launcher().toString()), broker.bootstrapServers(), turn.scratch());
   }
 
   /** Kafka's own programs, pointed at the broker. */

@@ -1,0 +1,167 @@
+package io.barnabas.chaos.scenario.tiering;
+
+import io.barnabas.harness.ClientAccess;
+import io.barnabas.harness.SeaweedFs;
+import io.barnabas.harness.Until;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+
+/** A topic of random records, with the SHA-256 of what was written to each partition. */
+final class Archive {
+  static final String TOPIC = "archive";
+  static final int PARTITIONS = 4;
+  static final int RECORD_BYTES = 10_000;
+
+  private final long recordsPerPartition;
+  private final AtomicLong acknowledged = new AtomicLong();
+
+  private interface Job<T> {
+    T run(int partition) throws Exception;
+  }
+
+  Archive(long bytes) {
+    recordsPerPartition = bytes / RECORD_BYTES / PARTITIONS;
+  }
+
+  long records() {
+    return recordsPerPartition * PARTITIONS;
+  }
+
+  /** For any thread. */
+  long acknowledged() {
+    return acknowledged.get();
+  }
+
+  /**
+   * Writes all records with acks=all, and returns the digests.
+   *
+   * @param permits one is taken for each record
+   */
+  List<String> write(ClientAccess cluster, Semaphore permits) throws Exception {
+    List<MessageDigest> digests = new ArrayList<>();
+    for (int partition = 0; partition < PARTITIONS; partition++) {
+      digests.add(sha256());
+    }
+    SplittableRandom random = new SplittableRandom(0);
+    CompletableFuture<Exception> failure = new CompletableFuture<>();
+    try (var producer =
+        cluster.producer(
+            Map.of("batch.size", "524288", "linger.ms", "50", "send.buffer.bytes", "-1"))) {
+      for (long i = 0; i < records() && !failure.isDone(); i++) {
+        permits.acquire();
+        ByteBuffer value = ByteBuffer.allocate(RECORD_BYTES);
+        while (value.hasRemaining()) {
+          value.putLong(random.nextLong());
+        }
+        int partition = (int) (i % PARTITIONS);
+        digests.get(partition).update(value.array());
+        var _ =
+            producer.send(
+                new ProducerRecord<>(TOPIC, partition, null, value.array()),
+                (_, error) -> {
+                  if (error == null) {
+                    acknowledged.incrementAndGet();
+                  } else {
+                    failure.complete(error);
+                  }
+                });
+      }
+    }
+    if (failure.isDone()) {
+      throw failure.get();
+    }
+    return digests.stream().map(Archive::hex).toList();
+  }
+
+  /** Reads each partition with a consumer of its own, and returns the digests. */
+  static List<String> read(ClientAccess cluster) throws InterruptedException, ExecutionException {
+    Map<String, String> settings = new HashMap<>(cluster.settings());
+    settings.putAll(
+        Map.of(
+            "receive.buffer.bytes",
+            "-1",
+            "max.partition.fetch.bytes",
+            "4194304",
+            "auto.offset.reset",
+            "none"));
+    return inParallel(
+        partition -> {
+          MessageDigest digest = sha256();
+          new ClientAccess(settings)
+              .readAll(
+                  new TopicPartition(TOPIC, partition), record -> digest.update(record.value()));
+          return hex(digest);
+        });
+  }
+
+  /**
+   * Downloads the segments from the store itself, on as many threads as {@link #read} has.
+   *
+   * @param hashes whether the threads compute SHA-256, as the consumers do
+   * @return bytes per second
+   */
+  static double downloadRate(SeaweedFs store, boolean hashes)
+      throws IOException, InterruptedException, ExecutionException {
+    List<String> keys = store.keys().stream().filter(key -> key.endsWith(".log")).toList();
+    long beganNanos = System.nanoTime();
+    List<Long> bytes =
+        inParallel(
+            first -> {
+              MessageDigest digest = sha256();
+              byte[] buffer = new byte[1 << 20];
+              long sum = 0;
+              for (int i = first; i < keys.size(); i += PARTITIONS) {
+                try (InputStream object = store.read(keys.get(i))) {
+                  for (int count = object.read(buffer); count >= 0; count = object.read(buffer)) {
+                    digest.update(buffer, 0, hashes ? count : 0);
+                    sum += count;
+                  }
+                }
+              }
+              return sum;
+            });
+    if (keys.isEmpty()) {
+      throw new IOException("the bucket has no segments");
+    }
+    return bytes.stream().mapToLong(Long::longValue).sum() * 1e3 / Until.millisSince(beganNanos);
+  }
+
+  private static <T> List<T> inParallel(Job<T> job)
+      throws InterruptedException, ExecutionException {
+    try (ExecutorService threads = Executors.newFixedThreadPool(PARTITIONS)) {
+      List<T> results = new ArrayList<>();
+      for (Future<T> result :
+          IntStream.range(0, PARTITIONS).mapToObj(i -> threads.submit(() -> job.run(i))).toList()) {
+        results.add(result.get());
+      }
+      return results;
+    }
+  }
+
+  private static MessageDigest sha256() throws NoSuchAlgorithmException {
+    return MessageDigest.getInstance("SHA-256");
+  }
+
+  private static String hex(MessageDigest digest) {
+    return HexFormat.of().formatHex(digest.digest());
+  }
+}

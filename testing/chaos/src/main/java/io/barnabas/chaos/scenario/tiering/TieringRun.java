@@ -1,0 +1,298 @@
+package io.barnabas.chaos.scenario.tiering;
+
+import io.barnabas.chaos.scenario.Report;
+import io.barnabas.chaos.scenario.Testbed;
+import io.barnabas.chaos.scenario.workload.LoggedErrors;
+import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.ClusterProcess;
+import io.barnabas.harness.Directories;
+import io.barnabas.harness.Offsets;
+import io.barnabas.harness.Operator;
+import io.barnabas.harness.SeaweedFs;
+import io.barnabas.harness.Until;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+
+/** Writes a tiered topic under faults, reads it, adds a broker, and restores it from the bucket. */
+final class TieringRun {
+  private static final String TOPIC = Archive.TOPIC;
+  private static final ConfigResource CONFIG = new ConfigResource(ConfigResource.Type.TOPIC, TOPIC);
+  private static final String GROUP = "readers";
+  private static final Map<TopicPartition, OffsetAndMetadata> COMMITTED =
+      Map.of(new TopicPartition(TOPIC, 0), new OffsetAndMetadata(17));
+  private static final int NEW_NODE = 4;
+  private static final int STAGES = 10;
+  private static final int POLL_MS = 200;
+  private static final long IN_SYNC_LIMIT_MS = 10_000;
+  private static final double LEAST_READ_RATIO = 0.7;
+
+  private final SeaweedFs store;
+  private final Archive archive;
+  private final Report report;
+  private final Map<String, String> settings;
+  private final long bytes;
+  private final long localBytesPerPartition;
+  private final long segmentBytes;
+  private final long beganNanos = System.nanoTime();
+
+  TieringRun(SeaweedFs store, long bytes, Report report) {
+    this.store = store;
+    this.bytes = bytes;
+    this.report = report;
+    archive = new Archive(bytes);
+    localBytesPerPartition = bytes / 50 / Archive.PARTITIONS;
+    segmentBytes = Math.max(1 << 20, localBytesPerPartition / 2);
+    settings = new HashMap<>(store.nodeSettings());
+    settings.putAll(
+        Map.of(
+            "balancer.mode",
+            "off",
+            "log.retention.check.interval.ms",
+            "1000",
+            "log.segment.delete.delay.ms",
+            "0",
+            "remote.log.manager.task.interval.ms",
+            "500",
+            "remote.storage.backup.interval.ms",
+            "5000"));
+  }
+
+  private Map<String, String> topicSettings() {
+    return Map.of(
+        "remote.storage.enable",
+        "true",
+        "min.insync.replicas",
+        "2",
+        "local.retention.bytes",
+        Long.toString(localBytesPerPartition),
+        "segment.bytes",
+        Long.toString(segmentBytes));
+  }
+
+  void carryOut(Testbed bed) throws Exception {
+    List<String> digests;
+    try (ClusterProcess cluster = bed.in("first").startCluster(3, settings);
+        Admin admin = cluster.clients().admin()) {
+      cluster
+          .clients()
+          .createTopic(new NewTopic(TOPIC, Archive.PARTITIONS, (short) 3).configs(topicSettings()));
+      admin.alterConsumerGroupOffsets(GROUP, COMMITTED).all().get();
+      digests = writeUnderFaults(cluster, admin);
+      awaitLocalRetention(cluster);
+      compareRates(readBack(cluster, digests));
+      addBroker(cluster, admin);
+      uploadTheRest(admin);
+      checkLogs(cluster);
+      cluster.killAll();
+    }
+    Directories.delete(bed.in("first").directory());
+    step("all nodes are killed, and their disks deleted");
+    restore(bed.in("restored"), digests);
+  }
+
+  /** Each fault comes in the middle of a stage of the writing, and lasts to the stage's end. */
+  private List<String> writeUnderFaults(ClusterProcess cluster, Admin admin) throws Exception {
+    Semaphore permits = new Semaphore(0);
+    FutureTask<List<String>> writer =
+        new FutureTask<>(() -> archive.write(cluster.clients(), permits));
+    Thread.ofPlatform().daemon().start(writer);
+    int perStage = Math.toIntExact(Math.ceilDiv(archive.records(), STAGES));
+    for (int stage = 1; stage <= STAGES; stage++) {
+      long end = (long) stage * perStage;
+      permits.release(perStage);
+      awaitWritten(writer, end - perStage / 2);
+      if (stage == STAGES / 2) {
+        store.kill();
+        awaitWritten(writer, end);
+        store.restart();
+        step("the store was killed, and producers went on");
+      } else if (stage % 3 == 0) {
+        BrokerProcess node = cluster.node(stage / 3);
+        LoggedErrors.of(node).forEach(report::complain);
+        node.kill();
+        awaitWritten(writer, end);
+        node.restart();
+        await("all replicas are in sync", () -> cluster.clients().areInSync(List.of(TOPIC)));
+        step("node " + stage / 3 + " was killed, and is in sync again");
+      }
+      // Without this, a slow store would leave the whole topic on three disks.
+      await("uploads keep up", () -> uploaded(admin) >= end - 3L * perStage);
+    }
+    return writer.get();
+  }
+
+  private void awaitWritten(Future<?> writer, long records) throws Exception {
+    Until.holds("the producer goes on", () -> writer.isDone() || archive.acknowledged() >= records);
+    if (writer.isDone()) {
+      writer.get();
+    }
+  }
+
+  /** Retention deletes whole segments. */
+  private void awaitLocalRetention(ClusterProcess cluster)
+      throws IOException, InterruptedException {
+    long limit = Archive.PARTITIONS * (localBytesPerPartition + segmentBytes);
+    for (int id : cluster.ids()) {
+      await(
+          "node " + id + " keeps at most " + limit + " bytes",
+          () -> bytesOnDisk(cluster.node(id)) <= limit);
+      step(
+          "node %s keeps %s of %s MB"
+              .formatted(id, bytesOnDisk(cluster.node(id)) / 1_000_000, bytes / 1_000_000));
+    }
+  }
+
+  private static long bytesOnDisk(BrokerProcess node) throws IOException {
+    long sum = 0;
+    for (int partition = 0; partition < Archive.PARTITIONS; partition++) {
+      try (var segments =
+          Files.newDirectoryStream(
+              node.dataDirectory().resolve(TOPIC + "-" + partition), "*.log")) {
+        for (Path segment : segments) {
+          sum += segment.toFile().length();
+        }
+      }
+    }
+    return sum;
+  }
+
+  /** Returns bytes per second. */
+  private double readBack(ClusterProcess cluster, List<String> written)
+      throws InterruptedException, ExecutionException {
+    long readNanos = System.nanoTime();
+    List<String> read = Archive.read(cluster.clients());
+    double rate = bytes * 1e3 / Until.millisSince(readNanos);
+    step("all is read back at " + Math.round(rate / 1e6) + " MB/s");
+    if (!read.equals(written)) {
+      report.complain("the partitions have the SHA-256 " + read + " in place of " + written);
+    }
+    return rate;
+  }
+
+  private void compareRates(double consumed) throws Exception {
+    double hashed = Archive.downloadRate(store, /* hashes= */ true);
+    double bare = Archive.downloadRate(store, /* hashes= */ false);
+    report.tell(
+        "- that is %.2f of the store's %.0f MB/s with SHA-256, and %.2f of its %.0f MB/s without",
+        consumed / hashed, hashed / 1e6, consumed / bare, bare / 1e6);
+    if (consumed < LEAST_READ_RATIO * hashed) {
+      report.complain("consumers read at less than " + LEAST_READ_RATIO + " of the store's rate");
+    }
+  }
+
+  private void addBroker(ClusterProcess cluster, Admin admin) throws Exception {
+    Map<String, String> own = new HashMap<>(settings);
+    own.put("process.roles", "broker");
+    own.put("listeners", "PLAINTEXT://127.0.0.1:{port}");
+    BrokerProcess node = cluster.launch(NEW_NODE, own);
+    node.awaitReady();
+    long movedNanos = System.nanoTime();
+    admin
+        .alterPartitionReassignments(
+            IntStream.range(0, Archive.PARTITIONS)
+                .boxed()
+                .collect(
+                    Collectors.toMap(
+                        number -> new TopicPartition(TOPIC, number),
+                        _ -> Optional.of(new NewPartitionReassignment(List.of(NEW_NODE, 1, 2))))))
+        .all()
+        .get();
+    await(
+        "the new broker is in sync",
+        () ->
+            cluster.clients().partitions(List.of(TOPIC)).stream()
+                .allMatch(each -> each.isr().stream().anyMatch(it -> it.id() == NEW_NODE)));
+    long tookMs = Until.millisSince(movedNanos);
+    step(
+        "a new broker is in sync %s ms after the reassignment, %s ms after its launch, with %s MB"
+            .formatted(tookMs, node.uptimeMs(), bytesOnDisk(node) / 1_000_000));
+    if (tookMs > IN_SYNC_LIMIT_MS) {
+      report.complain("the new broker took more than " + IN_SYNC_LIMIT_MS + " ms");
+    }
+  }
+
+  /** Only closed segments are uploaded, so the idle partitions must roll. */
+  private void uploadTheRest(Admin admin) throws Exception {
+    AlterConfigOp roll =
+        new AlterConfigOp(new ConfigEntry("segment.ms", "1000"), AlterConfigOp.OpType.SET);
+    admin.incrementalAlterConfigs(Map.of(CONFIG, List.of(roll))).all().get();
+    await("all records are uploaded", () -> uploaded(admin) == archive.records());
+  }
+
+  private static long uploaded(Admin admin) throws InterruptedException, ExecutionException {
+    return Offsets.sum(admin, TOPIC, OffsetSpec.earliestPendingUpload());
+  }
+
+  private void restore(Testbed bed, List<String> digests) throws Exception {
+    try (ClusterProcess cluster = bed.startCluster(3, settings);
+        Admin admin = cluster.clients().admin()) {
+      Operator operator = new Operator(bed.launcher(), cluster.bootstrapServers(), bed.directory());
+      report.tell("%n%s", operator.run("restore", "--from-bucket", "--execute").indent(4));
+      step("an empty cluster is restored from the bucket");
+      double _ = readBack(cluster, digests);
+      for (Config config : admin.describeConfigs(List.of(CONFIG)).all().get().values()) {
+        topicSettings().forEach((name, value) -> expect(name, value, config.get(name).value()));
+      }
+      expect(
+          "the group's offset",
+          COMMITTED,
+          admin.listConsumerGroupOffsets(GROUP).partitionsToOffsetAndMetadata().get());
+      try (var producer = cluster.clients().producer(Map.of())) {
+        expect(
+            "the first new offset",
+            archive.records() / Archive.PARTITIONS,
+            producer.send(new ProducerRecord<>(TOPIC, 0, null, new byte[1])).get().offset());
+      }
+      checkLogs(cluster);
+    }
+  }
+
+  private <T> void expect(String what, T expected, T restored) {
+    if (!expected.equals(restored)) {
+      report.complain("%s is %s in place of %s".formatted(what, restored, expected));
+    }
+  }
+
+  private void checkLogs(ClusterProcess cluster) throws IOException {
+    for (int id : cluster.ids()) {
+      LoggedErrors.of(cluster.node(id)).forEach(report::complain);
+    }
+  }
+
+  private static void await(String what, Callable<Boolean> condition)
+      throws IOException, InterruptedException {
+    Until.holds(
+        what,
+        () -> {
+          Thread.sleep(POLL_MS);
+          return condition.call();
+        });
+  }
+
+  private void step(String what) {
+    report.tell("- %s s: %s", Until.millisSince(beganNanos) / 1_000, what);
+  }
+}
