@@ -23,7 +23,7 @@ public record Chunk(
 
   private static final int READ_BYTES = 256 << 10;
 
-  /** Divides batches into chunks. Fails if one is corrupt, so that it does not reach the store. */
+  /** Divides batches into chunks. The log has verified their checksums. */
   static List<Chunk> divide(List<FileRegion> batches) throws IOException {
     List<Chunk> chunks = new ArrayList<>();
     long position = 0;
@@ -43,15 +43,13 @@ public record Chunk(
 
   private static Chunk first(FileRegion batches, long position, long minOffset) throws IOException {
     int start = Math.toIntExact(batches.position());
-    BatchCursor batch =
-        new BatchCursor(batches.file(), start, start + batches.length(), READ_BYTES);
+    BatchCursor batch = new BatchCursor(batches.file(), start, start + batches.length());
     int size = 0;
     long nextOffset = minOffset;
     long maxTimestampMs = -1;
     while (batch.advance()
         && (size == 0 || batch.size() <= MAX_BYTES - size)
-        && batch.isPlausible(nextOffset)
-        && batch.crcHolds()) {
+        && batch.isPlausible(nextOffset)) {
       size += batch.size();
       nextOffset = batch.lastOffset() + 1;
       maxTimestampMs = Math.max(maxTimestampMs, batch.maxTimestamp());

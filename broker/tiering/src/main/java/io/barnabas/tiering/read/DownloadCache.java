@@ -38,7 +38,7 @@ final class DownloadCache<V> {
   private static final long BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** A position in an object, or an offset in a partition. */
-  record Key(String name, long position) {}
+  record CacheKey(String name, long position) {}
 
   @FunctionalInterface
   interface Loader<V> {
@@ -46,7 +46,7 @@ final class DownloadCache<V> {
   }
 
   /** How to get a value, and the memory that it takes. */
-  record Download<V>(Key key, long bytes, Loader<V> loader) {}
+  record Download<V>(CacheKey key, long bytes, Loader<V> loader) {}
 
   /** Keeps a value in the cache until it is closed, which must happen once. */
   final class Lease implements AutoCloseable {
@@ -95,8 +95,8 @@ final class DownloadCache<V> {
   private final Consumer<V> discard;
 
   // Under the monitor.
-  private final NavigableMap<Key, Entry> entries =
-      new TreeMap<>(Comparator.comparing(Key::name).thenComparingLong(Key::position));
+  private final NavigableMap<CacheKey, Entry> entries =
+      new TreeMap<>(Comparator.comparing(CacheKey::name).thenComparingLong(CacheKey::position));
   private final LinkedHashSet<Entry> leastRecentFirst = new LinkedHashSet<>();
   private final Deque<Entry> waitingForSpace = new ArrayDeque<>();
   private long usedBytes;
@@ -160,7 +160,7 @@ final class DownloadCache<V> {
   }
 
   /** The nearest key of the same name at or below this one, if its value passes a test. */
-  Optional<Key> floor(Key key, Predicate<V> test) {
+  Optional<CacheKey> floor(CacheKey key, Predicate<V> test) {
     return monitor.locked(
         () ->
             Optional.ofNullable(entries.floorEntry(key))
@@ -173,7 +173,7 @@ final class DownloadCache<V> {
   /** Makes all values of a name load again. The old ones are evicted as usual. */
   void forget(String name) {
     monitor.runLocked(
-        () -> entries.subMap(new Key(name, 0), new Key(name, Long.MAX_VALUE)).clear());
+        () -> entries.subMap(new CacheKey(name, 0), new CacheKey(name, Long.MAX_VALUE)).clear());
   }
 
   long usedBytes() {

@@ -6,8 +6,8 @@ import io.barnabas.tiering.format.RemoteSegment;
 import io.barnabas.tiering.format.SegmentId;
 import io.barnabas.tiering.format.SegmentIndex;
 import io.barnabas.tiering.format.SegmentObjects;
+import io.barnabas.tiering.read.DownloadCache.CacheKey;
 import io.barnabas.tiering.read.DownloadCache.Download;
-import io.barnabas.tiering.read.DownloadCache.Key;
 import io.barnabas.tiering.read.DownloadCache.Loader;
 import io.barnabas.tiering.read.PagePool.Pages;
 import io.barnabas.tiering.s3.StoreSettings;
@@ -127,8 +127,8 @@ final class SegmentCache {
 
   /** The result of a lookup holds for all offsets from the one asked for to the segment's end. */
   private Download<RemoteSegment> segmentAt(TopicIdPartition id, long offset) {
-    Key exact = new Key(id.toString(), offset);
-    Key key = segments.floor(exact, known -> known.endOffset() > offset).orElse(exact);
+    CacheKey exact = new CacheKey(id.toString(), offset);
+    CacheKey key = segments.floor(exact, known -> known.endOffset() > offset).orElse(exact);
     return new Download<>(
         key,
         ENTRY_BYTES,
@@ -140,14 +140,14 @@ final class SegmentCache {
 
   private Download<SegmentIndex> indexOf(RemoteSegment segment) {
     return new Download<>(
-        new Key(segment.id().indexKey(), 0),
+        new CacheKey(segment.id().indexKey(), 0),
         ENTRY_BYTES + 3L * segment.indexBytes(),
         () -> counted(segment.indexBytes(), () -> objects.index(segment)));
   }
 
   private Download<Pages> bytesOf(SegmentId id, Chunk chunk) {
     return new Download<>(
-        new Key(id.logKey(), chunk.position()),
+        new CacheKey(id.logKey(), chunk.position()),
         PagePool.roundUp(chunk.sizeBytes()),
         () -> counted(chunk.sizeBytes(), () -> download(id, chunk)));
   }

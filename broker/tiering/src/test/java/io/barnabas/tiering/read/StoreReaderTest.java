@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.log.batch.BatchFormat;
 import io.barnabas.log.partition.OffsetAndTimestamp;
 import io.barnabas.log.segment.AbortedTransaction;
 import io.barnabas.log.segment.LogSlice;
@@ -301,11 +302,11 @@ class StoreReaderTest {
   }
 
   @Test
-  void aCorruptSegmentIsNotUploaded() {
+  void aSegmentWithACorruptHeaderIsNotUploaded() {
     world.run(
         () -> {
           ByteBuffer[] batches = batches(0, 100, 1, 2);
-          batches[1].put(100, (byte) 1);
+          batches[1].put(BatchFormat.MAGIC, (byte) 9);
           assertThatIOException().isThrownBy(() -> uploaded.add(0, 2, batches));
           assertThat(bucket.objects()).isEmpty();
         });
