@@ -1,6 +1,6 @@
 package io.barnabas.tiering;
 
-import io.barnabas.world.Printable;
+import io.barnabas.tiering.state.Outcomes;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
@@ -18,7 +18,6 @@ final class BackgroundTasks {
   private static final Logger LOG = LoggerFactory.getLogger(BackgroundTasks.class);
   private static final long LOG_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(5);
   private static final int MAX_LOGGED = 16;
-  private static final int MAX_REASON_LENGTH = 500;
 
   interface Task {
     void run() throws IOException;
@@ -56,9 +55,7 @@ final class BackgroundTasks {
       } catch (IOException e) {
         if (!signal.isClosed() && failures.isDue(name)) {
           LOG.warn(
-              "Tiered storage's {} task failed, and is repeated: {}",
-              name,
-              Printable.line(String.valueOf(e.getMessage()), MAX_REASON_LENGTH));
+              "Tiered storage's {} task failed, and is repeated: {}", name, Outcomes.reason(e));
         }
       } catch (RuntimeException e) {
         if (failures.isDue(name + e.getClass())) {

@@ -62,7 +62,7 @@ final class TieredStorage implements TieringStats, AutoCloseable {
             new SegmentObjects(store),
             new CommittedSegments(searches, node::image),
             node::settings);
-    objects = new CountedObjects(new SegmentObjects(store));
+    objects = new CountedObjects(new SegmentObjects(store), world.clock());
     backups = new Backups(store, world.clock());
     reports = new RestoreReports(node, backups);
     restores = new Restores(node, backups, commands);
@@ -87,11 +87,11 @@ final class TieredStorage implements TieringStats, AutoCloseable {
         () -> {
           Optional<String> own = Namespaces.of(node.image());
           if (own.isPresent() && sweep.hasWork()) {
-            sweep.run(own.get());
-            for (String adopted :
+            sweep.run(own.get(), _ -> true);
+            for (Ancestry.Adopted adopted :
                 Ancestry.sweepable(
                     backups, own.get(), node.settings().get(SegmentSettings.BACKUP_INTERVAL_MS))) {
-              sweep.run(adopted);
+              sweep.run(adopted.namespace(), adopted::covers);
             }
           }
         });

@@ -7,13 +7,16 @@ import static io.barnabas.server.simulation.TieringCluster.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.reports.tiering.RestoreQuery;
 import io.barnabas.reports.tiering.RestoreReport;
 import io.barnabas.reports.tiering.RestoreReport.Outcome;
 import io.barnabas.tiering.state.Namespaces;
+import io.barnabas.tiering.state.SegmentSettings;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.SimulatedBucket;
 import io.barnabas.world.simulated.filesystem.CrashMode;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -35,11 +38,13 @@ import org.apache.kafka.common.requests.CreateAclsRequest;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster comes back from its bucket, and leaves other clusters' objects alone. */
+@Tag("slow")
 class TieringRestoreTest {
   private static final ConfigResource OF_TOPIC =
       new ConfigResource(ConfigResource.Type.TOPIC, TOPIC);
@@ -176,6 +181,65 @@ class TieringRestoreTest {
           third.assertHas(second.producer().acknowledged());
           third.client().deleteTopic();
           third.await("the bucket is empty", () -> third.objects().isEmpty());
+        });
+  }
+
+  @Test
+  void aMissingSegmentIsReportedAndConflictingDefaultsPreventNoRestore() {
+    script(
+        1,
+        Map.of(),
+        old -> {
+          String source = fill(old);
+          old.client().configure(Map.of("local.retention.ms", "7200000"));
+          old.client()
+              .configure(
+                  SegmentSettings.CLUSTER,
+                  Map.of("log.cleanup.policy", "compact", "log.retention.ms", "3600000"));
+          old.sleep(2 * BACKUP_MS);
+          old.destroy();
+          old.bucket().objects().remove(old.objects().get(3));
+          List<String> objects = old.objects();
+          TieringCluster cluster = old.startOther(1, Map.of());
+          assertThat(cluster.client().restore(source, true).notes())
+              .anyMatch(note -> note.contains("NOT restored below"));
+          cluster.sleep(5 * BACKUP_MS);
+          assertThat(cluster.objects()).isEqualTo(objects);
+          assertThat(cluster.assertHas(old.producer().acknowledged()).values()).isNotEmpty();
+        });
+  }
+
+  @Test
+  void theSweepKeepsSegmentsWhoseListWasLost() {
+    script(
+        1,
+        Map.of(),
+        cluster -> {
+          fill(cluster);
+          cluster.client().configure(Map.of("local.retention.bytes", "0"));
+          cluster.awaitState(
+              "the disk is empty", state -> state.localStartOffset() == cluster.logEnd());
+          Path folder = Path.of(Nodes.DATA, RemoteSegmentsTopic.NAME + "-0");
+          List<String> objects = cluster.objects();
+          cluster
+              .nodes()
+              .changeFilesAtNextStart(
+                  1,
+                  (_, machine) -> {
+                    for (Path file : machine.disk().list(folder)) {
+                      if (file.toString().startsWith("0")) {
+                        machine.disk().delete(folder.resolve(file));
+                      }
+                    }
+                  });
+          cluster.nodes().stop(1);
+          cluster.awaitState(
+              "the list begins anew",
+              state -> state.tieredEndOffset() >= 0 && state.logStartOffset() > 0);
+          cluster.write(2);
+          cluster.awaitUploaded();
+          cluster.sleep(5 * SWEEP_MS);
+          assertThat(cluster.objects()).containsAll(objects);
         });
   }
 

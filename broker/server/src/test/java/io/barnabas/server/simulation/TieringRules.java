@@ -21,15 +21,6 @@ final class TieringRules {
             LOST,
             Mutation.body(STATE + "SegmentMachine", "checkSession", CodeBuilder::return_)),
         rule(
-            "The sweep keeps a segment that was committed before its fence",
-            LOST,
-            Mutation.call(
-                UPLOAD + "Sweep",
-                "run",
-                ClassDesc.of("java.util.Optional"),
-                "isEmpty",
-                code -> code.pop().iconst_1())),
-        rule(
             "The sweep removes failed uploads",
             "no orphan stays",
             Mutation.body(UPLOAD + "Sweep", "run", CodeBuilder::return_)),

@@ -63,7 +63,7 @@ final class TieringRun extends TieringCluster {
     WorldThread reading = world().threads().startVirtual("reader", this::consume);
     // In the other runs, faults meet the first claim.
     if (below(10) > 0) {
-      awaitState("a segment is uploaded", state -> state.remoteSegments() > 0);
+      awaitState("a segment has left the disk", state -> state.localStartOffset() > 0);
     }
     Operator operator = new Operator(this, client().raw());
     Faults general = new Faults(this, operator, List.of(operator::reassign), CLIENTS);
@@ -90,7 +90,7 @@ final class TieringRun extends TieringCluster {
         case 1 -> transactional.write(PARTITION);
         default -> producer().write(PARTITION);
       }
-      sleep(20 + below(120));
+      sleep(below(10) == 0 ? 300 : below(40));
     }
     await(
         "the producer goes on",
@@ -189,6 +189,10 @@ final class TieringRun extends TieringCluster {
   }
 
   private void check() {
+    if (nodes().hasInjected(Fault.CLOCK_JUMP)) {
+      // A segment that was created in the future does not roll by time.
+      client().configure(Map.of("local.retention.bytes", "0"));
+    }
     await(
         "all replicas are in sync",
         () ->

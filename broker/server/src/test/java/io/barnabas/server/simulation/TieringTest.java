@@ -25,9 +25,11 @@ import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Uploads and retention in the situations in which other implementations have failed. */
+@Tag("slow")
 class TieringTest {
   private static final Map<String, String> NO_SWEEP =
       Map.of("remote.storage.sweep.interval.ms", "3600000");

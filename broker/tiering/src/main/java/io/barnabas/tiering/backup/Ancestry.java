@@ -1,8 +1,10 @@
 package io.barnabas.tiering.backup;
 
+import io.barnabas.tiering.format.SegmentId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -17,8 +19,14 @@ public record Ancestry(String source, List<Adopted> adopted) {
    * The namespace of a cluster that an operator has declared dead.
    *
    * @param metadataKey its last copy of the metadata. A newer one shows that it lives after all
+   * @param partitionCounts the restored tiered topics by id. Other partitions' objects stay
    */
-  public record Adopted(String namespace, String metadataKey) {}
+  public record Adopted(
+      String namespace, String metadataKey, Map<String, Integer> partitionCounts) {
+    public boolean covers(SegmentId id) {
+      return id.partition() < partitionCounts.getOrDefault(id.topicId().toString(), 0);
+    }
+  }
 
   static Optional<Ancestry> of(Backups backups, String namespace) throws IOException {
     return backups.readJson(namespace, Backups.ANCESTRY, Ancestry.class);
@@ -29,16 +37,16 @@ public record Ancestry(String source, List<Adopted> adopted) {
   }
 
   /** The adopted namespaces whose clusters have missed several backups, and shown no life since. */
-  public static List<String> sweepable(Backups backups, String namespace, long backupIntervalMs)
+  public static List<Adopted> sweepable(Backups backups, String namespace, long backupIntervalMs)
       throws IOException {
-    List<String> found = new ArrayList<>();
+    List<Adopted> found = new ArrayList<>();
     for (Adopted each : adoptedBy(backups, namespace)) {
       long silentMs = backups.clock().wallTimeMillis() - Backups.timeMs(each.metadataKey());
       if (silentMs / MISSED_BACKUPS > backupIntervalMs
           && backups
               .newest(each.namespace(), Backups.METADATA)
               .equals(Optional.of(each.metadataKey()))) {
-        found.add(each.namespace());
+        found.add(each);
       }
     }
     return found;

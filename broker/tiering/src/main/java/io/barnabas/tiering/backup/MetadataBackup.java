@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigResource;
@@ -28,6 +29,7 @@ record MetadataBackup(ClusterImage image) {
   private static final List<String> RETENTION =
       List.of("cleanup.policy", "retention.ms", "retention.bytes");
 
+  private static final long AS_TOTAL = -2;
   private static final Pattern LEFT_OUT =
       Pattern.compile("ssl\\.|sasl\\.|log\\.dirs|^remote\\.storage\\.");
 
@@ -91,7 +93,33 @@ record MetadataBackup(ClusterImage image) {
     settings.putAll(image.configsOf(topic(topic.name())));
     // These name the brokers of the old cluster.
     settings.keySet().removeIf(name -> name.endsWith(".throttled.replicas"));
+    if (isTiered(topic)) {
+      resolveConflicts(settings, defaults);
+    }
     return settings;
+  }
+
+  /** Later changes of the source's defaults may have led to settings that no new topic may have. */
+  private static void resolveConflicts(Map<String, String> settings, Map<String, String> defaults) {
+    String policy = TopicSettings.valueOf("cleanup.policy", settings, defaults);
+    if (policy.contains("compact")) {
+      settings.put("cleanup.policy", policy.contains("delete") ? "delete" : "");
+    }
+    ToLongFunction<String> number =
+        name -> Long.parseLong(TopicSettings.valueOf(name, settings, defaults));
+    for (String unit : List.of("ms", "bytes")) {
+      long total = number.applyAsLong("retention." + unit);
+      long local = number.applyAsLong("local.retention." + unit);
+      if ((total >= 0 && (local == -1 || local > total))
+          || Boolean.parseBoolean(settings.get("remote.log.copy.disable"))) {
+        local = AS_TOTAL;
+        settings.put("local.retention." + unit, Long.toString(local));
+      }
+      long limit = local == AS_TOTAL ? total : local;
+      if (limit >= 0 && number.applyAsLong("remote.copy.lag." + unit) > limit) {
+        settings.put("remote.copy.lag." + unit, "-1");
+      }
+    }
   }
 
   private static Map<String, String> retention(Map<String, String> defaults) {

@@ -55,6 +55,7 @@ final class Restore {
   private final Deque<TopicImage> topicsLeft;
   private final Map<TopicPartition, Partition> partitions = new LinkedHashMap<>();
   private final Set<String> notes = new LinkedHashSet<>();
+  private boolean isWhole = true;
 
   private Restore(
       TieringNode node,
@@ -121,7 +122,7 @@ final class Restore {
             metadata.image().topics().keySet().stream()
                 .filter(node.image().topics()::containsKey)
                 .count();
-    storeAncestry(topics == metadata.image().topics().size());
+    storeAncestry(isWhole && topics == metadata.image().topics().size());
     List<Partition> listed = Json.fitting(partitions.values(), Query.MAX_REPORT_BYTES / 2);
     if (listed.size() < partitions.size()) {
       notes.add("Only %s of %s partitions are listed.".formatted(listed.size(), partitions.size()));
@@ -197,6 +198,12 @@ final class Restore {
   /** Returns the epoch of the last uploader. */
   private int restoreSegments(TopicImage topic, int number) throws IOException {
     SegmentsBackup.Chain chain = segments.chain(topic.id(), number);
+    if (chain.isCutOff()) {
+      isWhole = false;
+      notes.add(
+          "%s-%s is NOT restored below offset %s: the segment before it is missing."
+              .formatted(topic.name(), number, chain.startOffset()));
+    }
     long endOffset =
         node.image().topicById(topic.id()).isPresent()
             ? chain.endOffset()
@@ -238,17 +245,21 @@ final class Restore {
     return Optional.ofNullable(partitions.get(partition)).map(Partition::endOffset).orElse(0L);
   }
 
-  private void storeAncestry(boolean hasAllTopics) throws IOException {
+  private void storeAncestry(boolean hasAllRecords) throws IOException {
     Backups backups = segments.backups();
     List<Ancestry.Adopted> adopted = new ArrayList<>();
     boolean adopts =
         Boolean.parseBoolean(
             node.image().configsOf(SegmentSettings.CLUSTER).get(RestoreQuery.ADOPT));
-    if (adopts && hasAllTopics) {
-      adopted.add(new Ancestry.Adopted(source(), metadataKey));
+    if (adopts && hasAllRecords) {
+      Map<String, Integer> counts = new TreeMap<>();
+      metadata.image().topics().values().stream()
+          .filter(metadata::isTiered)
+          .forEach(topic -> counts.put(topic.id().toString(), topic.partitions().size()));
+      adopted.add(new Ancestry.Adopted(source(), metadataKey, counts));
       adopted.addAll(Ancestry.adoptedBy(backups, source()));
     } else if (adopts) {
-      notes.add("The source's objects are not adopted, because topics are missing.");
+      notes.add("The source's objects are not adopted, because records are missing.");
     }
     backups.write(
         Namespaces.of(node.image()).orElseThrow(),

@@ -2,6 +2,7 @@ package io.barnabas.tiering.backup;
 
 import io.barnabas.reports.tiering.RestoreReport;
 import io.barnabas.tiering.state.Namespaces;
+import io.barnabas.tiering.state.Outcomes;
 import io.barnabas.tiering.state.TieringNode;
 import io.barnabas.world.Monitor;
 import java.io.IOException;
@@ -57,7 +58,7 @@ public final class RestoreReports {
               ? Optional.empty()
               : backups.readJson(own.get(), Backups.OUTCOME, RestoreReport.Outcome.class));
     } catch (IOException e) {
-      throw new KafkaStorageException("The bucket cannot be read: " + e.getMessage(), e);
+      throw new KafkaStorageException("The bucket cannot be read: " + Outcomes.reason(e), e);
     }
   }
 }

@@ -34,8 +34,12 @@ record SegmentsBackup(Backups backups, String namespace, TieredLogs copied) {
           .thenComparingLong(SegmentId::baseOffset)
           .thenComparingLong(SegmentId::uploadId);
 
-  /** The segments of a partition, oldest first and without gaps. */
-  record Chain(long startOffset, List<RemoteSegment> segments) {
+  /**
+   * The segments of a partition, oldest first and without gaps.
+   *
+   * @param isCutOff whether older segments lie before a missing one
+   */
+  record Chain(long startOffset, List<RemoteSegment> segments, boolean isCutOff) {
     Optional<RemoteSegment> last() {
       return segments.reversed().stream().findFirst();
     }
@@ -73,6 +77,7 @@ record SegmentsBackup(Backups backups, String namespace, TieredLogs copied) {
     TieredLog log = copied.newest(topicId, partition);
     long startOffset = log.range().startOffset();
     Deque<RemoteSegment> chain = new ArrayDeque<>();
+    long lowestEnd = Long.MAX_VALUE;
     for (SegmentId id : complete(log, topicId, partition).reversed()) {
       if (!chain.isEmpty() && id.baseOffset() >= chain.getFirst().baseOffset()) {
         continue;
@@ -82,16 +87,19 @@ record SegmentsBackup(Backups backups, String namespace, TieredLogs copied) {
           known.isPresent()
               ? known.get()
               : new SegmentObjects(backups.store()).manifest(id).segment();
-      if (segment.endOffset() > startOffset
-          && (chain.isEmpty() || segment.endOffset() == chain.getFirst().baseOffset())) {
-        chain.addFirst(segment);
+      if (segment.endOffset() > startOffset) {
+        lowestEnd = Math.min(lowestEnd, segment.endOffset());
+        if (chain.isEmpty() || segment.endOffset() == chain.getFirst().baseOffset()) {
+          chain.addFirst(segment);
+        }
       }
     }
     return new Chain(
         chain.isEmpty()
             ? log.range().endOffset()
             : Math.max(startOffset, chain.getFirst().baseOffset()),
-        List.copyOf(chain));
+        List.copyOf(chain),
+        !chain.isEmpty() && lowestEnd < chain.getFirst().baseOffset());
   }
 
   /** The uploads that have all their objects. */

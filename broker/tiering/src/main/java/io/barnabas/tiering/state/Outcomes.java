@@ -1,13 +1,25 @@
 package io.barnabas.tiering.state;
 
 import io.barnabas.control.FutureFailures;
+import io.barnabas.world.Printable;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** Lets threads that work with the object store treat a node's failure like the store's. */
 public final class Outcomes {
+  private static final int MAX_REASON_LENGTH = 500;
+
   private Outcomes() {}
+
+  /** A failure on one line. The message of a file system's exception may be only a path. */
+  public static String reason(Throwable failure) {
+    String message = failure.getMessage();
+    return Printable.line(
+        message == null || failure instanceof FileSystemException ? failure.toString() : message,
+        MAX_REASON_LENGTH);
+  }
 
   /** Waits for a future that completes in bounded time. */
   public static <T> T await(CompletableFuture<T> future) throws IOException {

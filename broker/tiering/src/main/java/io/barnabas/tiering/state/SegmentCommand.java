@@ -8,7 +8,7 @@ public sealed interface SegmentCommand {
   LogKey key();
 
   /** Begins a leader's session. No upload that began earlier can be committed afterwards. */
-  record Claim(LogKey key, int leaderEpoch) implements SegmentCommand {}
+  record Claim(LogKey key, int leaderEpoch, long localStart) implements SegmentCommand {}
 
   /** Commits segments whose objects are complete. The first must begin at the log's end. */
   record Append(LogKey key, long session, List<RemoteSegment> segments) implements SegmentCommand {}

@@ -70,7 +70,7 @@ final class SegmentMachine implements StateMachine<TieredLogs, SegmentCommand, O
     checkEpoch(head, claim.leaderEpoch());
     return List.of(
         SegmentRecords.of(
-            claim.key(), new Head(claim.leaderEpoch(), head.session() + 1, head.startOffset())));
+            claim.key(), head.inNextSession(claim.leaderEpoch(), claim.localStart())));
   }
 
   private static void checkEpoch(Head head, int leaderEpoch) {
@@ -120,7 +120,11 @@ final class SegmentMachine implements StateMachine<TieredLogs, SegmentCommand, O
   private static TieredLog startingAt(TieredLog log, long offset) {
     Head head = log.head();
     return log.with(
-        new Head(head.leaderEpoch(), head.session(), Math.max(head.startOffset(), offset)));
+        new Head(
+            head.firstOffset(),
+            head.leaderEpoch(),
+            head.session(),
+            Math.max(head.startOffset(), offset)));
   }
 
   private static List<CoordinatorRecord> fence(LogKey key, TieredLog log) {
@@ -128,8 +132,7 @@ final class SegmentMachine implements StateMachine<TieredLogs, SegmentCommand, O
     return List.of(
         log.equals(TieredLog.EMPTY)
             ? SegmentRecords.tombstone(key)
-            : SegmentRecords.of(
-                key, new Head(head.leaderEpoch(), head.session() + 1, head.startOffset())));
+            : SegmentRecords.of(key, head.inNextSession(head.leaderEpoch(), head.firstOffset())));
   }
 
   private static List<CoordinatorRecord> purge(LogKey key, TieredLog log, boolean isLive) {

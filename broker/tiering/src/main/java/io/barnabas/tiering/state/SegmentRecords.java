@@ -35,6 +35,7 @@ public final class SegmentRecords {
     FieldWriter value =
         new FieldWriter()
             .int16(VERSION)
+            .int64(head.firstOffset())
             .int32(head.leaderEpoch())
             .int64(head.session())
             .int64(head.startOffset());
@@ -94,7 +95,8 @@ public final class SegmentRecords {
     return logs.with(
         key,
         type == HEAD
-            ? log.with(new TieredLog.Head(value.int32(), value.int64(), value.int64()))
+            ? log.with(
+                new TieredLog.Head(value.int64(), value.int32(), value.int64(), value.int64()))
             : log.with(segment(key, log, name.int64(), value)));
   }
 

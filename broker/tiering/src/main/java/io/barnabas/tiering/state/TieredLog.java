@@ -18,15 +18,22 @@ import org.pcollections.TreePMap;
  * @param storedBytes the sum of their sizes
  */
 public record TieredLog(Head head, PSortedMap<Long, RemoteSegment> stored, long storedBytes) {
-  static final TieredLog EMPTY = new TieredLog(new Head(-1, 0, 0), TreePMap.empty(), 0);
+  static final TieredLog EMPTY =
+      new TieredLog(new Head(Long.MAX_VALUE, -1, 0, 0), TreePMap.empty(), 0);
 
   /**
    * Who may change the log, and where it starts.
    *
+   * @param firstOffset the leader's local start at the first claim. This log knows nothing of
+   *     uploads below it
    * @param session grows with each claim and fence. An upload counts only in the session in which
    *     it began
    */
-  public record Head(int leaderEpoch, long session, long startOffset) {}
+  public record Head(long firstOffset, int leaderEpoch, long session, long startOffset) {
+    Head inNextSession(int epoch, long localStart) {
+      return new Head(leaderEpoch < 0 ? localStart : firstOffset, epoch, session + 1, startOffset);
+    }
+  }
 
   /** The segments that have records, oldest first. */
   public Collection<RemoteSegment> segments() {

@@ -5,11 +5,19 @@ import io.barnabas.reports.tiering.TieringStats.Traffic;
 import io.barnabas.tiering.format.RemoteSegment;
 import io.barnabas.tiering.format.SegmentId;
 import io.barnabas.tiering.format.SegmentObjects;
+import io.barnabas.tiering.state.Outcomes;
+import io.barnabas.world.Clock;
+import io.barnabas.world.RareLog;
 import java.io.IOException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Writes and deletes segments, and counts that for the metrics. Thread-safe. */
 public final class CountedObjects {
+  private static final Logger LOG = LoggerFactory.getLogger(CountedObjects.class);
+
   private record Counts(LongAdder requests, LongAdder bytes, LongAdder errors) {
     Counts() {
       this(new LongAdder(), new LongAdder(), new LongAdder());
@@ -21,10 +29,12 @@ public final class CountedObjects {
   }
 
   private final SegmentObjects objects;
+  private final RareLog warnings;
   private final Counts copies = new Counts();
   private final Counts deletions = new Counts();
 
-  public CountedObjects(SegmentObjects objects) {
+  public CountedObjects(SegmentObjects objects, Clock clock) {
+    warnings = new RareLog(clock, TimeUnit.MINUTES.toNanos(5), 1);
     this.objects = objects;
   }
 
@@ -40,15 +50,18 @@ public final class CountedObjects {
     }
   }
 
-  /** The size of an orphan is not known, and counts as 0. */
-  void delete(SegmentId id, long sizeBytes) throws IOException {
+  /** A failure is logged and left to the next sweep. The size of an orphan counts as 0. */
+  void delete(SegmentId id, long sizeBytes) {
     deletions.requests().increment();
     try {
       objects.delete(id);
       deletions.bytes().add(sizeBytes);
     } catch (IOException e) {
       deletions.errors().increment();
-      throw e;
+      if (warnings.isDue("")) {
+        LOG.warn(
+            "A remote segment cannot be deleted; the sweep tries again: {}", Outcomes.reason(e));
+      }
     }
   }
 

@@ -6,9 +6,9 @@ import io.barnabas.replica.remote.TieredRange;
 import io.barnabas.reports.tiering.TieredPartition;
 import io.barnabas.tiering.state.LogKey;
 import io.barnabas.tiering.state.LogSummary;
+import io.barnabas.tiering.state.Outcomes;
 import io.barnabas.tiering.state.SegmentCommand;
 import io.barnabas.world.Clock;
-import io.barnabas.world.Printable;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /** A tiered partition while one open replica leads it in one epoch. Thread-safe. */
 final class LedPartition {
-  private static final int MAX_REASON_LENGTH = 500;
+
   private static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /** Shorter runs of failures are part of each failover. */
@@ -62,7 +62,7 @@ final class LedPartition {
   }
 
   SegmentCommand claim() {
-    return new SegmentCommand.Claim(key, leaderEpoch);
+    return new SegmentCommand.Claim(key, leaderEpoch, replica.log().view().logStartOffset());
   }
 
   /** The latest committed state; empty before the first claim. */
@@ -81,7 +81,7 @@ final class LedPartition {
   /** Notes a failed attempt, and returns its reason on one line. */
   String failed(Throwable failure) {
     long now = clock.nanoTime();
-    String reason = Printable.line(String.valueOf(failure.getMessage()), MAX_REASON_LENGTH);
+    String reason = Outcomes.reason(failure);
     failures =
         Optional.of(new Failures(failures.map(Failures::firstNanos).orElse(now), now, reason));
     return reason;
@@ -125,6 +125,7 @@ final class LedPartition {
         log.map(LogSummary::segmentCount).orElse(0),
         backlog.closedBytes(),
         backlog.closedSegments(),
+        replica.tiering().bytesToCopy(),
         failures
             .filter(Failures::isLasting)
             .map(

@@ -56,6 +56,17 @@ final class SegmentUploader {
     }
   }
 
+  /** Commits what retention has deleted on disk while no segment was remote, for the sweep. */
+  void followLocalStart(LedPartition partition) throws IOException {
+    long localStart = partition.replica().log().view().logStartOffset();
+    TieredRange range = partition.summary().orElseThrow().range();
+    if (range.isEmpty() && localStart > range.endOffset()) {
+      commit(
+          partition,
+          new SegmentCommand.RaiseStart(partition.key(), partition.leaderEpoch(), localStart));
+    }
+  }
+
   /** Returns whether retention has deleted a segment. */
   boolean expireOldest(LedPartition partition) throws IOException {
     Replica replica = partition.replica();
@@ -63,7 +74,7 @@ final class SegmentUploader {
         TieringPolicy.of(node, replica)
             .expired(
                 partition.summary().orElseThrow(),
-                replica.tiering().backlog(),
+                leastBytesNotUploaded(replica),
                 clock.wallTimeMillis());
     if (expired.isEmpty()) {
       return false;
@@ -78,6 +89,14 @@ final class SegmentUploader {
       objects.delete(oldest.id(), oldest.sizeBytes());
     }
     return true;
+  }
+
+  /** A backlog that begins inside a segment may include uploaded bytes, which must count once. */
+  private static long leastBytesNotUploaded(Replica replica) {
+    boolean overlaps =
+        replica.log().view().logStartOffset() <= replica.tiering().range().endOffset();
+    long doubtfulBytes = overlaps ? replica.log().config().indexIntervalBytes() : 0;
+    return Math.max(0, replica.tiering().backlog().totalBytes() - doubtfulBytes);
   }
 
   /** Returns whether a segment was uploaded. */
@@ -128,8 +147,8 @@ final class SegmentUploader {
   private static void checkContinues(TieredRange range, Upload upload) throws IOException {
     if (!range.isEmpty() && upload.baseOffset() > range.endOffset()) {
       throw new IOException(
-          ("the remote segments end at offset %s, and the local log starts at %s. Delete the"
-                  + " records below that start to resume uploads")
+          ("the remote segments end at offset %s, and the local log starts at %s. Restore the"
+                  + " cluster from the bucket, or delete the records below that start")
               .formatted(range.endOffset(), upload.baseOffset()));
     }
   }

@@ -16,7 +16,7 @@ import org.apache.kafka.common.config.ConfigResource;
 /**
  * When a topic's segments are uploaded, and when they expire. A limit of -1 is never reached.
  *
- * @param copies false with remote.log.copy.disable, or if a default has made the topic compacted
+ * @param copies false with remote.log.copy.disable
  */
 record TieringPolicy(
     boolean copies, long lagMs, long lagBytes, long retentionMs, long retentionBytes) {
@@ -32,7 +32,7 @@ record TieringPolicy(
         config.cleanupPolicy().contains("delete")
             && image.mirrors().topic(replica.id().topicId()).isEmpty();
     return new TieringPolicy(
-        !Boolean.parseBoolean(settings.get("remote.log.copy.disable")) && !config.compacted(),
+        !Boolean.parseBoolean(settings.get("remote.log.copy.disable")),
         lagMs >= 0 ? lagMs : config.localRetention().map(LocalRetention::ms).orElse(-1L),
         lagBytes >= 0 ? lagBytes : config.localRetention().map(LocalRetention::bytes).orElse(-1L),
         expires ? config.retentionMs() : -1,
@@ -51,8 +51,8 @@ record TieringPolicy(
   }
 
   /** The oldest segment, if retention deletes it. Failed uploads do not count toward the size. */
-  Optional<RemoteSegment> expired(LogSummary log, UploadBacklog backlog, long nowMs) {
-    long totalBytes = log.sizeBytes() + backlog.totalBytes();
+  Optional<RemoteSegment> expired(LogSummary log, long localBytes, long nowMs) {
+    long totalBytes = log.sizeBytes() + localBytes;
     return log.segment()
         .filter(
             oldest ->

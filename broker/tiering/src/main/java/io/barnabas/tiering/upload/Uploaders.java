@@ -97,6 +97,7 @@ public final class Uploaders {
       if (wasFailing) {
         uploader.commit(partition, partition.claim());
       }
+      uploader.followLocalStart(partition);
       boolean hasExpired = uploader.expireOldest(partition);
       boolean hasUploaded = uploader.uploadNext(partition);
       if (wasFailing) {

@@ -69,10 +69,10 @@ class SegmentMachineTest {
 
   @Test
   void aClaimFencesEarlierLeaders() {
-    decide(new Claim(KEY, 1));
-    decide(new Claim(KEY, 2));
+    decide(new Claim(KEY, 1, 0));
+    decide(new Claim(KEY, 2, 0));
     assertThat(append(1, 0, 10)).isEqualTo(Errors.FENCED_STATE_EPOCH);
-    assertThat(decide(new Claim(KEY, 1))).isEqualTo(Errors.FENCED_LEADER_EPOCH);
+    assertThat(decide(new Claim(KEY, 1, 0))).isEqualTo(Errors.FENCED_LEADER_EPOCH);
     assertThat(decide(new RaiseStart(KEY, 1, 5))).isEqualTo(Errors.FENCED_LEADER_EPOCH);
     assertThat(append(2, 0, 10)).isEqualTo(Errors.NONE);
     decide(new Fence(KEY));
@@ -81,7 +81,7 @@ class SegmentMachineTest {
 
   @Test
   void segmentsNeitherOverlapNorLeaveGaps() {
-    decide(new Claim(KEY, 1));
+    decide(new Claim(KEY, 1, 0));
     append(1, 3, 10);
     assertThat(append(1, 9, 20)).isEqualTo(Errors.INVALID_REQUEST);
     assertThat(append(1, 11, 20)).isEqualTo(Errors.INVALID_REQUEST);
@@ -93,7 +93,7 @@ class SegmentMachineTest {
 
   @Test
   void theCompactedTopicGivesTheSameStateAndEndsEmpty() {
-    decide(new Claim(KEY, 1));
+    decide(new Claim(KEY, 1, 0));
     for (int i = 0; i < 3_000; i++) {
       append(1, i, i + 1L);
     }
@@ -107,7 +107,7 @@ class SegmentMachineTest {
     decide(new Purge(KEY));
     assertThat(logs.segmentCount()).isEqualTo(10);
     image = image.apply(List.of(new MetadataRecord.TopicDeleted(TOPIC)));
-    assertThat(decide(new Claim(KEY, 1))).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+    assertThat(decide(new Claim(KEY, 1, 0))).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
     decide(new Purge(KEY));
     decide(new Purge(KEY));
     assertThat(compacted).isEmpty();

@@ -41,7 +41,7 @@ class TieringPolicyTest {
             100,
             Optional.of(new RemoteSegment(id, 1, 0, 100, 10, -1)));
     TieringPolicy policy = new TieringPolicy(true, 0, -1, 500, -1);
-    assertThat(policy.expired(log, BACKLOG, nowMs + 500)).isEmpty();
-    assertThat(policy.expired(log, BACKLOG, nowMs + 501)).isPresent();
+    assertThat(policy.expired(log, 0, nowMs + 500)).isEmpty();
+    assertThat(policy.expired(log, 0, nowMs + 501)).isPresent();
   }
 }

@@ -30,6 +30,7 @@ import org.slf4j.LoggerFactory;
 final class FollowedPartition {
   private static final Logger LOG = LoggerFactory.getLogger(FollowedPartition.class);
   private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final int TIERED_DOUBLINGS = 2;
   private static final int MOST_DOUBLINGS = 6;
   private static final long LASTING_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -212,7 +213,9 @@ final class FollowedPartition {
     boolean isExpected =
         IMAGES_DIFFER.contains(Errors.forException(reason)) && !hasLastingFailure(nowNanos);
     replica.replication().noteFetchError(isExpected ? Optional.empty() : Optional.of(failure));
-    notBeforeNanos = nowNanos + (FIRST_PAUSE_NANOS << Math.min(failures++, MOST_DOUBLINGS));
+    // A tiered partition's new leader refuses until it has its range. Producers then wait for this.
+    int doublings = isExpected && replica.tiering().isEnabled() ? TIERED_DOUBLINGS : MOST_DOUBLINGS;
+    notBeforeNanos = nowNanos + (FIRST_PAUSE_NANOS << Math.min(failures++, doublings));
   }
 
   private void takeGood(Fetched fetched) throws IOException {

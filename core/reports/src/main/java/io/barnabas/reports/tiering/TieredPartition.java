@@ -9,6 +9,7 @@ import java.util.Optional;
  * @param tieredEndOffset the offset after the last uploaded record; -1 while the list of remote
  *     segments is loading
  * @param lagBytes the closed segments that are not uploaded yet
+ * @param copyBytes what a new replica copies: all that is not uploaded
  * @param failure present once uploads, retention or the loading have failed for a few seconds
  */
 public record TieredPartition(
@@ -21,6 +22,7 @@ public record TieredPartition(
     int remoteSegments,
     long lagBytes,
     int lagSegments,
+    long copyBytes,
     Optional<Failure> failure) {
   /**
    * A run of failed attempts.
