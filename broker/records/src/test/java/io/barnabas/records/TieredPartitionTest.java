@@ -35,6 +35,7 @@ import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartiti
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -234,6 +235,19 @@ class TieredPartitionTest {
           replica.tiering().continueFrom(2, range, Optional.empty());
           assertThat(offsets(node)).containsExactly(0L, end, end - 1, end, end);
           assertThat(node.append(topic, 0, "next")).isEqualTo(end);
+        });
+  }
+
+  @Test
+  void noClientWritesToTheListOfSegments() {
+    run(
+        1,
+        (node, _) -> {
+          Uuid list = node.topic("__remote_segments", 1, Map.of());
+          FakeCall admin = new FakeCall(13, "__admin_client");
+          node.handler(ApiKeys.PRODUCE).handle(Wire.produce(list, 0, Wire.batch("x")), admin);
+          assertThat(error(only(admin.await(ProduceResponseData.class)).errorCode()))
+              .isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
         });
   }
 

@@ -108,6 +108,17 @@ class TieredLogTest {
   }
 
   @Test
+  void anInheritedPolicyNeitherCompactsNorExpiresATieredLog() {
+    new RestartedLog(Samples.config("cleanup.policy", "compact", "remote.storage.enable", "true"))
+        .run(
+            log -> {
+              assertThat(log.config().compacted()).isFalse();
+              fill(log);
+              assertThat(startAfterRetention(log, OptionalLong.empty())).isZero();
+            });
+  }
+
+  @Test
   void aMoveKeepsTheProducersOfTieredRecords() {
     restarted.run(
         log -> {

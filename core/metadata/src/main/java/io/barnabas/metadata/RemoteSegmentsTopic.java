@@ -49,6 +49,6 @@ public final class RemoteSegmentsTopic {
   /** Whether a topic with these settings of its own keeps every committed entry. */
   public static boolean isFit(Map<String, String> own) {
     return own.getOrDefault("cleanup.policy", "").equals("compact")
-        && !Boolean.parseBoolean(own.getOrDefault("unclean.leader.election.enable", "").trim());
+        && own.getOrDefault("unclean.leader.election.enable", "").equals("false");
   }
 }

@@ -27,6 +27,11 @@ record AlteredConfigs(byte type, String name, List<Op> ops) {
     return new Change(resource(), ops);
   }
 
+  /** A restore from tiered storage creates ACLs, so it needs the right to do that. */
+  private boolean directsRestore() {
+    return ops.stream().anyMatch(op -> op.name().startsWith("remote.storage.restore."));
+  }
+
   /** The error for a client that may not do the operation on the settings; NONE if it may. */
   static Errors forbidden(Access access, AclOperation operation, byte type, String name) {
     return switch (ConfigResource.Type.forId(type)) {
@@ -56,6 +61,9 @@ record AlteredConfigs(byte type, String name, List<Op> ops) {
     List<AlteredConfigs> allowed = new ArrayList<>();
     for (AlteredConfigs one : asked) {
       Errors error = forbidden(access, AclOperation.ALTER_CONFIGS, one.type(), one.name());
+      if (error == Errors.NONE && one.directsRestore()) {
+        error = forbidden(access, AclOperation.ALTER, one.type(), one.name());
+      }
       if (error == Errors.NONE) {
         allowed.add(one);
       } else {

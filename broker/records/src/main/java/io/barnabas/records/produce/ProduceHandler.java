@@ -313,7 +313,8 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
       // The replicas hear of a new topic before the image has it, and of its deletion later.
       AccessChecks.require(call.access(), AclOperation.WRITE, name);
     }
-    if (RemoteSegmentsTopic.isInternal(name) && !ADMIN_CLIENT.equals(call.clientId())) {
+    if (RemoteSegmentsTopic.isInternal(name)
+        && (!ADMIN_CLIENT.equals(call.clientId()) || name.equals(RemoteSegmentsTopic.NAME))) {
       throw new InvalidTopicException("Clients cannot write to the internal topic " + name);
     }
     return replica;

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +43,12 @@ public record LogConfig(
   private static final long AS_TOTAL = -2;
 
   public LogConfig {
-    cleanupPolicy = Set.copyOf(cleanupPolicy);
+    // A tiered topic may inherit "compact" later. The cleaner would remove tombstones and
+    // transaction markers whose records are in tiered storage.
+    cleanupPolicy =
+        cleanupPolicy.stream()
+            .filter(policy -> localRetention.isEmpty() || !policy.equals("compact"))
+            .collect(Collectors.toUnmodifiableSet());
   }
 
   /**

@@ -138,7 +138,8 @@ public final class TopicSettings {
     }
     if (topic.equals(RemoteSegmentsTopic.NAME) && !RemoteSegmentsTopic.isFit(own)) {
       throw new InvalidConfigurationException(
-          "Topic %s must have cleanup.policy=compact, and no unclean elections".formatted(topic));
+          "Topic %s needs cleanup.policy=compact and unclean.leader.election.enable=false"
+              .formatted(topic));
     }
     if (topic.equals(ShareStateTopic.NAME) && !ShareStateTopic.isFit(own)) {
       throw new InvalidConfigurationException(

@@ -9,6 +9,7 @@ import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.config.IncrementalAlterConfigs.Change;
 import io.barnabas.metadata.config.IncrementalAlterConfigs.Op;
+import io.barnabas.metadata.partition.Elections;
 import io.barnabas.metadata.settings.BrokerSettings;
 import io.barnabas.metadata.settings.GroupBounds;
 import io.barnabas.metadata.settings.TieredTopicSettings;
@@ -95,12 +96,28 @@ class TieredTopicsTest {
   }
 
   @Test
+  void turningItOnAgainInAnotherSpellingKeepsTheGeneration() {
+    set(ON);
+    assertThat(set("remote.storage.enable=TRUE")).isEmpty();
+    assertThat(RemoteSegmentsTopic.generation(image, ID)).hasValue(0);
+  }
+
+  @Test
+  void theListOfSegmentsCannotInheritUncleanElections() {
+    assertThat(RemoteSegmentsTopic.isFit(Map.of("cleanup.policy", "compact"))).isFalse();
+  }
+
+  @Test
   void theListOfSegmentsCannotBeDeletedWhileATopicIsTiered() {
     Uuid list = new Uuid(6, 6);
     image =
         image.apply(
             new PresetTopic(RemoteSegmentsTopic.NAME, list, List.of(0))
-                .create(image, 1, Map.of("cleanup.policy", "compact"), inherited));
+                .create(
+                    image,
+                    1,
+                    Map.of("cleanup.policy", "compact", Elections.UNCLEAN, "false"),
+                    inherited));
     DeleteTopics deletion = new DeleteTopics(List.of(DeleteTopics.Named.byId(list)));
     assertThat(deletion.decide(image, 0).records()).hasSize(1);
     set(ON);
