@@ -164,6 +164,7 @@ record Assessment(
         boolean isPinned = !isHealing && image.balancer().pinned().contains(id);
         partitions.add(
             partition
+                .withCopyBytes(loads.copyBytes())
                 .fixed(partition.isFixed() || isExcluded || isPinned)
                 .withReplicationFactor(Math.max(least, partition.replicas().size())));
       }

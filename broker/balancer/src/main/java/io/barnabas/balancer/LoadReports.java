@@ -3,17 +3,26 @@ package io.barnabas.balancer;
 import io.barnabas.api.pipeline.InternalClient;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
+import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.balance.BrokerLoads;
 import io.barnabas.net.peers.PeerLimits;
+import io.barnabas.reports.ReportFields;
+import io.barnabas.reports.tiering.TieredPartition;
+import io.barnabas.reports.tiering.TieringQuery;
 import io.barnabas.world.Signal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.DescribeClusterRequestData;
+import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -26,7 +35,9 @@ import org.slf4j.LoggerFactory;
 final class LoadReports implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LoadReports.class);
   private static final short VERSION = 5;
+  private static final short QUERY_VERSION = 2;
   private static final int TIMEOUT_MS = 5_000;
+  private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(2L * TIMEOUT_MS);
 
   private final InternalClient.Brokers brokers;
   private final Signal signal;
@@ -59,11 +70,34 @@ final class LoadReports implements AutoCloseable {
     asked.forEach(
         (id, answer) ->
             signal
-                .await(answer, TimeUnit.MILLISECONDS.toNanos(2L * TIMEOUT_MS))
+                .await(answer, WAIT_NANOS)
                 .map(DescribeLogDirsResponseData.class::cast)
                 .filter(response -> isGranted(id, response))
                 .ifPresent(response -> answers.put(id, directories(response))));
-    return new BrokerLoads(answers);
+    boolean asksTiering = withSizes && image.topicByName(RemoteSegmentsTopic.NAME).isPresent();
+    return new BrokerLoads(answers, asksTiering ? copyBytes(answers.keySet()) : Map.of());
+  }
+
+  private Map<TopicPartition, Long> copyBytes(Set<Integer> responding) {
+    TieringQuery query = new TieringQuery(Optional.empty());
+    DescribeClusterRequestData request = new DescribeClusterRequestData();
+    ReportFields.addQuery(request, query);
+    List<CompletableFuture<ApiMessage>> asked =
+        responding.stream()
+            .sorted()
+            .map(
+                id ->
+                    brokers.send(id, ApiKeys.DESCRIBE_CLUSTER, QUERY_VERSION, request, TIMEOUT_MS))
+            .toList();
+    return asked.stream()
+        .flatMap(answer -> signal.await(answer, WAIT_NANOS).stream())
+        .flatMap(reply -> ReportFields.report((DescribeClusterResponseData) reply, query).stream())
+        .flatMap(report -> report.partitions().stream())
+        .collect(
+            Collectors.toMap(
+                each -> new TopicPartition(each.topic(), each.partition()),
+                TieredPartition::copyBytes,
+                Math::max));
   }
 
   private boolean isGranted(int broker, DescribeLogDirsResponseData response) {

@@ -3,10 +3,13 @@ package io.barnabas.admin.balance;
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.cluster.BalancerView;
+import io.barnabas.admin.topics.TieringView;
 import io.barnabas.admin.topics.Topics;
 import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.balance.BalancePlan;
 import io.barnabas.metadata.balance.BrokerLoads;
+import io.barnabas.reports.tiering.TieredPartition;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -15,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
@@ -49,6 +53,10 @@ record BalanceInput(
         Blocking.await(admin.describeLogDirs(running).allDescriptions());
     BrokerLoads loads = loads(directories);
     Map<TopicPartition, Long> sizes = loads.sizes();
+    Map<TopicPartition, Long> copyBytes =
+        sizes.keySet().stream().anyMatch(id -> id.topic().equals(RemoteSegmentsTopic.NAME))
+            ? copyBytes(reports, running)
+            : Map.of();
     Optional<BalancerView> balancer = BalancerView.readAll(reports);
     Map<TopicPartition, PartitionReassignment> moving = new HashMap<>();
     balancer.ifPresent(view -> view.moves().forEach(move -> moving.put(move.id(), way(move))));
@@ -58,7 +66,8 @@ record BalanceInput(
     for (TopicDescription topic : Topics.describeAll(admin, true)) {
       for (TopicPartitionInfo partition : topic.partitions()) {
         TopicPartition id = new TopicPartition(topic.name(), partition.partition());
-        partitions.add(partition(id, partition, sizes.getOrDefault(id, 0L), moving));
+        partitions.add(
+            partition(id, partition, sizes.getOrDefault(id, 0L), moving).withCopyBytes(copyBytes));
       }
     }
     Set<Integer> closed = closed(directories, balancer);
@@ -81,6 +90,16 @@ record BalanceInput(
         brokers,
         partitions.stream().map(it -> it.withTraffic(traffic.getOrDefault(it.id(), 0L))).toList(),
         moving);
+  }
+
+  private static Map<TopicPartition, Long> copyBytes(Reports reports, List<Integer> running) {
+    return reports.ask(running, TieringView.ALL).byNode().values().stream()
+        .flatMap(report -> report.partitions().stream())
+        .collect(
+            Collectors.toMap(
+                each -> new TopicPartition(each.topic(), each.partition()),
+                TieredPartition::copyBytes,
+                Math::max));
   }
 
   private static PartitionReassignment way(BalancerView.Move move) {

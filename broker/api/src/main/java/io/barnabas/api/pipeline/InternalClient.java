@@ -101,7 +101,8 @@ public final class InternalClient {
     /** The response of a broker; fails if there is none. This node's handler runs on the caller. */
     public CompletableFuture<ApiMessage> send(
         int broker, ApiKeys api, short version, ApiMessage request, int timeoutMs) {
-      if (broker == nodeId) {
+      // Queries for reports are served only on connections.
+      if (broker == nodeId && api != ApiKeys.DESCRIBE_CLUSTER) {
         return Forwarder.here(
             pipeline.route(api).handler(),
             new EnclosedRequest(api, version, 0, "node-" + nodeId, request),

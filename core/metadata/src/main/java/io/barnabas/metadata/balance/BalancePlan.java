@@ -2,6 +2,7 @@ package io.barnabas.metadata.balance;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
@@ -118,6 +119,7 @@ public record BalancePlan(
    * @param replicas the preferred leader first; without those that are being removed
    * @param replicationFactor how many replicas it should have
    * @param sizeBytes of one replica
+   * @param copyBytes what a new replica copies. A tiered one grows to the full size only later
    * @param bytesPerSecond what its leader receives from clients and sends to them
    * @param adding the replicas that are being copied, whose disks are about to fill
    * @param removing the replicas whose disk space is about to be freed
@@ -128,6 +130,7 @@ public record BalancePlan(
       List<Integer> replicas,
       int replicationFactor,
       long sizeBytes,
+      long copyBytes,
       long bytesPerSecond,
       List<Integer> adding,
       List<Integer> removing,
@@ -138,6 +141,28 @@ public record BalancePlan(
       removing = List.copyOf(removing);
     }
 
+    /** One whose new replicas copy all its bytes. */
+    public Partition(
+        TopicPartition id,
+        List<Integer> replicas,
+        int replicationFactor,
+        long sizeBytes,
+        long bytesPerSecond,
+        List<Integer> adding,
+        List<Integer> removing,
+        boolean isFixed) {
+      this(
+          id,
+          replicas,
+          replicationFactor,
+          sizeBytes,
+          sizeBytes,
+          bytesPerSecond,
+          adding,
+          removing,
+          isFixed);
+    }
+
     /** One that is not being reassigned, has the right number of replicas, and may move. */
     public static Partition settled(TopicPartition id, List<Integer> replicas, long sizeBytes) {
       return new Partition(
@@ -146,17 +171,40 @@ public record BalancePlan(
 
     public Partition fixed(boolean fixed) {
       return new Partition(
-          id, replicas, replicationFactor, sizeBytes, bytesPerSecond, adding, removing, fixed);
+          id,
+          replicas,
+          replicationFactor,
+          sizeBytes,
+          copyBytes,
+          bytesPerSecond,
+          adding,
+          removing,
+          fixed);
     }
 
     public Partition withReplicationFactor(int factor) {
       return new Partition(
-          id, replicas, factor, sizeBytes, bytesPerSecond, adding, removing, isFixed);
+          id, replicas, factor, sizeBytes, copyBytes, bytesPerSecond, adding, removing, isFixed);
+    }
+
+    /** Takes its entry, if it has one, from what new replicas of tiered partitions copy. */
+    public Partition withCopyBytes(Map<TopicPartition, Long> tiered) {
+      long bytes = tiered.getOrDefault(id, sizeBytes);
+      return new Partition(
+          id,
+          replicas,
+          replicationFactor,
+          sizeBytes,
+          bytes,
+          bytesPerSecond,
+          adding,
+          removing,
+          isFixed);
     }
 
     public Partition withTraffic(long rate) {
       return new Partition(
-          id, replicas, replicationFactor, sizeBytes, rate, adding, removing, isFixed);
+          id, replicas, replicationFactor, sizeBytes, copyBytes, rate, adding, removing, isFixed);
     }
   }
 

@@ -15,10 +15,17 @@ import org.apache.kafka.common.TopicPartition;
  * What brokers report of their working log directories, as the input of a plan.
  *
  * @param byBroker without the brokers that did not respond
+ * @param copyBytes what new replicas of tiered partitions copy, as far as leaders have reported it
  */
-public record BrokerLoads(Map<Integer, List<Directory>> byBroker) {
+public record BrokerLoads(
+    Map<Integer, List<Directory>> byBroker, Map<TopicPartition, Long> copyBytes) {
   public BrokerLoads {
     byBroker = Map.copyOf(byBroker);
+    copyBytes = Map.copyOf(copyBytes);
+  }
+
+  public BrokerLoads(Map<Integer, List<Directory>> byBroker) {
+    this(byBroker, Map.of());
   }
 
   /**

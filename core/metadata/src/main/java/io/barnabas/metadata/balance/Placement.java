@@ -141,6 +141,6 @@ final class Placement {
         change.goal(),
         change.broker(),
         change.reasons(),
-        copies * partition.sizeBytes());
+        copies * partition.given().copyBytes());
   }
 }

@@ -42,7 +42,7 @@ final class PlannedPartition {
 
   /** What it costs to put a replica elsewhere: nothing, if it is yet to be copied anyway. */
   long bytesToMoveFrom(PlannedBroker broker) {
-    return original.contains(broker) ? given.sizeBytes() : 0;
+    return original.contains(broker) ? given.copyBytes() : 0;
   }
 
   /** How many replicas, other than one that leaves, are in a broker's rack. */
