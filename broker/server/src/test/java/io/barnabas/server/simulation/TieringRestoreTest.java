@@ -226,6 +226,8 @@ class TieringRestoreTest {
               .changeFilesAtNextStart(
                   1,
                   (_, machine) -> {
+                    // With this file, the node would notice the loss and keep the list offline.
+                    machine.disk().delete(Path.of(Nodes.DATA, "recovery-point-offset-checkpoint"));
                     for (Path file : machine.disk().list(folder)) {
                       if (file.toString().startsWith("0")) {
                         machine.disk().delete(folder.resolve(file));
@@ -233,6 +235,7 @@ class TieringRestoreTest {
                     }
                   });
           cluster.nodes().stop(1);
+
           cluster.awaitState(
               "the list begins anew",
               state -> state.tieredEndOffset() >= 0 && state.logStartOffset() > 0);
