@@ -146,7 +146,8 @@ class ArchitectureTest {
           entry("console.endpoint", Set.of()),
           entry("console.http", Set.of()),
           entry("console.jmx", Set.of("console.metrics")),
-          entry("console.metrics", Set.of("console.http", "console.otlp")),
+          entry("console.metrics", Set.of("console.http", "console.otlp", "console.process")),
+          entry("console.process", Set.of()),
           entry("console.otlp", Set.of()),
           entry(
               "console.web",
@@ -158,7 +159,7 @@ class ArchitectureTest {
           entry("net.clients", Set.of("net")),
           entry("net.memory", Set.of("net")),
           entry("net.metrics", Set.of("net", "net.memory")),
-          entry("net.peers", Set.of("net.sasl")),
+          entry("net.peers", Set.of("net.memory", "net.sasl")),
           entry("net.sasl", Set.of()),
           entry(
               "net.server",

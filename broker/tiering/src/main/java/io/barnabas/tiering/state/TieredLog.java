@@ -22,7 +22,7 @@ public record TieredLog(Head head, PSortedMap<Long, RemoteSegment> stored, long 
       new TieredLog(new Head(Long.MAX_VALUE, -1, 0, 0), TreePMap.empty(), 0);
 
   /**
-   * Who may change the log, and where it starts.
+   * The leader that may change the log, and the log start offset.
    *
    * @param firstOffset the leader's local start at the first claim. This log knows nothing of
    *     uploads below it

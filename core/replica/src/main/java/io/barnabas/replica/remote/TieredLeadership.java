@@ -41,7 +41,7 @@ public record TieredLeadership(Optional<Role.Leader> elected, int rangeEpoch, Ti
 
   /**
    * The role that the replica takes. If another node may have led, it may have uploaded records
-   * that this log lacks. The elected leader then follows nobody until it has compared the two.
+   * that this log lacks. The elected leader then serves no client until it has compared the two.
    */
   public Role admit(Role present, Role assigned) {
     boolean continues =

@@ -1,4 +1,4 @@
-package io.barnabas.console.metrics;
+package io.barnabas.console.process;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.OptionalLong;
 
 /** Reads Linux's figures about this process. Other systems give none. */
-final class ProcessFiles {
+public final class ProcessFiles {
   private static final Path IO = Path.of("/proc/self/io");
   private static final Path STATUS = Path.of("/proc/self/status");
   private static final int MAX_BYTES = 8 * 1024;
@@ -18,22 +18,22 @@ final class ProcessFiles {
 
   private final Disk disk;
 
-  ProcessFiles(Disk disk) {
+  public ProcessFiles(Disk disk) {
     this.disk = disk;
   }
 
   /** The bytes that the process has caused to be read from disks. */
-  OptionalLong diskReadBytes() {
+  public OptionalLong diskReadBytes() {
     return find(IO, "read_bytes:");
   }
 
   /** The bytes that the process has caused to be written to disks. */
-  OptionalLong diskWriteBytes() {
+  public OptionalLong diskWriteBytes() {
     return find(IO, "write_bytes:");
   }
 
   /** The memory of the process that is not swapped out. */
-  OptionalLong residentBytes() {
+  public OptionalLong residentBytes() {
     OptionalLong kib = find(STATUS, "VmRSS:");
     return kib.isPresent() ? OptionalLong.of(kib.getAsLong() * KIB) : kib;
   }

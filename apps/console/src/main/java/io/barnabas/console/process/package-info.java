@@ -1,0 +1,5 @@
+/** Reads the figures that Linux keeps of this process: {@link ProcessFiles}. */
+@NullMarked
+package io.barnabas.console.process;
+
+import org.jspecify.annotations.NullMarked;
