@@ -2,6 +2,7 @@ package io.barnabas.harness;
 
 import io.barnabas.world.simulated.fixtures.FreePorts;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +47,8 @@ public record OldKafka(ChildProcess zooKeeper, BrokerProcess broker) implements 
     Path home = Files.createDirectories(directory).toAbsolutePath();
     String classPath = resolve(home);
     int zooKeeperPort = FreePorts.one();
-    InetSocketAddress address = new InetSocketAddress("127.0.0.1", FreePorts.one());
+    InetSocketAddress address =
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.one());
     Map<String, String> all = new TreeMap<>(settings);
     all.put("listeners", "PLAINTEXT://127.0.0.1:" + address.getPort());
     all.put("log.dirs", home.resolve("data").toString());

@@ -36,11 +36,8 @@ public record MirrorMeasure(int recordBytes) implements Measure {
   private static final String MIRROR_MAKER =
       """
       clusters=old,new
-      old.bootstrap.servers=%s
-      new.bootstrap.servers=%s
       old->new.enabled=true
       replication.policy.class=org.apache.kafka.connect.mirror.IdentityReplicationPolicy
-      tasks.max=%s
       new.producer.batch.size=524288
       new.producer.linger.ms=20
       old.consumer.max.poll.records=5000
@@ -105,8 +102,12 @@ public record MirrorMeasure(int recordBytes) implements Measure {
     Path file = target.turn().directory().resolve("mirror-maker.properties");
     Files.writeString(
         file,
-        MIRROR_MAKER.formatted(
-            from, target.broker().bootstrapServers(), Runtime.getRuntime().availableProcessors()));
+        MIRROR_MAKER
+            + "old.bootstrap.servers=%s%nnew.bootstrap.servers=%s%ntasks.max=%s%n"
+                .formatted(
+                    from,
+                    target.broker().bootstrapServers(),
+                    Runtime.getRuntime().availableProcessors()));
     return new ChildProcess(
         JavaProcess.command(
             List.of("-Xms2g", "-Xmx2g", "-XX:+UseParallelGC"),
