@@ -27,8 +27,9 @@ public record TieringView(
   public static final TieringQuery ALL = new TieringQuery(Optional.empty());
 
   public static final String REMEDY =
-      "Check the object store, and the nodes' credentials for it. Until uploads succeed,"
-          + " segments stay on disk, and producers go on until a disk is full.";
+      "Check the object store, and the nodes' credentials for it. While uploads fail,"
+          + " segments stay on disk, and producers go on until a disk is full."
+          + " While reads fail, consumers of tiered records wait.";
 
   public static TieringView of(Collection<TieringReport> reports) {
     return of(

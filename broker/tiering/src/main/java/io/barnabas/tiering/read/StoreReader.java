@@ -5,6 +5,7 @@ import io.barnabas.log.partition.OffsetAndTimestamp;
 import io.barnabas.log.segment.LogSlice;
 import io.barnabas.replica.remote.RemoteReader;
 import io.barnabas.replica.remote.TieredEnd;
+import io.barnabas.reports.tiering.TieredPartition.Failure;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.tiering.format.Chunk;
 import io.barnabas.tiering.format.CorruptObjectException;
@@ -55,7 +56,8 @@ public final class StoreReader implements RemoteReader, AutoCloseable {
   private final SegmentCache cache;
   private final TaskQueue searches;
   private final TaskQueue manifests;
-  private final RareLog failures;
+  private final RareLog warnings;
+  private final ReadFailures failures;
 
   public StoreReader(
       World world, SegmentObjects objects, SegmentLookup lookup, Supplier<NodeSettings> settings) {
@@ -66,20 +68,25 @@ public final class StoreReader implements RemoteReader, AutoCloseable {
     cache = new SegmentCache(world, objects, lookup, settings);
     searches = new TaskQueue(world.threads(), "barnabas-remote-search", () -> THREADS);
     manifests = new TaskQueue(world.threads(), "barnabas-remote-manifest", () -> THREADS);
-    failures = new RareLog(world.clock(), TimeUnit.MINUTES.toNanos(1), 10);
+    failures = new ReadFailures(world.clock());
+    warnings = new RareLog(world.clock(), TimeUnit.MINUTES.toNanos(1), 10);
   }
 
   @Override
   public Optional<LogSlice> read(
       TopicIdPartition id, long offset, int maxBytes, boolean atLeastOneBatch, Runnable arrived) {
     try {
-      return cached(id, new Wanted(offset, maxBytes, atLeastOneBatch), arrived);
+      Optional<LogSlice> slice = cached(id, new Wanted(offset, maxBytes, atLeastOneBatch), arrived);
+      slice.ifPresent(_ -> failures.succeeded(id, offset));
+      return slice;
     } catch (CorruptObjectException | NoSuchFileException e) {
       cache.forget(id);
       log(id, e);
+      failures.failed(id, offset, e);
       throw unreadable(id, e);
     } catch (IOException e) {
       log(id, e);
+      failures.failed(id, offset, e);
       return Optional.empty();
     }
   }
@@ -202,7 +209,7 @@ public final class StoreReader implements RemoteReader, AutoCloseable {
   }
 
   private void log(TopicIdPartition id, Exception failure) {
-    if (failures.isDue(id.toString())) {
+    if (warnings.isDue(id.toString())) {
       LOG.warn("Cannot read {} from tiered storage: {}", id.topicPartition(), failure.getMessage());
     }
   }
@@ -215,6 +222,11 @@ public final class StoreReader implements RemoteReader, AutoCloseable {
   /** Drops the cached entries of a partition, whose segments may have been replaced. */
   public void forget(TopicIdPartition id) {
     cache.forget(id);
+  }
+
+  /** Present once reads of records that the log still has have failed for a few seconds. */
+  public Optional<Failure> failure(TopicIdPartition id, long logStartOffset) {
+    return failures.lasting(id, logStartOffset);
   }
 
   public Stats stats() {

@@ -4,6 +4,7 @@ import io.barnabas.log.tiered.UploadBacklog;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.remote.TieredRange;
 import io.barnabas.reports.tiering.TieredPartition;
+import io.barnabas.tiering.read.StoreReader;
 import io.barnabas.tiering.state.LogKey;
 import io.barnabas.tiering.state.LogSummary;
 import io.barnabas.tiering.state.Outcomes;
@@ -112,7 +113,7 @@ final class LedPartition {
   }
 
   /** The lag comes from the log itself, so it also grows while all uploads fail or hang. */
-  TieredPartition report() {
+  TieredPartition report(StoreReader reader) {
     Optional<LogSummary> log = summary();
     UploadBacklog backlog = replica.tiering().backlog();
     return new TieredPartition(
@@ -132,6 +133,7 @@ final class LedPartition {
                 run ->
                     new TieredPartition.Failure(
                         TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - run.firstNanos()),
-                        run.reason())));
+                        run.reason()))
+            .or(() -> reader.failure(replica.id(), replica.view().logStartOffset())));
   }
 }

@@ -103,7 +103,7 @@ public final class LedPartitions implements RemoteLog {
   public List<TieredPartition> reports() {
     return partitions.values().stream()
         .filter(LedPartition::isLed)
-        .map(LedPartition::report)
+        .map(partition -> partition.report(reader))
         .toList();
   }
 

@@ -10,7 +10,8 @@ import java.util.Optional;
  *     segments is loading
  * @param lagBytes the closed segments that are not uploaded yet
  * @param copyBytes what a new replica copies: all that is not uploaded
- * @param failure present once uploads, retention or the loading have failed for a few seconds
+ * @param failure present once uploads, reads, retention or the loading have failed for a few
+ *     seconds
  */
 public record TieredPartition(
     String topic,
