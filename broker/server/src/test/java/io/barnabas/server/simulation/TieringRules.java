@@ -16,8 +16,10 @@ final class TieringRules {
 
   static List<SafetyRule> all() {
     return List.of(
-        rule(
+        SafetyRule.ofTest(
             "An upload that a sweep has fenced is not committed",
+            TieringStoreFaultsTest.class,
+            "anUploadThatTheSweepOvertakesIsRepeated",
             LOST,
             Mutation.body(STATE + "SegmentMachine", "checkSession", CodeBuilder::return_)),
         rule(

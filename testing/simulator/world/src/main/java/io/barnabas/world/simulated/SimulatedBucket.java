@@ -36,6 +36,14 @@ public final class SimulatedBucket {
     public static final Faults DOWN = new Faults(NONE.delay, 1, 0, 0);
   }
 
+  /** Chooses requests by their key and their method: put, get, delete or list. */
+  @FunctionalInterface
+  public interface Requests {
+    Requests NONE = (_, _) -> false;
+
+    boolean include(String method, String key);
+  }
+
   private final NavigableMap<String, byte[]> objects = new TreeMap<>();
   private final List<Runnable> late = new ArrayList<>();
   private final Scheduler scheduler;
@@ -44,6 +52,8 @@ public final class SimulatedBucket {
   private final Supplier<SimulatedMachine> host;
 
   private Faults faults = Faults.NONE;
+  private Requests held = Requests.NONE;
+  private Requests refused = Requests.NONE;
   private long reads;
 
   SimulatedBucket(Scheduler scheduler, Supplier<SimulatedMachine> host) {
@@ -53,6 +63,16 @@ public final class SimulatedBucket {
 
   public void setFaults(Faults faults) {
     this.faults = faults;
+  }
+
+  /** Makes requests hang before their effect, until a later call leaves them out. */
+  public void hold(Requests requests) {
+    held = requests;
+  }
+
+  /** Makes requests fail without an effect, until a later call leaves them out. */
+  public void refuse(Requests requests) {
+    refused = requests;
   }
 
   /** The objects themselves, for tests to inspect or change. */
@@ -150,8 +170,11 @@ public final class SimulatedBucket {
 
     private void request(String method, String key, Runnable effect) throws IOException {
       machine.threads().sleep(faults.delay().pick(random));
+      while (held.include(method, key)) {
+        machine.threads().sleep(Faults.NONE.delay().pick(random));
+      }
       scheduler.trace().add(method, key, 0);
-      if (random.oneIn(faults.refusedOneIn())) {
+      if (refused.include(method, key) || random.oneIn(faults.refusedOneIn())) {
         throw new IOException("the store refused to %s %s".formatted(method, key));
       }
       if (random.oneIn(faults.lostOneIn())) {
