@@ -38,7 +38,7 @@ import org.apache.kafka.common.requests.FetchRequest;
  *   <li>11: the client's rack, and the replica that the client should read from
  *   <li>12: compact encoding; the epoch of the client's last record, and where the logs diverge
  *   <li>13: topic ids instead of names
- *   <li>14: errors of tiered storage, which Barnabas does not have
+ *   <li>14: an error for followers of tiered partitions, which Barnabas does not use
  *   <li>15: a follower's id and epoch are in a tagged field
  *   <li>16: NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH come with the leader (KIP-951)
  *   <li>17: a follower says which directory it writes to
