@@ -111,6 +111,8 @@ public final class MirrorReplica {
   private void restartAt(long offset, int leaderEpoch) throws IOException {
     log.truncateFullyAndStartAt(offset, leaderEpoch);
     replica.replication().truncated();
+    // The log end has moved, so idle followers lag from now on, not since their last fetch.
+    replica.replication().appended();
     replica.replication().wakeListeners();
   }
 

@@ -23,6 +23,11 @@ class MirrorSimulationTest {
   }
 
   @Test
+  void idleFollowersStayInSyncWhenTheirLeaderSkipsToTheSourcesLogStart() {
+    MirrorRun.run(1263);
+  }
+
+  @Test
   void theSameSeedIsTheSameRun() {
     assertThat(MirrorRun.run(SEEDS.first())).isEqualTo(MirrorRun.run(SEEDS.first()));
   }
