@@ -109,6 +109,8 @@ public final class MirrorReplica {
   }
 
   private void restartAt(long offset, int leaderEpoch) throws IOException {
+    // Also noted beforehand, because the log shows its new end while it still writes to the disk.
+    replica.replication().appended();
     log.truncateFullyAndStartAt(offset, leaderEpoch);
     replica.replication().truncated();
     // The log end has moved, so idle followers lag from now on, not since their last fetch.
