@@ -151,10 +151,13 @@ final class TieringRun {
     }
   }
 
-  /** Retention deletes whole segments. */
+  /**
+   * The leader deletes whole segments. A follower takes the leader's local start, which may lie
+   * inside one more segment of its own.
+   */
   private void awaitLocalRetention(ClusterProcess cluster)
       throws IOException, InterruptedException {
-    long limit = Archive.PARTITIONS * (localBytesPerPartition + segmentBytes);
+    long limit = Archive.PARTITIONS * (localBytesPerPartition + 2 * segmentBytes);
     for (int id : cluster.ids()) {
       await(
           "node " + id + " keeps at most " + limit + " bytes",
