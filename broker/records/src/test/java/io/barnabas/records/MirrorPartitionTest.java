@@ -36,6 +36,8 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
@@ -126,6 +128,30 @@ class MirrorPartitionTest {
           enter(node, replica, Phase.PROMOTED, COPYING + 1);
           node.world.threads().sleep(TimeUnit.MINUTES.toNanos(6));
           assertThat(replica.view().logStartOffset()).isEqualTo(103);
+        });
+  }
+
+  @Test
+  void itsStartDoesNotPassAnOpenTransaction() {
+    run(
+        (_, replica) -> {
+          SimpleRecord record = new SimpleRecord(Wire.FIRST_TIMESTAMP, new byte[1]);
+          copy(replica, 0, 7, Wire.batch("a"));
+          copy(
+              replica,
+              1,
+              7,
+              MemoryRecords.withTransactionalRecords(Compression.NONE, 5, (short) 9, 0, record));
+          replica.mirror().raiseStart(2, COPYING);
+          assertThat(replica.view().logStartOffset()).isEqualTo(1);
+          EndTransactionMarker commit = new EndTransactionMarker(ControlRecordType.COMMIT, 0);
+          copy(
+              replica,
+              2,
+              7,
+              MemoryRecords.withEndTransactionMarker(Wire.FIRST_TIMESTAMP, 5, (short) 9, commit));
+          replica.mirror().raiseStart(2, COPYING);
+          assertThat(replica.view().logStartOffset()).isEqualTo(2);
         });
   }
 

@@ -97,7 +97,7 @@ public final class LogMove {
    */
   public int copy(PartitionLog log, int mostBytes) throws IOException {
     // Before the ends are compared, so that the next call notices a truncation from now on.
-    long truncationsNow = log.compaction().truncations();
+    long truncationsNow = log.truncations();
     follow(log);
     log.highWatermark().ifPresent(known -> highWatermark = known);
     align(log);
@@ -144,7 +144,7 @@ public final class LogMove {
    * {@link #copy}. Otherwise {@link #finish} may have to copy all of it.
    */
   public boolean isFollowing(PartitionLog log) {
-    return followed == log && truncations == log.compaction().truncations();
+    return followed == log && truncations == log.truncations();
   }
 
   /** Empties the copy. It keeps the producers of tiered records, which it will not see. */

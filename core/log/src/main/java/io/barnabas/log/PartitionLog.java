@@ -345,6 +345,11 @@ public final class PartitionLog {
     parts.compaction().copiedTo(copy.parts.lifecycle());
   }
 
+  /** How often the log was truncated. Waits for a truncation that is under way. */
+  public long truncations() {
+    return parts.compaction().truncations();
+  }
+
   LogParts parts() {
     return parts;
   }

@@ -119,12 +119,14 @@ public final class MirrorReplica {
   }
 
   /**
-   * Raises the log start toward the source's, at most to the high watermark. Does not wait, so the
-   * caller repeats it while the start is lower.
+   * Raises the log start toward the source's, at most to the last stable offset. Does not wait, so
+   * the caller repeats it while the start is lower.
    */
   public void raiseStart(long sourceLogStart, int leaderEpoch) {
     replica.roles().leader(OptionalInt.of(leaderEpoch));
-    long start = Math.min(sourceLogStart, replica.highWatermark());
+    // A restarted or new replica may not know a transaction below its log start. As the leader, it
+    // would not abort that at a promotion, and the others would keep it open forever.
+    long start = Math.min(sourceLogStart, replica.lastStableOffset());
     if (!isMirrored() || start <= replica.view().logStartOffset()) {
       return;
     }

@@ -28,6 +28,16 @@ class MirrorSimulationTest {
   }
 
   @Test
+  void aReadDuringATruncationIsNotTakenForSkippedRecords() {
+    MirrorRun.run(1833);
+  }
+
+  @Test
+  void aForcedPromotionAbortsATransactionWhoseRecordsTheSourceHasDeleted() {
+    MirrorRun.run(2104);
+  }
+
+  @Test
   void theSameSeedIsTheSameRun() {
     assertThat(MirrorRun.run(SEEDS.first())).isEqualTo(MirrorRun.run(SEEDS.first()));
   }

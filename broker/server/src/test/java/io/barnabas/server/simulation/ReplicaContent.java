@@ -47,6 +47,7 @@ record ReplicaContent(int node, long start, long end, NavigableMap<Long, Entry> 
 
   /** Reads on the replica's machine. Empty if a fault or a truncation interferes. */
   static Optional<ReplicaContent> read(int node, Replica replica, ReadLimit limit) {
+    long truncations = replica.log().truncations();
     long start = replica.view().logStartOffset();
     long end = replica.readableEnd(limit);
     int epoch = replica.leaderEpoch();
@@ -79,6 +80,7 @@ record ReplicaContent(int node, long start, long end, NavigableMap<Long, Entry> 
       return Optional.empty();
     }
     return Optional.of(new ReplicaContent(node, start, end, entries.tailMap(start, true)))
+        .filter(_ -> replica.log().truncations() == truncations)
         .filter(_ -> replica.leaderEpoch() == epoch && replica.readableEnd(limit) >= end);
   }
 
