@@ -12,6 +12,7 @@ import io.barnabas.reports.tiering.RestoreReport;
 import io.barnabas.reports.tiering.RestoreReport.Outcome;
 import io.barnabas.reports.tiering.RestoreReport.Source;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,7 +66,7 @@ final class BucketRestore {
     Blocking.await(admin.incrementalAlterConfigs(Map.of(cluster, request)).all());
     out.progress(
         "Restoring %s with its metadata of %s."
-            .formatted(source.name(), Times.format(source.copiedMs())));
+            .formatted(source.name(), Instant.ofEpochMilli(source.copiedMs())));
     Outcome outcome = await(reports, before.outcome(), limit);
     if (outcome.refusal().isPresent()) {
       throw new AdminException(outcome.refusal().orElseThrow());
@@ -125,7 +126,9 @@ final class BucketRestore {
 
   private static void preview(RestoreReport report, Output out) {
     Table table = new Table("source", "metadata copied");
-    report.sources().forEach(each -> table.add(each.name(), Times.format(each.copiedMs())));
+    report
+        .sources()
+        .forEach(each -> table.add(each.name(), Instant.ofEpochMilli(each.copiedMs()).toString()));
     out.show(report.sources(), table, "The bucket has no other cluster.");
     report.outcome().ifPresent(last -> print(last, out));
     if (!report.sources().isEmpty()) {
@@ -140,7 +143,8 @@ final class BucketRestore {
     }
     Table table = new Table("topic", ">partition", ">start", ">end", "records up to");
     for (RestoreReport.Partition each : outcome.partitions()) {
-      String time = each.maxTimestampMs() < 0 ? "-" : Times.format(each.maxTimestampMs());
+      String time =
+          each.maxTimestampMs() < 0 ? "-" : Instant.ofEpochMilli(each.maxTimestampMs()).toString();
       table.add(each.topic(), each.partition(), each.startOffset(), each.endOffset(), time);
     }
     out.show(outcome.partitions(), table, "No partition has records in the bucket.");
