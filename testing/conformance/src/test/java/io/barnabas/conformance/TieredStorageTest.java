@@ -238,7 +238,7 @@ class TieredStorageTest {
           List.of("restore", "--from-bucket", "--execute", "-b", second.bootstrapServers());
       CommandLine.Result result = CommandLine.run(directory, new byte[0], command);
       assertThat(result.exitCode()).as(result.errors()).isZero();
-      assertThat(result.output()).containsPattern("events +0 +0 +123 ");
+      assertThat(result.output()).containsPattern("events +0 +0 +123 +\\d{4}-\\d\\d-\\d\\dT");
       assertThat(consume(second, "read_committed")).isEqualTo(committed);
       assertThat(restored.listConsumerGroupOffsets("readers").partitionsToOffsetAndMetadata().get())
           .containsEntry(PARTITION, new OffsetAndMetadata(7));
