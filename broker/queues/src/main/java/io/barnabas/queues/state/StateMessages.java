@@ -8,6 +8,7 @@ import io.barnabas.coordinator.share.StateWrite;
 import io.barnabas.coordinator.share.StoredState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
 import org.apache.kafka.common.message.DeleteShareGroupStateRequestData.DeleteStateData;
@@ -111,23 +112,41 @@ final class StateMessages {
     if (requests.size() == 1) {
       return requests.getFirst();
     }
-    Message combined = requests.getFirst().duplicate();
-    for (ApiMessage next : requests.subList(1, requests.size())) {
-      switch (combined) {
-        case InitializeShareGroupStateRequestData all ->
-            all.topics().addAll(((InitializeShareGroupStateRequestData) next).topics());
-        case ReadShareGroupStateRequestData all ->
-            all.topics().addAll(((ReadShareGroupStateRequestData) next).topics());
-        case WriteShareGroupStateRequestData all ->
-            all.topics().addAll(((WriteShareGroupStateRequestData) next).topics());
-        case DeleteShareGroupStateRequestData all ->
-            all.topics().addAll(((DeleteShareGroupStateRequestData) next).topics());
-        case ReadShareGroupStateSummaryRequestData all ->
-            all.topics().addAll(((ReadShareGroupStateSummaryRequestData) next).topics());
-        default -> throw new IllegalArgumentException("Not for a share coordinator: " + next);
-      }
-    }
-    return (ApiMessage) combined;
+    // Kafka's duplicate() would drop the tagged fields that it does not know.
+    return switch (requests.getFirst()) {
+      case InitializeShareGroupStateRequestData first ->
+          new InitializeShareGroupStateRequestData()
+              .setGroupId(first.groupId())
+              .setTopics(
+                  concat(requests, each -> ((InitializeShareGroupStateRequestData) each).topics()));
+      case ReadShareGroupStateRequestData first ->
+          new ReadShareGroupStateRequestData()
+              .setGroupId(first.groupId())
+              .setTopics(
+                  concat(requests, each -> ((ReadShareGroupStateRequestData) each).topics()));
+      case WriteShareGroupStateRequestData first ->
+          new WriteShareGroupStateRequestData()
+              .setGroupId(first.groupId())
+              .setTopics(
+                  concat(requests, each -> ((WriteShareGroupStateRequestData) each).topics()));
+      case DeleteShareGroupStateRequestData first ->
+          new DeleteShareGroupStateRequestData()
+              .setGroupId(first.groupId())
+              .setTopics(
+                  concat(requests, each -> ((DeleteShareGroupStateRequestData) each).topics()));
+      case ReadShareGroupStateSummaryRequestData first ->
+          new ReadShareGroupStateSummaryRequestData()
+              .setGroupId(first.groupId())
+              .setTopics(
+                  concat(
+                      requests, each -> ((ReadShareGroupStateSummaryRequestData) each).topics()));
+      default -> throw new IllegalArgumentException("Not for a share coordinator: " + requests);
+    };
+  }
+
+  private static <T> List<T> concat(
+      List<ApiMessage> requests, Function<ApiMessage, List<T>> topics) {
+    return requests.stream().map(topics).flatMap(List::stream).toList();
   }
 
   /** In the order of the request. */

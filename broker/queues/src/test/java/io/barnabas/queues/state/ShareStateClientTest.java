@@ -75,6 +75,21 @@ class ShareStateClientTest {
   }
 
   @Test
+  void writesThatShareARequestKeepTheirBackoffsAndCauses() {
+    run(
+        (_, store) -> {
+          store.initialize(KEY, 1, 0).join();
+          var ranges = IntStream.range(0, 300).mapToObj(i -> RANGES.get(i % 2).over(i, i)).toList();
+          var writes =
+              ranges.stream()
+                  .map(each -> store.write(KEY, new StateWrite(1, 0, 0, 0, List.of(each))))
+                  .toList();
+          writes.forEach(CompletableFuture::join);
+          assertThat(store.read(KEY, 0).join().ranges()).isEqualTo(ranges);
+        });
+  }
+
+  @Test
   void thousandsOfCallsGetTheirOwnResults() {
     run(
         (_, store) -> {

@@ -30,6 +30,11 @@ class QueuesSimulationTest {
   }
 
   @Test
+  void deadLettersKeepTheirCauseWhenStateWritesPileUp() {
+    assertThat(QueuesRun.run(9538).counts()).containsKey(Count.RECORDS);
+  }
+
+  @Test
   void theSameSeedIsTheSameRun() {
     assertThat(QueuesRun.run(SEEDS.first())).isEqualTo(QueuesRun.run(SEEDS.first()));
   }
