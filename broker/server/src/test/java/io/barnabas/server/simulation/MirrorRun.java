@@ -197,10 +197,16 @@ final class MirrorRun extends MirrorSide {
     count(isForced ? "forced" : "planned", 1);
   }
 
-  private void check() {
+  private void awaitSettled() {
     await(
         "all replicas agree, and no transaction is open",
         () -> partitions.stream().filter(this::isSettled).count() == partitions.size());
+  }
+
+  private void check() {
+    awaitSettled();
+    partitions.forEach(MirroredPartition::readAllAgain);
+    awaitSettled();
     List<MirrorProducer.Write> kept = new ArrayList<>(early.acknowledged());
     kept.addAll(late.acknowledged());
     if (!isForced) {

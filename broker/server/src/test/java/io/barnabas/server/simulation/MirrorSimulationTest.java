@@ -41,4 +41,9 @@ class MirrorSimulationTest {
   void theSameSeedIsTheSameRun() {
     assertThat(MirrorRun.run(SEEDS.first())).isEqualTo(MirrorRun.run(SEEDS.first()));
   }
+
+  @Test
+  void aReplicaThatWasAheadAtAForcedPromotionTakesTheNewRecords() {
+    assertThat(MirrorRun.run(3303).counts()).containsKey("forced");
+  }
 }

@@ -60,6 +60,11 @@ final class MirroredPartition {
     return atSource.isEmpty() && here.isEmpty();
   }
 
+  /** A replica that has truncated its log may have other records within the same offsets. */
+  void readAllAgain() {
+    newest.clear();
+  }
+
   private boolean isKnown(int node, LogView view) {
     ReplicaContent last = newest.get(node);
     return last != null
