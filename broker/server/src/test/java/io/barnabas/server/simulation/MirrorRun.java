@@ -28,6 +28,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 final class MirrorRun extends MirrorSide {
   private static final String NAME = "move";
 
+  /** The default of message.timestamp.after.max.ms. */
+  private static final long TIMESTAMP_AFTER_MAX_MS = 3_600_000;
+
   private final SourceSide source = new SourceSide(this, below(2) == 0 ? 1 : 3);
   private final Operator operator = new Operator(this, new Client(this, "operator"));
   private final List<MirroredPartition> partitions =
@@ -87,6 +90,7 @@ final class MirrorRun extends MirrorSide {
     source.endProducers();
     await("the source's producers end", () -> !producing.isAlive());
     promote(here);
+    correctClocksFarBehind();
     for (TopicPartition partition : PARTITIONS) {
       await("an early producer writes", () -> early.write(partition));
     }
@@ -195,6 +199,17 @@ final class MirrorRun extends MirrorSide {
         "the topics are promoted",
         () -> hasTopics() && mirrored().stream().noneMatch(MirrorTopic::isReadOnly));
     count(isForced ? "forced" : "planned", 1);
+  }
+
+  /** Jumps add up, and a leader rightly refuses records from too far in its future. */
+  private void correctClocksFarBehind() {
+    for (int id : nodes().ids()) {
+      long behindMs = world().clock().wallTimeMillis() - nodes().on(id).clock().wallTimeMillis();
+      if (behindMs > TIMESTAMP_AFTER_MAX_MS) {
+        nodes().on(id).jumpWallClock(behindMs);
+        count("corrected clocks", 1);
+      }
+    }
   }
 
   private void awaitSettled() {

@@ -46,4 +46,10 @@ class MirrorSimulationTest {
   void aReplicaThatWasAheadAtAForcedPromotionTakesTheNewRecords() {
     assertThat(MirrorRun.run(3303).counts()).containsKey("forced");
   }
+
+  @Test
+  void producersWriteAfterAPromotionWhenALeadersClockWasFarBehind() {
+    assertThat(MirrorRun.run(5307).counts()).containsKey("corrected clocks");
+    assertThat(MirrorRun.run(5526).counts()).containsKey("corrected clocks");
+  }
 }
