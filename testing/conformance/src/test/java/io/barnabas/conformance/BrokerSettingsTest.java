@@ -51,6 +51,7 @@ class BrokerSettingsTest {
           "node.id",
           "process.roles",
           "queued.max.request.bytes",
+          "remote.log.manager.task.interval.ms",
           "replica.selector.class");
 
   /** An int in Kafka and a long in Barnabas, which has always taken more. */

@@ -14,13 +14,15 @@ import org.apache.kafka.common.config.ConfigResource;
 public final class SegmentSettings {
   private static final Declarations.Builder DECLARE = new Declarations.Builder();
 
+  /** Kafka waits 30 s. A segment that waits is missing from a restore, and new replicas copy it. */
   public static final Setting<Long> TASK_INTERVAL_MS =
       DECLARE
           .ofLong("remote.log.manager.task.interval.ms", 1_000, atLeast(1))
           .doc("How often a leader looks for segments to upload or to expire.");
+
   public static final Setting<Integer> COPIER_THREADS =
       DECLARE
-          .ofInt("remote.log.manager.copier.thread.pool.size", 4, atLeast(1))
+          .ofInt("remote.log.manager.copier.thread.pool.size", 10, atLeast(1))
           .live()
           .doc("How many partitions of a node upload at once.");
   public static final Setting<Integer> PARTITIONS =
