@@ -2,6 +2,7 @@ package trials;
 
 import io.barnabas.testkit.BarnabasTest;
 import io.barnabas.testkit.TestCluster;
+import java.io.PrintWriter;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -29,7 +30,7 @@ public final class FirstRecord {
     var listener = new SummaryGeneratingListener();
     long beganNanos = System.nanoTime();
     launcher.execute(plan, listener);
-    listener.getSummary().getFailures().forEach(each -> each.getException().printStackTrace());
+    listener.getSummary().printFailuresTo(new PrintWriter(System.err, true));
     if (!ACKNOWLEDGED_NANOS.isDone()) {
       System.exit(1);
     }

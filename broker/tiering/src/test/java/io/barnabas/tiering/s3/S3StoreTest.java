@@ -84,7 +84,7 @@ class S3StoreTest {
         S3Store store = s3.client("profile", PATIENT)) {
       store.put("key", UTF_8.encode("abc"));
       assertThat(bodies).containsExactly("abc");
-      assertThat(s3.requests().getLast().getRequestURI()).hasPath("/bucket/root/key");
+      assertThat(s3.requests().getLast().getRequestURI()).hasPath("/bucket/tier/key");
       assertThat(s3.lastHeader("Content-MD5")).isEqualTo("kAFQmDzST7DWlj99KOF/cg==");
     }
   }
@@ -95,7 +95,7 @@ class S3StoreTest {
         S3Store store = s3.client("profile", PATIENT)) {
       assertThatIOException()
           .isThrownBy(() -> store.put("key", UTF_8.encode("abc")))
-          .withMessageStartingWith("Cannot write s3://bucket/root/key: AccessDenied\\n!");
+          .withMessageStartingWith("Cannot write s3://bucket/tier/key: AccessDenied\\n!");
       assertThatIOException()
           .isThrownBy(() -> store.get("key", 1))
           .isInstanceOf(NoSuchFileException.class);
@@ -134,7 +134,7 @@ class S3StoreTest {
             new MockServer(
                 respond(
                     200, page.formatted(true, "<NextContinuationToken>t</NextContinuationToken>")),
-                respond(200, page.formatted(false, "<Contents><Key>root/a</Key></Contents>")),
+                respond(200, page.formatted(false, "<Contents><Key>tier/a</Key></Contents>")),
                 respond(200, ""));
         S3Store store = s3.client("profile", PATIENT)) {
       assertThat(store.list("", "")).containsExactly("a");
