@@ -123,7 +123,7 @@ final class SegmentUploader {
               key.partition(),
               upload.baseOffset(),
               partition.leaderEpoch(),
-              UploadIds.draw(node.world()));
+              UploadIds.draw(node.world(), key));
       RemoteSegment segment = objects.write(id, upload);
       charge(segment.sizeBytes());
       append(partition, before.session(), segment);

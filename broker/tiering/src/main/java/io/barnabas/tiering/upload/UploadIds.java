@@ -1,19 +1,31 @@
 package io.barnabas.tiering.upload;
 
+import io.barnabas.tiering.format.SegmentId;
+import io.barnabas.tiering.state.LogKey;
 import io.barnabas.world.World;
 
-/** An upload's id is its time followed by random bits. The time dates records that have none. */
-final class UploadIds {
-  private static final int RANDOM_BITS = 20;
+/**
+ * An upload's id is its time, random bits, and the lowest bits of its topic's generation. The time
+ * dates records that have none.
+ */
+public final class UploadIds {
+  private static final int TIME_SHIFT = 20;
+  private static final int GENERATIONS = 32;
 
   private UploadIds() {}
 
-  static long draw(World world) {
-    return (world.clock().wallTimeMillis() << RANDOM_BITS)
-        | world.randomness().nextInt(1 << RANDOM_BITS);
+  static long draw(World world, LogKey key) {
+    int random = world.randomness().nextInt((1 << TIME_SHIFT) / GENERATIONS);
+    return (world.clock().wallTimeMillis() << TIME_SHIFT)
+        | (random * GENERATIONS + key.generation() % GENERATIONS);
   }
 
   static long timeMs(long uploadId) {
-    return uploadId >>> RANDOM_BITS;
+    return uploadId >>> TIME_SHIFT;
+  }
+
+  /** False if an upload is certainly of another generation. */
+  public static boolean mayBelongTo(LogKey key, SegmentId id) {
+    return id.uploadId() % GENERATIONS == key.generation() % GENERATIONS;
   }
 }
