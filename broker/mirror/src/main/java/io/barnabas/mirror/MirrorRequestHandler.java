@@ -5,7 +5,6 @@ import io.barnabas.api.Handler;
 import io.barnabas.control.Controller;
 import io.barnabas.control.FutureFailures;
 import io.barnabas.coordinator.ClientRegex;
-import io.barnabas.metadata.ErrorMessages;
 import io.barnabas.metadata.mirror.Mirror;
 import io.barnabas.metadata.mirroring.DirectMirror;
 import io.barnabas.metadata.mirroring.MirrorRequest;
@@ -18,7 +17,6 @@ import java.util.Optional;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
-import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /** Carries out a {@link MirrorRequest}. Passes on every other AlterPartitionReassignments. */
@@ -80,12 +78,8 @@ final class MirrorRequestHandler extends Handler<AlterPartitionReassignmentsRequ
     if (failure == null) {
       return response;
     }
-    Errors error = FutureFailures.error(failure);
     return response
-        .setErrorCode(error.code())
-        .setErrorMessage(
-            FutureFailures.cause(failure) instanceof ApiException refusal
-                ? ErrorMessages.messageOf(refusal)
-                : error.message());
+        .setErrorCode(FutureFailures.error(failure).code())
+        .setErrorMessage(FutureFailures.message(failure));
   }
 }

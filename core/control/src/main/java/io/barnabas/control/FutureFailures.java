@@ -1,6 +1,8 @@
 package io.barnabas.control;
 
+import io.barnabas.metadata.ErrorMessages;
 import java.util.concurrent.CompletionException;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +21,14 @@ public final class FutureFailures {
       LOG.error("A request failed", cause);
     }
     return error;
+  }
+
+  /** The sentence that goes with {@link #error}. A defect's own message stays in the log. */
+  public static String message(Throwable failure) {
+    Throwable cause = cause(failure);
+    return cause instanceof ApiException refusal
+        ? ErrorMessages.messageOf(refusal)
+        : Errors.forException(cause).message();
   }
 
   /** The original exception, without the wrapping that later stages add. */

@@ -24,7 +24,10 @@ final class ReportInterceptor extends Handler<DescribeClusterRequestData> {
   private final Quotas quotas;
   private final List<Feature> features;
   private final ApiHandler<DescribeClusterRequestData> next;
-  private final AtomicReference<@Nullable ReportService> service = new AtomicReference<>();
+  private final AtomicReference<@Nullable ReportService> shared = new AtomicReference<>();
+
+  /** Has its own threads and places, so that neither kind of query delays the other. */
+  private final AtomicReference<@Nullable ReportService> ofNodes = new AtomicReference<>();
 
   ReportInterceptor(
       World world,
@@ -48,10 +51,17 @@ final class ReportInterceptor extends Handler<DescribeClusterRequestData> {
         request,
         new InterceptedCall(
             call,
-            response -> service().answer(request, (DescribeClusterResponseData) response, call)));
+            response ->
+                serviceFor(request, call)
+                    .answer(request, (DescribeClusterResponseData) response, call)));
   }
 
-  private ReportService service() {
+  private ReportService serviceFor(DescribeClusterRequestData request, Call call) {
+    ReportService usual = started(shared);
+    return usual.isForNodes(request) && call.access().mayBeNode() ? started(ofNodes) : usual;
+  }
+
+  private ReportService started(AtomicReference<@Nullable ReportService> service) {
     return Objects.requireNonNull(
         service.updateAndGet(
             known -> known == null ? new ReportService(world, quotas, features) : known));

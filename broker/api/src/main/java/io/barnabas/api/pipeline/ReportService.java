@@ -6,7 +6,6 @@ import io.barnabas.api.Reporter;
 import io.barnabas.api.quotas.QuotaKind;
 import io.barnabas.api.quotas.Quotas;
 import io.barnabas.control.FutureFailures;
-import io.barnabas.metadata.ErrorMessages;
 import io.barnabas.net.Call;
 import io.barnabas.reports.Query;
 import io.barnabas.reports.ReportFields;
@@ -26,7 +25,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
@@ -69,6 +67,13 @@ final class ReportService {
                     each -> ReportFields.nameOf(each.queryType()), each -> each));
   }
 
+  boolean isForNodes(DescribeClusterRequestData request) {
+    return ReportFields.queryName(request)
+        .map(reporters::get)
+        .filter(Reporter::isForNodes)
+        .isPresent();
+  }
+
   /** Answers the call with the response, and with the report or an error in it. */
   void answer(DescribeClusterRequestData request, DescribeClusterResponseData response, Call call) {
     CompletableFuture<byte[]> report = admit(request, call);
@@ -81,13 +86,9 @@ final class ReportService {
                 ReportFields.addReport(response, json);
                 return response;
               }
-              Errors error = FutureFailures.error(failure);
               return response
-                  .setErrorCode(error.code())
-                  .setErrorMessage(
-                      FutureFailures.cause(failure) instanceof ApiException refusal
-                          ? ErrorMessages.messageOf(refusal)
-                          : error.message());
+                  .setErrorCode(FutureFailures.error(failure).code())
+                  .setErrorMessage(FutureFailures.message(failure));
             }));
   }
 

@@ -76,16 +76,18 @@ public record SegmentCoordinator(Coordinator<TieredLogs, SegmentCommand> runtime
   /** Serves the other nodes. */
   public Reporter<?, ?> reporter() {
     return Reporter.async(
-        SegmentsQuery.class,
-        (query, call) -> {
-          if (!call.access().allowsAsNode()) {
-            throw Errors.CLUSTER_AUTHORIZATION_FAILED.exception();
-          }
-          List<CompletableFuture<Response>> all =
-              query.requests().stream().map(this::serve).toList();
-          return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
-              .thenApply(_ -> new Responses(all.stream().map(CompletableFuture::join).toList()));
-        });
+            SegmentsQuery.class,
+            (query, call) -> {
+              if (!call.access().allowsAsNode()) {
+                throw Errors.CLUSTER_AUTHORIZATION_FAILED.exception();
+              }
+              List<CompletableFuture<Response>> all =
+                  query.requests().stream().map(this::serve).toList();
+              return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
+                  .thenApply(
+                      _ -> new Responses(all.stream().map(CompletableFuture::join).toList()));
+            })
+        .forNodes();
   }
 
   /** Never fails: the response has the error. */
