@@ -426,7 +426,10 @@ public final class LogDirectory implements DataDirectory, Closeable {
     }
   }
 
-  /** Closes idle files. On a full disk, deleted records do not wait for the retention check. */
+  /**
+   * Closes idle files. Tiered logs, and deleted records on a full disk, do not wait for the
+   * retention check.
+   */
   private void freeResources() throws IOException {
     services.openFiles().closeIdle();
     if (services.room().isFull()) {
@@ -435,6 +438,15 @@ public final class LogDirectory implements DataDirectory, Closeable {
               .filter(log -> log.parts().segments().state().hasDeletedRecords())
               .toList());
     }
+    List<PartitionLog> due = new ArrayList<>();
+    onEach(
+        logs.all().stream().filter(log -> log.config().localRetention().isPresent()).toList(),
+        log -> {
+          if (log.parts().retention().hasTieredWork()) {
+            due.add(log);
+          }
+        });
+    applyRetention(due);
   }
 
   /** What keeps the oldest records of one of its logs. Never waits. */

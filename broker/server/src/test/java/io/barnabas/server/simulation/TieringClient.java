@@ -91,9 +91,17 @@ final class TieringClient {
   }
 
   void create(String name, List<Integer> replicas, Map<String, String> settings) {
+    create(name, 1, replicas, settings);
+  }
+
+  void create(String name, int partitions, List<Integer> replicas, Map<String, String> settings) {
     var topic =
         new CreatableTopic().setName(name).setNumPartitions(-1).setReplicationFactor((short) -1);
-    topic.assignments().add(new CreatableReplicaAssignment().setBrokerIds(replicas));
+    for (int i = 0; i < partitions; i++) {
+      topic
+          .assignments()
+          .add(new CreatableReplicaAssignment().setPartitionIndex(i).setBrokerIds(replicas));
+    }
     settings.forEach(
         (key, value) ->
             topic.configs().add(new CreatableTopicConfig().setName(key).setValue(value)));

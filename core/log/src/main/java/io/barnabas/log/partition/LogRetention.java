@@ -114,6 +114,18 @@ public final class LogRetention {
     }
   }
 
+  /** Whether a tiered log has a segment to close, or one to remove from the disk. */
+  public boolean hasTieredWork() throws IOException {
+    log.lock.lock();
+    try {
+      long nowMs = log.nowMs();
+      return lifecycle.isUsable()
+          && (isDueForUpload(nowMs) || segments.state().indexOf(retainedFrom(nowMs)) > 0);
+    } finally {
+      log.lock.unlock();
+    }
+  }
+
   private void roll(long nowMs) throws IOException {
     segments.roll(nowMs, producers);
     log.directory.flusher().add(flushes);

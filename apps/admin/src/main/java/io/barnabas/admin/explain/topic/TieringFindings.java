@@ -46,11 +46,15 @@ public final class TieringFindings {
                 "A segment is uploaded when it is closed, replicated, and before the first open"
                     + " transaction. Only then can it leave the disk.")
             .details(
-                Stream.of(offsets(largest), localRetention(topic, configs))
+                Stream.of(
+                        offsets(largest),
+                        closedSegments(view, topic, configs),
+                        activeSegments(partitions, topic, configs),
+                        localRetention(topic, configs))
                     .flatMap(Optional::stream)
                     .toList());
     List<Finding> findings = new ArrayList<>(failure(view, nowMs).stream().toList());
-    if (configs.value(topic, "remote.log.copy.disable").map(Boolean::parseBoolean).orElse(false)) {
+    if (isCopyDisabled(topic, configs)) {
       findings.add(
           Finding.of(TopicCause.TIERING_COPY_DISABLED, "New segments are not uploaded.")
               .because("remote.log.copy.disable is true."));
@@ -72,22 +76,61 @@ public final class TieringFindings {
                     it.localStartOffset()));
   }
 
+  private static boolean isCopyDisabled(String topic, TopicConfigs configs) {
+    return configs.value(topic, "remote.log.copy.disable").map(Boolean::parseBoolean).orElse(false);
+  }
+
+  private static Optional<String> closedSegments(
+      TieringView view, String topic, TopicConfigs configs) {
+    if (view.lagBytes() == 0 || view.failure().isPresent() || isCopyDisabled(topic, configs)) {
+      return Optional.empty();
+    }
+    boolean isDelayed =
+        Stream.of("remote.copy.lag.ms", "remote.copy.lag.bytes")
+            .noneMatch(name -> configs.value(topic, name).orElse("0").equals("0"));
+    return Optional.of(
+        isDelayed
+            ? "Closed segments wait for remote.copy.lag.ms or remote.copy.lag.bytes."
+            : "Closed segments are being uploaded, unless they wait for an open transaction or for"
+                + " remote.log.manager.copy.max.bytes.per.second.");
+  }
+
+  private static Optional<String> activeSegments(
+      List<TieredPartition> partitions, String topic, TopicConfigs configs) {
+    long bytes = partitions.stream().mapToLong(it -> it.copyBytes() - it.lagBytes()).sum();
+    if (bytes <= 0 || isCopyDisabled(topic, configs)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        ("%s are in active segments, whose upload waits until they close: at %s, at %s, or when"
+                + " all their records are beyond the local retention.")
+            .formatted(
+                Amounts.bytes(bytes),
+                described(topic, configs, "segment.bytes").orElse("segment.bytes"),
+                described(topic, configs, "segment.ms").orElse("segment.ms")));
+  }
+
   private static Optional<String> localRetention(String topic, TopicConfigs configs) {
     if (configs.byTopic().isEmpty()) {
       return Optional.empty();
     }
-    List<String> limits = new ArrayList<>();
-    limit(topic, configs, "local.retention.ms")
-        .ifPresent(ms -> limits.add("local.retention.ms (%s)".formatted(Times.format(ms))));
-    limit(topic, configs, "local.retention.bytes")
-        .ifPresent(it -> limits.add("local.retention.bytes (%s)".formatted(Amounts.bytes(it))));
+    List<String> limits =
+        Stream.of("local.retention.ms", "local.retention.bytes")
+            .flatMap(name -> described(topic, configs, name).stream())
+            .toList();
     return Optional.of(
         limits.isEmpty()
             ? "Without local.retention.ms or local.retention.bytes, uploads free no disk space."
             : "Uploaded segments leave the disk beyond %s.".formatted(String.join(" or ", limits)));
   }
 
-  private static Optional<Long> limit(String topic, TopicConfigs configs, String setting) {
-    return configs.value(topic, setting).map(Long::parseLong).filter(it -> it >= 0);
+  /** A limit's name and value, if it is known and in force. */
+  private static Optional<String> described(String topic, TopicConfigs configs, String setting) {
+    return configs
+        .value(topic, setting)
+        .map(Long::parseLong)
+        .filter(it -> it >= 0)
+        .map(it -> setting.endsWith(".ms") ? Times.format(it) : Amounts.bytes(it))
+        .map(value -> "%s (%s)".formatted(setting, value));
   }
 }
