@@ -21,6 +21,7 @@ import io.barnabas.tiering.state.TieringNode;
 import io.barnabas.tiering.upload.CountedObjects;
 import io.barnabas.tiering.upload.LedPartitions;
 import io.barnabas.tiering.upload.Sweep;
+import io.barnabas.tiering.upload.UnlistedSegments;
 import io.barnabas.tiering.upload.Uploaders;
 import io.barnabas.world.ObjectStore;
 import io.barnabas.world.Signal;
@@ -28,6 +29,7 @@ import io.barnabas.world.World;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Assembles, starts and stops tiered storage on a node that has it. Thread-safe. */
 final class TieredStorage implements TieringStats, AutoCloseable {
@@ -41,6 +43,7 @@ final class TieredStorage implements TieringStats, AutoCloseable {
 
   private final StoreReader reader;
   private final CountedObjects objects;
+  private final UnlistedSegments unlisted;
   private final Backups backups;
   private final RestoreReports reports;
   private final Restores restores;
@@ -63,6 +66,7 @@ final class TieredStorage implements TieringStats, AutoCloseable {
             new CommittedSegments(searches, node::image),
             node::settings);
     objects = new CountedObjects(new SegmentObjects(store), world.clock());
+    unlisted = new UnlistedSegments(node, new SegmentObjects(store));
     backups = new Backups(store, world.clock());
     reports = new RestoreReports(node, backups);
     restores = new Restores(node, backups, commands);
@@ -80,7 +84,7 @@ final class TieredStorage implements TieringStats, AutoCloseable {
     long taskNanos = node.nanosOf(SegmentSettings.TASK_INTERVAL_MS);
     tasks.start("backup", taskNanos, new BackupWriter(node, backups, coordinator)::writeDue);
     tasks.start("restore", taskNanos, restores::advance);
-    Sweep sweep = new Sweep(node, coordinator, store, objects);
+    Sweep sweep = new Sweep(node, coordinator, store, objects, unlisted);
     tasks.start(
         "sweep",
         node.nanosOf(SegmentSettings.SWEEP_INTERVAL_MS),
@@ -94,6 +98,7 @@ final class TieredStorage implements TieringStats, AutoCloseable {
               sweep.run(adopted.namespace(), adopted::covers);
             }
           }
+          unlisted.sweepEnded();
         });
   }
 
@@ -107,7 +112,7 @@ final class TieredStorage implements TieringStats, AutoCloseable {
 
   @Override
   public List<TieredPartition> partitions() {
-    return led.reports();
+    return Stream.concat(led.reports().stream(), unlisted.reports()).toList();
   }
 
   @Override

@@ -8,6 +8,8 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Sums over tiered partitions.
@@ -41,13 +43,18 @@ public record TieringView(
     List<TieredPartition.Failure> failures =
         all.stream().flatMap(it -> it.failure().stream()).toList();
     return new TieringView(
-        all.size(),
+        count(all.stream()),
         all.stream().mapToLong(TieredPartition::remoteBytes).sum(),
         all.stream().mapToLong(TieredPartition::remoteSegments).sum(),
         all.stream().mapToLong(TieredPartition::lagBytes).sum(),
-        failures.size(),
+        count(all.stream().filter(it -> it.failure().isPresent())),
         failures.stream().max(Comparator.comparingLong(TieredPartition.Failure::ageMs)),
         isShortened || all.stream().anyMatch(it -> it.tieredEndOffset() < 0));
+  }
+
+  private static int count(Stream<TieredPartition> reports) {
+    return (int)
+        reports.map(it -> new TopicPartition(it.topic(), it.partition())).distinct().count();
   }
 
   public String sizes() {

@@ -27,6 +27,7 @@ import picocli.CommandLine.Option;
 final class BucketRestore {
   private static final int POLL_MS = 500;
   private static final int FIRST_REPORT_MS = 60_000;
+  private static final String NOT_TIERED = "none: not tiered, comes back empty";
 
   @Option(
       names = "--source",
@@ -56,7 +57,9 @@ final class BucketRestore {
             .orElseThrow(() -> new AdminException("--timeout takes a time such as 90s or 10m."));
     RestoreReport before = firstReport(reports);
     if (!execute) {
-      out.show(before, () -> preview(before, out));
+      List<Source> shown = name.isPresent() ? List.of(choose(before.sources())) : before.sources();
+      RestoreReport report = new RestoreReport(shown, before.outcome());
+      out.show(report, () -> preview(report, out));
       return;
     }
     Source source = choose(before.sources());
@@ -125,15 +128,27 @@ final class BucketRestore {
   }
 
   private static void preview(RestoreReport report, Output out) {
-    Table table = new Table("source", "metadata copied");
+    Table table = new Table("SOURCE", "METADATA COPIED");
     report
         .sources()
         .forEach(each -> table.add(each.name(), Instant.ofEpochMilli(each.copiedMs()).toString()));
     out.show(report.sources(), table, "The bucket has no other cluster.");
+    report.sources().forEach(source -> printTopics(source, out));
     report.outcome().ifPresent(last -> print(last, out));
     if (!report.sources().isEmpty()) {
       out.line("Nothing was changed. To restore into an empty cluster, add --execute.");
     }
+  }
+
+  private static void printTopics(Source source, Output out) {
+    Table table = new Table("TOPIC", ">PARTITIONS", "RECORDS");
+    for (RestoreReport.Topic each : source.topics()) {
+      table.add(each.name(), each.partitions(), each.isTiered() ? "those uploaded" : NOT_TIERED);
+    }
+    out.line("");
+    out.line("Topics of %s:".formatted(source.name()));
+    out.show(source.topics(), table, "None is listed.");
+    source.note().ifPresent(out::line);
   }
 
   private static void print(Outcome outcome, Output out) {
@@ -141,13 +156,17 @@ final class BucketRestore {
       out.line("The last restore was refused: " + outcome.refusal().orElseThrow());
       return;
     }
-    Table table = new Table("topic", ">partition", ">start", ">end", "records up to");
+    Table table = new Table("TOPIC", ">PARTITION", ">START", ">END", "RECORDS UP TO");
     for (RestoreReport.Partition each : outcome.partitions()) {
       String time =
           each.maxTimestampMs() < 0 ? "-" : Instant.ofEpochMilli(each.maxTimestampMs()).toString();
       table.add(each.topic(), each.partition(), each.startOffset(), each.endOffset(), time);
     }
-    out.show(outcome.partitions(), table, "No partition has records in the bucket.");
+    outcome.emptyTopics().forEach(topic -> table.add(topic, "all", 0, 0, NOT_TIERED));
+    out.show(
+        outcome.partitions().isEmpty() ? outcome.emptyTopics() : outcome.partitions(),
+        table,
+        "No topic was restored.");
     outcome.notes().forEach(out::line);
     out.line(
         "Restored %s, %s and the offsets of %s from %s."

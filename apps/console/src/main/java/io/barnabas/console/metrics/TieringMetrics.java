@@ -99,7 +99,7 @@ final class TieringMetrics {
     text.single(
         "barnabas_tiering_cache_bytes",
         MetricType.GAUGE,
-        "Heap of the cached remote records.",
+        "Memory of the cached remote records.",
         (double) stats.cacheBytes());
   }
 }

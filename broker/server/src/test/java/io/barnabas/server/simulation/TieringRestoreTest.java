@@ -7,7 +7,6 @@ import static io.barnabas.server.simulation.TieringCluster.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.reports.tiering.RestoreQuery;
 import io.barnabas.reports.tiering.RestoreReport;
 import io.barnabas.reports.tiering.RestoreReport.Outcome;
@@ -16,7 +15,6 @@ import io.barnabas.tiering.state.SegmentSettings;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.SimulatedBucket;
 import io.barnabas.world.simulated.filesystem.CrashMode;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -206,43 +204,6 @@ class TieringRestoreTest {
           cluster.sleep(5 * BACKUP_MS);
           assertThat(cluster.objects()).isEqualTo(objects);
           assertThat(cluster.assertHas(old.producer().acknowledged()).values()).isNotEmpty();
-        });
-  }
-
-  @Test
-  void theSweepKeepsSegmentsWhoseListWasLost() {
-    script(
-        1,
-        Map.of(),
-        cluster -> {
-          fill(cluster);
-          cluster.client().configure(Map.of("local.retention.bytes", "0"));
-          cluster.awaitState(
-              "the disk is empty", state -> state.localStartOffset() == cluster.logEnd());
-          Path folder = Path.of(Nodes.DATA, RemoteSegmentsTopic.NAME + "-0");
-          List<String> objects = cluster.objects();
-          cluster
-              .nodes()
-              .changeFilesAtNextStart(
-                  1,
-                  (_, machine) -> {
-                    // With this file, the node would notice the loss and keep the list offline.
-                    machine.disk().delete(Path.of(Nodes.DATA, "recovery-point-offset-checkpoint"));
-                    for (Path file : machine.disk().list(folder)) {
-                      if (file.toString().startsWith("0")) {
-                        machine.disk().delete(folder.resolve(file));
-                      }
-                    }
-                  });
-          cluster.nodes().stop(1);
-
-          cluster.awaitState(
-              "the list begins anew",
-              state -> state.tieredEndOffset() >= 0 && state.logStartOffset() > 0);
-          cluster.write(2);
-          cluster.awaitUploaded();
-          cluster.sleep(5 * SWEEP_MS);
-          assertThat(cluster.objects()).containsAll(objects);
         });
   }
 

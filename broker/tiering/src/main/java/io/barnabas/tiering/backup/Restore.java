@@ -55,6 +55,7 @@ final class Restore {
   private final Deque<TopicImage> topicsLeft;
   private final Map<TopicPartition, Partition> partitions = new LinkedHashMap<>();
   private final Set<String> notes = new LinkedHashSet<>();
+  private final List<String> emptyTopics = new ArrayList<>();
   private boolean isWhole = true;
 
   private Restore(
@@ -135,6 +136,7 @@ final class Restore {
         metadata.image().security().acls().size(),
         groups,
         listed,
+        Json.fitting(emptyTopics, Query.MAX_REPORT_BYTES / 8),
         Json.fitting(notes, Query.MAX_REPORT_BYTES / 8));
   }
 
@@ -177,6 +179,8 @@ final class Restore {
     if (refusal.isPresent()) {
       notes.add("The topic %s is NOT restored: %s".formatted(topic.name(), refusal.get()));
       partitions.keySet().removeIf(each -> each.topic().equals(topic.name()));
+    } else if (!metadata.isTiered(topic)) {
+      emptyTopics.add(topic.name());
     }
   }
 
@@ -197,7 +201,7 @@ final class Restore {
 
   /** Returns the epoch of the last uploader. */
   private int restoreSegments(TopicImage topic, int number) throws IOException {
-    SegmentsBackup.Chain chain = segments.chain(topic.id(), number);
+    SegmentsBackup.Chain chain = segments.chain(LogKey.in(metadata.image(), topic.id(), number));
     if (chain.isCutOff()) {
       isWhole = false;
       notes.add(

@@ -1,5 +1,8 @@
 package io.barnabas.tiering.backup;
 
+import io.barnabas.metadata.ImageCodec;
+import io.barnabas.reports.Query;
+import io.barnabas.reports.json.Json;
 import io.barnabas.reports.tiering.RestoreReport;
 import io.barnabas.tiering.state.Namespaces;
 import io.barnabas.tiering.state.Outcomes;
@@ -41,15 +44,40 @@ public final class RestoreReports {
     return last;
   }
 
+  /** One cluster's unreadable metadata must not prevent the restore of another. */
+  private RestoreReport.Source source(String name, String key, int maxBytes) {
+    List<RestoreReport.Topic> listed = List.of();
+    Optional<String> note = Optional.empty();
+    try {
+      MetadataBackup metadata = new MetadataBackup(ImageCodec.decode(backups.read(key)));
+      List<RestoreReport.Topic> all =
+          MetadataBackup.usersTopics(node, metadata.image()).stream()
+              .map(
+                  it ->
+                      new RestoreReport.Topic(
+                          it.name(), it.partitions().size(), metadata.isTiered(it)))
+              .toList();
+      listed = Json.fitting(all, maxBytes);
+      if (listed.size() < all.size()) {
+        note = Optional.of("Only %s of %s topics are listed.".formatted(listed.size(), all.size()));
+      }
+    } catch (IOException | RuntimeException e) {
+      note = Optional.of("Its topics cannot be read: " + Outcomes.reason(e));
+    }
+    return new RestoreReport.Source(name, Backups.timeMs(key), listed, note);
+  }
+
   private RestoreReport read() {
     Optional<String> own = Namespaces.of(node.image());
     try {
       List<RestoreReport.Source> sources = new ArrayList<>();
-      for (String name : backups.namespaces()) {
+      List<String> names = backups.namespaces();
+      int bytesEach = Query.MAX_REPORT_BYTES / 8 / Math.max(1, names.size());
+      for (String name : names) {
         if (!own.equals(Optional.of(name))) {
           backups
               .newest(name, Backups.METADATA)
-              .ifPresent(key -> sources.add(new RestoreReport.Source(name, Backups.timeMs(key))));
+              .ifPresent(key -> sources.add(source(name, key, bytesEach)));
         }
       }
       return new RestoreReport(

@@ -62,6 +62,7 @@ public final class Restores implements AutoCloseable {
               0,
               0,
               List.of(),
+              List.of(),
               List.of());
     }
     backups.write(own, Backups.OUTCOME, 0, Json.bytesOf(outcome));

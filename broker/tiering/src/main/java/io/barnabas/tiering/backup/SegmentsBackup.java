@@ -6,9 +6,11 @@ import io.barnabas.coordinator.FieldWriter;
 import io.barnabas.tiering.format.RemoteSegment;
 import io.barnabas.tiering.format.SegmentId;
 import io.barnabas.tiering.format.SegmentObjects;
+import io.barnabas.tiering.state.LogKey;
 import io.barnabas.tiering.state.SegmentRecords;
 import io.barnabas.tiering.state.TieredLog;
 import io.barnabas.tiering.state.TieredLogs;
+import io.barnabas.tiering.upload.UploadIds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -73,12 +75,12 @@ record SegmentsBackup(Backups backups, String namespace, TieredLogs copied) {
    * Walks back from the newest upload. Each upload began at the committed end, and of the uploads
    * that end there, the committed one has the highest leader epoch.
    */
-  Chain chain(Uuid topicId, int partition) throws IOException {
-    TieredLog log = copied.newest(topicId, partition);
+  Chain chain(LogKey key) throws IOException {
+    TieredLog log = copied.newest(key.topicId(), key.partition());
     long startOffset = log.range().startOffset();
     Deque<RemoteSegment> chain = new ArrayDeque<>();
     long lowestEnd = Long.MAX_VALUE;
-    for (SegmentId id : complete(log, topicId, partition).reversed()) {
+    for (SegmentId id : complete(log, key.topicId(), key.partition()).reversed()) {
       if (!chain.isEmpty() && id.baseOffset() >= chain.getFirst().baseOffset()) {
         continue;
       }
@@ -87,6 +89,14 @@ record SegmentsBackup(Backups backups, String namespace, TieredLogs copied) {
           known.isPresent()
               ? known.get()
               : new SegmentObjects(backups.store()).manifest(id).segment();
+      if (known.isEmpty()
+          && log.head().mayHaveSkipped(id.baseOffset())
+          && UploadIds.mayBelongTo(key, id)
+          && log.head().firstOffset() == log.head().startOffset()) {
+        // The list has lost entries, and began anew at a local start, perhaps inside this segment.
+        startOffset = Math.min(startOffset, id.baseOffset());
+        segment = chain.isEmpty() ? segment : endingBefore(segment, chain.getFirst());
+      }
       if (segment.endOffset() > startOffset) {
         lowestEnd = Math.min(lowestEnd, segment.endOffset());
         if (chain.isEmpty() || segment.endOffset() == chain.getFirst().baseOffset()) {
@@ -100,6 +110,16 @@ record SegmentsBackup(Backups backups, String namespace, TieredLogs copied) {
             : Math.max(startOffset, chain.getFirst().baseOffset()),
         List.copyOf(chain),
         !chain.isEmpty() && lowestEnd < chain.getFirst().baseOffset());
+  }
+
+  private static RemoteSegment endingBefore(RemoteSegment segment, RemoteSegment next) {
+    return new RemoteSegment(
+        segment.id(),
+        Math.min(segment.endOffset(), next.baseOffset()),
+        segment.lastEpoch(),
+        segment.sizeBytes(),
+        segment.indexBytes(),
+        segment.maxTimestampMs());
   }
 
   /** The uploads that have all their objects. */

@@ -68,9 +68,10 @@ final class SegmentMachine implements StateMachine<TieredLogs, SegmentCommand, O
   private static List<CoordinatorRecord> claim(TieredLog log, Claim claim) {
     Head head = log.head();
     checkEpoch(head, claim.leaderEpoch());
-    return List.of(
-        SegmentRecords.of(
-            claim.key(), head.inNextSession(claim.leaderEpoch(), claim.localStart())));
+    if (head.leaderEpoch() < 0 || claim.localStart() > log.range().endOffset()) {
+      head = head.withFirst(claim.localStart());
+    }
+    return List.of(SegmentRecords.of(claim.key(), head.inNextSession(claim.leaderEpoch())));
   }
 
   private static void checkEpoch(Head head, int leaderEpoch) {
@@ -99,7 +100,8 @@ final class SegmentMachine implements StateMachine<TieredLogs, SegmentCommand, O
         throw Errors.INVALID_REQUEST.exception("The segment does not continue the tiered log.");
       }
       if (segment.baseOffset() > range.endOffset()) {
-        log = startingAt(log, segment.baseOffset());
+        log =
+            startingAt(log.with(log.head().withFirst(segment.baseOffset())), segment.baseOffset());
         records.add(SegmentRecords.of(append.key(), log.head()));
       }
       log = log.with(segment);
@@ -132,7 +134,7 @@ final class SegmentMachine implements StateMachine<TieredLogs, SegmentCommand, O
     return List.of(
         log.equals(TieredLog.EMPTY)
             ? SegmentRecords.tombstone(key)
-            : SegmentRecords.of(key, head.inNextSession(head.leaderEpoch(), head.firstOffset())));
+            : SegmentRecords.of(key, head.inNextSession(head.leaderEpoch())));
   }
 
   private static List<CoordinatorRecord> purge(LogKey key, TieredLog log, boolean isLive) {

@@ -24,14 +24,23 @@ public record TieredLog(Head head, PSortedMap<Long, RemoteSegment> stored, long 
   /**
    * The leader that may change the log, and the log start offset.
    *
-   * @param firstOffset the leader's local start at the first claim. This log knows nothing of
-   *     uploads below it
+   * @param firstOffset the last local start that a leader had beyond the log's end. Uploads below
+   *     it may be missing from this log
    * @param session grows with each claim and fence. An upload counts only in the session in which
    *     it began
    */
   public record Head(long firstOffset, int leaderEpoch, long session, long startOffset) {
-    Head inNextSession(int epoch, long localStart) {
-      return new Head(leaderEpoch < 0 ? localStart : firstOffset, epoch, session + 1, startOffset);
+    Head inNextSession(int epoch) {
+      return new Head(firstOffset, epoch, session + 1, startOffset);
+    }
+
+    Head withFirst(long offset) {
+      return new Head(offset, leaderEpoch, session, startOffset);
+    }
+
+    /** Whether the log start proves nothing about an offset, because no deletion has passed it. */
+    public boolean mayHaveSkipped(long offset) {
+      return offset < firstOffset && startOffset <= firstOffset;
     }
   }
 
@@ -76,7 +85,7 @@ public record TieredLog(Head head, PSortedMap<Long, RemoteSegment> stored, long 
         .map(Map.Entry::getValue);
   }
 
-  LogSummary summary() {
+  public LogSummary summary() {
     return summary(first(0, Long.MIN_VALUE));
   }
 

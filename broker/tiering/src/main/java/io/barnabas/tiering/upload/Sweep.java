@@ -1,7 +1,6 @@
 package io.barnabas.tiering.upload;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.tiering.format.SegmentId;
 import io.barnabas.tiering.state.LogKey;
 import io.barnabas.tiering.state.Outcomes;
@@ -13,15 +12,12 @@ import io.barnabas.tiering.state.TieredLogs;
 import io.barnabas.tiering.state.TieringNode;
 import io.barnabas.world.ObjectStore;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Deletes the objects that no committed segment has, for the partitions that this node coordinates.
@@ -29,8 +25,11 @@ import org.slf4j.LoggerFactory;
  * uploads began before the fence, so they never will be. Clocks only spare recent uploads.
  */
 public record Sweep(
-    TieringNode node, SegmentCoordinator coordinator, ObjectStore store, CountedObjects objects) {
-  private static final Logger LOG = LoggerFactory.getLogger(Sweep.class);
+    TieringNode node,
+    SegmentCoordinator coordinator,
+    ObjectStore store,
+    CountedObjects objects,
+    UnlistedSegments unlisted) {
 
   /** False on a node that coordinates nothing, and during a restore. */
   public boolean hasWork() {
@@ -60,46 +59,24 @@ public record Sweep(
       throws IOException {
     Map<Integer, TieredLogs> states = coordinator.runtime().loadedStates();
     Map<LogKey, Set<SegmentId>> found = new TreeMap<>();
-    List<SegmentId> kept = new ArrayList<>();
+    ClusterImage image = image();
     for (SegmentId id :
         page.stream()
             .flatMap(name -> SegmentId.parse(name).stream())
             .distinct()
             .filter(covered)
             .toList()) {
-      LogKey key = LogKey.in(image(), id.topicId(), id.partition());
+      LogKey key = LogKey.in(image, id.topicId(), id.partition());
       TieredLogs logs =
           states.get(coordinator.runtime().partitionOf(key.coordinatorKey()).orElse(-1));
       if (logs == null || logs.get(key).segment(id).isPresent() || isRecent(id)) {
         continue;
       }
-      if (mayHaveLostItsEntry(id, key, logs.get(key))) {
-        kept.add(id);
-      } else {
+      if (!unlisted.mustKeep(image, id, key, logs.get(key))) {
         found.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(id);
       }
     }
-    if (!kept.isEmpty()) {
-      LOG.warn(
-          "The sweep keeps {} complete segments without an entry, such as {}. If {} has lost"
-              + " records, they may be the only copy",
-          kept.size(),
-          kept.getFirst().logKey(),
-          RemoteSegmentsTopic.NAME);
-    }
     return found;
-  }
-
-  /**
-   * Whether a complete upload is older than the log, or lies behind its end. That is how a list
-   * looks after a lost disk. An ordinary orphan at the end goes once its repetition is committed.
-   */
-  private boolean mayHaveLostItsEntry(SegmentId id, LogKey key, TieredLog log) throws IOException {
-    boolean isUnexplained =
-        id.baseOffset() < log.head().firstOffset()
-            ? key.generation() == 0
-            : id.baseOffset() >= log.range().endOffset();
-    return key.isLiveIn(image()) && isUnexplained && !store.list(id.manifestKey(), "").isEmpty();
   }
 
   private boolean isRecent(SegmentId id) {

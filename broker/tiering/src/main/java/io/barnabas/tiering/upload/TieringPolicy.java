@@ -60,7 +60,7 @@ record TieringPolicy(
                     || (retentionBytes >= 0 && totalBytes - oldest.sizeBytes() >= retentionBytes));
   }
 
-  private static long timeMs(RemoteSegment segment) {
+  static long timeMs(RemoteSegment segment) {
     return segment.maxTimestampMs() >= 0
         ? segment.maxTimestampMs()
         : UploadIds.timeMs(segment.id().uploadId());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.coordinator.Bytes;
 import io.barnabas.coordinator.CoordinatorRecord;
 import io.barnabas.coordinator.Effect;
+import io.barnabas.coordinator.HeapGrowth;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
@@ -77,6 +78,30 @@ class SegmentMachineTest {
     assertThat(append(2, 0, 10)).isEqualTo(Errors.NONE);
     decide(new Fence(KEY));
     assertThat(append(2, 10, 20)).isEqualTo(Errors.FENCED_STATE_EPOCH);
+  }
+
+  @Test
+  void theHeapBoundCountsEachSegmentAndRefusesNoClaim() {
+    Claim claim = new Claim(KEY, 1, 0);
+    decide(claim);
+    TieredLogs claimed = logs;
+    assertThat(machine.growth(claim, TieredLogs.EMPTY, claimed).isRefusable()).isFalse();
+
+    append(1, 0, 10);
+    HeapGrowth growth = machine.growth(new Append(KEY, 1, List.of()), claimed, logs);
+    assertThat(growth.isRefusable()).isTrue();
+    assertThat(growth.bytes()).isPositive();
+    decide(new RaiseStart(KEY, 1, 10));
+    assertThat(machine.bytes(logs)).isEqualTo(machine.bytes(claimed));
+  }
+
+  @Test
+  void onlyADeletionAccountsForOffsetsThatAnUploadHasSkipped() {
+    decide(new Claim(KEY, 1, 0));
+    append(1, 10, 20);
+    assertThat(logs.get(KEY).head().mayHaveSkipped(9)).isTrue();
+    decide(new RaiseStart(KEY, 1, 11));
+    assertThat(logs.get(KEY).head().mayHaveSkipped(9)).isFalse();
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.barnabas.log.tiered.UploadBacklog;
 import io.barnabas.replica.remote.TieredRange;
 import io.barnabas.tiering.format.RemoteSegment;
 import io.barnabas.tiering.format.SegmentId;
+import io.barnabas.tiering.state.LogKey;
 import io.barnabas.tiering.state.LogSummary;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
@@ -32,7 +33,9 @@ class TieringPolicyTest {
   void recordsWithoutTimestampsExpireByTheirUploadTime() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     long nowMs = world.clock().wallTimeMillis();
-    SegmentId id = new SegmentId("n", Uuid.ONE_UUID, 0, 0, 0, UploadIds.draw(world));
+    SegmentId id =
+        new SegmentId(
+            "n", Uuid.ONE_UUID, 0, 0, 0, UploadIds.draw(world, new LogKey(Uuid.ONE_UUID, 0, 0)));
     LogSummary log =
         new LogSummary(
             1,

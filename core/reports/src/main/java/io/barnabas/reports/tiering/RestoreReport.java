@@ -14,15 +14,21 @@ public record RestoreReport(List<Source> sources, Optional<Outcome> outcome) {
    *
    * @param name its cluster id, a dot, and an id that differs between clusters with that id
    * @param copiedMs when it last copied its metadata to the bucket
+   * @param topics the first by name, as many as fit
+   * @param note why topics are not listed
    */
-  public record Source(String name, long copiedMs) {}
+  public record Source(String name, long copiedMs, List<Topic> topics, Optional<String> note) {}
+
+  /** A topic of a source. Only a tiered one has records in the bucket. */
+  public record Topic(String name, int partitions, boolean isTiered) {}
 
   /**
    * The end of a restore.
    *
    * @param id differs for each attempt
    * @param refusal why nothing was restored
-   * @param partitions the tiered ones; the others are empty
+   * @param partitions the tiered ones
+   * @param emptyTopics those that were not tiered, as many as fit
    * @param notes what was changed or left out
    */
   public record Outcome(
@@ -33,6 +39,7 @@ public record RestoreReport(List<Source> sources, Optional<Outcome> outcome) {
       int acls,
       int groups,
       List<Partition> partitions,
+      List<String> emptyTopics,
       List<String> notes) {}
 
   /**

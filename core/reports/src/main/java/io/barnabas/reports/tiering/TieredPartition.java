@@ -3,7 +3,8 @@ package io.barnabas.reports.tiering;
 import java.util.Optional;
 
 /**
- * A tiered partition, as its leader sees it.
+ * A tiered partition, as its leader sees it. If entries of its segments are lost, its coordinator
+ * reports it too, with nothing but that failure.
  *
  * @param localStartOffset the first offset on the leader's disk
  * @param tieredEndOffset the offset after the last uploaded record; -1 while the list of remote

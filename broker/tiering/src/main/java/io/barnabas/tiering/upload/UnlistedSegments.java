@@ -1,0 +1,123 @@
+package io.barnabas.tiering.upload;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.RemoteSegmentsTopic;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.settings.TopicSettings;
+import io.barnabas.reports.tiering.TieredPartition;
+import io.barnabas.tiering.format.CorruptObjectException;
+import io.barnabas.tiering.format.RemoteSegment;
+import io.barnabas.tiering.format.SegmentId;
+import io.barnabas.tiering.format.SegmentObjects;
+import io.barnabas.tiering.state.LogKey;
+import io.barnabas.tiering.state.Namespaces;
+import io.barnabas.tiering.state.TieredLog;
+import io.barnabas.tiering.state.TieringNode;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigResource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells orphans from segments whose entries {@code __remote_segments} has lost, and reports the
+ * latter. Only the reports are thread-safe.
+ */
+public final class UnlistedSegments {
+  private static final Logger LOG = LoggerFactory.getLogger(UnlistedSegments.class);
+  private static final String REASON =
+      "%s has lost entries, so records of %s-%s in the bucket cannot be read. To get them back,"
+          + " stop this cluster and run restore --from-bucket on a new one. To give them up, delete"
+          + " the records up to and including offset %s";
+
+  /** The lost entries of a partition end at this offset. */
+  private record Loss(String topic, long endOffset, long foundNanos) {
+    String reason(LogKey key) {
+      return REASON.formatted(RemoteSegmentsTopic.NAME, topic, key.partition(), endOffset);
+    }
+  }
+
+  private final TieringNode node;
+  private final SegmentObjects objects;
+  private final Map<LogKey, Loss> found = new TreeMap<>();
+  private volatile Map<LogKey, Loss> reported = Map.of();
+
+  public UnlistedSegments(TieringNode node, SegmentObjects objects) {
+    this.node = node;
+    this.objects = objects;
+  }
+
+  /**
+   * Whether an upload without an entry may have records that are neither deleted nor in a listed
+   * segment. An ordinary orphan has them until its repetition is committed.
+   */
+  boolean mustKeep(ClusterImage image, SegmentId id, LogKey key, TieredLog log) throws IOException {
+    boolean isOwn = Namespaces.of(image).equals(Optional.of(id.namespace()));
+    boolean isCurrent = isOwn ? UploadIds.mayBelongTo(key, id) : key.generation() == 0;
+    Optional<TopicImage> topic = image.topicById(id.topicId());
+    if (topic.isEmpty() || !isCurrent) {
+      return topic.isEmpty() && key.isLiveIn(image);
+    }
+    RemoteSegment segment;
+    try {
+      segment = objects.manifest(id).segment();
+    } catch (NoSuchFileException e) {
+      return false;
+    } catch (CorruptObjectException e) {
+      LOG.warn("The sweep keeps a segment without an entry: {}", e.getMessage());
+      return true;
+    }
+    long endOffset = log.range().endOffset();
+    boolean isLost =
+        (log.head().mayHaveSkipped(id.baseOffset()) || id.baseOffset() > endOffset)
+            && !isExpired(image, topic.get(), segment, log);
+    if (isLost) {
+      long foundNanos =
+          Optional.ofNullable(reported.get(key))
+              .map(Loss::foundNanos)
+              .orElseGet(node.world().clock()::nanoTime);
+      found.put(key, new Loss(topic.get().name(), segment.endOffset(), foundNanos));
+    }
+    return isLost || segment.endOffset() > endOffset;
+  }
+
+  /** Retention on disk also makes a log skip offsets, while uploads fail. */
+  private boolean isExpired(
+      ClusterImage image, TopicImage topic, RemoteSegment segment, TieredLog log) {
+    Map<String, String> own =
+        image.configsOf(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()));
+    Map<String, String> defaults = node.live().topicDefaults(image);
+    long ms = Long.parseLong(TopicSettings.valueOf("retention.ms", own, defaults));
+    long bytes = Long.parseLong(TopicSettings.valueOf("retention.bytes", own, defaults));
+    long newerBytes =
+        log.range().startOffset() > segment.baseOffset() ? log.summary().sizeBytes() : 0;
+    return TopicSettings.valueOf("cleanup.policy", own, defaults).contains("delete")
+        && image.mirrors().topic(topic.id()).isEmpty()
+        && ((ms >= 0 && node.world().clock().wallTimeMillis() - TieringPolicy.timeMs(segment) > ms)
+            || (bytes >= 0 && newerBytes >= bytes));
+  }
+
+  /** Reports what a whole sweep has found, until the next one ends. */
+  public void sweepEnded() {
+    found.forEach((key, loss) -> LOG.warn("{}", loss.reason(key)));
+    reported = new TreeMap<>(found);
+    found.clear();
+  }
+
+  /** Failures without offsets and sizes, which the leaders report. */
+  public Stream<TieredPartition> reports() {
+    return reported.entrySet().stream().map(each -> report(each.getKey(), each.getValue()));
+  }
+
+  private TieredPartition report(LogKey key, Loss loss) {
+    long ageMs = TimeUnit.NANOSECONDS.toMillis(node.world().clock().nanoTime() - loss.foundNanos());
+    var failure = new TieredPartition.Failure(ageMs, loss.reason(key));
+    return new TieredPartition(
+        loss.topic(), key.partition(), -1, -1, -1, 0, 0, 0, 0, 0, Optional.of(failure));
+  }
+}
