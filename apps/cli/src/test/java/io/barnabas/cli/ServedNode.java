@@ -53,10 +53,26 @@ record ServedNode(Node node, Console console) implements AutoCloseable {
   }
 
   String get(String path) throws IOException {
+    return read(connect(path));
+  }
+
+  String post(String path, String json) throws IOException {
+    URLConnection connection = connect(path);
+    connection.setRequestProperty("Content-Type", "application/json");
+    connection.setDoOutput(true);
+    connection.getOutputStream().write(json.getBytes(StandardCharsets.UTF_8));
+    return read(connection);
+  }
+
+  private URLConnection connect(String path) throws IOException {
     int port = console.address().orElseThrow().getPort();
     URLConnection connection =
         URI.create("http://127.0.0.1:" + port + path).toURL().openConnection();
     connection.setRequestProperty("X-Barnabas-Request", "1");
+    return connection;
+  }
+
+  private static String read(URLConnection connection) throws IOException {
     try (InputStream in = connection.getInputStream()) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }

@@ -4,6 +4,7 @@ import io.barnabas.metadata.ErrorMessages;
 import java.util.concurrent.CompletionException;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +25,7 @@ public final class FutureFailures {
   }
 
   /** The sentence that goes with {@link #error}. A defect's own message stays in the log. */
-  public static String message(Throwable failure) {
+  public static @Nullable String message(Throwable failure) {
     Throwable cause = cause(failure);
     return cause instanceof ApiException refusal
         ? ErrorMessages.messageOf(refusal)

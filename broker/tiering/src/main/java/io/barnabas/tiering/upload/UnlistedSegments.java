@@ -30,15 +30,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class UnlistedSegments {
   private static final Logger LOG = LoggerFactory.getLogger(UnlistedSegments.class);
-  private static final String REASON =
-      "%s has lost entries, so records of %s-%s in the bucket cannot be read. To get them back,"
-          + " stop this cluster and run restore --from-bucket on a new one. To give them up, delete"
-          + " the records up to and including offset %s";
 
   /** The lost entries of a partition end at this offset. */
   private record Loss(String topic, long endOffset, long foundNanos) {
     String reason(LogKey key) {
-      return REASON.formatted(RemoteSegmentsTopic.NAME, topic, key.partition(), endOffset);
+      return ("%s has lost entries, so records of %s-%s in the bucket cannot be read. To get them"
+                  + " back, stop this cluster and run restore --from-bucket on a new one. To give"
+                  + " them up, delete the records up to and including offset %s")
+          .formatted(RemoteSegmentsTopic.NAME, topic, key.partition(), endOffset);
     }
   }
 
