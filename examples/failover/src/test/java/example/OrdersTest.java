@@ -49,6 +49,7 @@ class OrdersTest {
         var reader = new OrderReader(cluster.bootstrapServers(), group, topic)) {
       cluster.leader(topic, 0).dropNextResponses("Produce", 1);
       writer.write(topic, "tea");
+      cluster.leader(topic, 0).awaitFaultsHit();
       cluster.awaitNoLag(group);
       return reader.orders();
     }

@@ -25,6 +25,7 @@ class BillingTest {
     template.send("orders", "tea").get();
 
     cluster.awaitNoLag("billing");
+    cluster.node(1).awaitFaultsHit();
     assertEquals(List.of("tea"), billing.billed());
   }
 }

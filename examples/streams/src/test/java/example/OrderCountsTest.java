@@ -1,10 +1,8 @@
 package example;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.barnabas.testkit.TestCluster;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,7 +31,7 @@ class OrderCountsTest {
 
       cluster.node(1).dropNextResponses("EndTxn", 1);
       order(cluster, "milk");
-      assertTrue(Files.readString(cluster.node(1).logFile()).contains("response to EndTxn"));
+      cluster.node(1).awaitFaultsHit();
 
       cluster.node(1).kill();
       cluster.node(1).restart();

@@ -30,11 +30,10 @@ final class AotCache {
 
   /** A cache may be copied to another kind of processor, so it must hold no machine code. */
   private static final List<String> PORTABLE =
-      List.of(
-          "-XX:+IgnoreUnrecognizedVMOptions",
-          "-XX:+UnlockDiagnosticVMOptions",
-          "-XX:-AOTAdapterCaching",
-          "-XX:-AOTStubCaching");
+      List.of("-XX:-AOTAdapterCaching", "-XX:-AOTStubCaching");
+
+  /** The classes in a cache are not verified at each start either. */
+  private static final List<String> WITHOUT_CACHE = List.of("-XX:-BytecodeVerificationRemote");
 
   private final Installation installation;
   private final int nodes;
@@ -53,7 +52,7 @@ final class AotCache {
   }
 
   List<String> jvmOptions() {
-    return Files.exists(file) ? List.of("-XX:AOTCache=" + file) : List.of();
+    return Files.exists(file) ? List.of("-XX:AOTCache=" + file) : WITHOUT_CACHE;
   }
 
   /** Makes the cache or begins to, unless it exists, is being made, or has failed too often. */
@@ -63,19 +62,22 @@ final class AotCache {
       throw new TestClusterException("Set %s to background, first or off.".formatted(PROPERTY));
     }
 
-    Path directory = Path.of(file + ".work");
     if (mode.equals("off")
         || Files.exists(file)
-        || attempts().toFile().length() >= MAX_ATTEMPTS + (mode.equals("first") ? 1 : 0)
-        || !claim(directory.toFile())) {
+        || attempts().toFile().length() >= MAX_ATTEMPTS + (mode.equals("first") ? 1 : 0)) {
+      return;
+    }
+    if (mode.equals("first")) {
+      urgent.countDown();
+      // Takes no claim, since that of another JVM may be stale. The last cache that is made stays.
+      make(new Workspace(Files.createTempDirectory(installation.program(), "aot-")));
+      return;
+    }
+    Path directory = Path.of(file + ".work");
+    if (!claim(directory.toFile())) {
       return;
     }
     Workspace workspace = new Workspace(directory);
-    if (mode.equals("first")) {
-      urgent.countDown();
-      make(workspace);
-      return;
-    }
 
     Thread maker = new Thread(() -> make(workspace), "barnabas-testkit-aot");
     maker.setDaemon(true);
@@ -146,9 +148,9 @@ final class AotCache {
     }
   }
 
+  /** Has the usual priority: on a busy machine, which gains most, a lower one would starve it. */
   private void step(Workspace workspace, String... arguments) {
-    List<String> command = new ArrayList<>(urgent.getCount() > 0 ? List.of("nice") : List.of());
-    command.addAll(installation.java(workspace, PORTABLE, arguments));
+    List<String> command = installation.java(workspace, PORTABLE, arguments);
     workspace.run(command, STEP_LIMIT).check("make the cache");
   }
 }

@@ -51,9 +51,12 @@ public @interface BarnabasTest {
   /** Whether clients connect with TLS. */
   boolean tls() default false;
 
+  /** The limit of each wait of the cluster. */
+  int timeoutSeconds() default 60;
+
   /**
    * Whether one cluster serves all classes of the test run that share it and have the same nodes,
-   * settings, users and TLS. They see each other's topics and groups.
+   * settings, users, TLS and timeout. They see each other's topics and groups.
    */
   boolean shared() default false;
 }

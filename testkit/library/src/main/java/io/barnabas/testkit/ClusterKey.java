@@ -1,5 +1,6 @@
 package io.barnabas.testkit;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -14,6 +15,7 @@ record ClusterKey(
     List<String> settings,
     List<String> users,
     boolean hasTls,
+    Duration timeout,
     Optional<Class<?>> owner) {
 
   static ClusterKey of(Class<?> annotated, BarnabasTest test) {
@@ -22,11 +24,12 @@ record ClusterKey(
         List.of(test.settings()),
         List.of(test.users()),
         test.tls(),
+        Duration.ofSeconds(test.timeoutSeconds()),
         test.shared() ? Optional.empty() : Optional.of(annotated));
   }
 
   TestCluster start() {
-    TestCluster.Builder builder = TestCluster.builder().nodes(nodes);
+    TestCluster.Builder builder = TestCluster.builder().nodes(nodes).timeout(timeout);
     assign(settings, builder::setting);
     assign(users, builder::user);
     return (hasTls ? builder.tls() : builder).start();

@@ -12,10 +12,18 @@ import java.util.stream.Collectors;
 
 /** The node's program in the cache directory, and the Java runtime that runs it. */
 record Installation(Path javaHome, Path program, String classPath) {
-  /** Tests end before the optimizing compiler pays off. Standard output is for replies only. */
+  /**
+   * Tests end before the optimizing compiler pays off. A start needs neither compiled code for most
+   * of its methods, nor full collections while it loads classes. Standard output is for replies
+   * only.
+   */
   private static final List<String> JVM_OPTIONS =
       List.of(
+          "-XX:+IgnoreUnrecognizedVMOptions",
+          "-XX:+UnlockDiagnosticVMOptions",
           "-XX:TieredStopAtLevel=1",
+          "-XX:CompileThresholdScaling=4",
+          "-XX:MetaspaceSize=128m",
           "-XX:+UseSerialGC",
           "-Xmx1g",
           "-XX:-UsePerfData",

@@ -41,6 +41,7 @@ public final class TestCluster implements AutoCloseable {
   private final ClientSecurity security;
   private final Duration timeout;
   private final Ports ports = new Ports();
+  private final FaultHistory history = new FaultHistory();
   private final List<TestNode> nodes = new CopyOnWriteArrayList<>();
 
   private TestCluster(Builder builder) throws IOException {
@@ -76,8 +77,9 @@ public final class TestCluster implements AutoCloseable {
               cache.jvmOptions(),
               "io.barnabas.testkit.node.NodeMain",
               member.settings().toString());
-      nodes.add(new TestNode(this, workspace, member, command));
+      nodes.add(new TestNode(this, workspace, history, member, command));
     }
+    ClientClasses.preload();
     awaitJoined(nodes);
     builder.topics.forEach(this::createTopic);
   }
@@ -197,9 +199,12 @@ public final class TestCluster implements AutoCloseable {
     awaitFullIsr();
   }
 
-  /** The output of {@code barnabas explain cluster}, and the end of each node's log. */
+  /**
+   * The last faults, the output of {@code barnabas explain cluster}, and the end of each node's
+   * log.
+   */
   public String diagnostics() {
-    return explain("cluster") + logs();
+    return history.text() + explain("cluster") + logs();
   }
 
   private String logs() {

@@ -11,15 +11,23 @@ import java.util.List;
 public final class TestNode {
   private final TestCluster cluster;
   private final Workspace workspace;
+  private final FaultHistory history;
   private final Layout.Member member;
   private final List<String> command;
   private volatile NodeProcess life;
   private volatile boolean isPaused;
   private volatile boolean isIsolated;
+  private volatile boolean hasFaults;
 
-  TestNode(TestCluster cluster, Workspace workspace, Layout.Member member, List<String> command) {
+  TestNode(
+      TestCluster cluster,
+      Workspace workspace,
+      FaultHistory history,
+      Layout.Member member,
+      List<String> command) {
     this.cluster = cluster;
     this.workspace = workspace;
+    this.history = history;
     this.member = member;
     this.command = command;
     life = NodeProcess.start(workspace, member, command);
@@ -48,12 +56,14 @@ public final class TestNode {
   /** Ends the node with SIGKILL. Its data stays. */
   public void kill() {
     Workspace.awaitEnd(life.process().destroyForcibly());
+    injected("kill()");
   }
 
   /** Ends the node with a controlled shutdown, which first hands over its leaderships. */
   public void stop() {
     if (isRunning()) {
       resume();
+      injected("stop()");
       life.stop(cluster.startTimeout());
     }
   }
@@ -71,12 +81,14 @@ public final class TestNode {
   public void pause() {
     signal("STOP");
     isPaused = true;
+    injected("pause()");
   }
 
   /** Lets a paused node go on. */
   public void resume() {
     if (isPaused) {
       signal("CONT");
+      history.add(id(), "resume()");
       isPaused = false;
     }
   }
@@ -84,12 +96,14 @@ public final class TestNode {
   /** Closes all connections of clients, also new ones. The node keeps its leaderships. */
   public void cutClients() {
     call("cut-clients");
+    injected("cutClients()");
   }
 
   /** Closes all connections with clients and other nodes, also new ones. */
   public void isolate() {
     call("isolate");
     isIsolated = true;
+    injected("isolate()");
   }
 
   /** Delays each write to a client. A large response or a TLS handshake has several. */
@@ -98,6 +112,7 @@ public final class TestNode {
       throw new IllegalArgumentException("The delay must not be negative.");
     }
     call("delay", delay.toNanos());
+    injected("delayResponses(%s ms)".formatted(delay.toMillis()));
   }
 
   /**
@@ -109,6 +124,7 @@ public final class TestNode {
    */
   public void failNextRequests(String api, int count, String error) {
     call("fail", api, count, error);
+    injected("failNextRequests(%s, %s, %s)".formatted(api, count, error));
   }
 
   /**
@@ -120,6 +136,20 @@ public final class TestNode {
    */
   public void dropNextResponses(String api, int count) {
     call("drop", api, count);
+    injected("dropNextResponses(%s, %s)".formatted(api, count));
+  }
+
+  /**
+   * Waits until requests have met all faults of {@link #failNextRequests} and {@link
+   * #dropNextResponses}. Without this, a test also passes if its requests go to another node.
+   */
+  public void awaitFaultsHit() {
+    call("check-faults");
+  }
+
+  private void injected(String fault) {
+    hasFaults = true;
+    history.add(id(), fault);
   }
 
   /** Ends the node's faults, and starts it if it is down. Then waits as {@link #restart} does. */
@@ -129,6 +159,10 @@ public final class TestNode {
   }
 
   void endFaults() {
+    if (hasFaults) {
+      hasFaults = false;
+      history.add(id(), "heal()");
+    }
     if (isRunning()) {
       resume();
       life.call(cluster.startTimeout(), "heal");

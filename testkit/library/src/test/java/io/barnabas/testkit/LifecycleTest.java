@@ -98,6 +98,8 @@ class LifecycleTest {
     Throwable failure = listener.getSummary().getFailures().get(0).getException();
     assertThat(failure).hasMessageContaining("exists");
     assertThat(failure.getSuppressed()[0])
+        .hasMessageContainingAll("node 1: pause()", "node 1: heal()")
+        .hasMessageNotContaining("log.flush.interval.messages is")
         .hasMessageContainingAll("barnabas explain cluster:", "problem", "Node 1 (", " INFO ");
     assertThat(System.getProperty("spring.kafka.bootstrap-servers")).isNull();
     assertThat(ProcessHandle.current().descendants()).isEmpty();

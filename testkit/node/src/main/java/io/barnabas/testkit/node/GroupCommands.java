@@ -8,11 +8,14 @@ import io.barnabas.admin.groups.GroupView;
 import io.barnabas.admin.units.Amounts;
 import java.util.List;
 import java.util.Properties;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.GroupState;
 
 /** Checks groups as {@code barnabas groups describe} sees them. Throws {@link NotYetException}. */
 final class GroupCommands {
+  private static final int MAX_NAMED_PARTITIONS = 10;
+
   private final Properties config = new Properties();
 
   GroupCommands(String bootstrap) {
@@ -58,8 +61,22 @@ final class GroupCommands {
     }
     long lag = view.lag() + view.recordsWithoutCommit();
     if (lag > 0) {
-      throw new NotYetException("The lag of the group %s is %s.".formatted(group, lag));
+      throw new NotYetException(
+          "The lag of the group %s is %s: %s.".formatted(group, lag, behind(view)));
     }
+  }
+
+  private static String behind(GroupView view) {
+    return view.partitions().stream()
+        .filter(
+            it -> it.lag().isPresent() ? it.lag().getAsLong() > 0 : !it.start().equals(it.end()))
+        .limit(MAX_NAMED_PARTITIONS)
+        .map(
+            it ->
+                it.lag().isPresent()
+                    ? it.lag().getAsLong() + " in " + it.id()
+                    : "no commit for " + it.id())
+        .collect(Collectors.joining(", "));
   }
 
   /** New clients have no outdated metadata, and commands need not share them. */

@@ -36,6 +36,8 @@ public final class NodeMain {
   /** The only argument is the file with the node's settings. */
   public static void main(String[] arguments) {
     Locale.setDefault(Locale.ROOT);
+    // Test nodes skip the fsync of records on purpose.
+    System.setProperty("org.slf4j.simpleLogger.log.io.barnabas.server.DeferredFsyncWarning", "off");
     Logging.configure("start");
     new NodeMain().run(Path.of(arguments[0]));
   }

@@ -1,5 +1,6 @@
 package io.barnabas.testkit.node;
 
+import io.barnabas.admin.units.Amounts;
 import io.barnabas.api.Handler;
 import io.barnabas.api.InterceptedCall;
 import io.barnabas.net.ApiHandler;
@@ -66,6 +67,17 @@ final class RequestFaults {
     }
     throw new IllegalArgumentException(
         "%s is not an API that can fail, such as Produce or OffsetCommit.".formatted(api));
+  }
+
+  void checkHit() {
+    for (Fault fault : faults) {
+      int left = fault.left().get();
+      if (left > 0) {
+        throw new NotYetException(
+            "A fault still waits for %s at this node."
+                .formatted(Amounts.count(left, fault.api().name + " request")));
+      }
+    }
   }
 
   void clear() {
