@@ -42,21 +42,31 @@ class DevTest {
   }
 
   @Test
-  void withJsonTheOnlyOutputIsOneLineWithTheAddresses() throws Exception {
-    Process cluster = CommandLine.begin(directory, List.of("dev", "--nodes", "1", "--json"));
+  void withJsonTheOnlyOutputIsOneLineAndTheEndOfInputStopsTheCluster() throws Exception {
+    Process cluster =
+        CommandLine.begin(
+            directory, List.of("dev", "--nodes", "1", "--json", "--port", "0", "--stop-on-eof"));
     Path output = directory.resolve("out");
     try {
       Await.until(
           "it is ready, or has ended",
           180_000,
           () -> Files.readString(output).endsWith("\n") || !cluster.isAlive());
+      List<ProcessHandle> nodes = cluster.children().toList();
+      cluster.getOutputStream().close();
+      assertThat(cluster.waitFor(180, TimeUnit.SECONDS)).isTrue();
+      assertThat(nodes).hasSize(1).noneMatch(ProcessHandle::isAlive);
     } finally {
       cluster.destroy();
     }
-    assertThat(cluster.waitFor()).isZero();
+    assertThat(cluster.exitValue()).isZero();
+    Matcher place = PLACE.matcher(Files.readString(directory.resolve("err")));
+    assertThat(place.find()).isTrue();
+    assertThat(Path.of(place.group(1))).doesNotExist();
     assertThat(output)
         .content()
         .hasLineCount(1)
+        .doesNotContain(":9092")
         .startsWith("{\"bootstrapServers\":\"127.0.0.1:")
         .contains("\"console\":\"http://", "\"nodes\":[{\"id\":1,");
   }

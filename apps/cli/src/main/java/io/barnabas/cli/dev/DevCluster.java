@@ -3,6 +3,7 @@ package io.barnabas.cli.dev;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.reports.json.Json;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -69,9 +70,10 @@ final class DevCluster {
    * Starts all nodes and waits until none is left, or one could not start. If this process ends
    * earlier, it stops the nodes first.
    *
+   * @param stopsOnEof whether the end of standard input acts as SIGTERM does
    * @return the exit code
    */
-  int run() throws IOException {
+  int run(boolean stopsOnEof) throws IOException {
     say(
         "Starting %s in %s"
             .formatted(Amounts.count(members.size(), "node"), directory.normalize()));
@@ -82,6 +84,9 @@ final class DevCluster {
     console = DevConsole.start(this, DevLayout.consolePort(members));
     say("The console is at " + console);
     nodes().forEach(this::startWatching);
+    if (stopsOnEof) {
+      Thread.ofPlatform().daemon().name("input").start(this::stopOnEof);
+    }
     try {
       over.await();
     } catch (InterruptedException e) {
@@ -91,6 +96,16 @@ final class DevCluster {
       exitCode = FAILED;
     }
     return exitCode;
+  }
+
+  private void stopOnEof() {
+    try {
+      System.in.transferTo(OutputStream.nullOutputStream());
+    } catch (IOException e) {
+      say("Standard input cannot be read: " + e.getMessage());
+    }
+    stopping = true;
+    over.countDown();
   }
 
   /** The newest process of each node, by id. */

@@ -39,7 +39,7 @@ public final class DevCommand implements Callable<Integer> {
       description = {
         "The first node's port for clients. The other nodes get the next ports. The"
             + " ports for the quorum, for metrics and for the console follow.",
-        "Default: from 9092 on if these are free, else any."
+        "0 picks any free ports. Default: from 9092 on if these are free, else any."
       })
   private @Nullable Integer port;
 
@@ -49,6 +49,13 @@ public final class DevCommand implements Callable<Integer> {
           "Print one line of JSON with the addresses when the cluster is ready. All other output"
               + " goes to standard error.")
   private boolean isJson;
+
+  @Option(
+      names = "--stop-on-eof",
+      description =
+          "Also stop when standard input ends. With a pipe there, the cluster cannot outlive"
+              + " the program that started it.")
+  private boolean stopsOnEof;
 
   @Option(names = "--tiered", description = "Turn on tiered storage, with a folder as the store.")
   private boolean isTiered;
@@ -80,7 +87,7 @@ public final class DevCommand implements Callable<Integer> {
     if (isTiered) {
       DevLayout.addStore(place.normalize(), members);
     }
-    return new DevCluster(members, place, isTemporary, isJson).run();
+    return new DevCluster(members, place, isTemporary, isJson).run(stopsOnEof);
   }
 
   private static List<DevMember> open(

@@ -26,6 +26,7 @@ final class DevLayout {
 
   private static final String HOST = "127.0.0.1";
   private static final int USUAL_PORT = 9092;
+  private static final int ANY_PORT = 0;
   private static final int MAX_PORT = 65_535;
 
   /** The ports of each node: for clients, for the quorum, and for metrics and health. */
@@ -37,8 +38,8 @@ final class DevLayout {
    * The nodes of a directory: the existing ones, or new ones.
    *
    * @param nodes how many; empty means the existing number, or {@link #DEFAULT_NODES}
-   * @param port of the first new node; the other nodes get the next ports. Empty means the usual
-   *     ports if they are free, else any.
+   * @param port of the first new node; the other nodes get the next ports. 0 means any. Empty means
+   *     the usual ports if they are free, else any.
    */
   static List<DevMember> open(Path directory, OptionalInt nodes, OptionalInt port)
       throws IOException {
@@ -53,7 +54,7 @@ final class DevLayout {
     }
     List<DevMember> members = members(directory, existing);
     String first = members.getFirst().address();
-    if (port.isPresent() && !first.equals(HOST + ":" + port.getAsInt())) {
+    if (port.orElse(ANY_PORT) != ANY_PORT && !first.equals(HOST + ":" + port.getAsInt())) {
       throw new InvalidArgumentException(
           "The cluster in %s has its ports already, from %s on: omit --port."
               .formatted(directory, first));
@@ -136,6 +137,9 @@ final class DevLayout {
   }
 
   private static List<Integer> ports(int count, OptionalInt first) throws IOException {
+    if (first.equals(OptionalInt.of(ANY_PORT))) {
+      return free(count);
+    }
     if (first.isPresent()) {
       if (first.getAsInt() < 1 || first.getAsInt() + count - 1 > MAX_PORT) {
         throw new InvalidArgumentException(
@@ -169,7 +173,7 @@ final class DevLayout {
     List<ServerSocket> taken = new ArrayList<>();
     try {
       for (int i = 0; i < count; i++) {
-        taken.add(bound(0));
+        taken.add(bound(ANY_PORT));
       }
       return taken.stream().map(ServerSocket::getLocalPort).toList();
     } finally {
