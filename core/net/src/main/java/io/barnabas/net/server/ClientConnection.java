@@ -251,6 +251,11 @@ final class ClientConnection {
     return underWay;
   }
 
+  /** See {@link ResponseQueue#writesWhilePinning}. */
+  long writesWhilePinning() {
+    return answers.writesWhilePinning();
+  }
+
   /** See {@link FrameReader#frameInWant}. */
   long frameInWant() {
     return frames.frameInWant();

@@ -3,9 +3,9 @@ package io.barnabas.net.server;
 import io.barnabas.net.memory.UnauthenticatedShare;
 
 /**
- * Ends one connection if it is idle or not logged in for too long, or if its unfinished request
- * holds memory that others need. The server's sweep calls it at intervals, so a busy connection
- * need not read the clock or set timers. For one thread.
+ * Ends one connection if it is idle or not logged in for too long, or if its unfinished request or
+ * unread response holds memory that others need. The server's sweep calls it at intervals, so a
+ * busy connection need not read the clock or set timers. For one thread.
  */
 final class ConnectionTimeouts {
   /** A request may take this long to arrive while other requests wait for memory. */
@@ -14,6 +14,9 @@ final class ConnectionTimeouts {
   /** A client must log in within this time. */
   private static final long LOGIN_NANOS = 30_000_000_000L;
 
+  /** A response with tiered records may stand still for the default request timeout. */
+  private static final long PINNING_NANOS = 30_000_000_000L;
+
   private final ClientConnection connection;
   private final long maxIdleNanos;
   private final long beganNanos;
@@ -21,6 +24,8 @@ final class ConnectionTimeouts {
   private long movedNanos;
   private long frameInWant = -1;
   private long frameNanos;
+  private long writesWhilePinning = -1;
+  private long pinningNanos;
 
   ConnectionTimeouts(ClientConnection connection, long maxIdleNanos, long nowNanos) {
     this.connection = connection;
@@ -46,6 +51,13 @@ final class ConnectionTimeouts {
       movedNanos = nowNanos;
     } else if (nowNanos - movedNanos >= maxIdleNanos) {
       connection.endIdle();
+    }
+    long writesNow = connection.writesWhilePinning();
+    if (writesNow != writesWhilePinning) {
+      writesWhilePinning = writesNow;
+      pinningNanos = nowNanos;
+    } else if (writesNow >= 0 && nowNanos - pinningNanos >= PINNING_NANOS) {
+      connection.end("it does not read a response that occupies the cache of tiered storage");
     }
     long frameNow = connection.frameInWant();
     boolean isInTheWay = memoryScarce || (placesScarce && !connection.isLoggedIn());

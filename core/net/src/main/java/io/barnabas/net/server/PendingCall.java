@@ -47,6 +47,7 @@ final class PendingCall implements Call {
 
   private State state = State.OPEN;
   private @Nullable ApiMessage response;
+  private boolean pinsCache;
   private @Nullable String closeReason;
   private @Nullable Runnable onDisconnect;
   private @Nullable Runnable onDrain;
@@ -186,6 +187,10 @@ final class PendingCall implements Call {
   void ready(State next, @Nullable ApiMessage message, @Nullable String reasonToClose) {
     state = next;
     response = message;
+    pinsCache = ResponseRecords.pinsCache(message);
+    if (pinsCache) {
+      session.answers().countPinning(1);
+    }
     closeReason = reasonToClose;
     onDisconnect = null;
     onDrain = null;
@@ -300,6 +305,10 @@ final class PendingCall implements Call {
 
   void releaseRecords() {
     ResponseRecords.close(response);
+    if (pinsCache) {
+      pinsCache = false;
+      session.answers().countPinning(-1);
+    }
   }
 
   boolean closesConnection() {

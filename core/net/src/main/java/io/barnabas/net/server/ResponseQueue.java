@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -47,6 +48,7 @@ final class ResponseQueue {
   private final ResponseWriter writer;
   private final Owner owner;
   private final Deque<PendingCall> queue = new ArrayDeque<>(2);
+  private final AtomicInteger pinning = new AtomicInteger();
 
   /** Whether the reading thread has written since its last flush. Only that thread uses it. */
   private boolean unflushed;
@@ -161,6 +163,16 @@ final class ResponseQueue {
       monitor.unlock();
     }
     action.run();
+  }
+
+  /** Counts the unsent responses that pin the cache of tiered storage. */
+  void countPinning(int change) {
+    pinning.addAndGet(change);
+  }
+
+  /** The number of writes so far if there is such a response, or else -1. */
+  long writesWhilePinning() {
+    return pinning.get() > 0 ? writer.writesSeen() : -1;
   }
 
   boolean isEnded() {

@@ -1,6 +1,8 @@
 package io.barnabas.net.server;
 
 import io.barnabas.net.StoredRecords;
+import io.barnabas.world.FileRegion;
+import io.barnabas.world.MemoryFile;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -28,5 +30,35 @@ public final class ResponseRecords {
     if (records instanceof StoredRecords stored) {
       stored.close();
     }
+  }
+
+  /** Whether a response keeps records in the cache of tiered storage until it is closed. */
+  static boolean pinsCache(@Nullable ApiMessage answer) {
+    boolean pins = false;
+    if (answer instanceof FetchResponseData fetch) {
+      for (var topic : fetch.responses()) {
+        for (var partition : topic.partitions()) {
+          pins |= isCached(partition.records());
+        }
+      }
+    } else if (answer instanceof ShareFetchResponseData fetch) {
+      for (var topic : fetch.responses()) {
+        for (var partition : topic.partitions()) {
+          pins |= isCached(partition.records());
+        }
+      }
+    }
+    return pins;
+  }
+
+  private static boolean isCached(@Nullable BaseRecords records) {
+    if (records instanceof StoredRecords stored) {
+      for (FileRegion region : stored.regions()) {
+        if (region.file() instanceof MemoryFile) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 }

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.net.Call;
 import io.barnabas.net.ConnectionLimits;
+import io.barnabas.net.StoredRecords;
 import io.barnabas.net.memory.RequestMemory;
 import io.barnabas.net.memory.Slab;
 import io.barnabas.net.memory.SlabPool;
+import io.barnabas.world.FileRegion;
+import io.barnabas.world.MemoryFile;
 import io.barnabas.world.WorldThread;
 import io.barnabas.world.simulated.SimulatedMachine;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -23,6 +26,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -177,10 +182,24 @@ class ScarceMemoryTest {
           machine,
           limits,
           List.of(new ListenerBinding("PLAINTEXT", new InetSocketAddress(9092))),
-          Map.of(ApiKeys.METADATA, new TestHandler<>(ApiKeys.METADATA, 4, 4, answerLate(machine))));
+          Map.of(
+              ApiKeys.METADATA,
+              new TestHandler<>(ApiKeys.METADATA, 4, 4, answerLate(machine)),
+              ApiKeys.FETCH,
+              new TestHandler<>(ApiKeys.FETCH, 4, 4, ScarceMemoryTest::fetchTiered)));
     } catch (IOException e) {
       throw new AssertionError(e);
     }
+  }
+
+  private static void fetchTiered(FetchRequestData request, Call call) {
+    int bytes = request.maxBytes();
+    FileRegion cached = new FileRegion(new MemoryFile(ByteBuffer.allocate(bytes)), 0, bytes);
+    var partition =
+        new FetchResponseData.PartitionData()
+            .setRecords(new StoredRecords(List.of(cached), bytes, () -> {}));
+    var topic = new FetchResponseData.FetchableTopicResponse().setPartitions(List.of(partition));
+    call.answer(new FetchResponseData().setResponses(List.of(topic)));
   }
 
   /** Answers after an hour if the request asks for that, and at once otherwise. */
@@ -262,6 +281,31 @@ class ScarceMemoryTest {
           .add(new MetadataRequestData.MetadataRequestTopic().setName("a".repeat(1_000)));
     }
     return TestClient.frame(ApiKeys.METADATA, (short) 4, 1, request);
+  }
+
+  @Test
+  void aClientThatDoesNotReadItsTieredRecordsIsDisconnected() {
+    withServer(
+        LIMITS,
+        (world, server) -> {
+          try (TestClient stalled = new TestClient(world, SERVER);
+              TestClient queued = new TestClient(world, SERVER);
+              TestClient reading = new TestClient(world, SERVER)) {
+            queued.send(
+                TestClient.frame(ApiKeys.METADATA, (short) 4, 1, new MetadataRequestData()));
+            for (TestClient client : List.of(stalled, queued, reading)) {
+              client.send(
+                  TestClient.frame(
+                      ApiKeys.FETCH, (short) 4, 2, new FetchRequestData().setMaxBytes(MIB)));
+            }
+            world.threads().sleep(25 * SECOND_NANOS);
+            assertThat(server.connectionCount()).isEqualTo(3);
+            assertThat(reading.receive().getInt()).isEqualTo(2);
+            world.threads().sleep(40 * SECOND_NANOS);
+            assertThat(server.connectionCount()).isEqualTo(1);
+            assertThat(queued.isClosedByServer()).isTrue();
+          }
+        });
   }
 
   @Test
