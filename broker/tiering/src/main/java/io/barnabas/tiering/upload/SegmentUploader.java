@@ -1,6 +1,7 @@
 package io.barnabas.tiering.upload;
 
 import io.barnabas.log.tiered.Upload;
+import io.barnabas.log.tiered.UploadBacklog;
 import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.remote.TieredRange;
@@ -15,6 +16,7 @@ import io.barnabas.tiering.state.SegmentClient;
 import io.barnabas.tiering.state.SegmentCommand;
 import io.barnabas.tiering.state.TieringNode;
 import io.barnabas.world.Clock;
+import io.barnabas.world.Monitor;
 import io.barnabas.world.Signal;
 import io.barnabas.world.TokenBucket;
 import java.io.IOException;
@@ -36,6 +38,7 @@ final class SegmentUploader {
   private final Signal stopped;
   private final Clock clock;
   private final TokenBucket rate;
+  private final Monitor reserving;
 
   SegmentUploader(TieringNode node, SegmentClient client, CountedObjects objects, Signal stopped) {
     this.node = node;
@@ -43,6 +46,7 @@ final class SegmentUploader {
     this.objects = objects;
     this.stopped = stopped;
     clock = node.world().clock();
+    reserving = node.world().threads().newMonitor();
     rate =
         new TokenBucket(
             new TokenBucket.Terms(SECOND_NANOS, TimeUnit.DAYS.toNanos(1)), clock.nanoTime());
@@ -102,14 +106,26 @@ final class SegmentUploader {
   /** Returns whether a segment was uploaded. */
   boolean uploadNext(LedPartition partition) throws IOException {
     Replica replica = partition.replica();
-    if (!TieringPolicy.of(node, replica)
-            .isUploadDue(replica.tiering().backlog(), clock.wallTimeMillis())
-        || !awaitRate()) {
+    UploadBacklog backlog = replica.tiering().backlog();
+    long expectedBytes = backlog.closedBytes() / Math.max(1, backlog.closedSegments());
+    if (!TieringPolicy.of(node, replica).isUploadDue(backlog, clock.wallTimeMillis())
+        || !awaitRate(expectedBytes)) {
       return false;
     }
-    Optional<Upload> next = replica.tiering().nextUpload(partition.leaderEpoch());
+    long uploadedBytes = 0;
+    try {
+      uploadedBytes = upload(partition);
+      return uploadedBytes > 0;
+    } finally {
+      charge(uploadedBytes - expectedBytes);
+    }
+  }
+
+  /** Returns the segment's size, or 0 if none is ready. */
+  private long upload(LedPartition partition) throws IOException {
+    Optional<Upload> next = partition.replica().tiering().nextUpload(partition.leaderEpoch());
     if (next.isEmpty()) {
-      return false;
+      return 0;
     }
     // Read before any object exists, so that a sweep that has seen one voids this session.
     LogSummary before = partition.summary().orElseThrow();
@@ -125,10 +141,9 @@ final class SegmentUploader {
               partition.leaderEpoch(),
               UploadIds.draw(node.world(), key));
       RemoteSegment segment = objects.write(id, upload);
-      charge(segment.sizeBytes());
       append(partition, before.session(), segment);
+      return segment.sizeBytes();
     }
-    return true;
   }
 
   private void append(LedPartition partition, long session, RemoteSegment segment)
@@ -159,13 +174,25 @@ final class SegmentUploader {
   }
 
   /** Waits until earlier uploads are paid for, at a rate that may change. False at the stop. */
-  private boolean awaitRate() {
-    for (long owedNanos = charge(0); owedNanos > 0; owedNanos = charge(0)) {
+  private boolean awaitRate(long bytes) {
+    for (long owedNanos = reserve(bytes); owedNanos > 0; owedNanos = reserve(bytes)) {
       if (!stopped.goesOnAfter(Math.min(owedNanos, SECOND_NANOS))) {
         return false;
       }
     }
     return true;
+  }
+
+  /** Returns the debt, or charges in advance, so that waiting uploads do not all begin at once. */
+  private long reserve(long bytes) {
+    return reserving.locked(
+        () -> {
+          long owedNanos = charge(0);
+          if (owedNanos == 0) {
+            charge(bytes);
+          }
+          return owedNanos;
+        });
   }
 
   private long charge(long bytes) {
