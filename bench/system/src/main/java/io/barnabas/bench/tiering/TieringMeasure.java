@@ -12,10 +12,13 @@ import io.barnabas.bench.trial.Measure;
 import io.barnabas.bench.trial.Turn;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.Commands;
+import io.barnabas.harness.Directories;
 import io.barnabas.harness.Offsets;
 import io.barnabas.harness.SeaweedFs;
 import io.barnabas.harness.Until;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -42,6 +45,12 @@ public final class TieringMeasure implements Measure {
   private static final int UPLOAD_BYTES_PER_SECOND = 50_000_000;
   private static final int SEGMENT_BYTES = 16 << 20;
 
+  /**
+   * A real store has disks of its own. On the node's disk, the kernel writes SeaweedFS's objects
+   * back in bursts of hundreds of megabytes, for which the node's fsyncs wait.
+   */
+  private static final Path MEMORY = Path.of("/dev/shm");
+
   @Override
   public String name() {
     return "tiering";
@@ -59,7 +68,22 @@ public final class TieringMeasure implements Measure {
 
   @Override
   public void take(Turn turn) throws Exception {
-    try (SeaweedFs store = SeaweedFs.start(turn.directory().resolve("store"));
+    boolean fits = MEMORY.toFile().getUsableSpace() > 2 * backlogBytes(turn);
+    Path objects = Files.createTempDirectory(fits ? MEMORY : turn.scratch(), "barnabas-store");
+    turn.add("tiering, the store shares the node's disk: 1 if so", fits ? 0 : 1);
+    try {
+      take(turn, objects);
+    } finally {
+      Directories.delete(objects);
+    }
+  }
+
+  private static long backlogBytes(Turn turn) {
+    return 2L * turn.sizes().fixedRateSeconds() * UPLOAD_BYTES_PER_SECOND;
+  }
+
+  private static void take(Turn turn, Path objects) throws Exception {
+    try (SeaweedFs store = SeaweedFs.start(objects);
         BrokerProcess node = start(turn, store);
         Admin admin = node.clients().admin()) {
       Endpoint client = Endpoint.plain(node.address());
@@ -122,7 +146,7 @@ public final class TieringMeasure implements Measure {
                         "1")));
     Endpoint client = Endpoint.plain(node.address());
     FirstRecord.await(client, OLD, PARTITIONS);
-    long records = 2L * turn.sizes().fixedRateSeconds() * UPLOAD_BYTES_PER_SECOND / RECORD_BYTES;
+    long records = backlogBytes(turn) / RECORD_BYTES;
     return PipelinedProducer.run(
             client,
             new PipelinedProducer.Load(OLD, PARTITIONS, RECORD_BYTES, 131_072, (short) -1, 5),
