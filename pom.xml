@@ -80,11 +80,15 @@
     <test.forks>1</test.forks>
     <!-- The default tier's JVMs end before the optimizing compiler pays off. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <!-- For longer runs. With less inlining, the optimizing compiler does less than half of its work. -->
+    <test.jit.optimizing>-XX:FreqInlineSize=50 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=400</test.jit.optimizing>
+    <!-- Names the log files of the tests. -->
+    <test.part>test</test.part>
     <!-- For each test, and for each test JVM. -->
     <test.timeout.seconds>600</test.timeout.seconds>
     <surefire.timeout>3600</surefire.timeout>
-    <!-- The tag of tests that the default tier leaves out. -->
-    <excludedGroups>slow</excludedGroups>
+    <!-- The tags of tests that the default tier leaves out. -->
+    <excludedGroups>slow,soak</excludedGroups>
     <!-- Multiplies the number of seeds of all randomized tests. -->
     <seeds.scale>0.02</seeds.scale>
     <seeds.first>0</seeds.first>
@@ -383,9 +387,9 @@
         <module>testing/tidy</module>
       </modules>
       <properties>
-        <excludedGroups/>
+        <excludedGroups>soak</excludedGroups>
         <seeds.scale>1</seeds.scale>
-        <test.jit/>
+        <test.jit>${test.jit.optimizing}</test.jit>
       </properties>
       <build>
         <plugins>
@@ -503,20 +507,27 @@
         </plugins>
       </build>
     </profile>
-    <!-- For .ci/run: a module that has reports of the default tier runs only what the full tier adds to it. -->
+    <!-- For .ci/run: "compile surefire:test" runs a part of the full tier on an earlier build. It changes no file of that build, and
+      shares no output file with other parts. The empty compile phase lets the modules find each other's classes. -->
     <profile>
-      <id>after-default-tier</id>
-      <activation>
-        <property>
-          <name>after.default.tier</name>
-        </property>
-        <file>
-          <exists>${basedir}/target/surefire-reports</exists>
-        </file>
-      </activation>
+      <id>part</id>
       <properties>
-        <groups>slow | seeded</groups>
-        <surefire.reportNameSuffix>full</surefire.reportNameSuffix>
+        <maven.main.skip>true</maven.main.skip>
+        <maven.resources.skip>true</maven.resources.skip>
+        <tempDir>surefire-${test.part}</tempDir>
+        <surefire.reportNameSuffix>${test.part}</surefire.reportNameSuffix>
+        <excludedGroups>seeded,soak</excludedGroups>
+        <seeds.scale>1</seeds.scale>
+      </properties>
+    </profile>
+    <!-- The part with the simulations. It runs at a low priority, so a test may wait for a processor for most of the run. -->
+    <profile>
+      <id>seeded-part</id>
+      <properties>
+        <groups>seeded</groups>
+        <excludedGroups>soak</excludedGroups>
+        <test.jit>${test.jit.optimizing}</test.jit>
+        <test.timeout.seconds>3000</test.timeout.seconds>
       </properties>
     </profile>
     <!-- Tests that are named with -Dtest run whatever their tags and modules are. -->
@@ -697,7 +708,7 @@
             <!-- So that a test also fails in time if it is in a loop or a call that takes no interrupt. -->
             <junit.jupiter.execution.timeout.thread.mode.default>SEPARATE_THREAD</junit.jupiter.execution.timeout.thread.mode.default>
             <!-- Not through the standard streams, whose lock a simulated thread must not wait for. -->
-            <org.slf4j.simpleLogger.logFile>${project.build.directory}/test-${surefire.forkNumber}.log</org.slf4j.simpleLogger.logFile>
+            <org.slf4j.simpleLogger.logFile>${project.build.directory}/${test.part}-${surefire.forkNumber}.log</org.slf4j.simpleLogger.logFile>
             <!-- Tests compress as clients do, also where the temporary directory takes no files. -->
             <org.xerial.snappy.tempdir>${project.build.directory}</org.xerial.snappy.tempdir>
             <ZstdTempFolder>${project.build.directory}</ZstdTempFolder>

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Producers that repeat unacknowledged records leave each of them once.
  */
 @Tag("slow")
+@Tag("seeded")
 class NodePowerLossTest {
   private static final long DISK_BYTES = 1L << 30;
   private static final int SECOND_CUTS = 50;

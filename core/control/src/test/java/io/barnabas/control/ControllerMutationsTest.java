@@ -26,6 +26,7 @@ import org.slf4j.LoggerFactory;
  * matters too rarely for that names the test that finds its bug.
  */
 @Tag("slow")
+@Tag("seeded")
 class ControllerMutationsTest {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerMutationsTest.class);
   private static final int SEEDS = 2_000;

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The power fails at each disk operation of two compactions. Also tests states that a crash leaves.
  */
 @Tag("slow")
+@Tag("seeded")
 class CompactionPowerLossTest {
   private static final LogConfig CONFIG =
       config("cleanup.policy", "compact", "segment.bytes", "310", "min.cleanable.dirty.ratio", "0");

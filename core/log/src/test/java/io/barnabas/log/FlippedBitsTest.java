@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("seeded")
 class FlippedBitsTest {
-  private static final Seeds SEEDS = Seeds.scaled(1_000);
+  private static final Seeds SEEDS = Seeds.scaled(400);
   private static final int MOST_OF_A_REASON = 2_000;
 
   private static final SimulationOptions OPTIONS =

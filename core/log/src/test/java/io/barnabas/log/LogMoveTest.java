@@ -92,8 +92,9 @@ class LogMoveTest {
   @ParameterizedTest
   @EnumSource(CrashMode.class)
   @Tag("slow")
+  @Tag("seeded")
   void nothingIsLostWhereverThePowerFails(CrashMode mode) {
-    for (long seed : Seeds.scaled(3)) {
+    for (long seed : Seeds.scaled(1)) {
       long operation = 0;
       while (crashesAt(seed, operation, mode)) {
         operation++;

@@ -18,11 +18,16 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Kafka Streams counts words, in two processes, while one node after the other is killed. */
+/**
+ * Kafka Streams counts words, in two processes, while one node after the other is killed. The full
+ * tier does this with transactions, in {@link ClusterExactlyOnceTest}.
+ */
 @OnEveryCluster
+@Tag("soak")
 class ClusterStreamsTest {
   private static final Map<Integer, List<Integer>> PARTITIONS =
       Map.of(0, List.of(1, 2, 3), 1, List.of(2, 3, 1), 2, List.of(3, 1, 2));

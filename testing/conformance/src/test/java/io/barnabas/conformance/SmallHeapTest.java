@@ -41,6 +41,7 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -129,6 +130,7 @@ class SmallHeapTest {
 
   @ParameterizedTest
   @MethodSource("loads")
+  @Tag("soak")
   void oneShareIsFull(Load load) throws Exception {
     load.putOn(this);
     scrapeAndRestart();

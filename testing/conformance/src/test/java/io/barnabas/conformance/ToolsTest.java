@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Kafka's command line tools, as they are, in processes of their own. */
+/** Kafka's command line tools, as they are. */
 @OnEverySubject
 class ToolsTest {
 
@@ -277,6 +277,16 @@ class ToolsTest {
   }
 
   private String run(String mainClass, List<String> arguments) throws Exception {
+    if (mainClass.endsWith("Consumer")) {
+      return runProcess(mainClass, arguments);
+    }
+    Tools.Result result = Tools.run(mainClass, arguments);
+    assertThat(result.exitCode()).as(result.output()).isZero();
+    return result.output();
+  }
+
+  /** For the consumers, which leave shutdown hooks behind. */
+  private String runProcess(String mainClass, List<String> arguments) throws Exception {
     File output = directory.resolve("tool.log").toFile();
     JavaProcess.Result result =
         JavaProcess.run(ClassPaths.ofBuild().kafkaTools(), mainClass, arguments, output);

@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** After the default tier, CI runs only the tests that have one of two tags. */
+/** CI tells the simulations by a tag, and runs them beside the other tests. */
 class TiersTest {
   private static final Pattern SCALED = Pattern.compile("Seeds\\.scaled\\(");
-  private static final Pattern TAGGED = Pattern.compile("@Tag\\(\"(seeded|slow)\"\\)");
+  private static final Pattern TAGGED = Pattern.compile("@Tag\\(\"seeded\"\\)");
 
   @Test
-  void testsWhoseSeedsScaleDownAreTaggedToRunWithAllOfThem() throws IOException {
+  void testsWhoseSeedsScaleDownAreTagged() throws IOException {
     List<String> untagged = new ArrayList<>();
     for (Path file : Sources.javaFiles()) {
       String source = Files.readString(file);

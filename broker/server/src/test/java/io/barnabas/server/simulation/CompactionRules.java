@@ -28,12 +28,15 @@ final class CompactionRules {
                 "ofOthers",
                 code -> code.loadConstant(Long.MAX_VALUE).lreturn())),
         new SafetyRule(
-            "A lost transaction index is rebuilt from the batches",
-            TransactionsRun.class,
-            seed -> true,
-            "aborted read|torn",
-            Mutation.body(
-                "io.barnabas.log.producer.TransactionIndexLoader", "scan", CodeBuilder::return_)));
+                "A lost transaction index is rebuilt from the batches",
+                TransactionsRun.class,
+                seed -> true,
+                "aborted read|torn",
+                Mutation.body(
+                    "io.barnabas.log.producer.TransactionIndexLoader",
+                    "scan",
+                    CodeBuilder::return_))
+            .lastFoundBy(70));
   }
 
   private static SafetyRule ofAbsences(String text, String signs, Mutation bug) {

@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
  * real.
  */
 @Tag("slow")
+@Tag("seeded")
 class MutationsTest {
   private static final Logger LOG = LoggerFactory.getLogger(MutationsTest.class);
   private static final int SEEDS = 2_000;

@@ -33,6 +33,8 @@ class OtherProcessTest {
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "--add-opens=java.base/java.lang=ALL-UNNAMED",
             "-Djdk.trackAllThreads=false",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
             "-XX:+UnlockExperimentalVMOptions",
             // Hash codes are random numbers. Usually they come from the threads that ask for them.
             "-XX:hashCode=0",

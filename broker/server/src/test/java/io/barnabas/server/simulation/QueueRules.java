@@ -137,20 +137,23 @@ final class QueueRules {
                     code -> code.pop().loadConstant(QueueSettings.LOCK_MS / 4)))
             .lastFoundBy(6),
         rule(
-            "Only the holder of a record acknowledges it",
-            "held twice|" + UNDONE,
-            Mutation.body(WINDOW + "DeliveryWindow", "check", CodeBuilder::return_)),
+                "Only the holder of a record acknowledges it",
+                "held twice|" + UNDONE,
+                Mutation.body(WINDOW + "DeliveryWindow", "check", CodeBuilder::return_))
+            .lastFoundBy(22),
         rule(
-            "A partition has no more locks than its group allows",
-            "too many locks",
-            Mutation.body(
-                WINDOW + "DeliveryWindow",
-                "freeLocks",
-                code -> code.loadConstant(10_000L).lreturn())),
+                "A partition has no more locks than its group allows",
+                "too many locks",
+                Mutation.body(
+                    WINDOW + "DeliveryWindow",
+                    "freeLocks",
+                    code -> code.loadConstant(10_000L).lreturn()))
+            .lastFoundBy(11),
         rule(
-            "With read_committed, aborted records are not delivered",
-            "aborted read",
-            Mutation.body(
-                PARTITION + "BatchReader", "isHidden", code -> code.iconst_0().ireturn())));
+                "With read_committed, aborted records are not delivered",
+                "aborted read",
+                Mutation.body(
+                    PARTITION + "BatchReader", "isHidden", code -> code.iconst_0().ireturn()))
+            .lastFoundBy(6));
   }
 }

@@ -121,12 +121,13 @@ final class SafetyRules {
                     code ->
                         code.invokevirtual(LOG, "view", MethodTypeDesc.of(VIEW))
                             .invokevirtual(VIEW, "logEndOffset", TO_LONG)))
-            .lastFoundBy(339),
+            .lastFoundBy(563),
         rule(
-            "A follower tells its leader only of what is on its disk",
-            Moment.FETCH,
-            LOSS,
-            followerThatDoesNotForce()),
+                "A follower tells its leader only of what is on its disk",
+                Moment.FETCH,
+                LOSS,
+                followerThatDoesNotForce())
+            .lastFoundBy(404),
         rule(
             "The high watermark counts every in-sync replica",
             Moment.FETCH,
@@ -142,7 +143,7 @@ final class SafetyRules {
                 Moment.PROPOSAL,
                 LOSS,
                 Mutation.body(REPLICA + "isr.Role$Leader", "enough", returning(1)))
-            .lastFoundBy(1170));
+            .lastFoundBy(1646));
   }
 
   private static Mutation followerThatDoesNotForce() {
@@ -199,7 +200,7 @@ final class SafetyRules {
                 Moment.EPOCH,
                 "stale-end|end-back",
                 Mutation.body(REPLICA + "ReplicationState", "isSettled", returning(1)))
-            .lastFoundBy(1693),
+            .lastFoundBy(97),
         new SafetyRule(
             "A deletion of records is answered only once every in-sync replica has made it",
             new SafetyRule.Guard(
@@ -287,15 +288,16 @@ final class SafetyRules {
                 "groups are settled|lost: |went back|two in one epoch|refused, and there"
                     + "|but since then|impossible: UNKNOWN_SERVER_ERROR",
                 coordinatorThatRemembersTooMuch())
-            .lastFoundBy(1837),
+            .lastFoundBy(129),
         ofGroups(
-            "A member commits only in the present generation of its group",
-            Moment.NONE,
-            "commit, ",
-            Mutation.body(
-                "io.barnabas.coordinator.group.state.ClassicGroup",
-                "commitError",
-                code -> code.getstatic(ERRORS, "NONE", ERRORS).areturn())),
+                "A member commits only in the present generation of its group",
+                Moment.NONE,
+                "commit, ",
+                Mutation.body(
+                    "io.barnabas.coordinator.group.state.ClassicGroup",
+                    "commitError",
+                    code -> code.getstatic(ERRORS, "NONE", ERRORS).areturn()))
+            .lastFoundBy(42),
         ofGroups(
             "A partition is assigned only after its last owner has given it up",
             Moment.NONE,
@@ -307,16 +309,17 @@ final class SafetyRules {
                 "heldByOthers",
                 code -> code.pop2().invokestatic(SET, "of", MethodTypeDesc.of(SET), true))),
         ofGroups(
-            "A coordinator answers only what is replicated",
-            Moment.APPEND,
-            // The next coordinator may give away what a member was told before.
-            "lost: |went back|two in one epoch|refused, and there|but since then",
-            Mutation.call(
-                "io.barnabas.coordinator.runtime.UnreplicatedStates",
-                "add",
-                ClassDesc.of("java.util.OptionalLong"),
-                "isPresent",
-                code -> code.pop().iconst_0())));
+                "A coordinator answers only what is replicated",
+                Moment.APPEND,
+                // The next coordinator may give away what a member was told before.
+                "lost: |went back|two in one epoch|refused, and there|but since then",
+                Mutation.call(
+                    "io.barnabas.coordinator.runtime.UnreplicatedStates",
+                    "add",
+                    ClassDesc.of("java.util.OptionalLong"),
+                    "isPresent",
+                    code -> code.pop().iconst_0()))
+            .lastFoundBy(52));
   }
 
   private static Mutation coordinatorThatRemembersTooMuch() {
@@ -355,7 +358,7 @@ final class SafetyRules {
                 "A transaction begins in a partition only with the word of its coordinator",
                 "holds up|have compacted|" + WRONG_READ,
                 unaskedCoordinator())
-            .lastFoundBy(175),
+            .lastFoundBy(216),
         ofTransactions(
             "The offsets of a committed transaction count",
             "offsets of",

@@ -47,6 +47,7 @@ class WholeClusterSimulationTest {
 
   @Test
   @Tag("slow")
+  @Tag("seeded")
   void theSameSeedIsTheSameRun() {
     for (int moment = 0; moment < AimedFaults.Moment.values().length; moment++) {
       long seed = SEEDS.first() + moment;

@@ -32,13 +32,11 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.UnalignedMemoryRecords;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Clients of every kind, from seeds. Each request is answered once and in order, and no memory
  * leaks.
  */
-@Timeout(600)
 @Tag("seeded")
 class SimulatedConnectionsTest {
   private static final int PORT = 9092;

@@ -15,7 +15,7 @@ public record Seeds(long first, int count, boolean isFullScale) implements Itera
   /** Without Maven, as in an IDE, tests run as in the default tier. */
   private static final String DEFAULT_SCALE = "0.02";
 
-  /** For a test with the tag {@code seeded}, by which CI runs it again at full scale. */
+  /** For a test with the tag {@code seeded}, by which CI runs it beside the other tests. */
   public static Seeds scaled(int fullCount) {
     return of(fullCount, scale(), firstSeed());
   }
