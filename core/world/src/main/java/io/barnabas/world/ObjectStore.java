@@ -39,7 +39,7 @@ public interface ObjectStore extends AutoCloseable {
    */
   List<String> list(String prefix, String after) throws IOException;
 
-  /** Makes the calls fail that wait for a response. */
+  /** Makes the calls fail that wait for a response. A {@link #read} may wait for its timeout. */
   @Override
   void close();
 }

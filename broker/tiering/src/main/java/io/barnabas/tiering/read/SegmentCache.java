@@ -70,7 +70,7 @@ final class SegmentCache {
 
   private <V> DownloadCache<V> cache(World world, String name, long limit, Consumer<V> discard) {
     IntSupplier threads = () -> settings.get().get(StoreSettings.READER_THREADS);
-    TaskQueue tasks = new TaskQueue(world.threads(), "barnabas-remote-" + name, threads);
+    TaskQueue tasks = new TaskQueue(world, "barnabas-remote-" + name, threads);
     return new DownloadCache<>(world, tasks, limit, discard);
   }
 

@@ -66,8 +66,8 @@ public final class StoreReader implements RemoteReader, AutoCloseable {
     this.lookup = lookup;
     this.settings = settings;
     cache = new SegmentCache(world, objects, lookup, settings);
-    searches = new TaskQueue(world.threads(), "barnabas-remote-search", () -> THREADS);
-    manifests = new TaskQueue(world.threads(), "barnabas-remote-manifest", () -> THREADS);
+    searches = new TaskQueue(world, "barnabas-remote-search", () -> THREADS);
+    manifests = new TaskQueue(world, "barnabas-remote-manifest", () -> THREADS);
     failures = new ReadFailures(world.clock());
     warnings = new RareLog(world.clock(), TimeUnit.MINUTES.toNanos(1), 10);
   }

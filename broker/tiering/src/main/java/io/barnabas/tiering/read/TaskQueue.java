@@ -2,15 +2,19 @@ package io.barnabas.tiering.read;
 
 import io.barnabas.world.HeapShare;
 import io.barnabas.world.Monitor;
-import io.barnabas.world.Threads;
+import io.barnabas.world.World;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 
 /** Runs blocking tasks in order on a few platform threads, which end when idle. Thread-safe. */
 final class TaskQueue {
-  private final Threads threads;
+  /** A steady reader asks for its next download sooner, and so saves the start of a thread. */
+  private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  private final World world;
   private final String name;
   private final IntSupplier maxThreads;
   private final Monitor monitor;
@@ -20,12 +24,13 @@ final class TaskQueue {
   private final long maxWaiting = HeapShare.TIERING.bytes() / 20 / 1_024;
 
   private int running;
+  private int idle;
 
-  TaskQueue(Threads threads, String name, IntSupplier maxThreads) {
-    this.threads = threads;
+  TaskQueue(World world, String name, IntSupplier maxThreads) {
+    this.world = world;
     this.name = name;
     this.maxThreads = maxThreads;
-    monitor = threads.newMonitor();
+    monitor = world.threads().newMonitor();
   }
 
   /** Returns false if too many tasks wait. */
@@ -36,9 +41,10 @@ final class TaskQueue {
             return false;
           }
           waiting.add(task);
-          if (running < maxThreads.getAsInt()) {
+          monitor.signal();
+          if (waiting.size() > idle && running < maxThreads.getAsInt()) {
             running++;
-            threads.startPlatform(name, this::work);
+            world.threads().startPlatform(name, this::work);
           }
           return true;
         });
@@ -53,6 +59,12 @@ final class TaskQueue {
   private Optional<Runnable> next() {
     return monitor.locked(
         () -> {
+          long deadlineNanos = world.clock().nanoTime() + IDLE_NANOS;
+          idle++;
+          while (waiting.isEmpty()
+              && running <= maxThreads.getAsInt()
+              && monitor.awaitUntil(deadlineNanos)) {}
+          idle--;
           if (waiting.isEmpty()) {
             running--;
           }

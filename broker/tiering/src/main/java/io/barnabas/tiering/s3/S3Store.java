@@ -16,9 +16,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.core.sync.ResponseTransformer;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
@@ -79,7 +82,7 @@ final class S3Store implements ObjectStore {
         "read",
         key,
         () -> {
-          try (var body = s3.getObject(get -> get.bucket(bucket).key(root + key))) {
+          try (var body = download(key, get -> {})) {
             Long length = body.response().contentLength();
             if (length == null || length > maxBytes) {
               throw new IOException("its length is unknown or above %s bytes".formatted(maxBytes));
@@ -100,7 +103,7 @@ final class S3Store implements ObjectStore {
         key,
         () -> {
           try (ResponseInputStream<GetObjectResponse> body =
-              s3.getObject(get -> get.bucket(bucket).key(root + key).range("bytes=" + range))) {
+              download(key, get -> get.range("bytes=" + range))) {
             String sent = Objects.requireNonNullElse(body.response().contentRange(), "bytes 0-");
             if (!sent.startsWith("bytes " + position + "-")) {
               throw new IOException("the store sent another range than " + range);
@@ -109,6 +112,14 @@ final class S3Store implements ObjectStore {
             return targets;
           }
         });
+  }
+
+  /** The body is read at once, so it needs no timer of the SDK's that would close it. */
+  private ResponseInputStream<GetObjectResponse> download(
+      String key, Consumer<GetObjectRequest.Builder> details) {
+    return s3.getObject(
+        details.andThen(get -> get.bucket(bucket).key(root + key)),
+        ResponseTransformer.toInputStream(Duration.ZERO));
   }
 
   private static void fill(InputStream body, ByteBuffer... targets) throws IOException {

@@ -45,7 +45,9 @@ final class WatchedHttpClient implements SdkHttpClient {
     if (isClosed) {
       throw NonRetryableException.create("the node is stopping");
     }
-    return new Exchange(request);
+    // A download of records needs only the socket's timeout, and no stop waits for it.
+    boolean isDownload = request.httpRequest().firstMatchingHeader("Range").isPresent();
+    return isDownload ? http.prepareRequest(request) : new Exchange(request);
   }
 
   @Override
