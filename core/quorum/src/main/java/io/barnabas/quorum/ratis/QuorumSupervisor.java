@@ -356,8 +356,6 @@ final class QuorumSupervisor {
       kept.call(kept.node()::takePart);
     } else if (stoppedByOthers
         || silence.isForgotten(division, self)
-        || (silence.isLeaderless(LeaderSilence.FORGOTTEN_MS)
-            && !PeerNames.contains(members.getCurrentPeers(), self))
         || (!votes && (!follows || members.getLogEntryIndex() < 0))) {
       join(kept, members, false);
     } else if (follows && options.roles().isController() && isVoterWithOtherDirectory(members)) {

@@ -28,6 +28,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An observer stops during its promotion, which the others then give up. */
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -37,9 +39,13 @@ class InterruptedPromotionTest {
 
   @TempDir Path root;
 
-  /** A promotion first takes the observer out. Its log ends where that change is half done. */
-  @Test
-  void oneThatStopsBetweenItsRolesFollowsAgain() throws Exception {
+  /**
+   * A promotion first takes the observer out. Its log ends where that change is half done. It may
+   * hear the leader once more, if that leader restarts while it adds the observer again.
+   */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void oneThatStopsBetweenItsRolesFollowsAgain(boolean hearsLeaderOnce) throws Exception {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 1, 1)) {
       nodes.start(1, 2);
       awaitVoters(nodes, List.of(1), List.of(2));
@@ -60,8 +66,14 @@ class InterruptedPromotionTest {
       nodes.get(2).witness().await(seen -> seen.entries().size() == 1);
       nodes.stop(2);
       nodes.findDisk(2, before);
-
       nodes.start(2);
+      if (hearsLeaderOnce) {
+        RaftNode returned = nodes.get(2).quorum().node();
+        var heartbeat =
+            withoutObservers(Objects.requireNonNull(returned.division())).toBuilder()
+                .clearEntries();
+        returned.server().appendEntriesAsync(heartbeat.build()).join();
+      }
       nodes.commit("second");
 
       assertThat(nodes.get(2).witness().await(seen -> seen.entries().size() == 2).entries())

@@ -51,11 +51,13 @@ public final class LeaderSilence {
 
   /**
    * Whether the leader sends nothing to this member without a vote. The quorum has dropped the
-   * member then, or knows it at another address.
+   * member then, or knows it at another address. A member that stopped between two roles is a
+   * follower to Ratis, whose timer never makes it forget its leader.
    */
   public boolean isForgotten(RaftServer.Division division, QuorumMember self) {
-    return division.getInfo().getCurrentRole() == RaftPeerRole.LISTENER
-        && (isLeaderless(hasMoved(division, self) ? MOVED_MS : FORGOTTEN_MS)
+    boolean listens = division.getInfo().getCurrentRole() == RaftPeerRole.LISTENER;
+    return (listens || !PeerNames.contains(division.getRaftConf().getCurrentPeers(), self))
+        && (isLeaderless(listens && hasMoved(division, self) ? MOVED_MS : FORGOTTEN_MS)
             || isSilent(division, FORGOTTEN_MS));
   }
 
