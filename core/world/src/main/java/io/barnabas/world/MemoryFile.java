@@ -7,17 +7,30 @@ import java.nio.channels.NonWritableChannelException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** Buffers that are read like a file. It cannot be written. */
 public final class MemoryFile implements DiskFile {
   private final List<ByteBuffer> parts;
   private final long size;
+  private final BooleanSupplier isScarce;
   private volatile boolean isClosed;
 
   /** The remaining bytes of the buffers, which must not change until the file is closed. */
   public MemoryFile(ByteBuffer... buffers) {
+    this(() -> false, buffers);
+  }
+
+  /** A file in a cache, which tells whether others wait for its memory. */
+  public MemoryFile(BooleanSupplier isScarce, ByteBuffer... buffers) {
+    this.isScarce = isScarce;
     parts = Arrays.stream(buffers).map(ByteBuffer::slice).toList();
     size = parts.stream().mapToLong(ByteBuffer::limit).sum();
+  }
+
+  /** Whether others wait for space in the cache of this file. */
+  public boolean isCacheScarce() {
+    return isScarce.getAsBoolean();
   }
 
   /** Views of a range, as far as the file has it. */

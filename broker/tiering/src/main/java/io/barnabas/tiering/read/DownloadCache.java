@@ -176,6 +176,11 @@ final class DownloadCache<V> {
         () -> entries.subMap(new CacheKey(name, 0), new CacheKey(name, Long.MAX_VALUE)).clear());
   }
 
+  /** Whether a load waits for space. */
+  boolean isScarce() {
+    return monitor.locked(() -> !waitingForSpace.isEmpty());
+  }
+
   long usedBytes() {
     return monitor.locked(() -> usedBytes);
   }

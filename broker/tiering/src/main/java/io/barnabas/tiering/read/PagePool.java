@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.BooleanSupplier;
 
 /** Reuses pages of direct memory. Its user bounds how many it takes. Thread-safe. */
 final class PagePool {
@@ -22,7 +23,7 @@ final class PagePool {
     return (long) Math.ceilDiv(bytes, PAGE_BYTES) * PAGE_BYTES;
   }
 
-  Pages take(int bytes) throws IOException {
+  Pages take(int bytes, BooleanSupplier isScarce) throws IOException {
     List<ByteBuffer> taken = new ArrayList<>();
     try {
       for (int left = bytes; left > 0; left -= PAGE_BYTES) {
@@ -37,7 +38,7 @@ final class PagePool {
               + StoreSettings.CACHE_BYTES,
           e);
     }
-    return new Pages(taken, new MemoryFile(taken.toArray(ByteBuffer[]::new)));
+    return new Pages(taken, new MemoryFile(isScarce, taken.toArray(ByteBuffer[]::new)));
   }
 
   void giveBack(Pages pages) {

@@ -157,7 +157,7 @@ final class SegmentCache {
     if (!closed.goesOnAfter(rate.take(clock.nanoTime(), chunk.sizeBytes(), (double) perSecond))) {
       throw new IOException("the node is stopping");
     }
-    Pages pages = pool.take(chunk.sizeBytes());
+    Pages pages = pool.take(chunk.sizeBytes(), chunks::isScarce);
     try {
       objects.read(id, chunk, pages.buffers());
       return pages;

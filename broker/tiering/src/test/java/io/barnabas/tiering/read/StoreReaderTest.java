@@ -19,6 +19,7 @@ import io.barnabas.tiering.format.RemoteSegment;
 import io.barnabas.tiering.format.SegmentId;
 import io.barnabas.tiering.format.SegmentObjects;
 import io.barnabas.tiering.s3.StoreSettings;
+import io.barnabas.world.MemoryFile;
 import io.barnabas.world.RegionStream;
 import io.barnabas.world.Signal;
 import io.barnabas.world.simulated.DelayRange;
@@ -148,10 +149,13 @@ class StoreReaderTest {
           uploaded.add(0, 1, batches(0, 10, 1));
           uploaded.add(1, 1, batches(0, CACHE_BYTES, 1));
           LogSlice open = read(0, 0, MB);
+          MemoryFile pinned = (MemoryFile) open.regions().getFirst().file();
+          assertThat(pinned.isCacheScarce()).isFalse();
           for (int fetch = 0; fetch < 10; fetch++) {
             assertThat(poll(1, 0, MB)).isEmpty();
             world.threads().sleep(SECONDS.toNanos(1));
           }
+          assertThat(pinned.isCacheScarce()).isTrue();
           assertThat(offsets(open)).containsExactly(0L);
           assertThat(offsets(read(1, 0, MB))).containsExactly(0L);
           assertThat(reader.read(partition(1), 0, MB, false, arrived).orElseThrow().sizeBytes())

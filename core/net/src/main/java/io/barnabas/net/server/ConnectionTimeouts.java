@@ -14,7 +14,7 @@ final class ConnectionTimeouts {
   /** A client must log in within this time. */
   private static final long LOGIN_NANOS = 30_000_000_000L;
 
-  /** A response with tiered records may stand still for the default request timeout. */
+  /** A response with tiered records may stand still this long while downloads wait for space. */
   private static final long PINNING_NANOS = 30_000_000_000L;
 
   private final ClientConnection connection;

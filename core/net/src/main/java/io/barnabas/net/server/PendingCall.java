@@ -8,9 +8,11 @@ import io.barnabas.net.clients.TrackedClient;
 import io.barnabas.net.memory.HeavyRequests;
 import io.barnabas.net.memory.WaitingMemory;
 import io.barnabas.net.metrics.SampledTimes;
+import io.barnabas.world.MemoryFile;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -187,9 +189,10 @@ final class PendingCall implements Call {
   void ready(State next, @Nullable ApiMessage message, @Nullable String reasonToClose) {
     state = next;
     response = message;
-    pinsCache = ResponseRecords.pinsCache(message);
+    Optional<MemoryFile> pinned = ResponseRecords.pinnedFile(message);
+    pinsCache = pinned.isPresent();
     if (pinsCache) {
-      session.answers().countPinning(1);
+      session.answers().pin(pinned.orElseThrow());
     }
     closeReason = reasonToClose;
     onDisconnect = null;
@@ -307,7 +310,7 @@ final class PendingCall implements Call {
     ResponseRecords.close(response);
     if (pinsCache) {
       pinsCache = false;
-      session.answers().countPinning(-1);
+      session.answers().unpin();
     }
   }
 

@@ -2,6 +2,7 @@ package io.barnabas.net.server;
 
 import io.barnabas.net.Call;
 import io.barnabas.net.server.PendingCall.State;
+import io.barnabas.world.MemoryFile;
 import io.barnabas.world.Monitor;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -49,6 +50,7 @@ final class ResponseQueue {
   private final Owner owner;
   private final Deque<PendingCall> queue = new ArrayDeque<>(2);
   private final AtomicInteger pinning = new AtomicInteger();
+  private volatile @Nullable MemoryFile lastPinned;
 
   /** Whether the reading thread has written since its last flush. Only that thread uses it. */
   private boolean unflushed;
@@ -165,14 +167,20 @@ final class ResponseQueue {
     action.run();
   }
 
-  /** Counts the unsent responses that pin the cache of tiered storage. */
-  void countPinning(int change) {
-    pinning.addAndGet(change);
+  /** Counts an unsent response that pins a file in the one cache of tiered storage. */
+  void pin(MemoryFile file) {
+    lastPinned = file;
+    pinning.incrementAndGet();
   }
 
-  /** The number of writes so far if there is such a response, or else -1. */
+  void unpin() {
+    pinning.decrementAndGet();
+  }
+
+  /** The number of writes so far if such a response keeps downloads waiting, or else -1. */
   long writesWhilePinning() {
-    return pinning.get() > 0 ? writer.writesSeen() : -1;
+    MemoryFile file = lastPinned;
+    return file != null && pinning.get() > 0 && file.isCacheScarce() ? writer.writesSeen() : -1;
   }
 
   boolean isEnded() {

@@ -3,6 +3,7 @@ package io.barnabas.net.server;
 import io.barnabas.net.StoredRecords;
 import io.barnabas.world.FileRegion;
 import io.barnabas.world.MemoryFile;
+import java.util.Optional;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -32,33 +33,33 @@ public final class ResponseRecords {
     }
   }
 
-  /** Whether a response keeps records in the cache of tiered storage until it is closed. */
-  static boolean pinsCache(@Nullable ApiMessage answer) {
-    boolean pins = false;
+  /** One of the files that a response keeps in the cache of tiered storage until it is closed. */
+  static Optional<MemoryFile> pinnedFile(@Nullable ApiMessage answer) {
+    Optional<MemoryFile> found = Optional.empty();
     if (answer instanceof FetchResponseData fetch) {
       for (var topic : fetch.responses()) {
         for (var partition : topic.partitions()) {
-          pins |= isCached(partition.records());
+          found = found.isPresent() ? found : cachedFile(partition.records());
         }
       }
     } else if (answer instanceof ShareFetchResponseData fetch) {
       for (var topic : fetch.responses()) {
         for (var partition : topic.partitions()) {
-          pins |= isCached(partition.records());
+          found = found.isPresent() ? found : cachedFile(partition.records());
         }
       }
     }
-    return pins;
+    return found;
   }
 
-  private static boolean isCached(@Nullable BaseRecords records) {
+  private static Optional<MemoryFile> cachedFile(@Nullable BaseRecords records) {
     if (records instanceof StoredRecords stored) {
       for (FileRegion region : stored.regions()) {
-        if (region.file() instanceof MemoryFile) {
-          return true;
+        if (region.file() instanceof MemoryFile file) {
+          return Optional.of(file);
         }
       }
     }
-    return false;
+    return Optional.empty();
   }
 }

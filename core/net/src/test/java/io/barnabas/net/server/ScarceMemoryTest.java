@@ -186,15 +186,26 @@ class ScarceMemoryTest {
               ApiKeys.METADATA,
               new TestHandler<>(ApiKeys.METADATA, 4, 4, answerLate(machine)),
               ApiKeys.FETCH,
-              new TestHandler<>(ApiKeys.FETCH, 4, 4, ScarceMemoryTest::fetchTiered)));
+              new TestHandler<>(
+                  ApiKeys.FETCH,
+                  4,
+                  4,
+                  (FetchRequestData request, Call call) -> fetchTiered(machine, request, call))));
     } catch (IOException e) {
       throw new AssertionError(e);
     }
   }
 
-  private static void fetchTiered(FetchRequestData request, Call call) {
+  private static void fetchTiered(SimulatedMachine machine, FetchRequestData request, Call call) {
     int bytes = request.maxBytes();
-    FileRegion cached = new FileRegion(new MemoryFile(ByteBuffer.allocate(bytes)), 0, bytes);
+    long scarceFromNanos = machine.clock().nanoTime() + 40 * SECOND_NANOS;
+    FileRegion cached =
+        new FileRegion(
+            new MemoryFile(
+                () -> machine.clock().nanoTime() - scarceFromNanos >= 0,
+                ByteBuffer.allocate(bytes)),
+            0,
+            bytes);
     var partition =
         new FetchResponseData.PartitionData()
             .setRecords(new StoredRecords(List.of(cached), bytes, () -> {}));
@@ -284,7 +295,7 @@ class ScarceMemoryTest {
   }
 
   @Test
-  void aClientThatDoesNotReadItsTieredRecordsIsDisconnected() {
+  void aClientThatDoesNotReadItsTieredRecordsIsDisconnectedIfTheCacheIsScarce() {
     withServer(
         LIMITS,
         (world, server) -> {
@@ -298,7 +309,7 @@ class ScarceMemoryTest {
                   TestClient.frame(
                       ApiKeys.FETCH, (short) 4, 2, new FetchRequestData().setMaxBytes(MIB)));
             }
-            world.threads().sleep(25 * SECOND_NANOS);
+            world.threads().sleep(65 * SECOND_NANOS);
             assertThat(server.connectionCount()).isEqualTo(3);
             assertThat(reading.receive().getInt()).isEqualTo(2);
             world.threads().sleep(40 * SECOND_NANOS);
