@@ -135,6 +135,11 @@ final class FollowerProgress {
     return atEnd;
   }
 
+  /** A follower joins at the high watermark, and gets the allowed lag to reach the log's end. */
+  void joinedIsr(long nowNanos) {
+    caughtUpNanos = nowNanos;
+  }
+
   /** Whether the follower had all of the leader's records at some time within the allowed lag. */
   boolean isCaughtUp(long leaderEnd, long nowNanos, long lagNanos) {
     return bounds.end() == leaderEnd || nowNanos - caughtUpNanos <= lagNanos;

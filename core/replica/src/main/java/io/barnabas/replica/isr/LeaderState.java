@@ -95,6 +95,12 @@ public final class LeaderState {
   /** Takes a newer state of the same leadership. */
   public void changed(Role.Leader newer, long nowNanos) {
     boolean decided = newer.partitionEpoch() > role.partitionEpoch();
+    followers.forEach(
+        (replica, follower) -> {
+          if (newer.isr().contains(replica) && !role.isr().contains(replica)) {
+            follower.joinedIsr(nowNanos);
+          }
+        });
     role = newer;
     if (decided) {
       // A proposal for an earlier state is refused from now on, unless this state contains it.

@@ -37,6 +37,17 @@ public class LeaderStateTest {
   }
 
   @Test
+  void aFollowerThatJoinsAtTheHighWatermarkHasTheAllowedLagToReachTheEnd() {
+    leading.changed(leader(8, List.of(1)), 0);
+    leading.fetched(2, new LogBounds(0, 8), 1, 10, LATE_NANOS);
+    leading.changed(leader(9, List.of(1, 2)), LATE_NANOS);
+    long inTime = LATE_NANOS + LAG_NANOS;
+    assertThat(leading.shrinking(10, inTime, LAG_NANOS, broker -> 1)).isEmpty();
+    leading.changed(leader(10, List.of(1, 2)), inTime);
+    assertThat(leading.shrinking(10, inTime + 1, LAG_NANOS, broker -> 1)).isPresent();
+  }
+
+  @Test
   void aSilentFollowerIsToldFromASlowOne() {
     leading.fetched(2, new LogBounds(0, 3), 1, 10, SECOND_NANOS);
     long now = 5 * SECOND_NANOS;
