@@ -58,7 +58,7 @@ abstract class ClusterRun {
   ClusterRun(long seed, int nodeCount, Map<String, String> settings) {
     this.seed = seed;
     long diskBytes = hasJournals(seed) ? JOURNAL_DISK_BYTES : SMALL_DISK_BYTES;
-    SimulationOptions options = seed % 2 == 0 ? QUICK : SLOW_FORCES;
+    SimulationOptions options = hasSlowForces(seed) ? SLOW_FORCES : QUICK;
     world = new SimulatedWorld(seed, options.withDiskBytes(diskBytes));
     Map<String, String> all = new HashMap<>(settings);
     all.putIfAbsent("num.replica.fetchers", isBusy(seed) ? "2" : "1");
@@ -75,6 +75,10 @@ abstract class ClusterRun {
   /** Whether nodes have two fetchers per leader, and let requests gather as if they lacked CPU. */
   private static boolean isBusy(long seed) {
     return Math.floorMod(seed, 7L) >= 5;
+  }
+
+  static boolean hasSlowForces(long seed) {
+    return seed % 2 != 0;
   }
 
   /** Half of the seeds, in rows of 16, so that journals meet all else that a seed chooses. */
