@@ -436,17 +436,21 @@ public final class LogDirectory implements DataDirectory, Closeable {
       applyRetention(
           logs.all().stream()
               .filter(log -> log.parts().segments().state().hasDeletedRecords())
-              .toList());
+              .toList(),
+          /* rollsForUpload= */ false);
     }
     List<PartitionLog> due = new ArrayList<>();
+    List<PartitionLog> tiered =
+        logs.all().stream().filter(log -> log.config().localRetention().isPresent()).toList();
     onEach(
-        logs.all().stream().filter(log -> log.config().localRetention().isPresent()).toList(),
+        tiered,
         log -> {
-          if (log.parts().retention().hasTieredWork()) {
+          if (log.parts().retention().hasSegmentToRemove()) {
             due.add(log);
           }
         });
-    applyRetention(due);
+    applyRetention(due, /* rollsForUpload= */ false);
+    onEach(tiered, log -> log.parts().retention().rollIfIdle(retentionCheckIntervalMs));
   }
 
   /** What keeps the oldest records of one of its logs. Never waits. */
@@ -459,7 +463,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
 
   void clean() throws IOException {
     retentionCheckedNanos = services.world().clock().nanoTime();
-    applyRetention(logs.all());
+    applyRetention(logs.all(), /* rollsForUpload= */ true);
   }
 
   private interface Work {
@@ -488,13 +492,14 @@ public final class LogDirectory implements DataDirectory, Closeable {
   /**
    * Removes the records that the topics' settings no longer keep, with one checkpoint for all logs.
    */
-  private void applyRetention(Iterable<PartitionLog> logs) throws IOException {
+  private void applyRetention(Iterable<PartitionLog> logs, boolean rollsForUpload)
+      throws IOException {
     List<PartitionLog> raised = new ArrayList<>();
     try {
       onEach(
           logs,
           log -> {
-            if (log.raiseStartByRetention()) {
+            if (log.raiseStartByRetention(rollsForUpload)) {
               raised.add(log);
             }
           });

@@ -331,8 +331,8 @@ public final class PartitionLog {
   }
 
   /** Raises the start as retention asks; whether {@link #removeBelowStart} may have work. */
-  boolean raiseStartByRetention() throws IOException {
-    return parts.retention().raiseStartByRetention();
+  boolean raiseStartByRetention(boolean rollsForUpload) throws IOException {
+    return parts.retention().raiseStartByRetention(rollsForUpload);
   }
 
   /** Removes whole segments below the start, which must be on disk. */

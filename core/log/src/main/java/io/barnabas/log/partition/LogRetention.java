@@ -21,6 +21,10 @@ public final class LogRetention {
   private final LogMaintenance maintenance;
   private volatile Supplier<OptionalLong> tieredEnd = () -> OptionalLong.of(0);
 
+  // Under the log's lock.
+  private long lastSeenEnd = -1;
+  private OptionalLong idleRollMs = OptionalLong.empty();
+
   LogRetention(
       LogContext log,
       LogSegments segments,
@@ -65,7 +69,7 @@ public final class LogRetention {
   }
 
   /** As {@code PartitionLog.raiseStartByRetention}. */
-  public boolean raiseStartByRetention() throws IOException {
+  public boolean raiseStartByRetention(boolean rollsForUpload) throws IOException {
     log.maintenance.lock();
     try {
       if (lifecycle.isUsable() && retainedFrom(log.nowMs()) > flushes.durableEnd()) {
@@ -75,13 +79,13 @@ public final class LogRetention {
       if (lifecycle.isUsable()) {
         producers.saveTimes();
       }
-      return raiseStartByRetentionAlone();
+      return raiseStartByRetentionAlone(rollsForUpload);
     } finally {
       log.maintenance.unlock();
     }
   }
 
-  private boolean raiseStartByRetentionAlone() throws IOException {
+  private boolean raiseStartByRetentionAlone(boolean rollsForUpload) throws IOException {
     log.lock.lock();
     try {
       if (!lifecycle.isUsable()) {
@@ -92,7 +96,7 @@ public final class LogRetention {
       // Other logs may need the heap by now.
       segments.limitHeap();
       long before = segments.state().startOffset();
-      if (isDueForUpload(nowMs)) {
+      if (rollsForUpload && isDueForUpload(nowMs)) {
         roll(nowMs);
       }
       if (log.config().cleanupPolicy().contains("delete")
@@ -114,13 +118,33 @@ public final class LogRetention {
     }
   }
 
-  /** Whether a tiered log has a segment to close, or one to remove from the disk. */
-  public boolean hasTieredWork() throws IOException {
+  /**
+   * Closes a tiered log's active segment if it is due and has not grown since the last call. Unless
+   * {@code segment.ms} asks for more, that happens once in an interval, so that a trickle of
+   * records makes few segments.
+   */
+  public void rollIfIdle(long intervalMs) throws IOException {
     log.lock.lock();
     try {
       long nowMs = log.nowMs();
-      return lifecycle.isUsable()
-          && (isDueForUpload(nowMs) || segments.state().indexOf(retainedFrom(nowMs)) > 0);
+      boolean isIdle = lastSeenEnd == segments.state().endOffset();
+      lastSeenEnd = segments.state().endOffset();
+      long pauseMs = Math.min(intervalMs, log.config().segmentMs());
+      boolean isTooSoon = idleRollMs.isPresent() && nowMs - idleRollMs.getAsLong() < pauseMs;
+      if (isIdle && !isTooSoon && lifecycle.isUsable() && isDueForUpload(nowMs)) {
+        roll(nowMs);
+        idleRollMs = OptionalLong.of(nowMs);
+      }
+    } finally {
+      log.lock.unlock();
+    }
+  }
+
+  /** Whether retention would remove a closed segment from the disk. */
+  public boolean hasSegmentToRemove() throws IOException {
+    log.lock.lock();
+    try {
+      return lifecycle.isUsable() && segments.state().indexOf(retainedFrom(log.nowMs())) > 0;
     } finally {
       log.lock.unlock();
     }
