@@ -476,6 +476,10 @@ public final class ReplicationState {
         });
   }
 
+  void doubtRange() {
+    change(_ -> tiered = new TieredLeadership(tiered.elected(), -1, tiered.range()));
+  }
+
   /** Returns the log end. A mirror's log goes on in the source's epochs, as a follower's does. */
   private long beginEpoch(int epoch) {
     if (!mode.isMirrored()) {

@@ -68,6 +68,12 @@ public final class TieredReplica {
     return replication.tiered().range();
   }
 
+  /** Asks for the range again, and will take even a lower one. A leader goes on serving. */
+  public void doubtRange() {
+    replication.doubtRange();
+    askForRange();
+  }
+
   void askForRange() {
     if (needsRange()) {
       remote

@@ -65,7 +65,7 @@ class TieringLostListTest {
         Map.of(),
         cluster -> {
           fillAndLose(cluster, Loss.ALL_BUT_ONE_SEGMENT);
-          long end = cluster.logEnd();
+          long end = cluster.state().orElseThrow().localStartOffset();
           cluster.write(2);
           cluster.await(
               "the loss is reported",
@@ -78,6 +78,77 @@ class TieringLostListTest {
         });
   }
 
+  @Test
+  void aLeaderThatOutlivesTheLossUploadsAgainWhatItHasOnDisk() {
+    script(
+        2,
+        Map.of("remote.log.metadata.topic.replication.factor", "1"),
+        cluster -> {
+          cluster.create(List.of(1), Map.of("local.retention.bytes", "1000000"));
+          cluster.awaitUploaded();
+          int coordinator = cluster.leader(RemoteSegmentsTopic.NAME, 0).orElseThrow();
+          List<Integer> other = List.of(3 - coordinator);
+          cluster.client().move(other);
+          cluster.awaitInSync(other);
+          cluster.write(3);
+          cluster.awaitUploaded();
+          int epoch = cluster.partition(TieringCluster.TOPIC, 0).orElseThrow().leaderEpoch();
+          cluster
+              .nodes()
+              .changeFilesAtNextStart(coordinator, (_, machine) -> truncate(machine.disk(), 0));
+          cluster.nodes().stop(coordinator);
+          cluster.sleep(3_000);
+          cluster.write(1);
+          assertThat(cluster.awaitUploaded().remoteSegments()).isEqualTo(4);
+          cluster.awaitNoOrphans();
+          cluster.assertHasAllFrom(0);
+          assertThat(cluster.partition(TieringCluster.TOPIC, 0).orElseThrow().leaderEpoch())
+              .isEqualTo(epoch);
+        });
+  }
+
+  @Test
+  void aRestoreFromABackupBeforeTheLossHasAllRecords() {
+    script(
+        1,
+        Map.of(),
+        cluster -> {
+          cluster
+              .bucket()
+              .refuse(
+                  (method, key) ->
+                      method.equals("put")
+                          && key.contains("/segments-")
+                          && !cluster.objects().isEmpty());
+          fillAndLose(cluster, Loss.ALL);
+          cluster.awaitUploaded();
+          String source = Namespaces.of(cluster.nodes().newest()).orElseThrow();
+          cluster.destroy();
+          TieringCluster restored = cluster.startOther(1, Map.of());
+          assertThat(restored.client().restore(source, false).notes()).isEmpty();
+          assertThat(restored.assertHas(cluster.producer().acknowledged()).start()).isZero();
+        });
+  }
+
+  @Test
+  void anUnreadableManifestKeepsOnlyItsOwnSegmentAndACorruptOneGoesWithItsRecords() {
+    script(
+        1,
+        Map.of(),
+        cluster -> {
+          cluster.create(List.of(1), Map.of());
+          cluster.write(3);
+          cluster.awaitUploaded();
+          List<String> manifests =
+              cluster.objects().stream().filter(key -> key.endsWith(".manifest")).toList();
+          cluster.bucket().refuse((_, key) -> key.equals(manifests.getFirst()));
+          cluster.bucket().objects().put(manifests.get(1), new byte[100]);
+          assertThat(cluster.client().deleteRecords(cluster.logEnd())).isTrue();
+          cluster.await("one segment stays", () -> cluster.objects().size() == 3);
+          assertThat(cluster.objects()).contains(manifests.getFirst());
+        });
+  }
+
   /** Writes five batches, and returns their objects. Only the last batch stays on disk. */
   private static List<String> fillAndLose(TieringCluster cluster, Loss loss) {
     cluster.create(List.of(1), Map.of());
@@ -85,6 +156,7 @@ class TieringLostListTest {
       cluster.client().switchOff();
       cluster.client().configure(TieringCluster.TIERED);
     }
+    cluster.sleep(2 * BACKUP_MS);
     long claimBytes = listBytes(cluster);
     cluster.write(1);
     long keptBytes =

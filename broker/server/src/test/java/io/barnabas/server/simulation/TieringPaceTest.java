@@ -18,6 +18,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What tiered storage waits for, and what it does not. All times are simulated. */
 @Tag("slow")
@@ -40,6 +42,60 @@ class TieringPaceTest {
                 () -> cluster.replica(id).orElseThrow().log().sizeBytes() == 0);
           }
           cluster.assertHasAllFrom(0);
+        });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1000, 0", "11000, 1"})
+  void recordsBeyondTheLocalRetentionMakeFewSegments(int pauseMs, int segments) {
+    script(
+        1,
+        Map.of("log.retention.check.interval.ms", "86400000"),
+        cluster -> {
+          cluster.create(
+              List.of(1), Map.of("local.retention.bytes", "0", "segment.ms", "86400000"));
+          for (int ms = 0; ms < 20_000; ms += pauseMs) {
+            cluster.write(1);
+            cluster.sleep(pauseMs);
+          }
+          assertThat(cluster.state().orElseThrow().remoteSegments()).isEqualTo(segments);
+        });
+  }
+
+  @Test
+  void aFailedUploadCountsTowardsTheRate() {
+    script(
+        1,
+        Map.of("remote.log.manager.copy.max.bytes.per.second", "1"),
+        cluster -> {
+          cluster
+              .bucket()
+              .refuse((method, key) -> method.equals("delete") || key.endsWith(".manifest"));
+          cluster.create(List.of(1), Map.of());
+          cluster.write(1);
+          cluster.sleep(3_000);
+          assertThat(cluster.objects()).filteredOn(key -> key.endsWith(".log")).hasSize(1);
+        });
+  }
+
+  @Test
+  void repeatedReportsDownloadABackupOnce() {
+    script(
+        1,
+        Map.of(),
+        cluster -> {
+          cluster.create(List.of(1), Map.of());
+          cluster.sleep(3 * TieringCluster.BACKUP_MS);
+          cluster.destroy();
+          TieringClient client = cluster.startOther(1, Map.of()).client();
+          int node = client.raw().anyNode();
+          var sources = client.query(node, new RestoreQuery()).sources();
+          cluster
+              .bucket()
+              .refuse((method, key) -> method.equals("get") && key.contains("/metadata/"));
+          assertThat(client.query(node, new RestoreQuery()).sources())
+              .hasSize(1)
+              .isEqualTo(sources);
         });
   }
 

@@ -10,7 +10,9 @@ import io.barnabas.tiering.state.TieringNode;
 import io.barnabas.world.Monitor;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.KafkaStorageException;
@@ -18,12 +20,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads reports from the bucket. Concurrent queries share one report and one thread. */
 public final class RestoreReports {
+  private record Listing(String key, int maxBytes) {}
+
   private final TieringNode node;
   private final Backups backups;
   private final Monitor lock;
 
   /** Guarded by the lock. */
   private @Nullable CompletableFuture<RestoreReport> last;
+
+  /** The readable sources of the last report. A backup never changes. */
+  private volatile Map<Listing, RestoreReport.Source> cached = Map.of();
 
   public RestoreReports(TieringNode node, Backups backups) {
     this.node = node;
@@ -44,44 +51,56 @@ public final class RestoreReports {
     return last;
   }
 
-  /** One cluster's unreadable metadata must not prevent the restore of another. */
-  private RestoreReport.Source source(String name, String key, int maxBytes) {
-    List<RestoreReport.Topic> listed = List.of();
-    Optional<String> note = Optional.empty();
-    try {
-      MetadataBackup metadata = new MetadataBackup(ImageCodec.decode(backups.read(key)));
-      List<RestoreReport.Topic> all =
-          MetadataBackup.usersTopics(node, metadata.image()).stream()
-              .map(
-                  it ->
-                      new RestoreReport.Topic(
-                          it.name(), it.partitions().size(), metadata.isTiered(it)))
-              .toList();
-      listed = Json.fitting(all, maxBytes);
-      if (listed.size() < all.size()) {
-        note = Optional.of("Only %s of %s topics are listed.".formatted(listed.size(), all.size()));
-      }
-    } catch (IOException | RuntimeException e) {
-      note = Optional.of("Its topics cannot be read: " + Outcomes.reason(e));
+  private RestoreReport.Source source(String name, Listing listing) throws IOException {
+    RestoreReport.Source known = cached.get(listing);
+    if (known != null) {
+      return known;
     }
-    return new RestoreReport.Source(name, Backups.timeMs(key), listed, note);
+    MetadataBackup metadata = new MetadataBackup(ImageCodec.decode(backups.read(listing.key())));
+    List<RestoreReport.Topic> all =
+        MetadataBackup.usersTopics(node, metadata.image()).stream()
+            .map(
+                it ->
+                    new RestoreReport.Topic(
+                        it.name(), it.partitions().size(), metadata.isTiered(it)))
+            .toList();
+    List<RestoreReport.Topic> listed = List.copyOf(Json.fitting(all, listing.maxBytes()));
+    Optional<String> note =
+        listed.size() < all.size()
+            ? Optional.of("Only %s of %s topics are listed.".formatted(listed.size(), all.size()))
+            : Optional.empty();
+    return new RestoreReport.Source(name, Backups.timeMs(listing.key()), listed, note);
+  }
+
+  /** One cluster's unreadable metadata must not prevent the restore of another. */
+  private List<RestoreReport.Source> sources(Optional<String> own) throws IOException {
+    List<RestoreReport.Source> sources = new ArrayList<>();
+    Map<Listing, RestoreReport.Source> readable = new HashMap<>();
+    List<String> names = backups.namespaces();
+    for (String name : names) {
+      Optional<String> key =
+          own.equals(Optional.of(name)) ? Optional.empty() : backups.newest(name, Backups.METADATA);
+      if (key.isEmpty()) {
+        continue;
+      }
+      Listing listing = new Listing(key.get(), Query.MAX_REPORT_BYTES / 8 / names.size());
+      try {
+        sources.add(source(name, listing));
+        readable.put(listing, sources.getLast());
+      } catch (IOException | RuntimeException e) {
+        Optional<String> note = Optional.of("Its topics cannot be read: " + Outcomes.reason(e));
+        sources.add(new RestoreReport.Source(name, Backups.timeMs(key.get()), List.of(), note));
+      }
+    }
+    cached = readable;
+    return sources;
   }
 
   private RestoreReport read() {
     Optional<String> own = Namespaces.of(node.image());
     try {
-      List<RestoreReport.Source> sources = new ArrayList<>();
-      List<String> names = backups.namespaces();
-      int bytesEach = Query.MAX_REPORT_BYTES / 8 / Math.max(1, names.size());
-      for (String name : names) {
-        if (!own.equals(Optional.of(name))) {
-          backups
-              .newest(name, Backups.METADATA)
-              .ifPresent(key -> sources.add(source(name, key, bytesEach)));
-        }
-      }
       return new RestoreReport(
-          sources,
+          sources(own),
           own.isEmpty()
               ? Optional.empty()
               : backups.readJson(own.get(), Backups.OUTCOME, RestoreReport.Outcome.class));

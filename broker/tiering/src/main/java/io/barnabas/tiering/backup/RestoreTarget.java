@@ -74,7 +74,7 @@ final class RestoreTarget implements AutoCloseable {
 
   /** Commits the part of a chain that the log lacks. The partition's first leader fences this. */
   TieredRange commit(LogKey key, SegmentsBackup.Chain chain) throws IOException {
-    Outcomes.await(segments.submit(new SegmentCommand.Claim(key, 0, 0)));
+    Outcomes.await(segments.submit(new SegmentCommand.Claim(key, 0, 0, -1)));
     LogSummary log =
         Outcomes.await(segments.submit(new SegmentCommand.RaiseStart(key, 0, chain.startOffset())));
     TieredRange present = log.range();

@@ -14,6 +14,7 @@ import io.barnabas.tiering.upload.UploadIds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -79,6 +80,7 @@ record SegmentsBackup(Backups backups, String namespace, TieredLogs copied) {
     TieredLog log = copied.newest(key.topicId(), key.partition());
     long startOffset = log.range().startOffset();
     Deque<RemoteSegment> chain = new ArrayDeque<>();
+    List<RemoteSegment> older = new ArrayList<>();
     long lowestEnd = Long.MAX_VALUE;
     for (SegmentId id : complete(log, key.topicId(), key.partition()).reversed()) {
       if (!chain.isEmpty() && id.baseOffset() >= chain.getFirst().baseOffset()) {
@@ -101,7 +103,17 @@ record SegmentsBackup(Backups backups, String namespace, TieredLogs copied) {
         lowestEnd = Math.min(lowestEnd, segment.endOffset());
         if (chain.isEmpty() || segment.endOffset() == chain.getFirst().baseOffset()) {
           chain.addFirst(segment);
+          older.clear();
+        } else if (known.isPresent() || UploadIds.mayBelongTo(key, id)) {
+          older.add(segment);
         }
+      }
+    }
+    // If the list lost entries after this copy, uploads may have begun anew inside a segment.
+    for (RemoteSegment segment : older) {
+      long next = chain.getFirst().baseOffset();
+      if (Math.max(startOffset, segment.baseOffset()) < next && segment.endOffset() >= next) {
+        chain.addFirst(endingBefore(segment, chain.getFirst()));
       }
     }
     return new Chain(

@@ -15,12 +15,10 @@ public record LogSummary(
     int segmentCount,
     long sizeBytes,
     Optional<RemoteSegment> segment) {
-  /** The later of two summaries of one log. Sessions and offsets only grow. */
-  public LogSummary orLater(LogSummary other) {
-    boolean isOlder =
-        session < other.session()
-            || range.startOffset() < other.range().startOffset()
-            || range.endOffset() < other.range().endOffset();
-    return isOlder ? other : this;
+  /** Sessions and offsets only grow, unless the list loses entries. */
+  public boolean isOlderThan(LogSummary other) {
+    return session < other.session()
+        || range.startOffset() < other.range().startOffset()
+        || range.endOffset() < other.range().endOffset();
   }
 }

@@ -7,8 +7,13 @@ import java.util.List;
 public sealed interface SegmentCommand {
   LogKey key();
 
-  /** Begins a leader's session. No upload that began earlier can be committed afterwards. */
-  record Claim(LogKey key, int leaderEpoch, long localStart) implements SegmentCommand {}
+  /**
+   * Begins a leader's session. No upload that began earlier can be committed afterwards.
+   *
+   * @param knownEnd the end offset that this leader has last learned; -1 at its first claim
+   */
+  record Claim(LogKey key, int leaderEpoch, long localStart, long knownEnd)
+      implements SegmentCommand {}
 
   /** Commits segments whose objects are complete. The first must begin at the log's end. */
   record Append(LogKey key, long session, List<RemoteSegment> segments) implements SegmentCommand {}

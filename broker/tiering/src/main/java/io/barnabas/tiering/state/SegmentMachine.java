@@ -68,7 +68,10 @@ final class SegmentMachine implements StateMachine<TieredLogs, SegmentCommand, O
   private static List<CoordinatorRecord> claim(TieredLog log, Claim claim) {
     Head head = log.head();
     checkEpoch(head, claim.leaderEpoch());
-    if (head.leaderEpoch() < 0 || claim.localStart() > log.range().endOffset()) {
+    long endOffset = log.range().endOffset();
+    // What a leader has deleted beyond an end that it knew was not meant to stay in the bucket.
+    boolean agrees = claim.leaderEpoch() == head.leaderEpoch() && claim.knownEnd() == endOffset;
+    if (head.leaderEpoch() < 0 || (claim.localStart() > endOffset && !agrees)) {
       head = head.withFirst(claim.localStart());
     }
     return List.of(SegmentRecords.of(claim.key(), head.inNextSession(claim.leaderEpoch())));

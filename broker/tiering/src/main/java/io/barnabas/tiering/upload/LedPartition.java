@@ -1,6 +1,7 @@
 package io.barnabas.tiering.upload;
 
 import io.barnabas.log.tiered.UploadBacklog;
+import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.remote.TieredRange;
 import io.barnabas.reports.tiering.TieredPartition;
@@ -8,13 +9,16 @@ import io.barnabas.tiering.read.StoreReader;
 import io.barnabas.tiering.state.LogKey;
 import io.barnabas.tiering.state.LogSummary;
 import io.barnabas.tiering.state.Outcomes;
+import io.barnabas.tiering.state.SegmentClient;
 import io.barnabas.tiering.state.SegmentCommand;
 import io.barnabas.world.Clock;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.common.errors.KafkaStorageException;
 
 /** A tiered partition while one open replica leads it in one epoch. Thread-safe. */
 final class LedPartition {
@@ -63,7 +67,11 @@ final class LedPartition {
   }
 
   SegmentCommand claim() {
-    return new SegmentCommand.Claim(key, leaderEpoch, replica.log().view().logStartOffset());
+    return new SegmentCommand.Claim(
+        key,
+        leaderEpoch,
+        replica.log().view().logStartOffset(),
+        summary().map(log -> log.range().endOffset()).orElse(-1L));
   }
 
   /** The latest committed state; empty before the first claim. */
@@ -71,10 +79,31 @@ final class LedPartition {
     return Objects.requireNonNull(known.get());
   }
 
-  /** Takes a response of the coordinator. Responses may arrive out of order. */
-  TieredRange learn(LogSummary committed) {
+  /**
+   * Has a command replicated, and returns the latest range. Fails if the list has lost entries.
+   * Only a claim marks those for the sweep, so only its response replaces what is known.
+   */
+  CompletableFuture<TieredRange> submit(SegmentClient client, SegmentCommand command) {
+    Optional<LogSummary> before = summary();
+    return client
+        .submit(command)
+        .thenApply(
+            committed -> {
+              if (before.filter(committed::isOlderThan).isEmpty()) {
+                return learn(committed);
+              }
+              if (command instanceof SegmentCommand.Claim) {
+                known.set(Optional.of(committed));
+                replica.tiering().doubtRange();
+              }
+              throw new KafkaStorageException(RemoteSegmentsTopic.NAME + " has lost entries");
+            });
+  }
+
+  /** Responses may arrive out of order. */
+  private TieredRange learn(LogSummary committed) {
     return known
-        .updateAndGet(old -> Optional.of(old.map(committed::orLater).orElse(committed)))
+        .updateAndGet(old -> Optional.of(old.filter(committed::isOlderThan).orElse(committed)))
         .orElseThrow()
         .range();
   }

@@ -9,7 +9,6 @@ import io.barnabas.replica.remote.TieredRange;
 import io.barnabas.reports.tiering.TieredPartition;
 import io.barnabas.tiering.read.StoreReader;
 import io.barnabas.tiering.state.LogKey;
-import io.barnabas.tiering.state.LogSummary;
 import io.barnabas.tiering.state.SegmentClient;
 import io.barnabas.tiering.state.SegmentCommand;
 import io.barnabas.tiering.state.SegmentSettings;
@@ -89,9 +88,8 @@ public final class LedPartitions implements RemoteLog {
     if (partition == null || partition.leaderEpoch() != leaderEpoch) {
       return CompletableFuture.failedFuture(Errors.NOT_LEADER_OR_FOLLOWER.exception());
     }
-    return client
-        .submit(new SegmentCommand.RaiseStart(partition.key(), leaderEpoch, offset))
-        .thenApply(partition::learn)
+    return partition
+        .submit(client, new SegmentCommand.RaiseStart(partition.key(), leaderEpoch, offset))
         .exceptionally(
             failure -> {
               // The start may have risen nevertheless. The uploaders find out.
@@ -157,12 +155,12 @@ public final class LedPartitions implements RemoteLog {
     if (backoffNanos > 0) {
       pauseNanos = Math.min(pauseNanos, backoffNanos);
     } else {
-      after(partition, client.submit(partition.claim()), log -> begin(partition, log));
+      after(
+          partition, partition.submit(client, partition.claim()), range -> begin(partition, range));
     }
   }
 
-  private void begin(LedPartition partition, LogSummary claimed) {
-    TieredRange range = partition.learn(claimed);
+  private void begin(LedPartition partition, TieredRange range) {
     Replica replica = partition.replica();
     reader.forget(replica.id());
     if (replica.tiering().take(partition.leaderEpoch(), range)) {

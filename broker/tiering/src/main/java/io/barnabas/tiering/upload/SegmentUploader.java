@@ -54,7 +54,7 @@ final class SegmentUploader {
 
   /** Has a command replicated, and tells the replica the result. */
   void commit(LedPartition partition, SegmentCommand command) throws IOException {
-    TieredRange range = partition.learn(Outcomes.await(client.submit(command)));
+    TieredRange range = Outcomes.await(partition.submit(client, command));
     if (!partition.replica().tiering().take(partition.leaderEpoch(), range)) {
       throw new IOException("the local log does not continue the remote segments");
     }
@@ -112,38 +112,36 @@ final class SegmentUploader {
         || !awaitRate(expectedBytes)) {
       return false;
     }
-    long uploadedBytes = 0;
+    long sentBytes = 0;
     try {
-      uploadedBytes = upload(partition);
-      return uploadedBytes > 0;
+      Optional<Upload> next = replica.tiering().nextUpload(partition.leaderEpoch());
+      if (next.isEmpty()) {
+        return false;
+      }
+      // Read before any object exists, so that a sweep that has seen one voids this session.
+      LogSummary before = partition.summary().orElseThrow();
+      try (Upload upload = next.get()) {
+        checkContinues(before.range(), upload);
+        SegmentId id = newId(partition, upload);
+        // An attempt that fails may have sent all its bytes.
+        sentBytes = upload.batches().sizeBytes();
+        append(partition, before.session(), objects.write(id, upload));
+        return true;
+      }
     } finally {
-      charge(uploadedBytes - expectedBytes);
+      charge(sentBytes - expectedBytes);
     }
   }
 
-  /** Returns the segment's size, or 0 if none is ready. */
-  private long upload(LedPartition partition) throws IOException {
-    Optional<Upload> next = partition.replica().tiering().nextUpload(partition.leaderEpoch());
-    if (next.isEmpty()) {
-      return 0;
-    }
-    // Read before any object exists, so that a sweep that has seen one voids this session.
-    LogSummary before = partition.summary().orElseThrow();
-    try (Upload upload = next.get()) {
-      checkContinues(before.range(), upload);
-      LogKey key = partition.key();
-      SegmentId id =
-          new SegmentId(
-              namespace(),
-              key.topicId(),
-              key.partition(),
-              upload.baseOffset(),
-              partition.leaderEpoch(),
-              UploadIds.draw(node.world(), key));
-      RemoteSegment segment = objects.write(id, upload);
-      append(partition, before.session(), segment);
-      return segment.sizeBytes();
-    }
+  private SegmentId newId(LedPartition partition, Upload upload) throws IOException {
+    LogKey key = partition.key();
+    return new SegmentId(
+        namespace(),
+        key.topicId(),
+        key.partition(),
+        upload.baseOffset(),
+        partition.leaderEpoch(),
+        UploadIds.draw(node.world(), key));
   }
 
   private void append(LedPartition partition, long session, RemoteSegment segment)
@@ -163,7 +161,7 @@ final class SegmentUploader {
     if (!range.isEmpty() && upload.baseOffset() > range.endOffset()) {
       throw new IOException(
           ("the remote segments end at offset %s, and the local log starts at %s. Restore the"
-                  + " cluster from the bucket, or delete the records below that start")
+               + " cluster from the bucket, or delete the records up to and including that start")
               .formatted(range.endOffset(), upload.baseOffset()));
     }
   }

@@ -55,8 +55,7 @@ public record Sweep(
     }
   }
 
-  private Map<LogKey, Set<SegmentId>> uncommitted(List<String> page, Predicate<SegmentId> covered)
-      throws IOException {
+  private Map<LogKey, Set<SegmentId>> uncommitted(List<String> page, Predicate<SegmentId> covered) {
     Map<Integer, TieredLogs> states = coordinator.runtime().loadedStates();
     Map<LogKey, Set<SegmentId>> found = new TreeMap<>();
     ClusterImage image = image();

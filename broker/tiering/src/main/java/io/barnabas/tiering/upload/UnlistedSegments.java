@@ -11,8 +11,10 @@ import io.barnabas.tiering.format.SegmentId;
 import io.barnabas.tiering.format.SegmentObjects;
 import io.barnabas.tiering.state.LogKey;
 import io.barnabas.tiering.state.Namespaces;
+import io.barnabas.tiering.state.Outcomes;
 import io.barnabas.tiering.state.TieredLog;
 import io.barnabas.tiering.state.TieringNode;
+import io.barnabas.world.RareLog;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.Map;
@@ -35,54 +37,75 @@ public final class UnlistedSegments {
   private record Loss(String topic, long endOffset, long foundNanos) {
     String reason(LogKey key) {
       return ("%s has lost entries, so records of %s-%s in the bucket cannot be read. To get them"
-                  + " back, stop this cluster and run restore --from-bucket on a new one. To give"
-                  + " them up, delete the records up to and including offset %s")
+              + " back, stop this cluster and run restore --from-bucket on a new one. To give"
+              + " them up, delete the records up to and including offset %s")
           .formatted(RemoteSegmentsTopic.NAME, topic, key.partition(), endOffset);
     }
   }
 
   private final TieringNode node;
   private final SegmentObjects objects;
+  private final RareLog warnings;
   private final Map<LogKey, Loss> found = new TreeMap<>();
   private volatile Map<LogKey, Loss> reported = Map.of();
 
   public UnlistedSegments(TieringNode node, SegmentObjects objects) {
     this.node = node;
     this.objects = objects;
+    warnings = new RareLog(node.world().clock(), TimeUnit.MINUTES.toNanos(5), 1);
   }
 
   /**
    * Whether an upload without an entry may have records that are neither deleted nor in a listed
    * segment. An ordinary orphan has them until its repetition is committed.
    */
-  boolean mustKeep(ClusterImage image, SegmentId id, LogKey key, TieredLog log) throws IOException {
+  boolean mustKeep(ClusterImage image, SegmentId id, LogKey key, TieredLog log) {
     boolean isOwn = Namespaces.of(image).equals(Optional.of(id.namespace()));
     boolean isCurrent = isOwn ? UploadIds.mayBelongTo(key, id) : key.generation() == 0;
     Optional<TopicImage> topic = image.topicById(id.topicId());
     if (topic.isEmpty() || !isCurrent) {
       return topic.isEmpty() && key.isLiveIn(image);
     }
+    TieredLog.Head head = log.head();
     RemoteSegment segment;
     try {
       segment = objects.manifest(id).segment();
     } catch (NoSuchFileException e) {
       return false;
     } catch (CorruptObjectException e) {
-      LOG.warn("The sweep keeps a segment without an entry: {}", e.getMessage());
+      boolean isDeleted =
+          id.baseOffset() < head.startOffset() && !head.mayHaveSkipped(id.baseOffset());
+      if (!isDeleted) {
+        noteUnreadable(key, e);
+      }
+      return !isDeleted;
+    } catch (IOException e) {
+      noteUnreadable(key, e);
       return true;
     }
     long endOffset = log.range().endOffset();
     boolean isLost =
-        (log.head().mayHaveSkipped(id.baseOffset()) || id.baseOffset() > endOffset)
+        (head.mayHaveSkipped(id.baseOffset()) || id.baseOffset() > endOffset)
             && !isExpired(image, topic.get(), segment, log);
     if (isLost) {
       long foundNanos =
           Optional.ofNullable(reported.get(key))
               .map(Loss::foundNanos)
               .orElseGet(node.world().clock()::nanoTime);
-      found.put(key, new Loss(topic.get().name(), segment.endOffset(), foundNanos));
+      // The leader still has the records from the local start of its claim on.
+      boolean isClaimed = head.leaderEpoch() >= 0 && head.mayHaveSkipped(0);
+      long lostEnd = isClaimed ? head.firstOffset() : segment.endOffset();
+      found.put(key, new Loss(topic.get().name(), lostEnd, foundNanos));
     }
     return isLost || segment.endOffset() > endOffset;
+  }
+
+  /** A loss that was reported stays so. */
+  private void noteUnreadable(LogKey key, IOException failure) {
+    Optional.ofNullable(reported.get(key)).ifPresent(loss -> found.putIfAbsent(key, loss));
+    if (warnings.isDue("")) {
+      LOG.warn("The sweep keeps a segment without an entry: {}", Outcomes.reason(failure));
+    }
   }
 
   /** Retention on disk also makes a log skip offsets, while uploads fail. */

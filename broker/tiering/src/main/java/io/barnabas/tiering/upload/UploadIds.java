@@ -26,6 +26,6 @@ public final class UploadIds {
 
   /** False if an upload is certainly of another generation. */
   public static boolean mayBelongTo(LogKey key, SegmentId id) {
-    return id.uploadId() % GENERATIONS == key.generation() % GENERATIONS;
+    return key.generation() == 0 || id.uploadId() % GENERATIONS == key.generation() % GENERATIONS;
   }
 }

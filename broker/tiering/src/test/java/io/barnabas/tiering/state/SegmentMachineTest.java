@@ -69,11 +69,20 @@ class SegmentMachineTest {
   }
 
   @Test
+  void aRepeatedClaimMarksALossOnlyIfItsLeaderKnewAnotherEnd() {
+    decide(new Claim(KEY, 1, 0, -1));
+    decide(new Claim(KEY, 1, 10, 0));
+    assertThat(logs.get(KEY).head().mayHaveSkipped(9)).isFalse();
+    decide(new Claim(KEY, 1, 10, 20));
+    assertThat(logs.get(KEY).head().mayHaveSkipped(9)).isTrue();
+  }
+
+  @Test
   void aClaimFencesEarlierLeaders() {
-    decide(new Claim(KEY, 1, 0));
-    decide(new Claim(KEY, 2, 0));
+    decide(new Claim(KEY, 1, 0, -1));
+    decide(new Claim(KEY, 2, 0, -1));
     assertThat(append(1, 0, 10)).isEqualTo(Errors.FENCED_STATE_EPOCH);
-    assertThat(decide(new Claim(KEY, 1, 0))).isEqualTo(Errors.FENCED_LEADER_EPOCH);
+    assertThat(decide(new Claim(KEY, 1, 0, -1))).isEqualTo(Errors.FENCED_LEADER_EPOCH);
     assertThat(decide(new RaiseStart(KEY, 1, 5))).isEqualTo(Errors.FENCED_LEADER_EPOCH);
     assertThat(append(2, 0, 10)).isEqualTo(Errors.NONE);
     decide(new Fence(KEY));
@@ -82,7 +91,7 @@ class SegmentMachineTest {
 
   @Test
   void theHeapBoundCountsEachSegmentAndRefusesNoClaim() {
-    Claim claim = new Claim(KEY, 1, 0);
+    Claim claim = new Claim(KEY, 1, 0, -1);
     decide(claim);
     TieredLogs claimed = logs;
     assertThat(machine.growth(claim, TieredLogs.EMPTY, claimed).isRefusable()).isFalse();
@@ -97,7 +106,7 @@ class SegmentMachineTest {
 
   @Test
   void onlyADeletionAccountsForOffsetsThatAnUploadHasSkipped() {
-    decide(new Claim(KEY, 1, 0));
+    decide(new Claim(KEY, 1, 0, -1));
     append(1, 10, 20);
     assertThat(logs.get(KEY).head().mayHaveSkipped(9)).isTrue();
     decide(new RaiseStart(KEY, 1, 11));
@@ -106,7 +115,7 @@ class SegmentMachineTest {
 
   @Test
   void segmentsNeitherOverlapNorLeaveGaps() {
-    decide(new Claim(KEY, 1, 0));
+    decide(new Claim(KEY, 1, 0, -1));
     append(1, 3, 10);
     assertThat(append(1, 9, 20)).isEqualTo(Errors.INVALID_REQUEST);
     assertThat(append(1, 11, 20)).isEqualTo(Errors.INVALID_REQUEST);
@@ -118,7 +127,7 @@ class SegmentMachineTest {
 
   @Test
   void theCompactedTopicGivesTheSameStateAndEndsEmpty() {
-    decide(new Claim(KEY, 1, 0));
+    decide(new Claim(KEY, 1, 0, -1));
     for (int i = 0; i < 3_000; i++) {
       append(1, i, i + 1L);
     }
@@ -132,7 +141,7 @@ class SegmentMachineTest {
     decide(new Purge(KEY));
     assertThat(logs.segmentCount()).isEqualTo(10);
     image = image.apply(List.of(new MetadataRecord.TopicDeleted(TOPIC)));
-    assertThat(decide(new Claim(KEY, 1, 0))).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+    assertThat(decide(new Claim(KEY, 1, 0, -1))).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
     decide(new Purge(KEY));
     decide(new Purge(KEY));
     assertThat(compacted).isEmpty();

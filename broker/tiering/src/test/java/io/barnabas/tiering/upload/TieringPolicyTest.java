@@ -18,6 +18,14 @@ class TieringPolicyTest {
   private static final UploadBacklog BACKLOG = new UploadBacklog(2, 200, 250, 1_000);
 
   @Test
+  void aTopicThatWasNeverSwitchedOffOwnsAllItsUploads() {
+    Uuid topic = new Uuid(7, 7);
+    SegmentId id = new SegmentId("c." + topic, topic, 0, 0, 0, 5);
+    assertThat(UploadIds.mayBelongTo(new LogKey(topic, 0, 0), id)).isTrue();
+    assertThat(UploadIds.mayBelongTo(new LogKey(topic, 0, 1), id)).isFalse();
+  }
+
+  @Test
   void eitherLagMakesAnUploadDue() {
     assertThat(new TieringPolicy(true, 500, 151, -1, -1).isUploadDue(BACKLOG, 1_499)).isFalse();
     assertThat(new TieringPolicy(true, 500, 151, -1, -1).isUploadDue(BACKLOG, 1_500)).isTrue();
