@@ -96,6 +96,10 @@ public final class StoreReader implements RemoteReader, AutoCloseable {
   private Optional<LogSlice> cached(TopicIdPartition id, Wanted wanted, Runnable arrived)
       throws IOException {
     RemoteSegment segment = cache.segment(id, wanted.offset, arrived).orElse(null);
+    if (segment != null && segment.baseOffset() > wanted.offset) {
+      // The leader has yet to learn of a new log start. No consumer may skip records unawares.
+      throw new IOException("the remote segments now begin above offset " + wanted.offset);
+    }
     SegmentIndex index = segment == null ? null : cache.index(segment, arrived).orElse(null);
     if (segment == null || index == null) {
       return Optional.empty();

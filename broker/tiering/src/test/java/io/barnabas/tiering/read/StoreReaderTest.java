@@ -105,6 +105,21 @@ class StoreReaderTest {
   }
 
   @Test
+  void aReadBelowTheOldestSegmentSkipsNoRecords() {
+    world.run(
+        () -> {
+          uploaded.add(0, 2, batches(0, 10, 1, 2));
+          uploaded.add(0, 3, batches(2, 10, 3));
+          uploaded.expireOldest();
+          for (int fetch = 0; fetch < 5; fetch++) {
+            assertThat(poll(0, 0, MB)).isEmpty();
+            world.threads().sleep(SECONDS.toNanos(1));
+          }
+          assertThat(offsets(read(0, 2, MB))).containsExactly(2L);
+        });
+  }
+
+  @Test
   void aDownloadOutlivesTheFetchesThatGiveUp() {
     world.run(
         () -> {

@@ -64,6 +64,10 @@ final class UploadedSegments implements SegmentLookup {
     return segments.getLast();
   }
 
+  void expireOldest() {
+    segments.removeFirst();
+  }
+
   private Stream<RemoteSegment> above(TopicIdPartition id, long offset) {
     return segments.stream()
         .filter(each -> each.id().partition() == id.partition() && each.endOffset() > offset);
