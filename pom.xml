@@ -520,6 +520,21 @@
         <seeds.scale>1</seeds.scale>
       </properties>
     </profile>
+    <!-- Keeps a part from repeating the tests that the default tier has run in a module. -->
+    <profile>
+      <id>after-default-tier</id>
+      <activation>
+        <property>
+          <name>after.default.tier</name>
+        </property>
+        <file>
+          <exists>${basedir}/target/surefire-reports/default-tier</exists>
+        </file>
+      </activation>
+      <properties>
+        <groups>slow</groups>
+      </properties>
+    </profile>
     <!-- The part with the simulations. It runs at a low priority, so a test may wait for a processor for most of the run. -->
     <profile>
       <id>seeded-part</id>
