@@ -58,7 +58,7 @@ public record TieringView(
   }
 
   public String sizes() {
-    return "The object store has %s%s in %s, and %s wait for their upload."
+    return "The object store has %s%s in %s, and %s in closed segments wait for their upload."
         .formatted(
             isPartial ? "at least " : "",
             Amounts.bytes(remoteBytes),

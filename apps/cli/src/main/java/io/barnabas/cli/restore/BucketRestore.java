@@ -137,6 +137,8 @@ final class BucketRestore {
     report.outcome().ifPresent(last -> print(last, out));
     if (!report.sources().isEmpty()) {
       out.line("Nothing was changed. To restore into an empty cluster, add --execute.");
+      out.line(
+          "If the old cluster is gone for good, add --adopt too, or its objects never expire.");
     }
   }
 

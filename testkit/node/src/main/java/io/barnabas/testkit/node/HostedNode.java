@@ -68,7 +68,7 @@ final class HostedNode {
       case "check-compacted" -> partitions.checkCompacted(words.get(0));
       case "check-stable" -> groups.checkStable(words.get(0), parseInt(words.get(1)));
       case "check-lag" -> groups.checkNoLag(words.get(0));
-      case "check-faults" -> requests.checkHit();
+      case "check-faults" -> requests.checkHit(node.nodeId());
       case "create-topic" ->
           partitions.createTopic(
               words.get(0), parseInt(words.get(1)), words.subList(2, words.size()));

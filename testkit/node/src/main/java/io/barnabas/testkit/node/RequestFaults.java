@@ -69,13 +69,13 @@ final class RequestFaults {
         "%s is not an API that can fail, such as Produce or OffsetCommit.".formatted(api));
   }
 
-  void checkHit() {
+  void checkHit(int nodeId) {
     for (Fault fault : faults) {
       int left = fault.left().get();
       if (left > 0) {
         throw new NotYetException(
-            "A fault still waits for %s at this node."
-                .formatted(Amounts.count(left, fault.api().name + " request")));
+            "A fault still waits for %s at node %s. Is another node the leader or coordinator?"
+                .formatted(Amounts.count(left, fault.api().name + " request"), nodeId));
       }
     }
   }
