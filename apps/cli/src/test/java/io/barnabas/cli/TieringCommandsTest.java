@@ -99,7 +99,8 @@ class TieringCommandsTest {
               + " local.retention.bytes=1 compression.type=uncompressed");
       terminal.output("produce t " + lines);
       terminal.await(
-          "explain topic t", it -> it.matches("(?s).* and 0 B wait.*those from [1-9].*"));
+          "explain topic t",
+          it -> it.matches("(?s).* and 0 B in closed segments wait.*those from [1-9].*"));
       assertThat(terminal.output("explain topic t"))
           .contains("local.retention.bytes (1 B)", "retention.ms (7d)")
           .containsIgnoringWhitespaces("waits until they close: at segment.bytes (1");
