@@ -58,7 +58,7 @@ abstract class ClusterRun {
   ClusterRun(long seed, int nodeCount, Map<String, String> settings) {
     this.seed = seed;
     long diskBytes = hasJournals(seed) ? JOURNAL_DISK_BYTES : SMALL_DISK_BYTES;
-    SimulationOptions options = hasSlowForces(seed) ? SLOW_FORCES : QUICK;
+    SimulationOptions options = hasSlowFsyncs(seed) ? SLOW_FORCES : QUICK;
     world = new SimulatedWorld(seed, options.withDiskBytes(diskBytes));
     Map<String, String> all = new HashMap<>(settings);
     all.putIfAbsent("num.replica.fetchers", isBusy(seed) ? "2" : "1");
@@ -77,7 +77,7 @@ abstract class ClusterRun {
     return Math.floorMod(seed, 7L) >= 5;
   }
 
-  static boolean hasSlowForces(long seed) {
+  static boolean hasSlowFsyncs(long seed) {
     return seed % 2 != 0;
   }
 

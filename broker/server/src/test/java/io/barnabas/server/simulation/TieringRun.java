@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 final class TieringRun extends TieringCluster {
   private static final List<String> CLIENTS = List.of("producer1", "transactional", "reader");
 
-  /** With slow forces a truncation takes half a second, and a healthy follower may need two. */
+  /** With slow fsyncs a truncation takes half a second, and a healthy follower may need two. */
   private static final Map<String, String> LONGER_LAG = Map.of("replica.lag.time.max.ms", "1500");
 
   private final MirrorProducer transactional = new MirrorProducer(this, "transactional", true);
@@ -42,7 +42,7 @@ final class TieringRun extends TieringCluster {
   private long mustBeDeletedTo;
 
   private TieringRun(long seed) {
-    super(seed, seed % 10 == 3 ? 4 : 3, hasSlowForces(seed) ? LONGER_LAG : Map.of());
+    super(seed, seed % 10 == 3 ? 4 : 3, hasSlowFsyncs(seed) ? LONGER_LAG : Map.of());
   }
 
   /**
