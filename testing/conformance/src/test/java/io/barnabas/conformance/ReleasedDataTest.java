@@ -7,9 +7,13 @@ import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.ClassPaths;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.JavaProcess;
+import io.barnabas.harness.Operator;
 import io.barnabas.harness.released.NamedCluster;
 import io.barnabas.harness.released.ReleasedData;
 import io.barnabas.harness.released.SampleData;
+import io.barnabas.harness.released.SampleMirror;
+import io.barnabas.harness.released.SampleQueue;
+import io.barnabas.harness.released.SampleTiering;
 import io.barnabas.harness.released.SampleTransactions;
 import io.barnabas.reports.events.Event;
 import io.barnabas.reports.events.EventKind;
@@ -20,6 +24,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,6 +42,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -44,6 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * first release are left so that it opens them again.
  */
 class ReleasedDataTest {
+  private static final String FIRST_RELEASE = "3c26858/";
   private static final String LEVEL = "barnabas.version";
 
   /** Since {@link #LEVEL} 1: nodes of the first release refuse each change of a topic with it. */
@@ -145,6 +152,63 @@ class ReleasedDataTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "d57331f8/alone, 1",
+    "d57331f8/alone-killed, 1",
+    "d57331f8/three-nodes, 3",
+    "d57331f8/three-nodes-killed, 3"
+  })
+  void withATieredTopicAMirrorAndAQueue(String name, int size) throws Exception {
+    for (int id = 1; id <= size; id++) {
+      Path home = directory.resolve("node-" + id);
+      unpack(name + (size == 1 ? "" : "-" + id) + ".zip", home);
+      loseWhatOnlyTheJournalHad(name, home);
+      assertThat(home.resolve("data/tiered-0")).isNotEmptyDirectory();
+      assertThat(home.resolve("data/tiered-0/00000000000000000000.log")).doesNotExist();
+    }
+    unpack(name + "-store.zip", directory.resolve("store"));
+    Map<String, String> settings = new HashMap<>(ReleasedData.QUEUE_SETTINGS);
+    settings.putAll(SampleTiering.settings(directory.resolve("store/data")));
+    if (size == 1) {
+      Path home = directory.resolve("node-1");
+      try (BrokerProcess node = BrokerProcess.barnabas(launcher(), home, settings)) {
+        assertHasEverythingAndGoesOn(name, List.of(node));
+      }
+    } else {
+      try (ClusterProcess cluster =
+          ClusterProcess.barnabas(launcher(), directory, size, settings)) {
+        assertHasEverythingAndGoesOn(name, cluster.ids().stream().map(cluster::node).toList());
+      }
+    }
+  }
+
+  private void assertHasEverythingAndGoesOn(String name, List<BrokerProcess> nodes)
+      throws Exception {
+    String servers = nodes.getFirst().bootstrapServers();
+    assertHasRecords(name, servers);
+    SampleTiering.uploadMore(servers);
+
+    Operator operator = new Operator(launcher(), servers, directory);
+    operator.run("groups", "redrive", SampleQueue.GROUP, "--execute");
+    assertThat(SampleQueue.work(servers, 5))
+        .containsExactly(
+            "2 released, delivery 2", "4 waiting, delivery 1", "5 rejected, delivery 1");
+
+    Path home = directory.resolve("source");
+    unpack(name + "-source.zip", home);
+    try (BrokerProcess source = BrokerProcess.barnabas(launcher(), home, Map.of())) {
+      assertThat(SampleMirror.copyMore(operator, source.bootstrapServers()))
+          .containsExactly(
+              "mirrored-0 0 a value 0",
+              "mirrored-0 1 b value 1",
+              "mirrored-0 2 c value 2",
+              "mirrored-0 3 new value 0");
+      assertFoundNoDamage(nodes);
+      assertFoundNoDamage(List.of(source));
+    }
+  }
+
   @Test
   void theHistoryBeginsAtLevelTwoAndSurvivesAKill() throws Exception {
     unpack("29b5937/alone-stopped.zip", directory);
@@ -179,7 +243,7 @@ class ReleasedDataTest {
 
   /** The page cache survives a kill. Without this step no record would depend on the replay. */
   private static void loseWhatOnlyTheJournalHad(String name, Path home) throws IOException {
-    if (name.startsWith("29b5937/") && name.endsWith("-killed")) {
+    if (!name.startsWith(FIRST_RELEASE) && name.endsWith("-killed")) {
       Path segment = home.resolve("data/" + SampleData.LAST + "-0/00000000000000000000.log");
       assertThat(segment).isNotEmptyFile();
       Files.write(segment, new byte[0]);
@@ -187,9 +251,13 @@ class ReleasedDataTest {
   }
 
   private static void assertHasEverything(String name, List<BrokerProcess> nodes) throws Exception {
-    String servers = nodes.getFirst().bootstrapServers();
+    assertHasRecords(name, nodes.getFirst().bootstrapServers());
+    assertFoundNoDamage(nodes);
+  }
+
+  private static void assertHasRecords(String name, String servers) throws Exception {
     assertThat(SampleData.describe(servers)).isEqualTo(lines(name + ".txt"));
-    if (name.startsWith("29b5937/")) {
+    if (!name.startsWith(FIRST_RELEASE)) {
       SampleTransactions.abortOpen(servers);
       assertThat(SampleTransactions.read(servers, IsolationLevel.READ_UNCOMMITTED))
           .containsExactly("committed first", "aborted", "open", "committed last");
@@ -197,6 +265,10 @@ class ReleasedDataTest {
           .containsExactly("committed first", "committed last");
       assertThat(SampleTransactions.committedByGroup(servers)).isEqualTo("committed last");
     }
+  }
+
+  /** Ends the nodes. */
+  private static void assertFoundNoDamage(List<BrokerProcess> nodes) throws Exception {
     for (BrokerProcess node : nodes) {
       assertThat(node.output()).doesNotContain("is damaged", "is corrupt");
       // Quicker than a stop.

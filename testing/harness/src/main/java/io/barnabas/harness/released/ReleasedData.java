@@ -2,6 +2,7 @@ package io.barnabas.harness.released;
 
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.ClusterProcess;
+import io.barnabas.harness.Operator;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -21,7 +22,8 @@ import java.util.zip.ZipOutputStream;
  *
  * <p>A name says what is made: {@code alone} is a node that is its whole cluster, {@code quorum} a
  * node with a quorum, and {@code three-nodes} a cluster of three. With {@code -killed} behind the
- * name, the nodes end by SIGKILL.
+ * name, the nodes end by SIGKILL. The object store of a tiered topic and the source of a mirror
+ * have archives of their own, with {@code -store} and {@code -source} behind the name.
  */
 public final class ReleasedData {
   /** Small snapshots, so that the archives have some, and compaction without a long wait. */
@@ -32,6 +34,13 @@ public final class ReleasedData {
           "log.cleaner.backoff.ms", "100",
           "log.flush.offset.checkpoint.interval.ms", "2000");
 
+  /** One partition for the share groups' state, and members that get their assignment at once. */
+  public static final Map<String, String> QUEUE_SETTINGS =
+      Map.of(
+          "share.coordinator.state.topic.num.partitions", "1",
+          "group.share.min.heartbeat.interval.ms", "100",
+          "group.share.heartbeat.interval.ms", "100");
+
   private static final String KILLED = "-killed";
   private static final int STOP_SECONDS = 60;
 
@@ -41,6 +50,9 @@ public final class ReleasedData {
 
   /** The first release has neither transactions nor a journal. */
   private final boolean isFirstRelease;
+
+  /** Whether the release has tiered storage, mirrors and queues. */
+  private final boolean hasLevelTwo;
 
   /**
    * Makes nothing yet.
@@ -53,6 +65,7 @@ public final class ReleasedData {
     this.work = work;
     this.target = target;
     isFirstRelease = target.endsWith("3c26858");
+    hasLevelTwo = !isFirstRelease && !target.endsWith("29b5937");
   }
 
   /** Makes the archives of one name. */
@@ -61,6 +74,10 @@ public final class ReleasedData {
     Map<String, String> settings = new HashMap<>(SETTINGS);
     if (!isFirstRelease) {
       settings.put("transaction.state.log.num.partitions", "2");
+    }
+    if (hasLevelTwo) {
+      settings.putAll(QUEUE_SETTINGS);
+      settings.putAll(SampleTiering.settings(store(name)));
     }
     switch (name.replace(KILLED, "")) {
       case "alone" -> {
@@ -86,8 +103,8 @@ public final class ReleasedData {
   /** The archives keep these ports, so they are not among the first that a test gets. */
   private static Map<String, String> ofVoter(int id, Map<String, String> settings) {
     Map<String, String> all = new HashMap<>(settings);
-    all.put("listeners", "PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.1:2129" + id);
-    all.put("controller.quorum.voters", "1@127.0.0.1:21291,2@127.0.0.1:21292,3@127.0.0.1:21293");
+    all.put("listeners", "PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.1:2429" + id);
+    all.put("controller.quorum.voters", "1@127.0.0.1:24291,2@127.0.0.1:24292,3@127.0.0.1:24293");
     return all;
   }
 
@@ -96,6 +113,11 @@ public final class ReleasedData {
     String servers = nodes.getFirst().bootstrapServers();
     SampleData.write(servers, nodes.size());
     SampleData.writeCleaned(servers, nodes.size());
+    if (hasLevelTwo) {
+      SampleTiering.write(nodes);
+      writeMirror(name, servers);
+      SampleQueue.write(servers, nodes.size());
+    }
     if (!isFirstRelease) {
       SampleData.writeUntil(
           servers, nodes.size(), () -> nodes.stream().allMatch(node -> journal(node).size() > 1));
@@ -113,6 +135,23 @@ public final class ReleasedData {
     for (int i = 0; i < nodes.size(); i++) {
       String number = nodes.size() == 1 ? "" : "-" + (i + 1);
       pack(nodes.get(i).dataDirectory(), target.resolve(name + number + ".zip"));
+    }
+    if (hasLevelTwo) {
+      pack(store(name), target.resolve(name + "-store.zip"));
+    }
+  }
+
+  private Path store(String name) {
+    return work.resolve(name + "-store");
+  }
+
+  private void writeMirror(String name, String servers)
+      throws IOException, InterruptedException, ExecutionException {
+    Path home = work.resolve(name + "-source");
+    try (BrokerProcess source = BrokerProcess.barnabas(launcher, home, SETTINGS)) {
+      SampleMirror.write(new Operator(launcher, servers, home), source.bootstrapServers());
+      source.stop();
+      pack(source.dataDirectory(), target.resolve(name + "-source.zip"));
     }
   }
 

@@ -54,7 +54,16 @@ public final class SampleData {
   /** Is written by {@link #writeLast}. */
   public static final String LAST = "last";
 
-  private static final Set<String> READ = Set.of("plain", "compacted", CLEANED, LAST);
+  private static final Set<String> READ =
+      Set.of(
+          "plain",
+          "compacted",
+          CLEANED,
+          LAST,
+          SampleTiering.TOPIC,
+          SampleMirror.TOPIC,
+          SampleQueue.JOBS,
+          SampleQueue.DEAD_LETTERS);
   private static final Duration POLL = Duration.ofMillis(100);
 
   private SampleData() {}
@@ -185,7 +194,8 @@ public final class SampleData {
     writeKeys(bootstrapServers, nodes, LAST, Map.of("retention.ms", "-1"), List.of("a", "b", "c"));
   }
 
-  private static void writeKeys(
+  /** Creates a topic of one partition, with a record for each key. */
+  static void writeKeys(
       String bootstrapServers,
       int nodes,
       String topic,
@@ -196,6 +206,12 @@ public final class SampleData {
       NewTopic wanted = new NewTopic(topic, 1, (short) nodes).configs(settings);
       admin.createTopics(List.of(wanted)).all().get();
     }
+    append(bootstrapServers, topic, keys);
+  }
+
+  /** Appends a batch for each key. */
+  static void append(String bootstrapServers, String topic, List<String> keys)
+      throws InterruptedException, ExecutionException {
     Map<String, Object> config = Map.of("bootstrap.servers", bootstrapServers);
     try (KafkaProducer<String, String> producer =
         new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
@@ -268,7 +284,7 @@ public final class SampleData {
   }
 
   /** Compaction may have begun: of each key only the last record stays for sure. */
-  private static List<String> records(String bootstrapServers, String topic, int partitions)
+  static List<String> records(String bootstrapServers, String topic, int partitions)
       throws IOException, InterruptedException {
     Map<String, String> last = new TreeMap<>();
     if (!READ.contains(topic)) {
