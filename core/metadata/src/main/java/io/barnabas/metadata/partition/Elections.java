@@ -228,12 +228,17 @@ public final class Elections {
    * The changes that follow from new settings. Replicas are no longer eligible where records can
    * now be acknowledged without them. Partitions without a leader get one where unclean elections
    * are now allowed. Reassignments are complete where enough replicas are in sync now.
+   *
+   * <p>A higher minimum raises the partition epoch where replicas are eligible. A leader applies
+   * the response to an ISR expansion at once. With the old minimum it would then acknowledge
+   * records that these replicas lack, so its proposals are refused until it knows the new one.
    */
   public static List<MetadataRecord> afterSettings(
       ClusterImage before, List<MetadataRecord> settings) {
     if (settings.stream().noneMatch(Elections::isAboutElections)) {
       return List.of();
     }
+    Elections earlier = new Elections(before);
     Elections elections = new Elections(before.apply(settings));
     Causes trigger = Causes.of(Cause.Type.CONFIG_CHANGED);
     List<MetadataRecord> records = new ArrayList<>();
@@ -242,7 +247,13 @@ public final class Elections {
           if (partition.leader() == PartitionImage.NO_LEADER
               || !partition.elr().isEmpty()
               || partition.isReassigning()) {
-            new PartitionChange(elections, topic, number, trigger).record().ifPresent(records::add);
+            PartitionChange change = new PartitionChange(elections, topic, number, trigger);
+            if (!partition.elr().isEmpty()
+                && elections.rules(topic).minInsyncReplicas()
+                    > earlier.rules(topic).minInsyncReplicas()) {
+              change.asBarrier();
+            }
+            change.record().ifPresent(records::add);
           }
         });
     return elections.inShort(records);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Decision;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.Partitions;
 import io.barnabas.metadata.partition.AlterPartition.Change;
 import io.barnabas.metadata.partition.AlterPartition.Member;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.StaleBrokerEpochException;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -46,6 +48,44 @@ class AlterPartitionTest {
     assertThat(Partitions.of(next).leaderEpoch())
         .as("grows only where a replica goes")
         .isEqualTo(after.startsWith("341 ") ? 6 : 5);
+  }
+
+  /**
+   * The leader would apply the response with its old minimum, and acknowledge records that the
+   * eligible replica lacks. A dash is a setting that is not set.
+   */
+  @ParameterizedTest
+  @CsvSource({
+    "2, -, TOPIC, 3, INVALID_UPDATE_VERSION",
+    "-, 2, TOPIC, 3, INVALID_UPDATE_VERSION",
+    "-, 2, BROKER, 3, INVALID_UPDATE_VERSION",
+    "2, 3, TOPIC, -, INVALID_UPDATE_VERSION",
+    "2, 2, BROKER, 3, NONE",
+    "3, -, TOPIC, 2, NONE",
+    "3, 2, TOPIC, -, NONE"
+  })
+  void anExpansionThatWasProposedBeforeAHigherMinimumIsRefused(
+      String ofTopic, String ofCluster, ConfigResource.Type changed, String value, Errors error) {
+    ClusterImage before =
+        Partitions.cluster("aaaa", "123 isr 1 elr 3 led by 1", Map.of())
+            .apply(
+                List.of(
+                    minimum(ConfigResource.Type.TOPIC, ofTopic),
+                    minimum(ConfigResource.Type.BROKER, ofCluster)));
+    List<MetadataRecord> setting = List.of(minimum(changed, value));
+    ClusterImage after = before.apply(setting).apply(Elections.afterSettings(before, setting));
+
+    assertThat(Partitions.show(after)).isEqualTo("123 isr 1 elr 3 led by 1");
+    assertThat(decide(after, change(5, 7, "12")).answer())
+        .extracting(Result::error)
+        .containsExactly(error);
+  }
+
+  private static MetadataRecord minimum(ConfigResource.Type type, String value) {
+    return new MetadataRecord.ConfigChanged(
+        new ConfigResource(type, type == ConfigResource.Type.TOPIC ? "words" : ""),
+        Elections.MIN_INSYNC_REPLICAS,
+        Optional.of(value).filter(it -> !it.equals("-")));
   }
 
   @Test
