@@ -63,7 +63,11 @@ public final class ReplicaFindings {
             Comparator.comparing((Case each) -> each.key().symptom())
                 .thenComparing(each -> RemoteSegmentsTopic.isInternal(each.id().topic())))
         .forEach(each -> alike.computeIfAbsent(each.key(), _ -> new ArrayList<>()).add(each));
-    return alike.values().stream().map(ReplicaFindings::finding).toList();
+    return Stream.concat(
+            alike.values().stream().map(ReplicaFindings::finding),
+            HighWatermarkFindings.of(page.partitions()).stream()
+                .map(finding -> new AtNode(OptionalInt.empty(), finding)))
+        .toList();
   }
 
   /** Only the replicas that could lead are causes. If the metadata names none, any may be one. */

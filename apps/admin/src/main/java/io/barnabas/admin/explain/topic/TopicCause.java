@@ -28,6 +28,8 @@ public enum TopicCause implements Cause {
   /** The replica is outside the ISR, and no report says what keeps it there. */
   REPLICA_OUT_OF_SYNC(WARNING),
   NO_ELIGIBLE_REPLICA(ERROR),
+  /** The ISR is below its minimum, and the leader has records above the high watermark. */
+  HIGH_WATERMARK_STOPPED(ERROR),
   LEADER_SILENT(WARNING),
   REASSIGNING(NOTE),
 

@@ -91,14 +91,39 @@ class ReplicaFindingsTest {
     assertThat(findings(List.of(missing(MissingNode.Reason.TOO_OLD)), unreported)).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"2, 4, 6, true", "2, 6, 6, false", "1, 4, 6, false"})
+  void recordsAboveAStoppedHighWatermarkAreNamed(
+      int minIsr, long highWatermark, long logEnd, boolean isNamed) {
+    String offsets = ",'highWatermark':%s,'logEndOffset':%s}".formatted(highWatermark, logEnd);
+    String replicas = LEADER.replace("}", offsets) + ",{'node':3,'source':'NONE'}";
+    List<Finding> findings =
+        findings(List.of(), partition(0, minIsr, "'leader':1,'isr':[1]", replicas));
+
+    assertThat(findings).hasSize(isNamed ? 2 : 1);
+    assertThat(findings.getFirst().cause()).isEqualTo("BROKER_FENCED");
+    if (isNamed) {
+      Finding stopped = findings.getLast();
+      assertThat(stopped.cause()).isEqualTo("HIGH_WATERMARK_STOPPED");
+      assertThat(stopped.details())
+          .containsExactly("t-0 has the high watermark 4 and the log end offset 6.");
+      assertThat(stopped.steps().getLast().command())
+          .contains("barnabas topics config set t min.insync.replicas=1");
+    }
+  }
+
   private static MissingNode missing(MissingNode.Reason reason) {
     return new MissingNode(1, reason, "", "", OptionalLong.empty());
   }
 
   private static PartitionView partition(int number, String state, String replicas) {
+    return partition(number, 1, state, replicas);
+  }
+
+  private static PartitionView partition(int number, int minIsr, String state, String replicas) {
     return Json.read(
-        "{'topic':'t','partition':%s,'leaderEpoch':0,'minIsr':1,%s,'replicas':[%s]}"
-            .formatted(number, state, replicas)
+        "{'topic':'t','partition':%s,'leaderEpoch':0,'minIsr':%s,%s,'replicas':[%s]}"
+            .formatted(number, minIsr, state, replicas)
             .replace('\'', '"'),
         PartitionView.class);
   }
