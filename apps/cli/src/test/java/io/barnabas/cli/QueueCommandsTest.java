@@ -42,6 +42,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The commands and the console's views for share groups, on one node. */
 @Timeout(120)
@@ -63,6 +65,7 @@ class QueueCommandsTest {
             "listeners", "PLAINTEXT://127.0.0.1:0",
             "log.dirs", directory.resolve("data").toString(),
             "offsets.topic.num.partitions", "1",
+            "transaction.state.log.num.partitions", "1",
             "share.coordinator.state.topic.num.partitions", "1",
             "group.share.min.heartbeat.interval.ms", "100",
             "group.share.heartbeat.interval.ms", "100");
@@ -234,6 +237,102 @@ class QueueCommandsTest {
     queue("old", "new");
     assertThat(terminal.output("groups redrive old --execute --json"))
         .contains("\"records\":0", "\"skipped\":4", "deleted and created again");
+  }
+
+  private static Producer<String, String> inTransactions(String id) {
+    Properties settings = client();
+    settings.put("transactional.id", id);
+    var made = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+    made.initTransactions();
+    return made;
+  }
+
+  private static void begin(Producer<String, String> transactional, String topic, String value)
+      throws Exception {
+    transactional.beginTransaction();
+    transactional.send(new ProducerRecord<>(topic, 1, "k", value)).get();
+  }
+
+  /** Offsets 0 and 2, each followed by its marker. */
+  private static void abortOneAndCommitOne(String topic) throws Exception {
+    try (Producer<String, String> transactional = inTransactions(topic)) {
+      begin(transactional, topic, "aborted");
+      transactional.abortTransaction();
+      begin(transactional, topic, "committed");
+      transactional.commitTransaction();
+    }
+    send(topic, "plain");
+  }
+
+  private static List<String> committed(String topic) {
+    return terminal.output("consume %s --committed".formatted(topic)).lines().toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"copied, true, false", "uncopied, false, false", "trimmed, true, true"})
+  void aRedriveSkipsAbortedRecords(String name, boolean isCopied, boolean isTrimmed)
+      throws Exception {
+    queue(name);
+    withDeadLetters(name);
+    set(name, "errors.deadletterqueue.copy.record.enable=" + isCopied);
+    abortOneAndCommitOne(name);
+    work(name, "--ack reject");
+    if (isTrimmed) {
+      terminal.output("topics trim %s:1 --before 5 --execute".formatted(name));
+    }
+
+    String output = terminal.output("groups redrive %s --execute".formatted(name));
+    assertThat(committed(name)).endsWith("committed", "plain").doesNotContain("aborted");
+    assertThat(output).contains("Sent 2 records", "aborted").doesNotContain("not checked");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"commits, 1", "aborts, 0"})
+  void aRedriveStopsAtAnOpenTransactionUntilItEnds(String name, int sent) throws Exception {
+    queue(name);
+    withDeadLetters(name);
+    set(name, COPIES);
+    try (Producer<String, String> transactional = inTransactions(name)) {
+      begin(transactional, name, "open");
+      work(name, "--ack reject --max 1");
+      terminal.await("consume dlq." + name, text -> text.contains("open"));
+      assertThat(terminal.errors(1, "groups redrive %s --execute".formatted(name)))
+          .contains("stops at offset 0", "transaction that is still open");
+      if (sent > 0) {
+        transactional.commitTransaction();
+      } else {
+        transactional.abortTransaction();
+      }
+    }
+    send(name, "later");
+    terminal.await("consume %s --committed".formatted(name), it -> it.contains("later"));
+
+    assertThat(terminal.output("groups redrive %s --execute".formatted(name)))
+        .contains("Sent %s record".formatted(sent));
+    assertThat(committed(name)).filteredOn("open"::equals).hasSize(2 * sent);
+  }
+
+  /** Such as those of Kafka, and of earlier releases. */
+  @Test
+  void deadLettersThatDoNotNameTheirTransactionAreCheckedAtTheSource() throws Exception {
+    queue("silent", "gone");
+    withDeadLetters("silent");
+    abortOneAndCommitOne("silent");
+    for (var letter : Map.of(0, "gone", 1, "aborted", 3, "committed", 5, "plain").entrySet()) {
+      ProducerRecord<String, String> copy = new ProducerRecord<>("dlq.silent", letter.getValue());
+      Map.of("topic", "silent", "partition", "1", "offset", "" + letter.getKey(), "group", "silent")
+          .forEach(
+              (name, value) ->
+                  copy.headers()
+                      .add("__dlq.errors." + name, value.getBytes(StandardCharsets.UTF_8)));
+      producer.send(copy).get();
+    }
+    terminal.output("topics trim silent:1 --before 1 --execute");
+
+    String output = terminal.output("groups redrive silent --execute");
+    assertThat(committed("silent"))
+        .containsExactlyInAnyOrder("committed", "plain", "gone", "committed", "plain");
+    assertThat(output).contains("Sent 3 records", "1 record is not checked");
   }
 
   @Test

@@ -132,6 +132,14 @@ public final class Replica {
     return replication.role() instanceof Role.Leader leader && leader.leaderEpoch() == leaderEpoch;
   }
 
+  /**
+   * Whether this node has led in this epoch and in every later one, even if it stands aside. False
+   * if it has missed an epoch, because another node may have led in that one.
+   */
+  public boolean leadsSince(int leaderEpoch) {
+    return replication.leadsSince(leaderEpoch);
+  }
+
   public int leaderEpoch() {
     return replication.role().leaderEpoch();
   }

@@ -43,6 +43,16 @@ public record ReplicaRead(
         records, highWatermark, lastStableOffset, offset, readableEnd, divergingEpoch);
   }
 
+  /** Whether a producer's batch was aborted. Only a read up to the last stable offset knows. */
+  public boolean isAborted(long producerId, long offset) {
+    return records.abortedTransactions().stream()
+        .anyMatch(
+            each ->
+                each.producerId() == producerId
+                    && each.firstOffset() <= offset
+                    && offset <= each.lastOffset());
+  }
+
   @Override
   public void close() {
     records.close();

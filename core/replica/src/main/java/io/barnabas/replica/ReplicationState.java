@@ -61,9 +61,6 @@ public final class ReplicationState {
       new OffsetWaiters<>(AppendListener::hasGivenUp);
   private @Nullable LeaderState leading;
 
-  /** The epoch since which this node has led without interruption. */
-  private int ledSince;
-
   private long leaderWatermark = -1;
 
   // Written under the lock.
@@ -73,6 +70,9 @@ public final class ReplicationState {
   private volatile TieredLeadership tiered = TieredLeadership.NONE;
   private volatile int minInsyncReplicas = 1;
   private volatile long highWatermark;
+
+  /** The epoch since which this node has led without interruption. Written before the role. */
+  private volatile int ledSince;
 
   /** Whether a follower had all records at its last fetch, and none was appended since. */
   private volatile boolean someHadAll;
@@ -100,6 +100,11 @@ public final class ReplicationState {
     return context.aside().isAsked()
         && role instanceof Role.Leader leader
         && leader.isr().size() > 1;
+  }
+
+  /** As {@link Replica#leadsSince}. */
+  boolean leadsSince(int epoch) {
+    return role instanceof Role.Leader leader && ledSince <= epoch && epoch <= leader.leaderEpoch();
   }
 
   /** As {@link Replica#mayLeadSoon}. */
@@ -181,7 +186,7 @@ public final class ReplicationState {
     Errors outcome;
     lock.lock();
     try {
-      if (epoch < ledSince || epoch > role.leaderEpoch() || !(role instanceof Role.Leader leader)) {
+      if (!leadsSince(epoch) || !(role instanceof Role.Leader leader)) {
         // Another node may have led in between, and this node may then have truncated the append.
         outcome = Errors.NOT_LEADER_OR_FOLLOWER;
       } else if (reached.getAsLong() >= offset) {

@@ -41,6 +41,11 @@ record DeadLetter(ConsumerRecord<byte[], byte[]> record) {
     return record.key() != null || record.value() != null;
   }
 
+  /** The state of its source's transaction. Kafka and earlier releases do not write it. */
+  Optional<String> transaction() {
+    return header("transaction");
+  }
+
   List<Header> ownHeaders() {
     return Stream.of(record.headers().toArray())
         .filter(it -> !it.key().startsWith(PREFIX))

@@ -10,6 +10,7 @@ import org.apache.kafka.common.TopicPartition;
  * The dead letters that a redrive has sent back, or would send back.
  *
  * @param progressGroup the share group whose start offsets say where the next redrive begins
+ * @param unchecked those of the records that may be of aborted transactions
  * @param partitions those that get records
  * @param skipped the dead letters whose records cannot be restored
  * @param firstSkipped the first few of them, and the first of each partition
@@ -21,6 +22,7 @@ public record Redrive(
     String progressGroup,
     boolean isExecuted,
     long records,
+    long unchecked,
     List<Partition> partitions,
     long skipped,
     List<Unsent> firstSkipped,

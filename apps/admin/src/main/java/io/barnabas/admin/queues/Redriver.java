@@ -7,6 +7,7 @@ import io.barnabas.admin.records.OffsetReader;
 import io.barnabas.admin.topics.PartitionOffsets;
 import io.barnabas.admin.topics.Topics;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +40,7 @@ public final class Redriver {
   private final List<Redrive.Unsent> firstSkipped = new ArrayList<>();
   private final List<Redrive.Unsent> stops = new ArrayList<>();
   private long records;
+  private long unchecked;
   private long skipped;
 
   private Redriver(Admin admin, String group, Optional<Producer<byte[], byte[]>> producer) {
@@ -68,10 +70,14 @@ public final class Redriver {
                     new AdminException(
                         "The group %s has no dead letter topic: %s is not set."
                             .formatted(group, DeadLetterTopic.SETTING)));
+    Map<String, String> readCommitted = new HashMap<>(OffsetReader.SETTINGS);
+    readCommitted.put("isolation.level", "read_committed");
     try (OffsetReader letters = new OffsetReader(consumers.apply(OffsetReader.SETTINGS));
-        OffsetReader sources = new OffsetReader(consumers.apply(OffsetReader.SETTINGS))) {
+        OffsetReader sources = new OffsetReader(consumers.apply(OffsetReader.SETTINGS));
+        OffsetReader committed = new OffsetReader(consumers.apply(readCommitted))) {
       return new Redriver(admin, group, producer)
-          .redriveTopic(topic, letters, new SourceRecords(admin, sources, group, allowsCompacted));
+          .redriveTopic(
+              topic, letters, new SourceRecords(admin, sources, committed, group, allowsCompacted));
     }
   }
 
@@ -102,6 +108,7 @@ public final class Redriver {
         progressGroup,
         producer.isPresent(),
         records,
+        unchecked,
         counts.entrySet().stream()
             .map(it -> new Redrive.Partition(it.getKey(), it.getValue()))
             .toList(),
@@ -146,10 +153,11 @@ public final class Redriver {
   /** Returns whether the dead letter at this place has a record to send. */
   private boolean send(TopicPartition id, long offset, SourceRecords.Outcome outcome) {
     return switch (outcome) {
-      case SourceRecords.Restored(var record) -> {
+      case SourceRecords.Restored(var record, boolean isChecked) -> {
         producer.ifPresent(it -> Blocking.await(it.send(record)));
         counts.merge(new TopicPartition(record.topic(), record.partition()), 1L, Long::sum);
         records++;
+        unchecked += isChecked ? 0 : 1;
         yield true;
       }
       case SourceRecords.Lost(String reason) -> {

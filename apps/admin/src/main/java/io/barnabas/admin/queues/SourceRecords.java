@@ -2,6 +2,7 @@ package io.barnabas.admin.queues;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.config.ResourceSettings;
+import io.barnabas.admin.queues.SourceTransactions.Verdict;
 import io.barnabas.admin.records.OffsetReader;
 import io.barnabas.admin.topics.LedPartitions;
 import java.util.HashMap;
@@ -21,21 +22,32 @@ import org.apache.kafka.common.header.Header;
 final class SourceRecords {
   sealed interface Outcome {}
 
-  /** The record has no timestamp: with its old one, a time to live would expire it again. */
-  record Restored(ProducerRecord<byte[], byte[]> record) implements Outcome {}
+  /**
+   * The record has no timestamp: with its old one, a time to live would expire it again.
+   *
+   * @param isChecked whether it is known not to be of an aborted transaction
+   */
+  record Restored(ProducerRecord<byte[], byte[]> record, boolean isChecked) implements Outcome {}
 
   record Lost(String reason) implements Outcome {}
 
   private final Admin admin;
   private final OffsetReader reader;
+  private final SourceTransactions transactions;
   private final boolean allowsCompacted;
   private final Set<String> groupsTopics;
   private final Map<String, TopicDescription> topics = new HashMap<>();
   private final Map<TopicPartition, Long> ends = new HashMap<>();
 
-  SourceRecords(Admin admin, OffsetReader reader, String group, boolean allowsCompacted) {
+  SourceRecords(
+      Admin admin,
+      OffsetReader reader,
+      OffsetReader committed,
+      String group,
+      boolean allowsCompacted) {
     this.admin = admin;
     this.reader = reader;
+    transactions = new SourceTransactions(reader, committed);
     this.allowsCompacted = allowsCompacted;
     groupsTopics =
         ShareOffsets.read(admin, group).partitions().stream()
@@ -62,26 +74,53 @@ final class SourceRecords {
     if (topic.isEmpty() || id.partition() >= topic.get().partitions().size()) {
       return new Lost("Its partition %s no longer exists.".formatted(id));
     }
+    boolean isSameTopic =
+        source.topicId().stream().allMatch(topic.get().topicId().toString()::equals);
     if (letter.isCopy()) {
-      return restored(id, letter.record(), letter.ownHeaders());
+      return checked(letter, source, isSameTopic, resent(id, letter.record(), letter.ownHeaders()));
     }
     String notCopied = "Its key and value were not copied, and ";
-    if (!source.topicId().stream().allMatch(topic.get().topicId().toString()::equals)) {
+    if (!isSameTopic) {
       return new Lost(notCopied + id.topic() + " was deleted and created again.");
     }
     long end = Math.min(source.offset() + 1, ends.computeIfAbsent(id, reader::endOffset));
     return reader
         .first(id, source.offset(), end)
-        .map(record -> restored(id, record, record.headers()))
+        .map(record -> checked(letter, source, true, resent(id, record, record.headers())))
         .orElseGet(
             () ->
                 new Lost(notCopied + "%s no longer has offset %s.".formatted(id, source.offset())));
   }
 
-  private static Outcome restored(
+  /** A record is sent outside any transaction, so an aborted one would count as committed. */
+  private Outcome checked(
+      DeadLetter letter,
+      DeadLetter.Source source,
+      boolean isSameTopic,
+      ProducerRecord<byte[], byte[]> record) {
+    Verdict verdict =
+        switch (letter.transaction().orElse("unknown")) {
+          case "none", "committed" -> Verdict.COMMITTED;
+          case "aborted" -> Verdict.ABORTED;
+          default -> isSameTopic ? transactions.of(source.id(), source.offset()) : Verdict.UNKNOWN;
+        };
+    return switch (verdict) {
+      case COMMITTED -> new Restored(record, true);
+      case ABORTED -> new Lost("Its transaction was aborted.");
+      case UNKNOWN ->
+          // Without the header, nothing says that the record was in a transaction at all.
+          letter.transaction().isEmpty()
+              ? new Restored(record, false)
+              : new Lost(
+                  "Its transaction may have been aborted: offset %s of %s is gone, or needs Read."
+                      .formatted(source.offset(), source.id()));
+    };
+  }
+
+  private static ProducerRecord<byte[], byte[]> resent(
       TopicPartition id, ConsumerRecord<byte[], byte[]> content, Iterable<Header> headers) {
-    return new Restored(
-        new ProducerRecord<>(id.topic(), id.partition(), content.key(), content.value(), headers));
+    return new ProducerRecord<>(
+        id.topic(), id.partition(), content.key(), content.value(), headers);
   }
 
   private void refuseCompacted(String topic) {

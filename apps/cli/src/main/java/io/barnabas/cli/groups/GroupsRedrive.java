@@ -105,6 +105,14 @@ final class GroupsRedrive extends ClientCommand {
       out.line(table);
       out.line("The records get new offsets, so other groups of these topics see them again too.");
     }
+    if (redrive.unchecked() > 0) {
+      out.line(
+          ("%s not checked for an aborted transaction: the dead letter has no such header, and the"
+                  + " source record is gone or needs Read.")
+              .formatted(
+                  Amounts.count(redrive.unchecked(), "record")
+                      + (redrive.unchecked() == 1 ? " is" : " are")));
+    }
     if (redrive.skipped() > 0) {
       out.line(Amounts.count(redrive.skipped(), "dead letter") + " cannot be restored:");
       for (Redrive.Unsent each : redrive.firstSkipped()) {

@@ -16,28 +16,30 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /**
  * Builds the dead letters of one share partition. A record's own headers come first, then Kafka's,
- * then {@code cause}, {@code topic.id} and perhaps {@code omitted}. Those of an earlier dead letter
- * are replaced, so a record that is sent back and fails again does not grow.
+ * then {@code cause}, {@code topic.id}, {@code transaction} and perhaps {@code omitted}. Those of
+ * an earlier dead letter are replaced, so a record that is sent back and fails again does not grow.
  */
 record DeadLetterFormat(String group, TopicIdPartition source, int maxBatchBytes) {
   private static final String PREFIX = "__dlq.errors.";
 
   /** Leaves out the key and value if the record does not fit, and then also its headers. */
-  SimpleRecord deadLetter(long offset, StateRange range, RecordCopy record) {
-    SimpleRecord letter = build(offset, range, record);
+  SimpleRecord deadLetter(
+      long offset, StateRange range, SourceTransaction transaction, RecordCopy record) {
+    SimpleRecord letter = build(offset, range, transaction, record);
     if (!fits(letter)) {
-      letter = build(offset, range, RecordCopy.onlyHeaders(record.headers()));
+      letter = build(offset, range, transaction, RecordCopy.onlyHeaders(record.headers()));
     }
     return fits(letter)
         ? letter
-        : build(offset, range, RecordCopy.omitted(RecordCopy.Omission.TOO_LARGE));
+        : build(offset, range, transaction, RecordCopy.omitted(RecordCopy.Omission.TOO_LARGE));
   }
 
   private boolean fits(SimpleRecord letter) {
     return BatchFormat.HEADER_BYTES + DeadLetterBatches.sizeBytes(0, letter) <= maxBatchBytes;
   }
 
-  private SimpleRecord build(long offset, StateRange range, RecordCopy record) {
+  private SimpleRecord build(
+      long offset, StateRange range, SourceTransaction transaction, RecordCopy record) {
     List<Header> headers = new ArrayList<>(record.headers());
     headers.removeIf(header -> header.key().startsWith(PREFIX));
     headers.add(header("topic", source.topic()));
@@ -52,6 +54,7 @@ record DeadLetterFormat(String group, TopicIdPartition source, int maxBatchBytes
               headers.add(header("cause", text(range.cause())));
             });
     headers.add(header("topic.id", source.topicId().toString()));
+    headers.add(header("transaction", text(transaction)));
     record.omission().ifPresent(reason -> headers.add(header("omitted", text(reason))));
     return new SimpleRecord(
         RecordBatch.NO_TIMESTAMP,

@@ -90,7 +90,8 @@ public final class DeadLetterWriter implements DeadLetters, AutoCloseable {
         for (long offset = range.firstOffset(); offset <= range.lastOffset(); offset++) {
           Optional<RecordCopy> record = records.at(offset);
           if (record.isPresent()) {
-            batches.add(offset, format.deadLetter(offset, range, record.get()));
+            SourceTransaction transaction = records.transactionAt(offset);
+            batches.add(offset, format.deadLetter(offset, range, transaction, record.get()));
           } else {
             batches.skip(offset);
           }

@@ -61,13 +61,17 @@ final class SourceBatch implements AutoCloseable {
     this.withPayload = withPayload;
   }
 
+  long baseOffset() {
+    return BatchFormat.baseOffset(bytes, 0);
+  }
+
   long lastOffset() {
     return BatchFormat.lastOffset(bytes, 0);
   }
 
   /** As {@link SourceRecords#at}. */
   Optional<RecordCopy> at(long offset) throws BufferLimit.ExceededException {
-    if (offset < BatchFormat.baseOffset(bytes, 0)) {
+    if (offset < baseOffset()) {
       return Optional.of(RecordCopy.omitted(Omission.DELETED));
     }
     if (!isUnreadable) {
@@ -125,7 +129,7 @@ final class SourceBatch implements AutoCloseable {
       ByteUtils.readVarint(in);
       in.skipNBytes(1);
       ByteUtils.readVarlong(in);
-      currentOffset = BatchFormat.baseOffset(bytes, 0) + ByteUtils.readVarint(in);
+      currentOffset = baseOffset() + ByteUtils.readVarint(in);
       remainingRecords--;
     }
     return currentOffset == offset;

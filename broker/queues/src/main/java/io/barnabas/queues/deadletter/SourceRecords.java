@@ -23,6 +23,7 @@ final class SourceRecords implements AutoCloseable {
   private final BufferLimit limit;
   private final boolean withPayload;
   private @Nullable SourceBatch batch;
+  private SourceTransaction transaction = SourceTransaction.UNKNOWN;
 
   SourceRecords(Replica replica, BufferLimit limit, boolean withPayload) {
     this.replica = replica;
@@ -40,9 +41,12 @@ final class SourceRecords implements AutoCloseable {
     }
     close();
     // A new leader's high watermark may be below records that the previous one has delivered.
+    ReadLimit upTo =
+        offset < replica.readableEnd(ReadLimit.LAST_STABLE_OFFSET)
+            ? ReadLimit.LAST_STABLE_OFFSET
+            : ReadLimit.LOG_END;
     FetchSpec oneBatch =
-        new FetchSpec(
-            offset, 1, true, OptionalInt.empty(), OptionalInt.empty(), ReadLimit.LOG_END, true, -1);
+        new FetchSpec(offset, 1, true, OptionalInt.empty(), OptionalInt.empty(), upTo, true, -1);
     try (ReplicaRead read = replica.read(oneBatch)) {
       if (offset >= read.readableEnd()) {
         return Optional.of(RecordCopy.omitted(Omission.DELETED));
@@ -66,6 +70,7 @@ final class SourceRecords implements AutoCloseable {
         throw new IOException("The batch has a wrong checksum");
       }
       batch = new SourceBatch(replica.id().topicPartition(), bytes, limit, withPayload);
+      transaction = SourceTransaction.of(bytes, read, upTo);
       return batch.at(offset);
     } catch (OffsetOutOfRangeException e) {
       return Optional.of(RecordCopy.omitted(Omission.DELETED));
@@ -75,6 +80,11 @@ final class SourceRecords implements AutoCloseable {
               .formatted(offset, replica.id().topicPartition()),
           e);
     }
+  }
+
+  /** Of the record that {@link #at} has just returned. */
+  SourceTransaction transactionAt(long offset) {
+    return batch == null || offset < batch.baseOffset() ? SourceTransaction.UNKNOWN : transaction;
   }
 
   @Override

@@ -159,13 +159,7 @@ final class BatchReader {
   }
 
   private boolean isHidden(long producerId, long offset, ReplicaRead read) {
-    return upTo == ReadLimit.LAST_STABLE_OFFSET
-        && read.records().abortedTransactions().stream()
-            .anyMatch(
-                each ->
-                    each.producerId() == producerId
-                        && each.firstOffset() <= offset
-                        && offset <= each.lastOffset());
+    return upTo == ReadLimit.LAST_STABLE_OFFSET && read.isAborted(producerId, offset);
   }
 
   private void keep(FileRegion batch) {

@@ -37,9 +37,9 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One partition for one share group, within one leader epoch. It runs the steps of a {@link
- * DeliveryWindow} under a lock, and then starts what they call for: a state write, dead letters,
- * the timer and the next fetch. No I/O happens under the lock. Thread-safe.
+ * One partition for one share group, for as long as this node leads without interruption. It runs
+ * the steps of a {@link DeliveryWindow} under a lock, and then starts what they call for: a state
+ * write, dead letters, the timer and the next fetch. No I/O happens under the lock. Thread-safe.
  */
 public final class SharePartition {
   /** So many records may be unfinished even if the node's heap for queues is used up. */
@@ -55,7 +55,10 @@ public final class SharePartition {
   private final QueueContext context;
   private final SharePartitionKey key;
   private final Replica replica;
+
+  /** The epoch in which it was loaded. Its writes keep that one, which only a later load fences. */
   private final int leaderEpoch;
+
   private final Supplier<ShareGroupConfig> config;
   private final Consumer<SharePartition> onEnd;
   private final StateWriter writer;
@@ -119,7 +122,16 @@ public final class SharePartition {
   }
 
   boolean leads() {
-    return replica.leadsIn(leaderEpoch) && replica.isLeader();
+    return replica.leadsSince(leaderEpoch) && replica.isLeader();
+  }
+
+  /** For reads, which must fail if the leadership ends after this check. */
+  private int currentEpoch() {
+    int epoch = replica.leaderEpoch();
+    if (!leads()) {
+      throw notLeader();
+    }
+    return epoch;
   }
 
   /** Counts a member among those that share the records. */
@@ -241,7 +253,7 @@ public final class SharePartition {
     BatchReader reader = new BatchReader(replica, readLimit(began.config()), acquirer);
     long logChanges = line.logChanges();
     try {
-      StoredRecords batches = reader.read(leaderEpoch, maxBytes, atLeastOneBatch);
+      StoredRecords batches = reader.read(currentEpoch(), maxBytes, atLeastOneBatch);
       if (acquisition.records() == 0) {
         batches.close();
         return Optional.empty();
@@ -444,7 +456,7 @@ public final class SharePartition {
 
     private long offsetAt(long timestampMs) {
       return replica
-          .findOffset(timestampMs, ReadLimit.HIGH_WATERMARK, OptionalInt.of(leaderEpoch))
+          .findOffset(timestampMs, ReadLimit.HIGH_WATERMARK, OptionalInt.of(currentEpoch()))
           .join()
           .offset();
     }

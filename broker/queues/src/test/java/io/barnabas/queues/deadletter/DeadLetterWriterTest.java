@@ -88,7 +88,8 @@ class DeadLetterWriterTest {
                   "__dlq.errors.delivery.count=1",
                   "__dlq.errors.message=Offset rejected by client.",
                   "__dlq.errors.cause=rejected",
-                  "__dlq.errors.topic.id=" + f.source.id().topicId());
+                  "__dlq.errors.topic.id=" + f.source.id().topicId(),
+                  "__dlq.errors.transaction=none");
           assertThat(f.node.replicas.require(new TopicPartition("dlq.jobs", 1)).highWatermark())
               .isOne();
 

@@ -6,6 +6,7 @@ import static io.barnabas.server.simulation.ShareSessionClient.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.barnabas.replica.Replica;
 import io.barnabas.reports.queues.QueueStats;
 import io.barnabas.server.simulation.QueueLogs.DeadLetter;
 import io.barnabas.server.simulation.QueueLogs.Position;
@@ -79,6 +80,54 @@ class QueueFailoverTest {
         assertThat(old.fetch(List.of(), 10, 0, List.of()).error()).isEqualTo(Errors.NONE);
         assertThat(stats.sessionPartitions()).isZero();
         await("the partition is unloaded", () -> stats.partitions().isEmpty());
+      }
+    }.carryOut();
+  }
+
+  @Test
+  void locksOutlastANewEpochOfTheSameLeader() {
+    new Script(0) {
+      @Override
+      void play() {
+        ShareSessionClient other = join("w2");
+        ShareSessionClient holder = join("w1");
+        assertThat(offsets(take(holder, 2))).containsExactly(0L, 1L);
+
+        int epoch = epochAt(holder.node());
+        int follower = holder.node() % nodes().ids().size() + 1;
+        operator().reassign(JOBS, 0, List.of(holder.node(), follower));
+        await("the third replica is gone", () -> epochAt(holder.node()) > epoch);
+
+        assertThat(offsets(take(other, 1))).containsExactly(2L);
+        confirm(holder, ACCEPT, 0, 1);
+        assertThat(operator().progress(0)).contains(new Progress(2, 8));
+      }
+    }.carryOut();
+  }
+
+  @Test
+  void aLeaderThatReturnsHasLostItsLocksAndKnowsWhatItsSuccessorFinished() {
+    new Script(0) {
+      @Override
+      void play() {
+        ShareSessionClient old = join("w1");
+        assertThat(offsets(take(old, 2))).containsExactly(0L, 1L);
+        int epoch = epochAt(old.node());
+        List<Integer> replicas = partition(JOBS, 0).orElseThrow().replicas();
+        deposeUnnoticed(old.node());
+        ShareSessionClient next = join("w2");
+        assertThat(offsets(take(next, 1))).containsExactly(0L);
+        confirm(next, ACCEPT, 0);
+
+        operator().reassign(JOBS, 0, replicas);
+        operator().electPreferred(JOBS, 0);
+        await("it is elected again", () -> leader(JOBS, 0).equals(Optional.of(old.node())));
+        nodes().quorum().heal(old.node());
+        await("it hears of that", () -> epochAt(old.node()) > epoch + 1);
+
+        assertThat(old.acknowledge(List.of(new Ack(new Position(0, 1), ACCEPT))).ackError(0))
+            .isEqualTo(Errors.INVALID_RECORD_STATE);
+        assertThat(offsets(take(old, 1))).containsExactly(1L);
       }
     }.carryOut();
   }
@@ -224,6 +273,12 @@ class QueueFailoverTest {
               .mapToObj(offset -> new Ack(new Position(0, offset), type))
               .toList();
       assertThat(session.acknowledge(acks).ackError(0)).isEqualTo(Errors.NONE);
+    }
+
+    /** The epoch in which a node leads the queue's partition, or -1. */
+    int epochAt(int node) {
+      Replica replica = nodes().parts(node).replicas().require(jobs(), 0);
+      return replica.isLeader() ? replica.leaderEpoch() : -1;
     }
 
     /** The leader loses power, and comes back once it has a successor. */

@@ -151,6 +151,10 @@ final class QueueOperator {
                 Stream.of(others.get(run.below(others.size()))), state.get().replicas().stream())
             .distinct()
             .toList();
+    reassign(topic, number, replicas);
+  }
+
+  void reassign(String topic, int number, List<Integer> replicas) {
     run.nodes().injected(Fault.REASSIGNMENT, InjectedFaults.OPERATOR);
 
     var order = new ReassignableTopic().setName(topic);

@@ -1,0 +1,68 @@
+package io.barnabas.admin.queues;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.records.OffsetReader;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+
+/** Finds out from a source partition whether a record was aborted. Not thread-safe. */
+final class SourceTransactions {
+  enum Verdict {
+    /** Also for a record outside any transaction. */
+    COMMITTED,
+    ABORTED,
+    /** The partition no longer has the record, or this user may not read it. */
+    UNKNOWN
+  }
+
+  private final OffsetReader uncommitted;
+  private final OffsetReader committed;
+  private final Map<TopicPartition, Long> ends = new HashMap<>();
+  private final Map<TopicPartition, Long> stableEnds = new HashMap<>();
+  private final Set<String> unreadable = new HashSet<>();
+
+  /** Takes a reader for each isolation level. */
+  SourceTransactions(OffsetReader uncommitted, OffsetReader committed) {
+    this.uncommitted = uncommitted;
+    this.committed = committed;
+  }
+
+  /**
+   * Reads the record at both isolation levels.
+   *
+   * @throws AdminException if an open transaction hides the answer for now
+   */
+  Verdict of(TopicPartition id, long offset) {
+    if (unreadable.contains(id.topic())) {
+      return Verdict.UNKNOWN;
+    }
+    try {
+      return read(id, offset);
+    } catch (TopicAuthorizationException e) {
+      unreadable.add(id.topic());
+      return Verdict.UNKNOWN;
+    }
+  }
+
+  private Verdict read(TopicPartition id, long offset) {
+    boolean isStable = offset < stableEnds.computeIfAbsent(id, committed::endOffset);
+    if (isStable && committed.first(id, offset, offset + 1).isPresent()) {
+      return Verdict.COMMITTED;
+    }
+    long end = Math.min(offset + 1, ends.computeIfAbsent(id, uncommitted::endOffset));
+    if (uncommitted.first(id, offset, end).isEmpty()) {
+      return Verdict.UNKNOWN;
+    }
+    if (!isStable) {
+      throw new AdminException(
+          ("Offset %s of %s is in or behind a transaction that is still open. Run the redrive"
+                  + " again when that has ended.")
+              .formatted(offset, id));
+    }
+    return Verdict.ABORTED;
+  }
+}
