@@ -101,10 +101,10 @@ public final class ClusterRecovery implements AutoCloseable {
               + " is none of the controllers in controller.quorum.voters. Run this command on one"
               + " that still has its data; if there is none, add this node to the setting.");
     }
-    if (!DirectoryIdentity.isIn(world.disk(), directory)) {
-      throw new StartupException("There is no data of a node in %s.".formatted(directory));
-    }
     try {
+      if (!DirectoryIdentity.isIn(world.disk(), directory)) {
+        throw new StartupException("There is no data of a node in %s.".formatted(directory));
+      }
       Closeable lock =
           world
               .disk()

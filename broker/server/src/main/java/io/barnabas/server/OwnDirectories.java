@@ -83,10 +83,10 @@ final class OwnDirectories {
   }
 
   private void look(Path path) throws SettingsException, StartupException {
-    if (!disk.isDirectory(path)) {
-      return;
-    }
     try {
+      if (!disk.isDirectory(path)) {
+        return;
+      }
       if (isInUse(path)) {
         throw DataDirectories.inUse(path);
       }

@@ -112,12 +112,7 @@ public final class StrayRecovery implements AutoCloseable {
         hasKafkas
             || folders.stream()
                 .anyMatch(each -> each.partition().id().topicId().equals(Uuid.METADATA_TOPIC_ID));
-    metadata =
-        directories.stream()
-            .map(directory -> directory.resolve(METADATA))
-            .filter(disk::isDirectory)
-            .findFirst()
-            .orElse(directories.getFirst().resolve(METADATA));
+    metadata = metadataOfOne().orElse(directories.getFirst().resolve(METADATA));
     Optional<ClusterImage> cluster = imageOfCluster();
     copies = cluster.isPresent() ? List.of() : StoredCopy.find(disk, metadata);
     best = best(folders);
@@ -126,6 +121,15 @@ public final class StrayRecovery implements AutoCloseable {
     } else {
       plan = isKafkas ? planForKafka(folders) : StrayPlan.forNode(best.image(), folders);
     }
+  }
+
+  private Optional<Path> metadataOfOne() throws IOException {
+    for (Path directory : directories) {
+      if (disk.isDirectory(directory.resolve(METADATA))) {
+        return Optional.of(directory.resolve(METADATA));
+      }
+    }
+    return Optional.empty();
   }
 
   /** The metadata that the node had last, if it is a member of a cluster of several. */
@@ -142,7 +146,7 @@ public final class StrayRecovery implements AutoCloseable {
         return Optional.of(StoredMetadata.read(world, node.clusterId().get(), stored.get()));
       }
     }
-    boolean isAlone = directories.stream().anyMatch(each -> disk.exists(each.resolve(METADATA)));
+    boolean isAlone = metadataOfOne().isPresent();
     for (Path directory : directories) {
       if (!isAlone
           && (disk.exists(directory.resolve(METADATA_OF_SEVERAL))

@@ -215,7 +215,7 @@ class OldDirectoryTest {
           SimulatedDisk disk = cluster.world().machine(SimulatedCluster.machine(broker)).disk();
           for (int i = 0; i < 2; i++) {
             AtomicInteger writes = new AtomicInteger();
-            disk.failAlways(
+            disk.refuseAlways(
                 DiskOperation.APPEND,
                 path -> path.toString().contains("broker.epoch") && writes.getAndIncrement() > 0);
             long before = epoch(cluster, broker);

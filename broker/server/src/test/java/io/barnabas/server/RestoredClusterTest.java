@@ -8,6 +8,7 @@ import io.barnabas.metadata.PartitionImage;
 import io.barnabas.world.Listener;
 import io.barnabas.world.simulated.SimulatedMachine;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -191,7 +192,11 @@ public class RestoredClusterTest {
     }
 
     boolean isMarked(int node) {
-      return RestoreMark.PARTITIONS.isIn(machine(node).disk(), DATA);
+      try {
+        return RestoreMark.PARTITIONS.isIn(machine(node).disk(), DATA);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
     }
   }
 

@@ -128,7 +128,7 @@ class CleanerTest {
                     flushed(idle);
                     world
                         .disk()
-                        .failNext(
+                        .refuseNext(
                             DiskOperation.CREATE,
                             path -> path.toString().matches(".*/other-0/.*cleaned"));
                     for (int i = 0; i < 300; i++) {

@@ -114,7 +114,7 @@ class FailedOpeningTest {
     run(
         logs -> {
           logs.delete(ID);
-          world.disk().failNext(DiskOperation.CREATE, FailedOpeningTest::isData);
+          world.disk().refuseNext(DiskOperation.CREATE, FailedOpeningTest::isData);
           assertThatThrownBy(() -> logs.openOrCreate(ID, config()))
               .isInstanceOf(KafkaStorageException.class);
           assertThat(logs.failure()).isEmpty();

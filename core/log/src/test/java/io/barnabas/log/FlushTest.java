@@ -210,7 +210,7 @@ class FlushTest {
           LogDirectory logs = open(world);
           PartitionLog log = flushedLog(logs);
           // Without the files that other threads write meanwhile.
-          world.disk().failNext(DiskOperation.APPEND, path -> path.toString().endsWith(".log"));
+          world.disk().refuseNext(DiskOperation.APPEND, path -> path.toString().endsWith(".log"));
           world.disk().failNext(DiskOperation.TRUNCATE, path -> path.toString().endsWith(".log"));
           assertThatThrownBy(() -> log.append(batch("lost"), CLIENT))
               .isInstanceOf(KafkaStorageException.class);

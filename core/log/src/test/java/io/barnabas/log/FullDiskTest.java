@@ -253,7 +253,7 @@ class FullDiskTest {
           try (LogDirectory logs = open(world)) {
             PartitionLog log = logs.openOrCreate(ID, CONFIG);
             fill(log, 4);
-            disk.failNext(DiskOperation.CREATE, path -> path.toString().endsWith(".log"));
+            disk.refuseNext(DiskOperation.CREATE, path -> path.toString().endsWith(".log"));
             assertThatThrownBy(() -> log.append(batch("refused"), CLIENT))
                 .isInstanceOf(KafkaStorageException.class);
             assertThat(logs.failure()).isEmpty();
@@ -302,7 +302,7 @@ class FullDiskTest {
           }
           flushed(log);
           sleepSeconds(world, 70);
-          disk.failAlways(
+          disk.refuseAlways(
               DiskOperation.APPEND, path -> path.toString().contains("leader-epoch-checkpoint"));
           log.truncateTo(5, 6);
           assertThat(logs.failure()).isEmpty();

@@ -2,6 +2,8 @@ package io.barnabas.quorum;
 
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
+import io.barnabas.world.DiskFullException;
+import io.barnabas.world.TooManyFilesException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -54,7 +56,7 @@ final class EntryLog implements Closeable {
   private static DiskFile make(Disk disk, Path path) throws IOException {
     try {
       return disk.openForAppend(path);
-    } catch (IOException e) {
+    } catch (DiskFullException | TooManyFilesException e) {
       // An empty file of this name would hide the entries in the one before it.
       disk.delete(path);
       throw new NotAppendedException(path + " could not be made: " + e.getMessage(), e);
@@ -164,7 +166,7 @@ final class EntryLog implements Closeable {
     isUnforced = true;
     try {
       file.append(frame.encode());
-    } catch (IOException e) {
+    } catch (DiskFullException e) {
       file.truncate(sizeBytes);
       throw new NotAppendedException("The entry could not be written: " + e.getMessage(), e);
     }

@@ -2,6 +2,7 @@ package io.barnabas.quorum;
 
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
+import io.barnabas.world.DiskFullException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -39,10 +40,10 @@ final class SnapshotFile {
     disk.forceDirectory(directory);
   }
 
-  private static void append(DiskFile file, ByteBuffer... content) throws NotAppendedException {
+  private static void append(DiskFile file, ByteBuffer... content) throws IOException {
     try {
       file.append(content);
-    } catch (IOException e) {
+    } catch (DiskFullException e) {
       throw new NotAppendedException("The snapshot could not be written: " + e.getMessage(), e);
     }
   }

@@ -19,6 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class SingleNodeQuorumTest {
   private static final QuorumMember SELF = new QuorumMember(1, new UUID(1, 1), "127.0.0.1", 9093);
@@ -188,13 +190,14 @@ class SingleNodeQuorumTest {
     }
   }
 
-  @Test
-  void aFailedForceFailsTheQuorumForGood() {
+  @ParameterizedTest
+  @EnumSource(names = {"APPEND", "FORCE"})
+  void anIoErrorFailsTheQuorumForGood(DiskOperation operation) {
     live(
         NO_SNAPSHOTS,
         (world, quorum) -> {
           proposeAndWait(quorum, 0, 2);
-          disk.failNext(DiskOperation.FORCE);
+          disk.failNext(operation);
           CompletableFuture<Boolean> inFlight = quorum.propose(2, Recorder.bytes("e2"));
           CompletableFuture<Boolean> behind = quorum.propose(3, Recorder.bytes("e3"));
           assertThatThrownBy(inFlight::join).isInstanceOf(CompletionException.class);

@@ -14,7 +14,8 @@ import java.util.Optional;
  * directory.
  *
  * <p>Methods that open or create a file throw {@link TooManyFilesException} if a limit on files is
- * the only obstacle.
+ * the only obstacle. Writes to a {@link DiskFile} throw {@link DiskFullException} if they lack
+ * space.
  */
 public interface Disk {
   DiskFile openForRead(Path path) throws IOException;
@@ -40,9 +41,10 @@ public interface Disk {
    */
   List<Path> list(Path directory) throws IOException;
 
-  boolean exists(Path path);
+  /** Throws if it cannot tell, as after an I/O error. So does {@link #isDirectory}. */
+  boolean exists(Path path) throws IOException;
 
-  boolean isDirectory(Path path);
+  boolean isDirectory(Path path) throws IOException;
 
   long size(Path path) throws IOException;
 

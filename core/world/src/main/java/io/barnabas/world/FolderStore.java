@@ -108,13 +108,14 @@ public final class FolderStore implements ObjectStore {
 
   private void collect(String folder, String prefix, String after, List<String> page)
       throws IOException {
-    List<String> keys =
-        disk.list(root.resolve(folder)).stream()
-            .map(root.resolve(folder)::resolve)
-            .filter(path -> !path.equals(incoming))
-            .map(path -> folder + path.getFileName() + (disk.isDirectory(path) ? "/" : ""))
-            .sorted()
-            .toList();
+    List<String> keys = new ArrayList<>();
+    for (Path name : disk.list(root.resolve(folder))) {
+      Path path = root.resolve(folder).resolve(name);
+      if (!path.equals(incoming)) {
+        keys.add(folder + name + (disk.isDirectory(path) ? "/" : ""));
+      }
+    }
+    keys.sort(String::compareTo);
     for (int i = 0; i < keys.size() && page.size() < PAGE_KEYS; i++) {
       String key = keys.get(i);
       boolean matches = key.startsWith(prefix);

@@ -61,7 +61,7 @@ abstract class FilesCommand implements Callable<Integer> {
     return disk;
   }
 
-  private FileKind kind(Path file) throws NoSuchFileException {
+  private FileKind kind(Path file) throws IOException {
     if (!disk.exists(file)) {
       throw new NoSuchFileException(file.toString());
     }

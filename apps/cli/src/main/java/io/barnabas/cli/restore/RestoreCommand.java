@@ -114,7 +114,7 @@ public final class RestoreCommand extends ClientCommand {
     }
   }
 
-  private Set<RestoreMark> marksFor(Path directory) {
+  private Set<RestoreMark> marksFor(Path directory) throws IOException {
     if (!world.disk().isDirectory(directory)) {
       throw new AdminException("There is no directory %s.".formatted(directory));
     }
@@ -145,7 +145,7 @@ public final class RestoreCommand extends ClientCommand {
     return marks;
   }
 
-  private boolean has(Path directory, String name) {
+  private boolean has(Path directory, String name) throws IOException {
     return world.disk().exists(directory.resolve(name));
   }
 

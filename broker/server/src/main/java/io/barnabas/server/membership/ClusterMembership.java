@@ -18,6 +18,9 @@ import io.barnabas.net.peers.PeerLimits;
 import io.barnabas.net.peers.Peers;
 import io.barnabas.settings.ClusterSettings;
 import io.barnabas.world.World;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -46,7 +49,9 @@ public final class ClusterMembership implements AutoCloseable {
       Controller controller,
       LogDirectories directories,
       DirectoryStatus news,
-      MemberSessions sessions) {
+      MemberSessions sessions)
+      throws StartupException {
+    UsedDirectories files = files(world, directories, news);
     MembershipRequests members = lifecycle.add("The sessions of brokers", sessions).requests();
     Peers connections =
         lifecycle.add(
@@ -75,7 +80,7 @@ public final class ClusterMembership implements AutoCloseable {
                         world,
                         self,
                         sessionSettings(settings),
-                        files(world, directories, news),
+                        files,
                         controller,
                         activeController,
                         disk)))
@@ -104,12 +109,15 @@ public final class ClusterMembership implements AutoCloseable {
   }
 
   private static UsedDirectories files(
-      World world, LogDirectories directories, DirectoryStatus news) {
-    return new UsedDirectories(
-        directories,
-        new RestoredFiles(
-            world.disk(), directories.all().stream().map(LogDirectory::path).toList()),
-        news.cordoned());
+      World world, LogDirectories directories, DirectoryStatus news) throws StartupException {
+    List<Path> paths = directories.all().stream().map(LogDirectory::path).toList();
+    try {
+      return new UsedDirectories(
+          directories, new RestoredFiles(world.disk(), paths), news.cordoned());
+    } catch (IOException e) {
+      throw new StartupException(
+          "A data directory cannot be read: " + StartupException.sentence(e), e);
+    }
   }
 
   /**

@@ -12,9 +12,9 @@ import io.barnabas.metadata.mirroring.MirrorRequest;
 import io.barnabas.reports.tiering.TieredPartition;
 import io.barnabas.reports.tiering.TieringQuery;
 import io.barnabas.reports.tiering.TieringStats;
-import io.barnabas.world.Disk;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.SimulatedBucket.Faults;
+import io.barnabas.world.simulated.SimulatedDisk;
 import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.nio.file.Path;
 import java.util.List;
@@ -164,7 +164,7 @@ class TieringTest {
           cluster.create(List.of(1), Map.of());
           cluster.write(3);
           long end = cluster.awaitUploaded().tieredEndOffset();
-          Disk disk = cluster.nodes().on(1).disk();
+          SimulatedDisk disk = cluster.nodes().on(1).disk();
           String other =
               disk.exists(Path.of(Nodes.DATA, PARTITION.toString())) ? Nodes.MORE_DATA : Nodes.DATA;
           var directory = new AlterReplicaLogDirsRequestData.AlterReplicaLogDir().setPath(other);

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -31,11 +32,12 @@ public record DirectoryContent(List<String> folders, boolean hasMetadata, boolea
   private static final int TAIL_BYTES = 64;
 
   public static DirectoryContent of(Disk disk, Path directory) throws IOException {
-    List<String> all =
-        disk.list(directory).stream()
-            .map(Path::toString)
-            .filter(name -> !isOfTheDisk(name) && disk.isDirectory(directory.resolve(name)))
-            .toList();
+    List<String> all = new ArrayList<>();
+    for (Path name : disk.list(directory)) {
+      if (!isOfTheDisk(name.toString()) && disk.isDirectory(directory.resolve(name))) {
+        all.add(name.toString());
+      }
+    }
     boolean hasMetadata = false;
     for (String name : METADATA) {
       hasMetadata |= all.contains(name) && hasFiles(disk, directory.resolve(name));

@@ -75,7 +75,7 @@ public record DirectoryIdentity(Optional<String> clusterId, int nodeId, Uuid dir
   }
 
   /** Whether a directory has an identity. */
-  public static boolean isIn(Disk disk, Path directory) {
+  public static boolean isIn(Disk disk, Path directory) throws IOException {
     return disk.exists(directory.resolve(MetaProperties.NAME));
   }
 

@@ -27,7 +27,7 @@ public enum RestoreMark {
   }
 
   /** Whether a data directory has the mark. */
-  public boolean isIn(Disk disk, Path directory) {
+  public boolean isIn(Disk disk, Path directory) throws IOException {
     return disk.exists(directory.resolve(file));
   }
 

@@ -5,6 +5,7 @@ import io.barnabas.metadata.PartitionImage;
 import io.barnabas.world.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import org.slf4j.Logger;
@@ -21,9 +22,15 @@ public final class RestoredFiles {
   private final Disk disk;
   private volatile List<Path> marked;
 
-  public RestoredFiles(Disk disk, Collection<Path> directories) {
+  public RestoredFiles(Disk disk, Collection<Path> directories) throws IOException {
     this.disk = disk;
-    marked = directories.stream().filter(each -> RestoreMark.PARTITIONS.isIn(disk, each)).toList();
+    List<Path> found = new ArrayList<>();
+    for (Path directory : directories) {
+      if (RestoreMark.PARTITIONS.isIn(disk, directory)) {
+        found.add(directory);
+      }
+    }
+    marked = List.copyOf(found);
   }
 
   /** Whether a directory still has a mark. */

@@ -67,7 +67,7 @@ public final class BrokerEpochs {
   }
 
   /** Whether a broker has registered with these files. A node alone notes no registration. */
-  public static boolean areIn(Disk disk, Path directory) {
+  public static boolean areIn(Disk disk, Path directory) throws IOException {
     return disk.exists(directory.resolve(USED));
   }
 

@@ -16,7 +16,7 @@ public final class FailureMarker {
   private final Path file;
   private final boolean found;
 
-  public FailureMarker(Disk disk, Path directory) {
+  public FailureMarker(Disk disk, Path directory) throws IOException {
     this.disk = disk;
     file = directory.resolve("failed");
     found = disk.exists(file);

@@ -6,6 +6,8 @@ import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.disk.MalformedFileException;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.world.Disk;
+import io.barnabas.world.DiskFullException;
+import io.barnabas.world.TooManyFilesException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -177,7 +179,7 @@ public final class PartitionFolders {
   public void make(Path folder) throws IOException {
     try {
       disk.createDirectories(folder);
-    } catch (IOException e) {
+    } catch (DiskFullException | TooManyFilesException e) {
       throw new NotWrittenException(folder, e);
     }
   }

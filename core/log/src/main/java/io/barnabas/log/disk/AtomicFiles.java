@@ -2,6 +2,7 @@ package io.barnabas.log.disk;
 
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
+import io.barnabas.world.DiskFullException;
 import io.barnabas.world.TooManyFilesException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -75,7 +76,7 @@ public final class AtomicFiles {
       throws IOException {
     try {
       file.append(content);
-    } catch (IOException e) {
+    } catch (DiskFullException e) {
       disk.delete(temporary);
       throw new NotWrittenException(temporary, e);
     }

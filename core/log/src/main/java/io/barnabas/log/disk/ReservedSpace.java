@@ -2,6 +2,7 @@ package io.barnabas.log.disk;
 
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
+import io.barnabas.world.DiskFullException;
 import io.barnabas.world.TooManyFilesException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -116,7 +117,7 @@ public final class ReservedSpace {
         made.append(chunk.flip().limit((int) Math.min(left, CHUNK_BYTES)));
       }
       made.force();
-    } catch (IOException e) {
+    } catch (DiskFullException | TooManyFilesException e) {
       disk.delete(file);
       throw new NotWrittenException(file, e);
     }

@@ -93,7 +93,7 @@ public final class WatchedDisk implements Disk {
   }
 
   @Override
-  public boolean exists(Path path) {
+  public boolean exists(Path path) throws IOException {
     int begun = calls.begin();
     try {
       return disk.exists(path);
@@ -103,7 +103,7 @@ public final class WatchedDisk implements Disk {
   }
 
   @Override
-  public boolean isDirectory(Path path) {
+  public boolean isDirectory(Path path) throws IOException {
     int begun = calls.begin();
     try {
       return disk.isDirectory(path);

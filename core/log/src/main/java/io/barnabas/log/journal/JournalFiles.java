@@ -71,7 +71,7 @@ final class JournalFiles {
     }
   }
 
-  static boolean isSpent(Disk disk, Path directory) {
+  static boolean isSpent(Disk disk, Path directory) throws IOException {
     return disk.exists(directory.resolve(SPENT));
   }
 

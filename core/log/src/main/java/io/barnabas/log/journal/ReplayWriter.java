@@ -4,6 +4,7 @@ import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
+import io.barnabas.world.DiskFullException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -176,10 +177,10 @@ final class ReplayWriter {
     return differing < 0 ? buffer.limit() : differing;
   }
 
-  private void overwrite(DiskFile file) throws NotWrittenException {
+  private void overwrite(DiskFile file) throws IOException {
     try {
       file.overwrite(buffer, bufferPosition + buffer.position());
-    } catch (IOException e) {
+    } catch (DiskFullException e) {
       throw new NotWrittenException(path, e);
     }
   }

@@ -191,7 +191,7 @@ public final class LogAppender {
     } catch (NotWrittenException e) {
       throw new KafkaStorageException(e.getMessage(), e);
     } catch (IOException e) {
-      throw log.directory.fail(e);
+      throw lifecycle.fail(e);
     }
     return new Appended(first, next - 1, stamp ? nowMs : -1, old.startOffset(), false);
   }

@@ -6,6 +6,7 @@ import io.barnabas.log.segment.Segment;
 import io.barnabas.log.segment.SegmentFiles;
 import io.barnabas.log.segment.SegmentSwap;
 import io.barnabas.log.settings.LogConfig;
+import io.barnabas.world.DiskFullException;
 import io.barnabas.world.TooManyFilesException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -205,7 +206,7 @@ public final class LogCompaction {
       try {
         return new Segment(
             log.disk, log.folder, base, group.getLast().createdMs(), SegmentSwap.CLEANED);
-      } catch (IOException e) {
+      } catch (DiskFullException | TooManyFilesException e) {
         throw new NotWrittenException(file, e);
       }
     } finally {

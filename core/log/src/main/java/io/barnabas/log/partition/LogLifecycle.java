@@ -126,7 +126,7 @@ public final class LogLifecycle {
     boolean isFileGone =
         cause instanceof NoSuchFileException gone
             && Path.of(gone.getFile()).startsWith(log.folder)
-            && log.disk.exists(log.directory.path().resolve(".lock"));
+            && isDirectoryThere();
     if (!isFileGone && !(cause instanceof MalformedFileException)) {
       return Optional.empty();
     }
@@ -138,6 +138,15 @@ public final class LogLifecycle {
             now.startOffset(),
             Math.max(now.startOffset(), now.endOffset() - 1),
             "has a file that is gone or was replaced (%s)".formatted(cause.getMessage())));
+  }
+
+  private boolean isDirectoryThere() {
+    try {
+      return log.disk.exists(log.directory.path().resolve(".lock"));
+    } catch (IOException e) {
+      var _ = log.directory.fail(e);
+      return false;
+    }
   }
 
   /**

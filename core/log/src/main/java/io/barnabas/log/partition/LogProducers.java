@@ -250,7 +250,7 @@ public final class LogProducers {
    * Writes {@link #times} if they changed. Takes the lock. Under the maintenance lock, once the log
    * is open.
    */
-  void saveTimes() {
+  void saveTimes() throws IOException {
     ProducerTimes times;
     log.lock.lock();
     try {

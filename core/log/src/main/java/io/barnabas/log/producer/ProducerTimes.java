@@ -4,6 +4,8 @@ import io.barnabas.log.disk.ChecksummedFile;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
+import io.barnabas.world.DiskFullException;
+import io.barnabas.world.TooManyFilesException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -76,8 +78,10 @@ public final class ProducerTimes {
   /**
    * Replaces a folder's file, without an fsync. If a power loss takes it, the producers only stay
    * known for longer.
+   *
+   * @throws NotWrittenException if the disk is full, or too many files are open
    */
-  public void write(Disk disk, Path folder) throws NotWrittenException {
+  public void write(Disk disk, Path folder) throws IOException {
     ByteBuffer content = ChecksummedFile.allocate(HEADER_BYTES + ENTRY_BYTES * ids.length);
     content.putLong(endOffset).putInt(lastEpoch).asLongBuffer().put(ids).put(timesMs);
     content.position(HEADER_BYTES + ENTRY_BYTES * ids.length);
@@ -87,7 +91,7 @@ public final class ProducerTimes {
       try (DiskFile file = disk.openForAppend(path)) {
         file.append(ChecksummedFile.complete(content));
       }
-    } catch (IOException e) {
+    } catch (DiskFullException | TooManyFilesException e) {
       throw new NotWrittenException(path, e);
     }
   }

@@ -160,7 +160,9 @@ public final class TransactionIndexLoader {
     if (first != null && marker != null && marker.controlType() == ControlRecordType.ABORT) {
       long last = batch.lastOffset();
       long stable = open.isEmpty() ? last + 1 : open.firstEntry().getValue();
-      index.ifPresent(to -> to.add(new AbortedTransaction(producerId, first, last, stable)));
+      if (index.isPresent()) {
+        index.get().add(new AbortedTransaction(producerId, first, last, stable));
+      }
     }
   }
 }

@@ -7,7 +7,9 @@ import io.barnabas.log.disk.HeapBudget;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.disk.WatchedDisk;
 import io.barnabas.world.Disk;
+import io.barnabas.world.DiskFullException;
 import io.barnabas.world.HeapShare;
+import io.barnabas.world.TooManyFilesException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -88,10 +90,10 @@ public final class Segment {
    * @throws NotWrittenException if the disk has no space for its file: nothing changed
    */
   public static Segment create(WatchedDisk disk, Path folder, long baseOffset, long nowMs)
-      throws NotWrittenException {
+      throws IOException {
     try {
       return new Segment(disk, folder, baseOffset, nowMs);
-    } catch (IOException e) {
+    } catch (DiskFullException | TooManyFilesException e) {
       throw new NotWrittenException(folder.resolve(name(baseOffset, ".log")), e);
     }
   }
@@ -195,7 +197,7 @@ public final class Segment {
   /**
    * Appends batches that have their offsets.
    *
-   * @throws NotWrittenException if the disk took none of them
+   * @throws NotWrittenException if the disk is full, or too many files are open: nothing changed
    */
   public void append(ByteBuffer batches, int indexIntervalBytes) throws IOException {
     int from = batches.position();
@@ -205,7 +207,7 @@ public final class Segment {
     dirty = true;
     try {
       file.append(batches.duplicate());
-    } catch (IOException e) {
+    } catch (DiskFullException e) {
       // A part that was written must not stay in front of the next batches.
       file.truncate(start);
       throw new NotWrittenException(path(".log"), e);
@@ -218,12 +220,12 @@ public final class Segment {
     size = start + end - from;
   }
 
-  private void holdForAppend() throws NotWrittenException {
+  private void holdForAppend() throws IOException {
     try {
       if (!hold()) {
         throw new ClosedChannelException();
       }
-    } catch (IOException e) {
+    } catch (ClosedChannelException | TooManyFilesException e) {
       throw new NotWrittenException(path(".log"), e);
     }
   }
@@ -253,7 +255,7 @@ public final class Segment {
   }
 
   /** Adds an aborted transaction whose marker is in this segment. Null adds nothing. */
-  public void noteTransaction(@Nullable AbortedTransaction aborted) {
+  public void noteTransaction(@Nullable AbortedTransaction aborted) throws IOException {
     if (aborted != null) {
       transactions.add(aborted);
     }

@@ -4,6 +4,7 @@ import io.barnabas.log.disk.MalformedFileException;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
+import io.barnabas.world.DiskFullException;
 import io.barnabas.world.TooManyFilesException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -124,7 +125,7 @@ public final class TransactionIndex {
   }
 
   /** Adds a transaction, unless the index has it. */
-  public void add(AbortedTransaction aborted) {
+  public void add(AbortedTransaction aborted) throws IOException {
     writing.lock();
     try {
       if (!lost && aborted.lastOffset() > entries.lastMarker()) {
@@ -263,7 +264,11 @@ public final class TransactionIndex {
       kept.load(checksum(), baseOffset, offset);
       kept.unsaved |= unsaved;
       retire();
-      entries.inMemory().stream().filter(one -> one.lastOffset() < offset).forEach(kept::add);
+      for (AbortedTransaction one : entries.inMemory()) {
+        if (one.lastOffset() < offset) {
+          kept.add(one);
+        }
+      }
       return kept;
     } finally {
       writing.unlock();
@@ -275,7 +280,7 @@ public final class TransactionIndex {
   }
 
   /** Appends the entries in memory to the file, without an fsync. */
-  private void write() throws NotWrittenException {
+  private void write() throws IOException {
     Entries now = entries;
     ByteBuffer added = TransactionIndexReader.encode(now.inMemory());
     long at = (long) now.stored * ENTRY_BYTES;
@@ -295,7 +300,7 @@ public final class TransactionIndex {
       entries = all;
       file.overwrite(ByteBuffer.allocate(Integer.BYTES).putInt(0, (int) crc.getValue()), at);
       file.truncate(at + Integer.BYTES);
-    } catch (IOException e) {
+    } catch (DiskFullException | TooManyFilesException e) {
       throw new NotWrittenException(path, e);
     }
   }
@@ -380,7 +385,7 @@ public final class TransactionIndex {
    *
    * @throws NotWrittenException if the disk has no space
    */
-  public void prepareSave() throws NotWrittenException {
+  public void prepareSave() throws IOException {
     writing.lock();
     try {
       if (entries.lastMarker() >= 0) {

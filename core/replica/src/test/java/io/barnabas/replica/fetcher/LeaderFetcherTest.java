@@ -183,7 +183,7 @@ public class LeaderFetcherTest extends FollowerFixture {
           }
           world
               .disk()
-              .failAlways(
+              .refuseAlways(
                   DiskOperation.APPEND, path -> path.toString().contains("log-start-offset"));
           assertThat(afterAnswer(startsAt(2)).changed()).isEmpty();
           assertThat(afterCheckpoint().changed()).isEmpty();

@@ -137,6 +137,14 @@ final class RealDiskFile implements DiskFile {
 
   @Override
   public void append(ByteBuffer... sources) throws IOException {
+    try {
+      appendAll(sources);
+    } catch (IOException e) {
+      throw RealErrors.ofWrite(e);
+    }
+  }
+
+  private void appendAll(ByteBuffer... sources) throws IOException {
     long start = end;
     long written = 0;
     if (sources.length == 1) {
@@ -163,15 +171,23 @@ final class RealDiskFile implements DiskFile {
   @Override
   public void overwrite(ByteBuffer source, long position) throws IOException {
     long at = position;
-    while (source.hasRemaining()) {
-      at += channel.write(source, at);
+    try {
+      while (source.hasRemaining()) {
+        at += channel.write(source, at);
+      }
+    } catch (IOException e) {
+      throw RealErrors.ofWrite(e);
     }
     end = Math.max(end, at);
   }
 
   @Override
   public void truncate(long size) throws IOException {
-    channel.truncate(size);
+    try {
+      channel.truncate(size);
+    } catch (IOException e) {
+      throw RealErrors.ofWrite(e);
+    }
     end = Math.min(end, size);
   }
 
@@ -190,7 +206,11 @@ final class RealDiskFile implements DiskFile {
 
   @Override
   public void force() throws IOException {
-    channel.force(false);
+    try {
+      channel.force(false);
+    } catch (IOException e) {
+      throw RealErrors.ofWrite(e);
+    }
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.barnabas.world.real;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.barnabas.world.DiskFullException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -38,6 +39,12 @@ final class RealErrors {
 
   static boolean isDiskFull(String words) {
     return DISK_FULL.contains(words) || words(FULL, WRITE).endsWith(words);
+  }
+
+  /** The error of a write, as a {@link DiskFullException} if it is one. */
+  static IOException ofWrite(IOException error) {
+    String words = error.getMessage();
+    return words != null && isDiskFull(words) ? new DiskFullException(words) : error;
   }
 
   /**

@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
+import io.barnabas.world.DiskFullException;
 import io.barnabas.world.WriteThroughFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -156,6 +158,30 @@ class RealDiskTest {
     }
   }
 
+  @Test
+  void aWriteToAFullDiskIsToldFromOtherErrors() throws IOException {
+    Path full = Path.of("/dev/full");
+    Assumptions.assumeTrue(Files.exists(full), "only Linux has a file that is always full");
+    DiskFile file = disk.openForAppend(full);
+    try (file) {
+      assertThatThrownBy(() -> file.append(bytes("a"))).isInstanceOf(DiskFullException.class);
+      assertThatThrownBy(() -> file.overwrite(bytes("a"), 0)).isInstanceOf(DiskFullException.class);
+    }
+    assertThatThrownBy(() -> file.append(bytes("a"))).isInstanceOf(ClosedChannelException.class);
+  }
+
+  @Test
+  void aPathThatCannotBeExaminedIsNotTakenForMissing() throws IOException {
+    Path loop = Files.createSymbolicLink(directory.resolve("loop"), Path.of("loop"));
+    assertThatThrownBy(() -> disk.exists(loop)).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> disk.isDirectory(loop)).isInstanceOf(IOException.class);
+
+    Path file = Files.createFile(directory.resolve("file"));
+    assertThat(disk.exists(file) && !disk.isDirectory(file)).isTrue();
+    assertThat(disk.exists(directory.resolve("missing/below"))).isFalse();
+    assertThat(disk.exists(file.resolve("far/below"))).isFalse();
+  }
+
   /** In any language of the machine that runs this test. */
   @Test
   void aFullDiskIsKnownByTheWordsOfTheSystem() throws IOException {
@@ -173,7 +199,7 @@ class RealDiskTest {
   }
 
   @Test
-  void aMissingFileIsNotMadeForReading() {
+  void aMissingFileIsNotMadeForReading() throws IOException {
     Path path = directory.resolve("file");
     assertThatThrownBy(() -> disk.openForRead(path)).isInstanceOf(NoSuchFileException.class);
     assertThatThrownBy(() -> disk.list(path)).isInstanceOf(NoSuchFileException.class);

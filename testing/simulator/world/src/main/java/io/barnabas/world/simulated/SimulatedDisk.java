@@ -89,6 +89,16 @@ public final class SimulatedDisk implements Disk {
     faults.failAlways(operation, paths);
   }
 
+  /** As {@link #failNext}, but the operation finds no free space. */
+  public void refuseNext(DiskOperation operation, Predicate<Path> paths) {
+    faults.refuseNext(operation, paths);
+  }
+
+  /** As {@link #failAlways}, but the operations find no free space. */
+  public void refuseAlways(DiskOperation operation, Predicate<Path> paths) {
+    faults.refuseAlways(operation, paths);
+  }
+
   /** Makes each operation take this long until {@link #heal}. */
   public void slowDown(DelayRange delay) {
     slowness = delay;
@@ -120,7 +130,7 @@ public final class SimulatedDisk implements Disk {
   /** Refuses to overwrite bytes if their copy does not fit. The old bytes are free at once. */
   void checkRoomForCopy(long bytes) throws IOException {
     if (copiesOnWrite && bytes > Math.max(0, totalBytes - usedBytes)) {
-      throw new IOException("No space left on device");
+      throw DiskFaults.noSpace();
     }
   }
 
@@ -207,7 +217,7 @@ public final class SimulatedDisk implements Disk {
 
   private void createZeros(Path path, int bytes) throws IOException {
     if (totalBytes - usedBytes < bytes) {
-      throw new IOException("No space left on device");
+      throw DiskFaults.noSpace();
     }
     FileNode created = tree.create(path, nowMillis());
     usedBytes += bytes;

@@ -79,7 +79,7 @@ final class SimulatedFile implements DiskFile {
       node.append(Arrays.copyOf(bytes, room), disk.nowMillis());
     }
     if (room < bytes.length) {
-      throw new IOException("No space left on device");
+      throw DiskFaults.noSpace();
     }
   }
 
@@ -102,7 +102,7 @@ final class SimulatedFile implements DiskFile {
     disk.checkRoomForCopy(bytes.length);
     int more = Math.max(0, position + bytes.length - node.content().size());
     if (disk.reserve(node, more) < more) {
-      throw new IOException("No space left on device");
+      throw DiskFaults.noSpace();
     }
     node.overwrite(position, bytes, disk.nowMillis());
   }
