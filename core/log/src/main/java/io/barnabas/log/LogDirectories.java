@@ -1,5 +1,6 @@
 package io.barnabas.log;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Collections;
@@ -207,6 +208,24 @@ public final class LogDirectories {
     return wanted.filter(each -> each.has(id)).isPresent()
         ? wanted
         : usable().stream().filter(each -> each.has(id)).findFirst();
+  }
+
+  /**
+   * Gives the directory in which a start has found a log what the others know of that log.
+   *
+   * @throws IOException if another directory cannot be read
+   */
+  public void foundIn(TopicIdPartition id, LogDirectory directory) throws IOException {
+    for (LogDirectory other : usable()) {
+      if (other != directory) {
+        directory.takeCheckpoints(id, other);
+      }
+    }
+  }
+
+  /** The offset up to which a log is known to have had records, in any directory. */
+  public long knownEndOffset(TopicIdPartition id) {
+    return all().stream().mapToLong(each -> each.knownEndOffset(id)).reduce(0, Math::max);
   }
 
   public void moved(TopicIdPartition id, LogDirectory directory) {

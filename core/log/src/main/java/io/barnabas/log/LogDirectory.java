@@ -4,6 +4,7 @@ import io.barnabas.log.compaction.Cleaner;
 import io.barnabas.log.directory.BrokerEpochs;
 import io.barnabas.log.directory.CheckpointedLog;
 import io.barnabas.log.directory.CorruptionListener;
+import io.barnabas.log.directory.DamagedFolders;
 import io.barnabas.log.directory.DataDirectory;
 import io.barnabas.log.directory.DirectoryFailure;
 import io.barnabas.log.directory.DirectoryFiles;
@@ -19,6 +20,9 @@ import io.barnabas.log.disk.WatchedDisk;
 import io.barnabas.log.journal.Journal;
 import io.barnabas.log.journal.JournalMarker;
 import io.barnabas.log.journal.JournalReplay;
+import io.barnabas.log.recovery.Evidence;
+import io.barnabas.log.recovery.LogSalvage;
+import io.barnabas.log.recovery.Opening;
 import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.log.settings.LogDirectoryOptions;
@@ -81,9 +85,15 @@ public final class LogDirectory implements DataDirectory, Closeable {
     // would bring it back, and with it a partition that has moved since.
     disk.forceDirectory(path);
     JournalReplay.Outcome replay = replay(world);
-    files = DirectoryFiles.read(disk, path);
+    boolean wasClean = BrokerEpochs.isLeftIn(disk, path);
+    files = DirectoryFiles.read(disk, path, wasClean);
     if (!replay.isWhole()) {
       reserve.write(files.unforced()::noteAll);
+      JournalReplay.setAside(
+          disk,
+          path,
+          new DamagedFolders(world, disk, path, reserve)
+              .forJournal("The journal was corrupt. Recovery has replayed what it could read."));
     }
     JournalReplay.remove(disk, path);
     epochs = new BrokerEpochs(disk, path);
@@ -96,7 +106,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
         new OpenLogs(
             services,
             new Scrubber(world.clock(), services.housekeeper(), options),
-            replay.forced());
+            new LogRecovery(services, wasClean, replay.forced()));
     cleaner =
         options.cleaner().enabled()
             ? Optional.of(new Cleaner(world, options.cleaner(), logs.parts()))
@@ -107,7 +117,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
   private JournalReplay.Outcome replay(World world) throws IOException {
     FailureMarker failed = new FailureMarker(disk, path);
     try {
-      return new JournalReplay(world, disk, path, new PartitionFolders(disk, path)::takesReplay)
+      return new JournalReplay(world, disk, path, new PartitionFolders(disk, path)::mayBeOf)
           .run(reserve, failed.isFound());
     } catch (NotWrittenException e) {
       throw e;
@@ -158,6 +168,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
     housekeeper.every(options.watermarkIntervalMs(), opened::writeWatermarks);
     housekeeper.every(IDLE_FILE_MS, opened::freeResources);
     housekeeper.later(0, opened.logs::removeDeletedFolders);
+    housekeeper.later(0, opened.services.damaged()::tidy);
     housekeeper.later(RESERVE_DELAY_MS, opened::replenishReserve);
     return opened;
   }
@@ -275,7 +286,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
    */
   boolean has(TopicIdPartition id) {
     try {
-      return files.folders().isOf(files.folders().of(id), id);
+      return logs.has(id);
     } catch (IOException e) {
       throw failure.unseen(e);
     }
@@ -313,7 +324,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
   /** How many partitions are on disk now, whether they are open or not. */
   int countPartitions() {
     try {
-      return files.folders().count();
+      return files.folders().named().size();
     } catch (IOException e) {
       throw failure.unseen(e);
     }
@@ -349,37 +360,73 @@ public final class LogDirectory implements DataDirectory, Closeable {
     return files.folders().stored();
   }
 
-  /**
-   * As {@link #openOrCreate(TopicIdPartition, LogConfig, boolean)}, where there is no other copy.
-   */
+  /** As {@link #openOrCreate(TopicIdPartition, LogConfig, Opening)}, with {@link Opening#ALONE}. */
   public PartitionLog openOrCreate(TopicIdPartition id, LogConfig config) throws IOException {
-    return openOrCreate(id, config, false);
+    return openOrCreate(id, config, Opening.ALONE);
   }
 
   /**
    * Opens a partition's log, recovering or making it; the same object while it is open.
    *
-   * @param isCopied whether others have all of it that was acknowledged. Then a bad batch with good
-   *     ones behind it is corruption even where a crash can have torn something; else all from it
-   *     on is truncated there
-   * @throws CorruptLogException if it is corrupt
+   * @throws CorruptLogException if it is corrupt, or is gone while the cluster relies on it
    * @throws KafkaStorageException if the disk has no space for it now, or the directory has failed,
    *     of which this may be the first sign
    */
-  public PartitionLog openOrCreate(TopicIdPartition id, LogConfig config, boolean isCopied)
+  public PartitionLog openOrCreate(TopicIdPartition id, LogConfig config, Opening opening)
       throws IOException {
-    return logs.openOrCreate(id, config, isCopied && !epochs.isRestoredCopy());
+    return logs.openOrCreate(
+        id, config, epochs.isRestoredCopy() ? opening.with(Opening.Tail.REFETCH) : opening);
   }
 
   /**
    * Opens a partition's log that was found corrupt, anew, after all of it has been read and was
    * good. What was open of it is closed.
    *
+   * @param leaderEpoch of the partition
    * @throws CorruptLogException if it is still corrupt, or gone
    * @throws KafkaStorageException as {@link #openOrCreate}
    */
-  public PartitionLog reopenIfIntact(TopicIdPartition id, LogConfig config) throws IOException {
-    return logs.reopenIfIntact(id, config);
+  public PartitionLog reopenIfIntact(TopicIdPartition id, LogConfig config, int leaderEpoch)
+      throws IOException {
+    return logs.reopenIfIntact(id, config, leaderEpoch);
+  }
+
+  /**
+   * Opens a corrupt or lost log with all records that can be read, as {@link LogSalvage} says.
+   *
+   * @param leaderEpoch of the partition
+   * @param leastEndOffset as {@link LogDirectories#knownEndOffset}
+   * @throws KafkaStorageException as {@link #openOrCreate}
+   */
+  public PartitionLog acceptLoss(
+      TopicIdPartition id, LogConfig config, int leaderEpoch, long leastEndOffset)
+      throws IOException {
+    return logs.acceptLoss(id, config, leaderEpoch, leastEndOffset);
+  }
+
+  long knownEndOffset(TopicIdPartition id) {
+    return logs.knownEndOffset(id);
+  }
+
+  /** Takes another directory's checkpoints of a log whose folder was moved from there by hand. */
+  void takeCheckpoints(TopicIdPartition id, LogDirectory from) throws IOException {
+    if (!from.files.bounds().has(id)
+        || from.has(id)
+        || from.disk.exists(from.files.folders().future(id))) {
+      return;
+    }
+    if (!files.bounds().has(id)) {
+      Evidence known = from.files.bounds().of(id, from.files.watermarks().of(id));
+      files.bounds().put(id, known.startOffset(), known.recoveryPoint());
+      files.watermarks().put(id, known.highWatermark());
+      services.checkpointSoon();
+    }
+    from.logs.forget(id);
+  }
+
+  /** The folders with files that were set aside, the newest first. Never waits. */
+  public List<DamagedFolders.Damaged> damaged() {
+    return services.damaged().all();
   }
 
   /** Takes a partition away at once; its files go after the topic's file.delete.delay.ms. */
@@ -388,13 +435,13 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   /**
-   * Takes a partition's corrupt files out of the way, in place of those that were before, and keeps
-   * them for people to look at until the partition is deleted.
+   * Takes a partition's corrupt files out of the way, and keeps them among the {@link #damaged}.
    *
+   * @param reason sentences for the operator
    * @return where they are now; empty if there were none
    */
-  public Optional<Path> setCorruptAside(TopicIdPartition id) throws IOException {
-    return logs.setCorruptAside(id);
+  public Optional<Path> setCorruptAside(TopicIdPartition id, String reason) throws IOException {
+    return logs.setCorruptAside(id, reason);
   }
 
   /** Takes a partition that is not open out of the way; its files stay, for people to decide. */
@@ -422,6 +469,10 @@ public final class LogDirectory implements DataDirectory, Closeable {
 
   private void writeWatermarks() throws IOException {
     if (failure().isEmpty()) {
+      // Recovery judges a log's beginning by its high watermark and its start together.
+      if (files.bounds().isOutdated()) {
+        services.checkpoint();
+      }
       files.watermarks().write(logs.checkpointed());
     }
   }
@@ -432,6 +483,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
    */
   private void freeResources() throws IOException {
     services.openFiles().closeIdle();
+    services.damaged().tidy();
     if (services.room().isFull()) {
       applyRetention(
           logs.all().stream()
@@ -547,6 +599,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
     boolean areOnDisk = LogCloser.closeAll(services.world(), logs.all());
     failure.awaitTold();
     if (areOnDisk && failure().isEmpty()) {
+      files.bounds().noteUnchecked(files.folders().named());
       services.checkpoint();
       files.watermarks().write(logs.checkpointed());
       forgetFailures();

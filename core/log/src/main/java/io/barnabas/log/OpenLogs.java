@@ -3,14 +3,12 @@ package io.barnabas.log;
 import io.barnabas.log.directory.CheckpointedLog;
 import io.barnabas.log.directory.DirectoryFiles;
 import io.barnabas.log.directory.DirectoryServices;
-import io.barnabas.log.directory.OffsetCheckpoints;
 import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.log.disk.Housekeeper;
-import io.barnabas.log.disk.MalformedFileException;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.journal.JournalledLog;
-import io.barnabas.log.partition.LogLoader;
 import io.barnabas.log.partition.LogParts;
+import io.barnabas.log.recovery.Opening;
 import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.world.TooManyFilesException;
@@ -51,13 +49,19 @@ final class OpenLogs {
   /** More than are opened at a time, so that hardly any two that are wait for each other. */
   private static final int OPENING = 64;
 
+  /**
+   * A checkpoint names a new log this soon, so that a loss of its folder is noticed. It lists all
+   * logs, so each of them adds a millisecond to the delay, up to the second limit.
+   */
+  private static final long NEW_LOG_MS = 100;
+
+  private static final long MOST_NEW_LOG_MS = 5_000;
+
   private final DirectoryServices directory;
   private final Scrubber scrubber;
+  private final LogRecovery recovery;
   private final DirectoryFiles files;
   private final Map<TopicIdPartition, PartitionLog> logs = new ConcurrentHashMap<>();
-
-  /** The files that the replay has fsynced, until their folder is first opened. */
-  private final Map<Path, List<Path>> replayed;
 
   /** Threads that open logs share this lock. All other work holds it alone. */
   private final ReadWriteLock lock = new ReentrantReadWriteLock();
@@ -73,10 +77,9 @@ final class OpenLogs {
    * None are open yet.
    *
    * @param scrubber reads the logs that are open, to find corruption
-   * @param replayed by folder, the files that the replay of the journal has fsynced
    */
-  OpenLogs(DirectoryServices directory, Scrubber scrubber, Map<Path, List<Path>> replayed) {
-    this.replayed = new ConcurrentHashMap<>(replayed);
+  OpenLogs(DirectoryServices directory, Scrubber scrubber, LogRecovery recovery) {
+    this.recovery = recovery;
     this.directory = directory;
     this.scrubber = scrubber;
     files = directory.files();
@@ -138,8 +141,8 @@ final class OpenLogs {
     }
   }
 
-  /** As {@link LogDirectory#openOrCreate(TopicIdPartition, LogConfig, boolean)}. */
-  PartitionLog openOrCreate(TopicIdPartition id, LogConfig config, boolean isCopied)
+  /** As {@link LogDirectory#openOrCreate(TopicIdPartition, LogConfig, Opening)}. */
+  PartitionLog openOrCreate(TopicIdPartition id, LogConfig config, Opening asked)
       throws IOException {
     // By name, as that is the folder's.
     Lock its = opening.get(Math.floorMod(id.topicPartition().hashCode(), OPENING));
@@ -151,7 +154,7 @@ final class OpenLogs {
           () -> {
             PartitionLog open = logs.get(id);
             return open == null
-                ? lookedAfter(open(files.folders().of(id), id, config, false, isCopied))
+                ? lookedAfter(open(files.folders().of(id), id, config, asked, false))
                 : open;
           });
     } finally {
@@ -169,7 +172,9 @@ final class OpenLogs {
             throw new ForeignFilesException(files.folders().of(id) + " is in the way");
           }
           PartitionLog open = logs.get(id);
-          return open == null ? open(files.folders().future(id), id, config, false, false) : open;
+          return open == null
+              ? open(files.folders().future(id), id, config, Opening.ALONE, false)
+              : open;
         });
   }
 
@@ -187,7 +192,7 @@ final class OpenLogs {
           files.watermarks().write(List.of(log.parts().flushes()));
           directory.checkpoint();
           logs.remove(id);
-          forgetJournal(id, files.folders().of(id));
+          recovery.forgetJournal(id, files.folders().of(id));
           rename(files.folders().future(id), files.folders().of(id));
           return log;
         });
@@ -238,106 +243,62 @@ final class OpenLogs {
   }
 
   /** As {@link LogDirectory#reopenIfIntact}. */
-  PartitionLog reopenIfIntact(TopicIdPartition id, LogConfig config) throws IOException {
+  PartitionLog reopenIfIntact(TopicIdPartition id, LogConfig config, int leaderEpoch)
+      throws IOException {
     return opened(
         id,
         lock.writeLock(),
         () -> {
           close(id);
           Path folder = files.folders().of(id);
-          if (!files.folders().isMarked(folder)) {
-            throw new CorruptLogException(folder, 0, 0, Long.MAX_VALUE, "is gone");
+          if (!files.folders().mayBeOf(folder, id.topicId())) {
+            throw recovery.gone(folder, id);
           }
-          return lookedAfter(open(folder, id, config, true, false));
+          Opening strict = new Opening(Opening.Tail.REFUSE, leaderEpoch, true);
+          return lookedAfter(open(folder, id, config, strict, true));
         });
   }
 
-  private PartitionLog open(
-      Path folder, TopicIdPartition id, LogConfig config, boolean readAll, boolean isCopied)
+  /** As {@link LogDirectory#acceptLoss}. */
+  PartitionLog acceptLoss(
+      TopicIdPartition id, LogConfig config, int leaderEpoch, long leastEndOffset)
       throws IOException {
+    alone(() -> close(id));
+    return opened(
+        id,
+        lock.readLock(),
+        () -> {
+          checkUsable();
+          Path folder = files.folders().of(id);
+          recovery.salvage(folder, id, leaderEpoch, leastEndOffset);
+          directory.checkpoint();
+          return lookedAfter(open(folder, id, config, Opening.ALONE, false));
+        });
+  }
+
+  /** The offset up to which this directory knows that a log has had records. */
+  long knownEndOffset(TopicIdPartition id) {
+    PartitionLog log = logs.get(id);
+    long checkpointed = files.bounds().has(id) ? recovery.evidenceOf(id).endOffset() : 0;
+    return Math.max(checkpointed, log == null ? 0 : log.view().logEndOffset());
+  }
+
+  private void checkUsable() {
     if (closed || directory.failure().isPresent()) {
       throw new KafkaStorageException("The data directory " + directory.path() + " is not usable");
     }
-    directory.noteSettings(id, config);
-    if (!files.folders().isMarked(folder)) {
-      create(folder, id);
-    } else {
-      if (!files.folders().isMarkedAs(folder, id.topicId())) {
-        checkOwner(folder, id);
-      }
-      directory.journal().settle(journalled(id, folder));
-    }
-    OffsetCheckpoints.Bounds bounds = files.bounds().of(id.topicPartition());
-    // A topic that is not fsynced may lose much in a crash, and the cluster does not rely on it.
-    boolean gapIsCorruption = isCopied && !files.unforced().mayLack(id.topicId());
-    LogLoader.Known known =
-        new LogLoader.Known(
-            bounds.start(),
-            bounds.recoveryPoint(),
-            readAll,
-            gapIsCorruption,
-            files.failure().isFound(),
-            Objects.requireNonNullElse(replayed.remove(folder), List.of()));
-    PartitionLog log = new PartitionLog(directory, id, folder, config, known);
-    // The log may have lost its end, or the checkpoints may be from an earlier topic of this name.
-    try {
-      files.watermarks().truncate(id.topicPartition(), log.view().logEndOffset());
-      files.cleaned().truncate(id.topicPartition(), log.view().logEndOffset());
-    } catch (IOException e) {
-      log.close(false);
-      throw e;
-    }
+  }
+
+  private PartitionLog open(
+      Path folder, TopicIdPartition id, LogConfig config, Opening asked, boolean readAll)
+      throws IOException {
+    checkUsable();
+    PartitionLog log = recovery.load(folder, id, config, asked, readAll);
     logs.put(id, log);
+    if (!files.bounds().has(id)) {
+      directory.checkpointNewLogs(Math.min(NEW_LOG_MS + logs.size(), MOST_NEW_LOG_MS));
+    }
     return log;
-  }
-
-  private void checkOwner(Path folder, TopicIdPartition id) throws IOException {
-    if (files.folders().isMisspelt(folder, id)) {
-      LOG.warn("{} had one corrupt character, and is rewritten", files.folders().mark(folder));
-      files.folders().mark(folder, id);
-      return;
-    }
-    try {
-      Uuid owner = files.folders().topicId(folder);
-      if (!owner.equals(id.topicId())) {
-        throw new ForeignFilesException(folder + " belongs to another topic of that name");
-      }
-    } catch (MalformedFileException e) {
-      // A topic that is gone was taken away, so most likely it is this one's.
-      throw new CorruptLogException(
-          files.folders().mark(folder), 0, 0, Long.MAX_VALUE, "names no topic");
-    }
-  }
-
-  private void create(Path folder, TopicIdPartition id) throws IOException {
-    if (files.folders().hasSegments(folder)) {
-      throw new ForeignFilesException(
-          folder + " has data but no partition.metadata that names its topic");
-    }
-    // The bounds may be left from an earlier topic of the same name, and would describe its
-    // records.
-    if (files.bounds().forget(id.topicPartition())) {
-      directory.checkpoint();
-    }
-    files.watermarks().forget(id.topicPartition());
-    files.watermarks().writeForgotten(id.topicPartition());
-    forgetJournal(id, folder);
-    if (files.disk().isDirectory(folder)) {
-      files.disk().forceDirectory(directory.path());
-    } else {
-      files.folders().make(folder);
-    }
-    files.folders().mark(folder, id);
-  }
-
-  /** Keeps a replay from writing the records of an earlier log of this name into the folder. */
-  private void forgetJournal(TopicIdPartition id, Path folder) throws IOException {
-    JournalledLog earlier = journalled(id, folder);
-    directory.journal().forget(earlier, Long.MAX_VALUE, 0);
-  }
-
-  private JournalledLog journalled(TopicIdPartition id, Path folder) {
-    return directory.journal().log(id.topicId(), folder.getFileName().toString());
   }
 
   /** As {@link LogDirectory#delete}. */
@@ -354,9 +315,8 @@ final class OpenLogs {
   /** Returns false if the deletion has to be tried again. The caller does not ask twice. */
   private boolean deleteClosed(TopicIdPartition id, long delayMs) throws IOException {
     try {
-      Path corrupt = files.folders().corrupt(id);
-      if (files.disk().exists(corrupt)) {
-        directory.later(delayMs, () -> files.folders().remove(corrupt));
+      for (Path damaged : directory.damaged().of(id)) {
+        directory.later(delayMs, () -> directory.damaged().remove(damaged));
       }
       Path gone = files.folders().renamed(files.folders().of(id), unique() + DELETED);
       if (takeAway(id, gone)) {
@@ -364,6 +324,8 @@ final class OpenLogs {
         if (logs.keySet().stream().noneMatch(other -> other.topicId().equals(id.topicId()))) {
           files.unforced().forget(id.topicId());
         }
+      } else if (files.bounds().has(id) && !files.disk().exists(files.folders().future(id))) {
+        forget(id);
       }
       return true;
     } catch (TooManyFilesException e) {
@@ -376,34 +338,46 @@ final class OpenLogs {
   }
 
   /** As {@link LogDirectory#setCorruptAside}. */
-  Optional<Path> setCorruptAside(TopicIdPartition id) throws IOException {
+  Optional<Path> setCorruptAside(TopicIdPartition id, String reason) throws IOException {
     return opened(
         id,
         lock.writeLock(),
         () -> {
           close(id);
-          Path corrupt = files.folders().corrupt(id);
-          if (!files.folders().isOf(files.folders().of(id), id)) {
+          Path damaged = directory.damaged().nextFolder(id);
+          Path folder = files.folders().of(id);
+          if (!files.folders().mayBeOf(folder, id.topicId())) {
+            forget(id);
             return Optional.empty();
           }
-          files.folders().remove(corrupt);
-          takeAway(id, corrupt);
-          return Optional.of(corrupt);
+          takeAway(id, folder, damaged);
+          directory.damaged().renamed(damaged, reason);
+          return Optional.of(damaged);
         });
   }
 
-  private void close(TopicIdPartition id) {
+  /** Returns whether the log was open. */
+  private boolean close(TopicIdPartition id) {
     PartitionLog log = logs.remove(id);
     if (log != null) {
       log.close(false);
       scrubber.remove(log);
     }
+    return log != null;
+  }
+
+  /** Whether a partition has files here. A checkpoint can stand in for its partition.metadata. */
+  boolean has(TopicIdPartition id) throws IOException {
+    Path folder = files.folders().of(id);
+    return files.bounds().has(id)
+        ? files.folders().mayBeOf(folder, id.topicId())
+        : files.folders().isOf(folder, id);
   }
 
   /** Gives a partition's folder another name; whether it was there. */
   private boolean takeAway(TopicIdPartition id, Path name) throws IOException {
     Path folder = files.folders().of(id);
-    if (!files.folders().isOf(folder, id)) {
+    if (!has(id)) {
       return false;
     }
     takeAway(id, folder, name);
@@ -412,14 +386,20 @@ final class OpenLogs {
 
   private void takeAway(TopicIdPartition id, Path folder, Path name) throws IOException {
     rename(folder, name);
-    JournalledLog gone = journalled(id, folder);
+    JournalledLog gone = recovery.journalled(id, folder);
     directory.journal().forced(gone, gone.newestEntry());
     // The next folder of this name may be another topic's, and lose the file that says so.
     directory.journal().forget(gone, Long.MAX_VALUE, 0);
     directory.journal().close(gone);
-    // The files that speak of it are written by the housekeeper, for all that are gone by then, and
-    // when there is space; or before a log of that name is made.
-    files.bounds().forget(id.topicPartition());
+    forget(id);
+  }
+
+  /**
+   * Forgets a log that has left. The housekeeper writes the files that name it, for all that are
+   * gone by then, and when there is space; or they are written before a log of that name is made.
+   */
+  void forget(TopicIdPartition id) {
+    files.bounds().forget(id);
     files.watermarks().forget(id.topicPartition());
     files.cleaned().forget(id.topicPartition());
   }
@@ -436,6 +416,7 @@ final class OpenLogs {
   /** As {@link LogDirectory#setAside}. */
   void setAside(StoredPartition stored) throws IOException {
     rename(stored.folder(), files.folders().aside(stored.folder(), drawn()));
+    files.bounds().disown(stored.id());
   }
 
   /** Removes the folders that were deleted before the directory was opened. */

@@ -34,6 +34,7 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 
@@ -172,6 +173,11 @@ public final class PartitionLog {
    */
   public long verify(long fromOffset, int mostBytes) throws CorruptLogException {
     return parts.verification().verify(fromOffset, mostBytes);
+  }
+
+  /** Marks the log as corrupt for lacking these offsets. The result is for the caller to throw. */
+  public KafkaStorageException foundShort(long fromOffset, long belowOffset, String what) {
+    return parts.lifecycle().foundShort(fromOffset, belowOffset, what);
   }
 
   /** Whether it still takes appends: it is open and intact, and its directory has not failed. */

@@ -49,7 +49,7 @@ public final class StrayFolders {
   }
 
   public List<StoredPartition> setAside() throws IOException {
-    OffsetCheckpoints checkpoints = new OffsetCheckpoints(disk, directory, folders);
+    OffsetCheckpoints checkpoints = new OffsetCheckpoints(disk, directory, folders, false);
     List<StoredPartition> all = new ArrayList<>();
     for (StoredPartition found : folders.setAside()) {
       Optional<String> topic =
@@ -124,7 +124,7 @@ public final class StrayFolders {
   /** Replaces the checkpoints' entries, which are from the other folder's log. */
   private void forgetOther(StoredPartition stray) throws IOException {
     TopicPartition partition = stray.id().topicPartition();
-    new OffsetCheckpoints(disk, directory, folders).replace(stray);
+    new OffsetCheckpoints(disk, directory, folders, false).replace(stray);
     HighWatermarkCheckpoint watermarks = new HighWatermarkCheckpoint(disk, directory);
     watermarks.forget(partition);
     watermarks.writeForgotten(partition);

@@ -19,6 +19,8 @@ class DeferredCheckpointTest {
             () -> {
               try (LogDirectory logs = Samples.open(world)) {
                 var _ = diskOperationsOf(1, logs);
+                // The checkpoint that names the new log is not to be counted.
+                world.threads().sleep(200_000_000);
                 long ofOne = diskOperationsOf(1, logs);
                 assertThat(diskOperationsOf(20, logs)).isPositive().isEqualTo(ofOne);
               }

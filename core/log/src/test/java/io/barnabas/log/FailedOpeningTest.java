@@ -71,7 +71,10 @@ class FailedOpeningTest {
 
   @Test
   void aLogThatCannotBeReadAgainFailsTheDirectory() {
-    fails(DiskOperation.READ, FailedOpeningTest::isData, logs -> logs.reopenIfIntact(ID, config()));
+    fails(
+        DiskOperation.READ,
+        FailedOpeningTest::isData,
+        logs -> logs.reopenIfIntact(ID, config(), Integer.MAX_VALUE));
   }
 
   @Test
@@ -95,7 +98,7 @@ class FailedOpeningTest {
 
   @Test
   void damagedFilesThatCannotBeSetAsideFailTheDirectory() {
-    fails(DiskOperation.RENAME, path -> true, logs -> logs.setCorruptAside(ID));
+    fails(DiskOperation.RENAME, path -> true, logs -> logs.setCorruptAside(ID, "It was corrupt."));
   }
 
   @Test
@@ -123,14 +126,15 @@ class FailedOpeningTest {
   }
 
   @Test
-  void aFolderWhoseMarkIsUnreadableIsADamagedLog() {
+  void aFolderThatNeitherItsMarkNorACheckpointNamesIsADamagedLog() {
     run(
         logs -> {
           overwrite(world, MARK, "version: 0\ntopic_id: ???");
+          logs.services().files().bounds().disown(ID);
           assertThatThrownBy(() -> logs.openOrCreate(ID, config()))
               .isInstanceOf(CorruptLogException.class)
               .hasMessageContaining(MARK.toString());
-          assertThat(logs.setCorruptAside(ID)).isPresent();
+          assertThat(logs.setCorruptAside(ID, "It was corrupt.")).isPresent();
           PartitionLog anew = logs.openOrCreate(ID, config());
           fill(anew, 1);
           assertThat(valuesOf(anew)).isEqualTo(expected(0, 1));

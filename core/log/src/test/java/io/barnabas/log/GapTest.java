@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.barnabas.log.directory.RestoredCopy;
+import io.barnabas.log.recovery.Opening;
 import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.log.settings.LogConfig;
@@ -40,6 +41,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GapTest {
   /** A batch of a value like "value-7". */
   private static final int BATCH_BYTES = 75;
+
+  private static final Opening COPIED = new Opening(Opening.Tail.REFUSE, 0, false);
 
   private final SimulatedDisk disk = new SimulatedDisk(1L << 30);
   private long seed;
@@ -77,7 +80,8 @@ class GapTest {
         world.run(
             () -> {
               try (LogDirectory logs = openWithoutJournal(world)) {
-                assertThat(valuesOf(logs.openOrCreate(ID, config, isCopied)))
+                assertThat(
+                        valuesOf(logs.openOrCreate(ID, config, isCopied ? COPIED : Opening.ALONE)))
                     .isEqualTo(expected(0, batches));
               }
             });
@@ -93,7 +97,7 @@ class GapTest {
               try (LogDirectory logs = openWithoutJournal(world)) {
                 CorruptLogException damage =
                     catchThrowableOfType(
-                        CorruptLogException.class, () -> logs.openOrCreate(ID, config(), true));
+                        CorruptLogException.class, () -> logs.openOrCreate(ID, config(), COPIED));
                 assertThat(damage.firstOffset()).isEqualTo(first);
                 assertThat(damage.lastOffset()).isEqualTo(last);
                 assertThat(damage.tornEnd()).contains(new EpochEnd(0, first));

@@ -138,8 +138,8 @@ class HighWatermarkCheckpointTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0\n1\ntopic 0 99\n", "0\n1\ntopic 0 x\n", "rubbish", ""})
-  void isWithinTheLogWhateverTheFileSays(String content) {
+  @ValueSource(strings = {"0\n1\ntopic 0 x\n", "rubbish", ""})
+  void isTheLogStartIfTheFileIsCorrupt(String content) {
     run((world, logs) -> filled(logs, 10));
     run(
         (world, logs) -> {
@@ -151,6 +151,6 @@ class HighWatermarkCheckpointTest {
           world.disk().forceDirectory(DIRECTORY);
           world.crash(CrashMode.LOSE_UNFORCED);
         });
-    recovers(content.contains("99") ? 10 : 0);
+    recovers(0);
   }
 }

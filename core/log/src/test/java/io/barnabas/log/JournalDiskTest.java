@@ -9,6 +9,7 @@ import static io.barnabas.log.Samples.config;
 import static io.barnabas.log.Samples.expected;
 import static io.barnabas.log.Samples.fill;
 import static io.barnabas.log.Samples.flushed;
+import static io.barnabas.log.Samples.overwrite;
 import static io.barnabas.log.Samples.valuesOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -29,6 +30,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.DeflaterOutputStream;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
 /** The journal on a disk that is full and copies on write, that is slow, or that fails an fsync. */
@@ -167,8 +169,8 @@ class JournalDiskTest {
   /** Leaves a log closed whose second record is only in the journal. */
   private void closeWithoutFsync(SimulatedWorld world, LogDirectory logs) throws IOException {
     fill(journalled(world, logs), 2);
-    disk.delete(FOLDER.resolve("partition.metadata"));
-    assertThatThrownBy(() -> logs.reopenIfIntact(ID, config()))
+    overwrite(world, FOLDER.resolve("partition.metadata"), "topic_id: " + new Uuid(-3, -4));
+    assertThatThrownBy(() -> logs.reopenIfIntact(ID, config(), Integer.MAX_VALUE))
         .isInstanceOf(CorruptLogException.class);
   }
 

@@ -270,7 +270,11 @@ class JournalFaultsTest {
     assertThat(disk.exists(Samples.log(1))).isFalse();
     disk.delete(Samples.log(0));
     live(
-        world -> assertThat(open(world, 4).openOrCreate(ID, small).view().logEndOffset()).isZero());
+        world -> {
+          LogDirectory logs = open(world, 4);
+          assertThat(disk.exists(Samples.log(1))).isFalse();
+          assertThatThrownBy(() -> logs.openOrCreate(ID, small)).hasMessageContaining("is gone");
+        });
   }
 
   @Test

@@ -16,6 +16,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.partition.AppendContext;
+import io.barnabas.log.recovery.Opening;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.world.WorldThread;
 import io.barnabas.world.simulated.DelayRange;
@@ -77,7 +79,10 @@ class JournalReplayTest {
           flushed(log);
           disk.corrupt(Samples.log(0), disk.size(Samples.log(0)) - 2, 1);
 
-          PartitionLog reopened = logs.reopenIfIntact(ID, config());
+          assertThatThrownBy(() -> logs.reopenIfIntact(ID, config(), 0))
+              .isInstanceOf(CorruptLogException.class);
+          PartitionLog reopened =
+              logs.openOrCreate(ID, config(), Opening.ALONE.with(Opening.Tail.REFETCH));
 
           assertThat(reopened.view().logEndOffset()).isEqualTo(1);
           fill(reopened, 2);
@@ -92,7 +97,7 @@ class JournalReplayTest {
     live(
         (world, logs) -> {
           fill(journalled(world, logs, config()), 5);
-          logs.reopenIfIntact(ID, config());
+          logs.reopenIfIntact(ID, config(), Integer.MAX_VALUE);
         });
     live(
         (world, logs) ->

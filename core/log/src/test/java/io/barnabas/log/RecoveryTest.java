@@ -304,7 +304,7 @@ class RecoveryTest {
   }
 
   @Test
-  void withoutRecoveryPointsOnlyTheLastSegmentMayBeTorn() throws IOException {
+  void withoutRecoveryPointsOnlyTheLastSegmentMayBeTornAndOnlyByACrash() throws IOException {
     closedLog();
     Path points = DIRECTORY.resolve("recovery-point-offset-checkpoint");
     run(world -> overwrite(world, points, "0\n1\ntopic 0 te"));
@@ -313,6 +313,12 @@ class RecoveryTest {
     damaged(log(4), BATCH_BYTES, 5, 5);
     disk.corrupt(log(4), BATCH_BYTES + LENGTH_FIELD, 0x40);
     disk.corrupt(log(8), BATCH_BYTES + IN_THE_VALUE, 1);
+    damaged(log(8), BATCH_BYTES, 9, Long.MAX_VALUE);
+    run(
+        world -> {
+          overwrite(world, points, "0\n1\ntopic 0 te");
+          world.disk().delete(DIRECTORY.resolve(".kafka_cleanshutdown"));
+        });
     run(
         world -> {
           try (LogDirectory logs = open(world)) {
@@ -347,7 +353,7 @@ class RecoveryTest {
   }
 
   @Test
-  void whereLogsStartIsNotedTwice() {
+  void whereLogsStartIsNotedThreeTimes() {
     closedLog();
     Path starts = DIRECTORY.resolve("log-start-offset-checkpoint");
     run(
@@ -364,6 +370,15 @@ class RecoveryTest {
           }
           overwrite(world, starts, "nonsense");
           overwrite(world, starts.resolveSibling(starts.getFileName() + ".copy"), "nonsense");
+        });
+    run(
+        world -> {
+          try (LogDirectory logs = open(world)) {
+            assertThat(valuesOf(logs.openOrCreate(ID, FOUR_A_SEGMENT))).isEqualTo(expected(5, 10));
+          }
+          overwrite(world, starts, "nonsense");
+          overwrite(world, starts.resolveSibling(starts.getFileName() + ".copy"), "nonsense");
+          overwrite(world, DIRECTORY.resolve("recovery-point-offset-checkpoint"), "nonsense");
         });
     // With the first remaining segment.
     run(
@@ -432,6 +447,7 @@ class RecoveryTest {
     closedLog();
     run(
         world -> {
+          overwrite(world, DIRECTORY.resolve("recovery-point-offset-checkpoint"), "0\n0\n");
           overwrite(world, FOLDER.resolve("partition.metadata"), "version: 0\ntopic_id: ???");
           Map<Path, byte[]> before = content(world);
           try (LogDirectory logs = open(world)) {

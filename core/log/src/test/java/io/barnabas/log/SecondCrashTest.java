@@ -136,6 +136,7 @@ class SecondCrashTest {
         world -> {
           overwrite(world, DIRECTORY.resolve("log-start-offset-checkpoint"), "0\n1\ntopic 0 7\n");
           overwrite(world, DIRECTORY.resolve("recovery-point-offset-checkpoint"), "0\n0\n");
+          world.disk().delete(DIRECTORY.resolve(".kafka_cleanshutdown"));
         });
     disk.corrupt(log(4), 2 * BATCH_BYTES + LENGTH_FIELD, 0x40);
     for (int start = 0; start < 2; start++) {

@@ -206,23 +206,26 @@ class VerificationTest {
   }
 
   @Test
-  void onlyOneDamagedCopyIsKeptUntilThePartitionIsDeleted() {
+  void eachDamagedCopyIsKeptUntilThePartitionIsDeleted() {
     run(
         machine -> {
           try (LogDirectory logs = open(machine)) {
             fill(logs.openOrCreate(ID, CONFIG), RECORDS);
-            Path aside = logs.setCorruptAside(ID).orElseThrow();
+            Path aside = logs.setCorruptAside(ID, "It was corrupt.").orElseThrow();
             PartitionLog anew = logs.openOrCreate(ID, CONFIG);
             assertThat(anew.view().logEndOffset()).isZero();
             fill(anew, 3);
-            assertThat(logs.setCorruptAside(ID)).contains(aside);
-            assertThat(logs.setCorruptAside(ID)).isEmpty();
+            Path second = logs.setCorruptAside(ID, "It was corrupt.").orElseThrow();
+            assertThat(logs.setCorruptAside(ID, "It was corrupt.")).isEmpty();
             assertThat(machine.disk().content(aside.resolve(log(0).getFileName())).length)
+                .isGreaterThan(3 * batch("value-0").remaining());
+            assertThat(machine.disk().content(second.resolve(log(0).getFileName())).length)
                 .isEqualTo(3 * batch("value-0").remaining());
             fill(logs.openOrCreate(ID, CONFIG), 1);
             logs.delete(ID);
             machine.threads().sleep(TimeUnit.MINUTES.toNanos(2));
             assertThat(machine.disk().exists(aside)).isFalse();
+            assertThat(machine.disk().exists(second)).isFalse();
             assertThat(machine.disk().exists(FOLDER)).isFalse();
           }
         });
@@ -238,13 +241,13 @@ class VerificationTest {
           flip(machine, 4, IN_A_VALUE);
           try (LogDirectory logs = open(machine)) {
             assertThat(logs.openOrCreate(ID, CONFIG).isUsable()).isTrue();
-            assertThatThrownBy(() -> logs.reopenIfIntact(ID, CONFIG))
+            assertThatThrownBy(() -> logs.reopenIfIntact(ID, CONFIG, Integer.MAX_VALUE))
                 .isInstanceOf(CorruptLogException.class);
             flip(machine, 4, IN_A_VALUE);
-            PartitionLog log = logs.reopenIfIntact(ID, CONFIG);
+            PartitionLog log = logs.reopenIfIntact(ID, CONFIG, Integer.MAX_VALUE);
             assertThat(valuesOf(log)).isEqualTo(expected(0, RECORDS));
-            logs.setCorruptAside(ID);
-            assertThatThrownBy(() -> logs.reopenIfIntact(ID, CONFIG))
+            logs.setCorruptAside(ID, "It was corrupt.");
+            assertThatThrownBy(() -> logs.reopenIfIntact(ID, CONFIG, Integer.MAX_VALUE))
                 .isInstanceOf(CorruptLogException.class)
                 .hasMessageContaining("gone");
           }

@@ -118,6 +118,14 @@ public record PartitionImage(
     return place < 0 || place >= directories.size() ? UNASSIGNED : directories.get(place);
   }
 
+  /**
+   * Whether the leader has been elected uncleanly although it was corrupt before. That takes its
+   * directory out of the metadata, which no report of a broker does.
+   */
+  public boolean acceptsLossOf(PartitionImage before) {
+    return before.isLost(leader) && directoryOf(leader).equals(UNASSIGNED);
+  }
+
   /** Whether a replica's data was found corrupt and is not in good order again. */
   public boolean isLost(int broker) {
     return directoryOf(broker).equals(LOST);

@@ -1,11 +1,15 @@
 package io.barnabas.replica;
 
 import io.barnabas.log.PartitionLog;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.partition.Elections;
 import io.barnabas.replica.isr.LogBounds;
 import io.barnabas.replica.isr.Role;
 import io.barnabas.replica.throttle.MoveThrottle;
 import io.barnabas.replica.throttle.ReplicaThrottle;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.UnknownLeaderEpochException;
@@ -47,6 +51,28 @@ record FollowerReads(
       return held ? read.withoutRecords() : read;
     } catch (IOException e) {
       throw ReplicaErrors.storage(log.id(), e);
+    }
+  }
+
+  /**
+   * A cleanly elected leader that lacks acknowledged records has lost them, although its own files
+   * may not show that: all of them may be an older copy. It gives way as long as that loses
+   * nothing, and an eligible replica can take over. Otherwise the follower sets its records aside.
+   */
+  void checkAgainst(int follower, long divergesAt, long itsHighWatermark) {
+    ClusterImage image = context.image().get();
+    Optional<TopicImage> topic = image.topicById(log.id().topicId());
+    boolean mayGiveWay =
+        image
+            .partition(log.id().topicId(), log.id().partition())
+            .filter(known -> known.isr().equals(List.of(context.nodeId())))
+            .filter(known -> !known.elr().isEmpty())
+            .isPresent();
+    if (mayGiveWay
+        && replication.highWatermark() <= divergesAt
+        && !new Elections(image).rules(topic.orElseThrow()).unclean()) {
+      throw log.foundShort(
+          divergesAt, itsHighWatermark, "ends below the high watermark of node " + follower);
     }
   }
 

@@ -325,6 +325,16 @@ public final class Replica {
     return followerReads.read(roles.leaderOfFollowers(spec.currentLeaderEpoch()), spec, follower);
   }
 
+  /**
+   * Checks this leader's log against a follower's high watermark, which is above the offset where
+   * their logs diverge.
+   *
+   * @throws ApiException KAFKA_STORAGE_ERROR if this replica must give way to another
+   */
+  public void checkAgainstFollower(int follower, long divergesAt, long itsHighWatermark) {
+    followerReads.checkAgainst(follower, divergesAt, itsHighWatermark);
+  }
+
   /** Counts the bytes of records in a response to a follower. */
   public void sent(long bytes) {
     sending.record(bytes);

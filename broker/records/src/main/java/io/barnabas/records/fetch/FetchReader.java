@@ -173,6 +173,9 @@ final class FetchReader {
       ReplicaRead read = follower == null ? replica.read(spec) : replica.read(spec, follower);
       if (follower != null && follower.isNew() && read.divergingEpoch().isEmpty()) {
         partition.reportCompactedEnd(replica, follower.broker());
+      } else if (follower != null && read.divergingEpoch().isPresent()) {
+        partition.reportHighWatermark(
+            replica, follower.broker(), read.divergingEpoch().get().endOffset());
       }
       result.found(place, replica, read);
       return read.records().chargedBytes();

@@ -88,6 +88,13 @@ final class FetchedPartition {
     return maxBytes;
   }
 
+  /** Has the leader check its log, which diverges from the follower's at an offset. */
+  void reportHighWatermark(Replica leader, int follower, long divergesAt) {
+    if (knownHighWatermark != Long.MAX_VALUE && knownHighWatermark > divergesAt) {
+      leader.checkAgainstFollower(follower, divergesAt, knownHighWatermark);
+    }
+  }
+
   /** Tells the leader how far the follower has compacted, if it has said so. */
   void reportCompactedEnd(Replica leader, int follower) {
     if (compactedEnd != CompactedEnds.NONE) {

@@ -210,6 +210,12 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
     try {
       looked = newest;
       told.keySet().removeIf(each -> !isHere(each));
+      // Once it is recorded, only an unclean election takes a loss back, and that must stand.
+      told.entrySet()
+          .removeIf(
+              each ->
+                  each.getValue().equals(PartitionImage.LOST)
+                      && known(looked, each.getKey()).equals(PartitionImage.LOST));
       actual = Map.copyOf(told);
     } finally {
       lock.unlock();

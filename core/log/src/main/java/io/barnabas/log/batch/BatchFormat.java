@@ -2,7 +2,9 @@ package io.barnabas.log.batch;
 
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import org.apache.kafka.common.record.internal.RecordBatch;
 
 /** The header of a record batch of version 2, read and written in place. */
 public final class BatchFormat {
@@ -57,6 +59,25 @@ public final class BatchFormat {
     CRC32C crc = new CRC32C();
     crc.update(buffer.slice(at + ATTRIBUTES, size(buffer, at) - ATTRIBUTES));
     return (int) crc.getValue();
+  }
+
+  /** A batch of one offset and no record. */
+  public static ByteBuffer emptyBatch(long offset, int leaderEpoch, long timestampMs) {
+    ByteBuffer batch = ByteBuffer.allocate(HEADER_BYTES);
+    DefaultRecordBatch.writeEmptyHeader(
+        batch,
+        RecordBatch.MAGIC_VALUE_V2,
+        RecordBatch.NO_PRODUCER_ID,
+        RecordBatch.NO_PRODUCER_EPOCH,
+        RecordBatch.NO_SEQUENCE,
+        offset,
+        offset,
+        leaderEpoch,
+        TimestampType.CREATE_TIME,
+        timestampMs,
+        false,
+        false);
+    return batch.flip();
   }
 
   public static boolean crcHolds(ByteBuffer buffer, int at) {

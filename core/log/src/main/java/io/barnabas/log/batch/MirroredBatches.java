@@ -7,9 +7,7 @@ import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.LeaderNotAvailableException;
-import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.CompressionType;
-import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -55,7 +53,7 @@ public final class MirroredBatches {
         }
         next = Math.min(next + Integer.MAX_VALUE, BatchFormat.baseOffset(batches, at));
         parts.add(batches.slice(partStart, at - partStart));
-        parts.add(filler(next - 1, epoch));
+        parts.add(BatchFormat.emptyBatch(next - 1, epoch, RecordBatch.NO_TIMESTAMP));
         partStart = at;
       }
       next = BatchFormat.lastOffset(batches, at) + 1;
@@ -111,23 +109,5 @@ public final class MirroredBatches {
     return BatchFormat.crcHolds(batches, at)
         ? new InvalidRecordException(batch + " " + problem)
         : new CorruptRecordException(batch + " does not match its checksum");
-  }
-
-  private static ByteBuffer filler(long offset, int epoch) {
-    ByteBuffer batch = ByteBuffer.allocate(BatchFormat.HEADER_BYTES);
-    DefaultRecordBatch.writeEmptyHeader(
-        batch,
-        RecordBatch.MAGIC_VALUE_V2,
-        RecordBatch.NO_PRODUCER_ID,
-        RecordBatch.NO_PRODUCER_EPOCH,
-        RecordBatch.NO_SEQUENCE,
-        offset,
-        offset,
-        epoch,
-        TimestampType.CREATE_TIME,
-        RecordBatch.NO_TIMESTAMP,
-        false,
-        false);
-    return batch.flip();
   }
 }

@@ -66,6 +66,11 @@ public final class BrokerEpochs {
     }
   }
 
+  /** As {@link #isLeft}, before the files are read. */
+  public static boolean isLeftIn(Disk disk, Path directory) throws IOException {
+    return disk.exists(directory.resolve(LEFT));
+  }
+
   /** Whether a broker has registered with these files. A node alone notes no registration. */
   public static boolean areIn(Disk disk, Path directory) throws IOException {
     return disk.exists(directory.resolve(USED));

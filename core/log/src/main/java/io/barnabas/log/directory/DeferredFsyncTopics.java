@@ -70,6 +70,16 @@ public final class DeferredFsyncTopics {
     }
   }
 
+  /** Whether a topic is named itself, and not only among all. */
+  public boolean lists(Uuid topic) {
+    lock.lock();
+    try {
+      return topics.contains(topic);
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** Whether a topic may lose acknowledged records. */
   public boolean mayLack(Uuid topic) {
     lock.lock();

@@ -20,12 +20,13 @@ public record DirectoryFiles(
     CleanerCheckpoint cleaned,
     DeferredFsyncTopics unforced,
     FailureMarker failure) {
-  public static DirectoryFiles read(Disk disk, Path path) throws IOException {
+  public static DirectoryFiles read(Disk disk, Path path, boolean wasCleanlyClosed)
+      throws IOException {
     PartitionFolders folders = new PartitionFolders(disk, path);
     return new DirectoryFiles(
         disk,
         folders,
-        new OffsetCheckpoints(disk, path, folders),
+        new OffsetCheckpoints(disk, path, folders, wasCleanlyClosed),
         new HighWatermarkCheckpoint(disk, path),
         new CleanerCheckpoint(disk, path),
         new DeferredFsyncTopics(disk, path),

@@ -28,6 +28,7 @@ public final class DirectoryServices {
   private final DirectoryFiles files;
   private final DirectoryFailure failure;
   private final ReservedSpace reserve;
+  private final DamagedFolders damaged;
   private final Iterable<? extends CheckpointedLog> open;
   private final OpenFiles openFiles = new OpenFiles();
   private final HeapBudgets heap;
@@ -38,6 +39,7 @@ public final class DirectoryServices {
   private final Housekeeper housekeeper;
   private final DiskSpaceGuard room;
   private final AtomicBoolean isCheckpointDue = new AtomicBoolean();
+  private final AtomicBoolean hasNewLogs = new AtomicBoolean();
   private volatile LogDirectoryOptions options;
   private volatile Optional<CorruptionListener> corruptionListener = Optional.empty();
 
@@ -64,6 +66,7 @@ public final class DirectoryServices {
     this.failure = failure;
     this.reserve = reserve;
     this.open = open;
+    damaged = new DamagedFolders(world, disk.unwatched(), directory.path(), reserve);
     heap = HeapBudgets.of(options.heap());
     coldReads = new ColdReads(world);
     flusher = Flusher.awaited(world);
@@ -93,6 +96,10 @@ public final class DirectoryServices {
 
   public DirectoryFiles files() {
     return files;
+  }
+
+  public DamagedFolders damaged() {
+    return damaged;
   }
 
   public LogDirectoryOptions options() {
@@ -198,6 +205,18 @@ public final class DirectoryServices {
           0,
           () -> {
             isCheckpointDue.set(false);
+            checkpoint();
+          });
+    }
+  }
+
+  /** Has the housekeeper {@link #checkpoint} after a delay, once for all new logs until then. */
+  public void checkpointNewLogs(long delayMs) {
+    if (hasNewLogs.compareAndSet(false, true)) {
+      later(
+          delayMs,
+          () -> {
+            hasNewLogs.set(false);
             checkpoint();
           });
     }

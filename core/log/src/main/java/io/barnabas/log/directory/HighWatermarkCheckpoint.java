@@ -3,12 +3,13 @@ package io.barnabas.log.directory;
 import io.barnabas.world.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 
 /**
  * The high watermarks of a directory's logs, in Kafka's file. After a restart consumers can read
- * the records that they could read before. The file may be behind, but never ahead of the log.
- * Thread-safe.
+ * the records that they could read before. The file may be behind, but never ahead of the log. So
+ * recovery takes a log that ends below it for one that has lost records. Thread-safe.
  */
 public final class HighWatermarkCheckpoint extends PartitionOffsetsFile {
   /** Reads a directory's file. A corrupt one counts as empty. */
@@ -17,6 +18,21 @@ public final class HighWatermarkCheckpoint extends PartitionOffsetsFile {
         disk,
         directory.resolve("replication-offset-checkpoint"),
         "The checkpoint is ignored and rewritten");
+  }
+
+  /** The checkpointed high watermark of a log; 0 if there is none. */
+  public long of(TopicIdPartition id) {
+    return known.getOrDefault(id.topicPartition(), 0L);
+  }
+
+  /** Sets the high watermark of a log that is not open, for the next write. */
+  public void put(TopicIdPartition id, long highWatermark) {
+    lock.lock();
+    try {
+      known.put(id.topicPartition(), highWatermark);
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** The high watermark of a log that is opened, between its bounds. */
@@ -36,7 +52,9 @@ public final class HighWatermarkCheckpoint extends PartitionOffsetsFile {
     lock.lock();
     try {
       logs.forEach(
-          log -> log.highWatermark().ifPresent(watermark -> known.put(log.partition(), watermark)));
+          log ->
+              log.highWatermark()
+                  .ifPresent(watermark -> known.put(log.id().topicPartition(), watermark)));
       write();
     } finally {
       lock.unlock();

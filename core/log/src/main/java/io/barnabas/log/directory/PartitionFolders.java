@@ -12,11 +12,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +37,7 @@ public final class PartitionFolders {
   private static final Pattern PARTITION = Pattern.compile("(.+)-(\\d{1,10})");
   private static final Pattern COPY =
       Pattern.compile("(.+)-(\\d{1,10})\\.[A-Za-z0-9_-]{22}" + FUTURE);
+  private static final Pattern DAMAGED = Pattern.compile("(.+)\\.[A-Za-z0-9_-]{22}" + CORRUPT);
   private static final Pattern SET_ASIDE =
       Pattern.compile("(.+)-(\\d{1,10})\\.[A-Za-z0-9_-]{22}" + STRAY);
 
@@ -51,11 +54,11 @@ public final class PartitionFolders {
     return stored(PARTITION);
   }
 
-  public int count() throws IOException {
-    return (int)
-        disk.list(directory).stream()
-            .filter(name -> PARTITION.matcher(name.toString()).matches())
-            .count();
+  /** The partitions that have a folder, by its name alone. */
+  public List<TopicPartition> named() throws IOException {
+    return disk.list(directory).stream()
+        .flatMap(name -> partitionNamed(name.toString()).stream())
+        .toList();
   }
 
   /** As {@code LogDirectory.futures}. */
@@ -105,9 +108,38 @@ public final class PartitionFolders {
     return directory.resolve(id.topic() + "-" + id.partition());
   }
 
-  /** The folder that keeps the corrupt files of a partition. */
-  public Path corrupt(TopicIdPartition id) {
-    return renamed(of(id), "." + id.topicId() + CORRUPT);
+  /** The name of a folder for files of a partition that are set aside. */
+  Path damaged(TopicIdPartition id, Uuid unique) {
+    return renamed(of(id), "." + unique + CORRUPT);
+  }
+
+  /**
+   * The same for a journal's. It does not begin like them, so that no pattern for those takes it.
+   */
+  Path damagedJournal(Uuid unique) {
+    return directory.resolve("write-ahead." + unique + CORRUPT);
+  }
+
+  /** All folders of these two kinds. */
+  List<Path> damaged() throws IOException {
+    return disk.list(directory).stream()
+        .filter(name -> name.toString().endsWith(CORRUPT))
+        .filter(name -> DAMAGED.matcher(name.toString()).matches())
+        .map(directory::resolve)
+        .toList();
+  }
+
+  /** The partition of such a folder; empty for a journal's. */
+  static Optional<TopicPartition> partitionOfDamaged(Path folder) {
+    Matcher matcher = DAMAGED.matcher(folder.getFileName().toString());
+    return matcher.matches() ? partitionNamed(matcher.group(1)) : Optional.empty();
+  }
+
+  private static Optional<TopicPartition> partitionNamed(String name) {
+    Matcher matcher = PARTITION.matcher(name);
+    return matcher.matches() && Long.parseLong(matcher.group(2)) <= Integer.MAX_VALUE
+        ? Optional.of(new TopicPartition(matcher.group(1), Integer.parseInt(matcher.group(2))))
+        : Optional.empty();
   }
 
   public Path future(TopicIdPartition id) {
@@ -149,10 +181,10 @@ public final class PartitionFolders {
   }
 
   /**
-   * Whether a replay writes a topic's records into a folder. It also does if the folder has records
-   * but has lost the file that names its topic: the journal is gone when that is put back.
+   * As {@link #isOf}, but also if the folder has records and has lost the file that names its
+   * topic. A replay writes into such a folder: the journal is gone when that file is put back.
    */
-  public boolean takesReplay(Path folder, Uuid topicId) throws IOException {
+  public boolean mayBeOf(Path folder, Uuid topicId) throws IOException {
     return isOf(folder, topicId) || (!isMarked(folder) && hasSegments(folder));
   }
 

@@ -19,7 +19,8 @@ import org.apache.kafka.common.TopicPartition;
 
 /** Small files that are replaced as a whole: after a crash they are the old or the new one. */
 public final class AtomicFiles {
-  private static final char IN_NO_TOPIC = '#';
+  /** Begins the names of entries that are no topic's. Kafka reads these and never asks for them. */
+  public static final char IN_NO_TOPIC = '#';
 
   /**
    * Has two characters that no topic's name has, so one flipped bit does not make it a topic's
@@ -146,15 +147,29 @@ public final class AtomicFiles {
    * @throws MalformedFileException if the file is no such checkpoint
    */
   public static Map<TopicPartition, Long> readOffsets(Disk disk, Path path) throws IOException {
+    Map<TopicPartition, Long> offsets =
+        disk.exists(path) ? readAllOffsets(disk, path) : new HashMap<>();
+    offsets.keySet().removeIf(key -> !isOfTopic(key));
+    return offsets;
+  }
+
+  /** Whether an offset checkpoint was written by Kafka, or by hand. */
+  public static boolean lacksChecksum(Disk disk, Path path) throws IOException {
+    return readText(disk, path).indexOf(IN_NO_TOPIC) < 0;
+  }
+
+  public static boolean isOfTopic(TopicPartition entry) {
+    return entry.topic().indexOf(IN_NO_TOPIC) < 0;
+  }
+
+  /** As {@link #readOffsets}, of a file that exists, with all entries but the checksum. */
+  public static Map<TopicPartition, Long> readAllOffsets(Disk disk, Path path) throws IOException {
     Map<TopicPartition, Long> offsets = new HashMap<>();
-    if (!disk.exists(path)) {
-      return offsets;
-    }
     try {
       String text = readText(disk, path);
       check(path, text);
       for (String[] entry : entries(path, text, 3)) {
-        if (entry[0].indexOf(IN_NO_TOPIC) >= 0) {
+        if (entry[0].lastIndexOf(IN_NO_TOPIC) > 0) {
           continue;
         }
         long offset = Long.parseLong(entry[2]);

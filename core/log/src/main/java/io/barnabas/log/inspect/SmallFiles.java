@@ -1,5 +1,6 @@
 package io.barnabas.log.inspect;
 
+import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
 import java.io.IOException;
@@ -145,7 +146,10 @@ public final class SmallFiles {
       }
       TopicPartition partition =
           new TopicPartition(line.fields.getFirst(), (int) line.number(1, Integer.MAX_VALUE));
-      offsets.add(new PartitionOffset(partition, line.offset(2)));
+      long offset = line.offset(2);
+      if (AtomicFiles.isOfTopic(partition)) {
+        offsets.add(new PartitionOffset(partition, offset));
+      }
     }
     return offsets;
   }

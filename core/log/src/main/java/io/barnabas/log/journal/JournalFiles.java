@@ -2,6 +2,7 @@ package io.barnabas.log.journal;
 
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.disk.WatchedDisk;
+import io.barnabas.log.recovery.SetAsideFiles;
 import io.barnabas.log.settings.JournalOptions;
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
@@ -144,6 +145,22 @@ final class JournalFiles {
       disk.delete(spent);
       disk.forceDirectory(directory);
     }
+  }
+
+  /** Moves the journal's files out of a directory. {@link #removeAll} must follow. */
+  static void setAside(Disk disk, Path directory, SetAsideFiles aside) throws IOException {
+    List<Path> replayed = in(disk, directory);
+    if (replayed.isEmpty()) {
+      return;
+    }
+    aside.begin();
+    // As for a removal, no crash may leave a part of the files to be replayed.
+    disk.openForAppend(directory.resolve(SPENT)).close();
+    disk.forceDirectory(directory);
+    for (Path file : replayed) {
+      aside.move(file);
+    }
+    aside.finish();
   }
 
   /** Removes these files, durably. */

@@ -2,6 +2,7 @@ package io.barnabas.log.journal;
 
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.disk.ReservedSpace;
+import io.barnabas.log.recovery.SetAsideFiles;
 import io.barnabas.world.Disk;
 import io.barnabas.world.World;
 import java.io.IOException;
@@ -84,6 +85,11 @@ public final class JournalReplay {
         throw e;
       }
     }
+  }
+
+  /** Keeps the files of a corrupt journal after its replay, once the corruption is noted. */
+  public static void setAside(Disk disk, Path directory, SetAsideFiles aside) throws IOException {
+    JournalFiles.setAside(disk, directory, aside);
   }
 
   /** Removes the journal after its replay, once it is noted whether it was corrupt. */

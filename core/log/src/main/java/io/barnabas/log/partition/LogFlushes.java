@@ -16,7 +16,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
-import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +60,7 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
   /** Whether the caller of an append has to have the files fsynced. */
   private volatile boolean isFsyncDue;
 
+  private volatile boolean isBeingTruncated;
   private volatile long acknowledgedEnd;
   private volatile long recoveryPoint;
   private volatile @Nullable LongConsumer listener;
@@ -121,8 +122,8 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
   }
 
   @Override
-  public TopicPartition partition() {
-    return log.id.topicPartition();
+  public TopicIdPartition id() {
+    return log.id;
   }
 
   @Override
@@ -132,7 +133,12 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
 
   @Override
   public OptionalLong highWatermark() {
-    return segments.highWatermark();
+    OptionalLong watermark = segments.highWatermark();
+    long durable = acknowledgedEnd;
+    // The checkpoint has been lowered for the truncation, and must stay so.
+    return watermark.isEmpty() || isBeingTruncated
+        ? OptionalLong.empty()
+        : OptionalLong.of(Math.min(watermark.getAsLong(), durable));
   }
 
   @Override
@@ -564,6 +570,7 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
   OnDisk lower(long offset) {
     OnDisk before = new OnDisk(durableEnd, recoveryPoint);
     truncations++;
+    isBeingTruncated = true;
     durableEnd = Math.min(durableEnd, offset);
     journalledEnd = Math.min(journalledEnd, offset);
     recoveryPoint = Math.min(recoveryPoint, offset);
@@ -574,6 +581,7 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
   void restore(OnDisk before) {
     durableEnd = before.durableEnd;
     recoveryPoint = before.recoveryPoint;
+    isBeingTruncated = false;
   }
 
   /** Under all locks: all up to the log's end, which may be lower than it was, is on disk. */
@@ -581,6 +589,7 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
     durableEnd = endOffset;
     unjournalledEnd = endOffset;
     acknowledgedEnd = endOffset;
+    isBeingTruncated = false;
     // If the file cannot be written for lack of space, the recovery point stays where it is.
     // Recovery
     // believes the file only below that point.

@@ -119,6 +119,13 @@ public final class LogLifecycle {
     return corrupt(cause);
   }
 
+  /** As {@code PartitionLog.foundShort}. */
+  public KafkaStorageException foundShort(long fromOffset, long belowOffset, String what) {
+    return fail(
+        new CorruptLogException(log.folder, 0, fromOffset, belowOffset - 1, what)
+            .withIntactBeginning());
+  }
+
   private Optional<CorruptLogException> corruptionIn(IOException cause) {
     if (cause instanceof CorruptLogException found) {
       return Optional.of(found);

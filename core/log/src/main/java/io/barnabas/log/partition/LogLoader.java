@@ -5,13 +5,20 @@ import io.barnabas.log.directory.FailureMarker;
 import io.barnabas.log.disk.MalformedFileException;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.disk.WatchedDisk;
+import io.barnabas.log.recovery.BatchJudge;
+import io.barnabas.log.recovery.Evidence;
+import io.barnabas.log.recovery.FolderListing;
+import io.barnabas.log.recovery.GapSegments;
+import io.barnabas.log.recovery.LogTail;
+import io.barnabas.log.recovery.Opening;
+import io.barnabas.log.recovery.SetAsideFiles;
+import io.barnabas.log.recovery.UnreadableBytes;
 import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.EpochCache;
 import io.barnabas.log.segment.EpochEnd;
+import io.barnabas.log.segment.LeaderEpoch;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.log.segment.SegmentFiles;
-import io.barnabas.log.segment.ValidBatchSearch;
-import io.barnabas.log.settings.LogConfig;
 import io.barnabas.world.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,54 +29,39 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Brings a partition's folder into a state that may be appended to. Below the recovery point all
  * data was fsynced. Missing or unreadable data there is corruption, and stops the load before
- * anything is changed. Above it a crash may have torn the data: the log ends where the first bad
- * batch begins.
- *
- * <p>But a bad batch with good ones behind it is no torn end. Either it was fsynced and
- * acknowledged, like nearly all data above the recovery point. Or the power failed before the
- * fsync, and the disk had taken the pages behind it first. Nothing here tells which. So where other
- * replicas have all acknowledged records, the log is not opened before they were asked: if this
- * replica led without these records, the others would lose them, too. Without such replicas the log
- * is truncated there all the same. Otherwise a node that is alone could not start after a power
- * loss.
+ * anything is removed. Above it a crash may have torn the data: the log ends where the first bad
+ * batch begins, if {@link LogTail} agrees.
  */
 public final class LogLoader {
   private static final Logger LOG = LoggerFactory.getLogger(LogLoader.class);
 
+  private final LogContext log;
   private final WatchedDisk disk;
   private final Path folder;
-  private final LogConfig config;
   private final long nowMs;
-  private final long logStartOffset;
+  private final Known known;
+  private final Evidence evidence;
   private final long recoveryPoint;
-  private final boolean readAll;
-  private final boolean gapIsCorruption;
-  private final boolean endIsDoubtful;
   private final boolean rebuildEpochs;
-  private final List<Path> forced;
   private final FolderListing found;
+  private final BatchJudge judge;
 
-  /** The epochs below the recovery point, by where they begin. */
-  private final NavigableMap<Long, Integer> notedEpochs;
+  /** Whether Kafka wrote the folder last. Its compaction leaves gaps between segments. */
+  private final boolean isKafkas;
 
   private boolean truncated;
   private boolean filesRemoved;
 
   /** The heap for the rebuilt indexes that wait to be written with all their entries. */
   private long unindexedBytes;
-
-  private boolean misleading;
 
   /** Full segments with bytes behind their last batch, and where those begin. */
   private final Map<Segment, Integer> excess = new LinkedHashMap<>();
@@ -83,24 +75,22 @@ public final class LogLoader {
   private boolean activeIndexed;
   private long logEndOffset;
 
+  /** Where the good batches of the last of {@link #segments} end. */
+  private int goodBytes;
+
   /**
    * The knowledge about a log before it is loaded, and the options for the load.
    *
-   * @param startOffset records below it are not wanted any more
-   * @param recoveryPoint all below this offset was fsynced
    * @param readAll whether the whole log is read and checked, and not only the part without index
    *     entries
-   * @param gapIsCorruption whether it is corruption, too, if a bad batch above the recovery point
-   *     has good ones behind it
    * @param endIsDoubtful whether the data above the recovery point may be in memory only and has to
    *     be written anew: see {@link FailureMarker}
    * @param forced segments' files that were fsynced since their last change, with their names
    */
   public record Known(
-      long startOffset,
-      long recoveryPoint,
+      Evidence evidence,
+      Opening opening,
       boolean readAll,
-      boolean gapIsCorruption,
       boolean endIsDoubtful,
       List<Path> forced) {}
 
@@ -127,27 +117,25 @@ public final class LogLoader {
       boolean misleading) {}
 
   /** Loads the epochs, and looks into the folder. */
-  LogLoader(WatchedDisk disk, Path folder, LogConfig config, long nowMs, Known known)
-      throws IOException {
-    this.disk = disk;
-    this.folder = folder;
-    this.config = config;
-    this.nowMs = nowMs;
-    logStartOffset = known.startOffset();
-    readAll = known.readAll();
-    gapIsCorruption = known.gapIsCorruption();
-    endIsDoubtful = known.endIsDoubtful();
-    forced = known.forced();
-    // Segments below the start may be gone. A recovery point there says nothing about later
-    // segments.
-    recoveryPoint = known.recoveryPoint() < logStartOffset ? 0 : known.recoveryPoint();
+  LogLoader(LogContext log, Known known) throws IOException {
+    this.log = log;
+    this.known = known;
+    disk = log.disk;
+    folder = log.folder;
+    nowMs = log.nowMs();
     Optional<EpochCache> stored = loadEpochs(disk, folder.resolve(EpochCache.FILE));
     rebuildEpochs = stored.isEmpty();
     epochs = stored.orElseGet(EpochCache::new);
+    isKafkas = epochs.isKafkas();
+    evidence = isKafkas ? known.evidence().ofKafka() : known.evidence();
+    recoveryPoint = evidence.recoveryPoint();
+    int leaderEpoch = known.opening().leaderEpoch();
+    int newestEpoch = Math.max(leaderEpoch, epochs.latest());
     // Above the recovery point the batches give the epochs. The file may still name epochs that
     // were truncated.
     epochs.truncateFromEnd(recoveryPoint);
-    notedEpochs = epochs.byStart();
+    boolean isDense = !isKafkas && !log.config().compacted() && LeaderEpoch.eraOf(leaderEpoch) == 0;
+    judge = new BatchJudge(evidence, epochs.byStart(), newestEpoch, isDense);
     found = FolderListing.tidied(disk, folder, nowMs);
   }
 
@@ -163,13 +151,17 @@ public final class LogLoader {
   /**
    * Opens the segments.
    *
-   * @throws CorruptLogException if the data below the recovery point has changed, or bad data above
-   *     it is no torn end
-   * @throws NotWrittenException if the disk has no space for the file of a new log
+   * @throws CorruptLogException if records that were durable are missing or have changed
+   * @throws NotWrittenException if the disk has no space for the file of a new log, or for what is
+   *     set aside
    */
   Loaded load() throws IOException {
     try {
-      loadSegments();
+      NavigableMap<Long, Path> files = findSegments();
+      List<Long> unread = loadSegments(files);
+      checkEnd(unread);
+      repair();
+      complete();
       boolean hasSameSegments = !truncated && segments.size() == found.segments().size();
       return new Loaded(
           segments,
@@ -180,66 +172,102 @@ public final class LogLoader {
           hasSameSegments ? found.names() : disk.list(folder),
           truncated && (logEndOffset > 0 || !found.segments().isEmpty()),
           truncated || filesRemoved || segments.stream().anyMatch(Segment::isDirty),
-          misleading);
+          !unread.isEmpty());
     } catch (IOException | RuntimeException e) {
       segments.forEach(Segment::retire);
       throw e;
     }
   }
 
-  private void loadSegments() throws IOException {
-    NavigableMap<Long, Path> files = findSegments();
-    while (files.size() > 1 && files.higherKey(files.firstKey()) <= logStartOffset) {
-      SegmentFiles.delete(disk, folder, files.pollFirstEntry().getKey());
+  /** The segments from the log's start on. Removes the others. */
+  private NavigableMap<Long, Path> findSegments() throws IOException {
+    long start = evidence.startOffset();
+    NavigableMap<Long, Path> logs = new TreeMap<>(found.segments());
+    NavigableSet<Long> indexed = new TreeSet<>(found.indexed());
+    // The index is removed before its data, so that one without data says that data was lost.
+    indexed.removeAll(logs.keySet());
+    for (long base : indexed) {
+      Long next = logs.higherKey(base);
+      boolean wanted = next == null || next > start;
+      if (wanted && base < recoveryPoint) {
+        long last = Math.min(next == null ? recoveryPoint : next, recoveryPoint) - 1;
+        throw new CorruptLogException(logFile(base), 0, base, last, "is gone");
+      }
     }
-    logEndOffset = files.isEmpty() ? logStartOffset : files.firstKey();
+    if (!logs.isEmpty() && logs.firstKey() > start) {
+      boolean isEmpty = logs.size() == 1 && disk.size(logs.firstEntry().getValue()) == 0;
+      if (evidence.lacksRecordsBefore(logs.firstKey(), isEmpty)) {
+        throw new CorruptLogException(logFile(start), 0, start, logs.firstKey() - 1, "is gone");
+      }
+    }
+    while (logs.size() > 1 && logs.higherKey(logs.firstKey()) <= start) {
+      SegmentFiles.delete(disk, folder, logs.pollFirstEntry().getKey());
+    }
+    return logs;
+  }
+
+  private Path logFile(long baseOffset) {
+    return folder.resolve(Segment.name(baseOffset, ".log"));
+  }
+
+  /** Loads segments as long as each continues the log. Returns the base offsets of the others. */
+  private List<Long> loadSegments(NavigableMap<Long, Path> files) throws IOException {
+    logEndOffset = files.isEmpty() ? evidence.startOffset() : files.firstKey();
     for (long base : files.keySet()) {
-      if (truncated || !follows(base)) {
-        if (!truncated) {
-          Segment before = segments.getLast();
-          checkGap(before, before.size(), files.tailMap(base, true).keySet());
-        }
-        LOG.warn("{} does not follow the segment before it and is removed", files.get(base));
-        truncated = true;
-        misleading = true;
-        SegmentFiles.delete(disk, folder, base);
-        continue;
+      if (base > logEndOffset && mayBeCompactedUpTo(base)) {
+        fillGap(base);
       }
-      Segment segment = new Segment(disk, folder, base, nowMs);
-      segments.add(segment);
+      if (base != logEndOffset) {
+        return List.copyOf(files.tailMap(base, true).keySet());
+      }
       Long next = files.higherKey(base);
-      boolean indexed =
-          recover(
-              segment,
-              next == null ? Long.MAX_VALUE : next,
-              files.tailMap(base, false).navigableKeySet());
-      activeIndexed = indexed;
-      if (!indexed) {
-        misindexed.add(segment);
-      }
-      if (next != null) {
-        noteFull(segment, indexed);
-      }
+      loadSegment(base, next == null ? Long.MAX_VALUE : next);
     }
-    if (logEndOffset < recoveryPoint) {
-      Segment last = segments.isEmpty() ? null : segments.getLast();
-      throw corrupt(last, last == null ? 0 : last.size(), recoveryPoint - 1, "ends too early");
+    return List.of();
+  }
+
+  private boolean mayBeCompactedUpTo(long base) {
+    boolean wasServed =
+        evidence.source() == Evidence.Source.EARLIER_CHECKPOINT
+            && base <= recoveryPoint
+            && known.opening().tail() != Opening.Tail.REFUSE;
+    return (isKafkas || wasServed) && goodBytes == segments.getLast().size();
+  }
+
+  private void fillGap(long toOffset) throws IOException {
+    Segment before = segments.getLast();
+    LOG.warn(
+        "{} has no offsets {} to {}. That is taken for a gap that Kafka's compaction has left",
+        folder,
+        logEndOffset,
+        toOffset - 1);
+    if (before.size() == 0) {
+      unindexed.remove(before);
+      segments.removeLast().retire();
     }
-    repair();
-    if (logStartOffset > logEndOffset) {
-      removeAll();
-      logEndOffset = logStartOffset;
+    List<Long> bases =
+        new GapSegments(disk, folder, epochs.epochOf(toOffset - 1), before.maxTimestamp())
+            .fill(logEndOffset, toOffset);
+    for (int i = 0; i < bases.size(); i++) {
+      loadSegment(bases.get(i), i + 1 < bases.size() ? bases.get(i + 1) : toOffset);
     }
-    if (segments.isEmpty()) {
-      segments.add(Segment.create(disk, folder, logEndOffset, nowMs));
-      truncated = true;
+  }
+
+  private void loadSegment(long base, long next) throws IOException {
+    if (!segments.isEmpty() && goodBytes < segments.getLast().size()) {
+      // All records of that segment are there. This one was fsynced, too, or may have been
+      // acknowledged through the journal. It must stay.
+      excess.put(segments.getLast(), goodBytes);
     }
-    if (!truncated && !endIsDoubtful && segments.stream().allMatch(this::isOnDisk)) {
-      segments.forEach(Segment::markClean);
+    Segment segment = new Segment(disk, folder, base, nowMs);
+    segments.add(segment);
+    activeIndexed = recover(segment, next);
+    if (!activeIndexed) {
+      misindexed.add(segment);
     }
-    segments.getLast().loadFirstTimestamp();
-    epochs.truncateFromEnd(logEndOffset);
-    epochs.truncateFromStart(logStartOffset);
+    if (next != Long.MAX_VALUE) {
+      noteFull(segment, activeIndexed);
+    }
   }
 
   /** Thins the indexes at once, because those of all segments together may not fit the heap. */
@@ -253,30 +281,106 @@ public final class LogLoader {
     }
   }
 
-  private boolean isOnDisk(Segment segment) {
-    return !segment.isDirty() || forced.contains(segment.path(".log"));
+  /**
+   * Reads a segment from where it may be bad, and its indexes, or builds them.
+   *
+   * @param next where the next segment begins
+   * @return whether the index files exist and point to no batch that the data may lack
+   */
+  private boolean recover(Segment segment, long next) throws IOException {
+    long knownBelow = Math.min(next, recoveryPoint);
+    long before = logEndOffset;
+    boolean indexed =
+        !rebuildEpochs
+            && !known.readAll()
+            && knownBelow > before
+            && found.indexed().contains(segment.baseOffset)
+            && segment.loadIndexes(disk, knownBelow);
+    int unread = segment.offsetIndex().lastPosition();
+    goodBytes = indexed ? walk(segment, unread, next) : 0;
+    if (goodBytes < segment.size() && (goodBytes == 0 || logEndOffset < knownBelow)) {
+      // The index that led to this place may be corrupt, and not the data.
+      logEndOffset = before;
+      segment.forgetIndexes();
+      goodBytes = walk(segment, 0, next);
+      indexed = false;
+    }
+    segment.unverified.begin(indexed ? unread : 0);
+    if (goodBytes == segment.size() && logEndOffset > recoveryPoint) {
+      segment.markDirty();
+    }
+    return indexed && segment.indexFilesEndBelow(disk, knownBelow);
+  }
+
+  /**
+   * Takes good batches from a position on, which raises the log end offset.
+   *
+   * @param next where the next segment begins
+   * @return where the first bad batch is, or the segment's size
+   */
+  private int walk(Segment segment, int from, long next) throws IOException {
+    BatchCursor cursor = segment.scan(from);
+    int good = from;
+    while (cursor.advance()) {
+      var place = new BatchJudge.Place(logEndOffset, epochs.latest(), next);
+      if (!judge.isGood(segment, cursor, place)) {
+        break;
+      }
+      segment.note(cursor.header(), cursor.at(), good, log.config().indexIntervalBytes());
+      if (rebuildEpochs || cursor.baseOffset() >= recoveryPoint) {
+        epochs.assign(cursor.leaderEpoch(), cursor.baseOffset());
+      }
+      good += cursor.size();
+      logEndOffset = cursor.lastOffset() + 1;
+    }
+    return good;
+  }
+
+  /** Judges what follows the last good batch, and gives it up if that is allowed. */
+  private void checkEnd(List<Long> unread) throws IOException {
+    Optional<Segment> last =
+        segments.isEmpty() ? Optional.empty() : Optional.of(segments.getLast());
+    EpochEnd end = new EpochEnd(epochs.epochOf(logEndOffset - 1), logEndOffset);
+    truncated =
+        new LogTail(disk, folder, last, goodBytes, end, unread)
+            .giveUp(evidence, known.opening(), this::setAside);
+  }
+
+  private SetAsideFiles setAside(String reason) throws IOException {
+    return log.directory.damaged().forPartition(log.id, reason);
   }
 
   /** Repairs the segments that stay, once it is known that no records are lost. */
   private void repair() throws IOException {
     for (Map.Entry<Segment, Integer> entry : excess.entrySet()) {
-      Segment segment = entry.getKey();
-      LOG.warn("{} has bytes after its last batch, which are truncated", segment.path(".log"));
-      segment.truncateTo(entry.getValue());
-      // Here, as the flusher only goes back to the first segment that is not dirty.
-      segment.fsync();
-      Long next = found.segments().higherKey(segment.baseOffset);
-      if (next == null || next > recoveryPoint) {
-        segment.markDirty();
-      }
+      truncateExcess(entry.getKey(), entry.getValue());
     }
     for (Segment segment : found.hasIndexFiles() ? misindexed : List.<Segment>of()) {
       filesRemoved |= SegmentFiles.deleteIndexes(disk, folder, segment.baseOffset);
     }
-    if (endIsDoubtful) {
+    if (known.endIsDoubtful()) {
       for (Segment segment : segments) {
         rewriteEnd(segment);
       }
+    }
+  }
+
+  private void truncateExcess(Segment segment, int position) throws IOException {
+    LOG.warn("{} has bytes after its last batch, which are truncated", segment.path(".log"));
+    long next = segments.get(segments.indexOf(segment) + 1).baseOffset;
+    if (UnreadableBytes.of(segment, position, next) != UnreadableBytes.TORN) {
+      SetAsideFiles aside =
+          setAside(
+              "Recovery found bytes behind the last batch of %s. No offset is missing."
+                  .formatted(segment.path(".log").getFileName()));
+      aside.beginWithEnd(segment, position, next);
+      aside.finish();
+    }
+    segment.truncateTo(position);
+    // Here, as the flusher only goes back to the first segment that is not dirty.
+    segment.fsync();
+    if (next > recoveryPoint) {
+      segment.markDirty();
     }
   }
 
@@ -289,40 +393,26 @@ public final class LogLoader {
     }
   }
 
-  private boolean follows(long base) throws IOException {
-    if (segments.isEmpty() || base == logEndOffset) {
-      return true;
+  /** Gives the log an active segment, and fits its epochs to its bounds. */
+  private void complete() throws IOException {
+    if (evidence.startOffset() > logEndOffset) {
+      removeAll();
+      logEndOffset = evidence.startOffset();
     }
-    Segment last = segments.getLast();
-    if (base > recoveryPoint && logEndOffset >= recoveryPoint) {
-      return false;
+    if (segments.isEmpty()) {
+      segments.add(Segment.create(disk, folder, logEndOffset, nowMs));
+      truncated = true;
     }
-    if (base > recoveryPoint) {
-      throw corrupt(last, last.size(), recoveryPoint - 1, "ends too early");
+    if (!truncated && !known.endIsDoubtful() && segments.stream().allMatch(this::isOnDisk)) {
+      segments.forEach(Segment::markClean);
     }
-    if (base < logEndOffset) {
-      throw corrupt(last, last.size(), recoveryPoint - 1, "overlaps the next one");
-    }
-    // Compaction leaves no offsets missing between two files.
-    if (gapIsCorruption) {
-      throw corrupt(last, last.size(), base - 1, "is not followed by the next offsets");
-    }
-    LOG.error("{} has no offsets {} to {}: a file is gone", folder, logEndOffset, base - 1);
-    logEndOffset = base;
-    return true;
+    segments.getLast().loadFirstTimestamp();
+    epochs.truncateFromEnd(logEndOffset);
+    epochs.truncateFromStart(evidence.startOffset());
   }
 
-  private CorruptLogException corrupt(
-      @Nullable Segment segment, long position, long lastOffset, String what) {
-    Path file = segment == null ? folder : segment.path(".log");
-    return new CorruptLogException(file, position, logEndOffset, lastOffset, what);
-  }
-
-  /** Like {@link #corrupt}, for corruption that a power loss can explain. */
-  private CorruptLogException doubtful(
-      Segment segment, long position, long lastOffset, String what) {
-    return corrupt(segment, position, lastOffset, what)
-        .orTornBehind(new EpochEnd(epochs.epochOf(logEndOffset - 1), logEndOffset));
+  private boolean isOnDisk(Segment segment) {
+    return !segment.isDirty() || known.forced().contains(segment.path(".log"));
   }
 
   private void removeAll() throws IOException {
@@ -332,168 +422,5 @@ public final class LogLoader {
     }
     segments.clear();
     unindexed.clear();
-  }
-
-  private NavigableMap<Long, Path> findSegments() throws IOException {
-    NavigableMap<Long, Path> logs = new TreeMap<>(found.segments());
-    NavigableSet<Long> indexed = new TreeSet<>(found.indexed());
-    // The index is removed before its data, so that one without data says that data was lost.
-    indexed.removeAll(logs.keySet());
-    for (long base : indexed) {
-      Long next = logs.higherKey(base);
-      boolean wanted = next == null || next > logStartOffset;
-      if (wanted && base < recoveryPoint) {
-        logEndOffset = base;
-        Path file = folder.resolve(Segment.name(base, ".log"));
-        long last = Math.min(next == null ? recoveryPoint : next, recoveryPoint) - 1;
-        throw new CorruptLogException(file, 0, base, last, "is gone");
-      }
-    }
-    return logs;
-  }
-
-  /**
-   * Reads a segment from where it may be bad, and its indexes, or builds them.
-   *
-   * @param next where the next segment begins
-   * @param later the first offsets of the segments from that one on
-   * @return whether the index files exist and point to no batch that the data may lack
-   */
-  private boolean recover(Segment segment, long next, Set<Long> later) throws IOException {
-    long knownBelow = Math.min(next, recoveryPoint);
-    long before = logEndOffset;
-    boolean indexed =
-        !rebuildEpochs
-            && !readAll
-            && knownBelow > before
-            && found.indexed().contains(segment.baseOffset)
-            && segment.loadIndexes(disk, knownBelow);
-    int unread = segment.offsetIndex().lastPosition();
-    int good = indexed ? walk(segment, unread, next) : 0;
-    if (good < segment.size() && (good == 0 || logEndOffset < knownBelow)) {
-      // The index that led to this place may be corrupt, and not the data.
-      logEndOffset = before;
-      segment.forgetIndexes();
-      good = walk(segment, 0, next);
-      indexed = false;
-    }
-    segment.unverified.begin(indexed ? unread : 0);
-    boolean agrees = indexed && segment.indexFilesEndBelow(disk, knownBelow);
-    if (good == segment.size()) {
-      if (logEndOffset > recoveryPoint) {
-        segment.markDirty();
-      }
-      return agrees;
-    }
-    if (logEndOffset < knownBelow) {
-      throw corrupt(segment, good, lastOffsetAt(segment, good, knownBelow), "is corrupt");
-    }
-    if (next <= recoveryPoint || logEndOffset == next) {
-      // All records of this segment are there. The next segment was fsynced, too, or may have been
-      // acknowledged through the journal. It must stay.
-      excess.put(segment, good);
-      return agrees;
-    }
-    truncateTorn(segment, good, later);
-    return agrees;
-  }
-
-  /**
-   * Checks for good batches in later segments behind unreadable data. As within one file, they may
-   * be unsynced. But they may also be fsynced, because a segment is fsynced only after the segments
-   * before it.
-   */
-  private void checkGap(Segment at, int position, Set<Long> later) throws IOException {
-    if (!gapIsCorruption) {
-      return;
-    }
-    for (long base : later) {
-      Segment segment = new Segment(disk, folder, base, nowMs);
-      try {
-        OptionalLong first = ValidBatchSearch.first(segment, logEndOffset);
-        if (first.isPresent()) {
-          throw doubtful(
-              at, position, first.getAsLong() - 1, "is followed by valid batches in a later file");
-        }
-      } finally {
-        segment.retire();
-      }
-    }
-  }
-
-  private void truncateTorn(Segment segment, int good, Set<Long> laterSegments) throws IOException {
-    checkGap(segment, good, laterSegments);
-    OptionalLong later = ValidBatchSearch.first(segment, good, logEndOffset);
-    if (later.isPresent() && gapIsCorruption) {
-      throw doubtful(segment, good, later.getAsLong() - 1, "has valid batches after corrupt ones");
-    }
-    if (later.isPresent()) {
-      LOG.error(
-          "Truncating {} from {} to {} bytes: the offsets {} to {} are not readable. The valid"
-              + " batches after them are dropped too, as they may not have been fsynced",
-          segment.path(".log"),
-          segment.size(),
-          good,
-          logEndOffset,
-          later.getAsLong() - 1);
-    } else {
-      LOG.warn(
-          "Truncating {} from {} to {} bytes: it ends in a torn write or a corrupt batch",
-          segment.path(".log"),
-          segment.size(),
-          good);
-    }
-    segment.truncateTo(good);
-    truncated = true;
-  }
-
-  /**
-   * Takes good batches from a position on, which raises the log end offset.
-   *
-   * @param next where the next segment begins
-   * @return where the first bad batch is, or the segment's size
-   */
-  private int walk(Segment segment, int from, long next) throws IOException {
-    BatchCursor cursor = segment.scan(from);
-    int good = from;
-    while (cursor.advance()
-        && cursor.isPlausible(logEndOffset)
-        && cursor.lastOffset() < boundAbove(next)
-        && isOfItsEpoch(cursor)
-        && cursor.crcHolds()) {
-      segment.note(cursor.header(), cursor.at(), good, config.indexIntervalBytes());
-      if (rebuildEpochs || cursor.baseOffset() >= recoveryPoint) {
-        epochs.assign(cursor.leaderEpoch(), cursor.baseOffset());
-      }
-      good += cursor.size();
-      logEndOffset = cursor.lastOffset() + 1;
-    }
-    return good;
-  }
-
-  /**
-   * A batch's checksum leaves out its leader epoch, so the epoch is compared with the known epochs.
-   * Above the recovery point, epochs must not go down. A file that was truncated and came back
-   * after a power loss can fit the newer records by its offsets, but not by its epochs.
-   */
-  private boolean isOfItsEpoch(BatchCursor batch) {
-    return batch.baseOffset() >= recoveryPoint
-        ? batch.leaderEpoch() >= epochs.latest()
-        : rebuildEpochs || EpochCache.isNoted(notedEpochs, batch);
-  }
-
-  /**
-   * The offset that the next batch must not reach over. A batch's checksum leaves out its offsets.
-   * But a batch ended at the recovery point when that was noted, and this boundary stays for ever.
-   */
-  private long boundAbove(long next) {
-    return logEndOffset < recoveryPoint ? Math.min(next, recoveryPoint) : next;
-  }
-
-  /** The last offset of a bad batch if its header may be believed, else of all that was known. */
-  private long lastOffsetAt(Segment segment, int position, long knownBelow) throws IOException {
-    BatchCursor cursor = segment.cursor(position, segment.size());
-    boolean believed = cursor.advance() && cursor.isPlausible(logEndOffset);
-    return believed ? Math.min(cursor.lastOffset(), knownBelow - 1) : knownBelow - 1;
   }
 }

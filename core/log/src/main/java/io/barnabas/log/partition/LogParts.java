@@ -46,9 +46,9 @@ public record LogParts(
       LogLoader.Known known)
       throws IOException {
     LogContext log = new LogContext(directory, id, folder, config);
-    LogLoader.Loaded loaded = new LogLoader(log.disk, folder, config, log.nowMs(), known).load();
+    LogLoader.Loaded loaded = new LogLoader(log, known).load();
     LogHeap heap = new LogHeap(directory.heap(), folder);
-    LogSegments segments = new LogSegments(log, heap, loaded, known.startOffset());
+    LogSegments segments = new LogSegments(log, heap, loaded, known.evidence().startOffset());
     LogEpochs epochs = new LogEpochs(log, segments, loaded.epochs());
     LogProducers producers = new LogProducers(log, segments, epochs, heap.producers);
     ProducerLoader.Producers found;
@@ -64,11 +64,11 @@ public record LogParts(
       throw e;
     }
     long end = loaded.endOffset();
+    long recoveryPoint = known.evidence().recoveryPoint();
     // A replay may have fsynced the files. The flusher still has to raise the recovery point.
-    boolean dirty =
-        segments.isFolderDirty() || (!known.forced().isEmpty() && end > known.recoveryPoint());
+    boolean dirty = segments.isFolderDirty() || (!known.forced().isEmpty() && end > recoveryPoint);
     // Not raised to the start: the files may not be on disk yet.
-    long durable = dirty ? Math.min(known.recoveryPoint(), end) : end;
+    long durable = dirty ? Math.min(recoveryPoint, end) : end;
     LogParts parts = of(log, segments, epochs, producers, durable);
     if (loaded.activeIndexed() && found.snapshot() == end) {
       parts.maintenance.markRecoverable(segments.state());

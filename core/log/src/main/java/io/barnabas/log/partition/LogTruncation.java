@@ -5,6 +5,7 @@ import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.producer.ProducerStates;
 import io.barnabas.log.producer.ProducerTimes;
+import io.barnabas.log.recovery.SetAsideFiles;
 import io.barnabas.log.segment.LeaderEpoch;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.log.segment.SegmentFiles;
@@ -33,6 +34,9 @@ public final class LogTruncation {
   private final LogTransactions transactions;
   private final LogFlushes flushes;
 
+  /** Records below it count as acknowledged, whatever the high watermark says. */
+  private volatile long presumedEnd;
+
   LogTruncation(
       LogContext log,
       LogSegments segments,
@@ -52,6 +56,14 @@ public final class LogTruncation {
 
   private interface Truncation {
     void run() throws IOException;
+  }
+
+  /**
+   * Has the next truncation set aside any of the present records. After a crash the high watermark
+   * is seconds old, and the records above it may have been acknowledged.
+   */
+  public void presumeAcknowledged() {
+    presumedEnd = segments.state().endOffset();
   }
 
   /** As {@code PartitionLog.truncateTo}. */
@@ -91,6 +103,7 @@ public final class LogTruncation {
       lifecycle.checkUsable();
       epochs.checkEpoch(leaderEpoch);
       truncation.run();
+      presumedEnd = 0;
       segments.limitHeap();
       waitInVain = flushes.takeAbove(segments.state().endOffset());
     } catch (NotWrittenException e) {
@@ -110,13 +123,58 @@ public final class LogTruncation {
     int keep = old.indexOf(offset);
     BatchCursor first = old.segments().get(keep).find(offset, old.bytesOf(keep));
     long end = first == null ? offset : Math.min(offset, first.baseOffset());
+    Segment cut = old.segments().get(keep);
+    Optional<SetAsideFiles> aside = keepAcknowledged(old, end);
     // The recovery point must not be above the end that a crash during this leaves.
-    announce(old.segments().get(keep).baseOffset, end);
+    announce(cut.baseOffset, endBelow(cut, end), aside);
     leaveJournal(old, keep);
     SegmentFiles.deleteIndexes(log.disk, log.folder, old.segments().get(keep).baseOffset);
-    dropFrom(old, keep + 1);
+    dropFrom(old, keep + 1, aside, keep + 1);
     fsyncBefore(old, keep);
     rebuildActive(old, keep, offset);
+  }
+
+  /** The offset behind the last batch of a segment below an offset. Compaction leaves gaps. */
+  private static long endBelow(Segment segment, long offset) throws IOException {
+    long end = segment.baseOffset;
+    int from = offset > end ? segment.positionAtOrBefore(offset - 1) : 0;
+    BatchCursor batch = segment.cursor(from, segment.size());
+    while (batch.advance() && batch.lastOffset() < offset) {
+      end = batch.lastOffset() + 1;
+    }
+    return end;
+  }
+
+  /**
+   * Copies the records from an offset to the end of their segment, if any may have been
+   * acknowledged. The later segments are to be moved into the same folder.
+   *
+   * @throws NotWrittenException if the disk is full
+   */
+  private Optional<SetAsideFiles> keepAcknowledged(LogState old, long offset) throws IOException {
+    long from = Math.max(offset, old.startOffset());
+    long watermark = segments.replicatedEnd();
+    if (from >= Math.max(watermark, Math.min(presumedEnd, old.endOffset())) || log.isFuture()) {
+      return Optional.empty();
+    }
+    String reason =
+        "The offsets %s to %s were truncated to match the leader's log. %s"
+            .formatted(
+                from,
+                old.endOffset() - 1,
+                from < watermark
+                    ? "Those below %s were acknowledged.".formatted(watermark)
+                    : "A crash has left it unknown whether they were acknowledged.");
+    SetAsideFiles aside = log.directory.damaged().forPartition(log.id, reason);
+    int index = old.indexOf(from);
+    Segment segment = old.segments().get(index);
+    BatchCursor first = segment.find(from, old.bytesOf(index));
+    if (first == null) {
+      aside.begin();
+    } else {
+      aside.beginWithEnd(segment, first.position(), first.baseOffset());
+    }
+    return Optional.of(aside);
   }
 
   /**
@@ -135,9 +193,11 @@ public final class LogTruncation {
    * Removes the part that will go from the directory's files.
    *
    * @param recoveryPoint the offset below which nothing changes
+   * @param end the lowest log end offset that a crash during the truncation leaves
    * @throws NotWrittenException if the disk is full; the log is unchanged
    */
-  private void announce(long recoveryPoint, long end) throws IOException {
+  private void announce(long recoveryPoint, long end, Optional<SetAsideFiles> aside)
+      throws IOException {
     LogFlushes.OnDisk before = flushes.lower(recoveryPoint);
     try {
       log.directory.files().watermarks().truncate(log.id.topicPartition(), end);
@@ -145,15 +205,35 @@ public final class LogTruncation {
       log.directory.checkpoint();
     } catch (NotWrittenException e) {
       flushes.restore(before);
+      if (aside.isPresent()) {
+        aside.get().cancel();
+      }
       throw e;
     }
   }
 
-  private void dropFrom(LogState old, int index) throws IOException {
+  /**
+   * Removes the segments from an index on.
+   *
+   * @param firstAside the index from which on they are moved into that folder, if there is one
+   */
+  private void dropFrom(LogState old, int index, Optional<SetAsideFiles> aside, int firstAside)
+      throws IOException {
     for (int i = old.segments().size() - 1; i >= index; i--) {
       // Before the file is removed, because readers open it by its name.
       old.segments().get(i).retire();
-      SegmentFiles.delete(log.disk, log.folder, old.segments().get(i).baseOffset);
+      if (aside.isPresent() && i >= firstAside) {
+        aside.get().moveSegment(log.folder, old.segments().get(i).baseOffset);
+      } else {
+        SegmentFiles.delete(log.disk, log.folder, old.segments().get(i).baseOffset);
+      }
+    }
+    if (aside.isPresent()) {
+      aside.get().finish();
+      LOG.warn(
+          "The truncated records of {} are set aside in {}",
+          log.id.topicPartition(),
+          aside.get().folder());
     }
     // It would make new producers at the same offsets look like forgotten ones.
     log.disk.delete(log.folder.resolve(ProducerTimes.FILE));
@@ -218,6 +298,7 @@ public final class LogTruncation {
 
   private void restart(long offset, Optional<ByteBuffer> snapshot) throws IOException {
     LogState old = segments.state();
+    Optional<SetAsideFiles> aside = keepAcknowledged(old, offset);
     segments.publishTruncated(old.withStart(Math.min(offset, old.startOffset())));
     // No checkpoint has anything to take back of a log that ends at 0. A mirror starts thousands of
     // those at once, and each checkpoint lists all logs.
@@ -226,14 +307,14 @@ public final class LogTruncation {
       if (isNewCopy) {
         log.directory.room().take(1);
       } else {
-        announce(0, offset);
+        announce(0, 0, aside);
       }
     } catch (NotWrittenException e) {
       segments.publishTruncated(old);
       throw e;
     }
     flushes.journal().forgetAll();
-    dropFrom(old, 0);
+    dropFrom(old, 0, aside, old.indexOf(Math.max(offset, old.startOffset())) + 1);
     for (Path name : log.disk.list(log.folder)) {
       if (name.toString().endsWith(".snapshot")) {
         log.disk.delete(log.folder.resolve(name));

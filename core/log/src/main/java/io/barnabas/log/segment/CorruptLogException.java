@@ -14,38 +14,56 @@ public final class CorruptLogException extends IOException {
   private final long firstOffset;
   private final long lastOffset;
   private final transient Optional<EpochEnd> tornEnd;
+  private final boolean hasIntactBeginning;
 
+  /**
+   * Describes the corruption.
+   *
+   * @param lastOffset {@link Long#MAX_VALUE} if it is unknown
+   * @param what follows the file's name in a sentence
+   */
   public CorruptLogException(
       Path file, long position, long firstOffset, long lastOffset, String what) {
-    this(
-        "%s %s at byte %s: the offsets %s to %s were on disk and are not readable"
-            .formatted(file, what, position, firstOffset, lastOffset),
-        file,
-        position,
-        firstOffset,
-        lastOffset,
-        Optional.empty());
-  }
-
-  private CorruptLogException(
-      String message,
-      Path file,
-      long position,
-      long firstOffset,
-      long lastOffset,
-      Optional<EpochEnd> tornEnd) {
-    super(message);
+    super(
+        "%s %s: the offsets %s were on disk and are not readable"
+            .formatted(
+                file,
+                position == 0 ? what.replaceFirst(",$", "") : what + " at byte " + position,
+                lastOffset == Long.MAX_VALUE
+                    ? "from %s on".formatted(firstOffset)
+                    : firstOffset + " to " + lastOffset));
     this.file = file;
     this.position = position;
     this.firstOffset = firstOffset;
     this.lastOffset = lastOffset;
+    tornEnd = Optional.empty();
+    hasIntactBeginning = false;
+  }
+
+  private CorruptLogException(
+      CorruptLogException same, Optional<EpochEnd> tornEnd, boolean hasIntactBeginning) {
+    super(same.getMessage());
+    file = same.file;
+    position = same.position;
+    firstOffset = same.firstOffset;
+    lastOffset = same.lastOffset;
     this.tornEnd = tornEnd;
+    this.hasIntactBeginning = hasIntactBeginning;
+  }
+
+  /** The same corruption, marked as {@link #hasIntactBeginning}. */
+  public CorruptLogException withIntactBeginning() {
+    return new CorruptLogException(this, tornEnd, true);
+  }
+
+  /** Whether a follower may keep the records before the corruption, and fetch only the rest. */
+  public boolean hasIntactBeginning() {
+    return hasIntactBeginning;
   }
 
   /** The same corruption, marked as one that a power loss before the fsync can explain, too. */
   public CorruptLogException orTornBehind(EpochEnd end) {
-    return new CorruptLogException(
-        String.valueOf(getMessage()), file, position, firstOffset, lastOffset, Optional.of(end));
+    return new CorruptLogException(this, Optional.of(end), hasIntactBeginning);
   }
 
   /**

@@ -19,6 +19,7 @@ public final class EpochCache {
 
   private final TreeMap<Integer, Long> starts = new TreeMap<>();
   private boolean dirty;
+  private boolean isKafkas;
 
   /** Whether the text of the last {@link #takeChanges} is not on disk yet. */
   private boolean beingWritten;
@@ -39,6 +40,7 @@ public final class EpochCache {
     List<String[]> entries = AtomicFiles.readEntries(disk, file, 2);
     // Kafka writes each entry once.
     boolean twice = entries.size() > 1 && Arrays.equals(entries.get(0), entries.get(1));
+    cache.isKafkas = !twice && !entries.isEmpty();
     try {
       for (int i = 0; i < entries.size(); i++) {
         String[] entry = entries.get(i);
@@ -61,6 +63,11 @@ public final class EpochCache {
       throw new MalformedFileException(file + " has epochs that are not in order");
     }
     starts.put(epoch, start);
+  }
+
+  /** Whether Kafka wrote the file that this was read from. */
+  public boolean isKafkas() {
+    return isKafkas;
   }
 
   public int latest() {

@@ -103,7 +103,7 @@ final class PartitionEvents {
     if (leader == PartitionImage.NO_LEADER || leader == before.leader()) {
       return false;
     } else if (before.isr().contains(leader) || before.elr().contains(leader)) {
-      return before.doubted();
+      return before.doubted() || after.acceptsLossOf(before);
     }
     // A follower may take over in the change that adds it to the ISR. Only the cause tells that.
     return switch (causes.about(leader).type()) {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
@@ -113,7 +114,9 @@ public record ElectLeaders(
               partition + " had a leader while its replicas were compared. Retry the request"));
     }
     Optional<MetadataRecord> record =
-        change(elections, topic.get(), partition.partition()).electedRecord();
+        change(elections, topic.get(), partition.partition())
+            .electedRecord()
+            .or(() -> electCorrupt(elections, topic.get(), partition.partition(), before));
     record.ifPresent(records::add);
     return result(partition, record.isPresent() ? Errors.NONE : notAvailable());
   }
@@ -132,6 +135,25 @@ public record ElectLeaders(
         .map(compared -> compared.newest().get(new TopicPartition(topic.name(), number)))
         .ifPresent(known -> change.continuingFrom(known.broker(), known.leaderEpoch()));
     return change.electing(PartitionChange.Election.UNCLEAN);
+  }
+
+  /**
+   * The last resort of an unclean election: a corrupt replica, the last in sync if possible. Its
+   * broker sees that it leads without a directory, and goes on with the records that it can read.
+   */
+  private Optional<MetadataRecord> electCorrupt(
+      Elections elections, TopicImage topic, int number, PartitionImage before) {
+    return Stream.concat(before.isr().stream(), before.replicas().stream())
+        .filter(broker -> type == ElectionType.UNCLEAN)
+        .filter(broker -> before.isLost(broker) && elections.isActive(broker))
+        .findFirst()
+        .flatMap(
+            broker ->
+                new PartitionChange(
+                        elections, topic, number, Causes.of(Cause.Type.UNCLEAN_REQUESTED))
+                    .inDirectory(broker, PartitionImage.UNASSIGNED)
+                    .continuingFrom(broker, before.leaderEpoch())
+                    .electedRecord());
   }
 
   private boolean isAsWanted(PartitionImage partition) {

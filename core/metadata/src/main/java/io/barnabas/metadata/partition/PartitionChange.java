@@ -40,7 +40,7 @@ import org.apache.kafka.common.Uuid;
  *       epoch with each change of the leader, when an assigned replica goes, and when a replica is
  *       corrupt, so that no leader relies on that replica's earlier position.
  *   <li>A replica whose data was found corrupt is neither in sync nor eligible if another one is,
- *       and leads nothing, not even uncleanly.
+ *       and leads nothing. Only an operator's unclean election takes that mark away.
  *   <li>A reassignment is complete when all added replicas are in sync, and as many of those that
  *       stay as {@code min.insync.replicas} asks for. If there will be fewer replicas than before,
  *       all that stay must be. A replica in doubt does not count, as all are after a restore.

@@ -13,7 +13,8 @@ public final class UncleanElections {
   private UncleanElections() {}
 
   /**
-   * The number of partitions that get a leader which was neither in sync nor eligible before.
+   * The number of partitions that get a leader which was corrupt, or neither in sync nor eligible
+   * before.
    *
    * @param before the image that the metadata records were decided on
    */
@@ -23,7 +24,9 @@ public final class UncleanElections {
       unclean +=
           switch (record) {
             case MetadataRecord.PartitionChanged(var topic, var number, var next, _) ->
-                count(before, topic, Stream.of(new Elected(number, next.leader())));
+                before.partition(topic, number).filter(next::acceptsLossOf).isPresent()
+                    ? 1
+                    : count(before, topic, Stream.of(new Elected(number, next.leader())));
             case MetadataRecord.LeadersChanged(var topic, var partitions, _) ->
                 count(
                     before,

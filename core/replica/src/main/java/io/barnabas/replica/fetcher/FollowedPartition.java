@@ -49,6 +49,7 @@ final class FollowedPartition {
   private final int leaderEpoch;
   private long leaderStart;
   private boolean caughtUp;
+  private boolean agrees;
   private volatile long lagRecords;
   private int failures;
   private long notBeforeNanos;
@@ -131,7 +132,10 @@ final class FollowedPartition {
         view.logEndOffset(),
         lastFetchedEpoch(view),
         log.startOnDisk(),
-        replica.replication().wasReadAsFollower() ? replica.highWatermark() : Wanted.NO_HURRY,
+        // Until the logs agree, the leader learns from it whether it has lost acknowledged records.
+        replica.replication().wasReadAsFollower() || !agrees
+            ? replica.highWatermark()
+            : Wanted.NO_HURRY,
         log.compactedEnd().orElse(CompactedEnds.NONE));
   }
 
@@ -228,6 +232,7 @@ final class FollowedPartition {
       truncateDivergent(fetched.divergingEpoch().get(), leadersStart);
       return;
     }
+    agrees = true;
     if (maySkipTiered(fetched) && restartBehindTiered(leadersStart)) {
       return;
     }
@@ -309,7 +314,7 @@ final class FollowedPartition {
     } else {
       LOG.warn(
           "Truncated {} to offset {}: {} that the leader does not have. Those below offset {}"
-              + " were acknowledged, and are lost",
+              + " were acknowledged, and are set aside",
           id().topicPartition(),
           after,
           records,

@@ -3,6 +3,8 @@ package io.barnabas.replica.manager;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.PartitionLog;
+import io.barnabas.log.recovery.Opening;
+import io.barnabas.log.recovery.Opening.Tail;
 import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.log.settings.LogConfig;
@@ -14,7 +16,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
@@ -33,9 +34,9 @@ import org.slf4j.LoggerFactory;
  *   <li>As soon as another replica leads, the corrupt files are set aside. The replica begins again
  *       without files, reports that, and copies all records from the leader. If only its end may be
  *       torn, it keeps the records before that.
- *   <li>If the replica was the only one in sync, the operator must decide: put back good files and
- *       start the node, which checks them all before it reports success; or let another replica
- *       lead.
+ *   <li>If no other replica has all records, the operator must decide: put back good files and
+ *       start the node, which checks them all before it reports success; or ask for an unclean
+ *       election. If that elects this replica, it goes on with the records that it can read.
  * </ol>
  *
  * <p>Before all that, {@link TornTails} separates corruption from records that a power loss took
@@ -43,9 +44,6 @@ import org.slf4j.LoggerFactory;
  */
 final class CorruptReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(CorruptReplicas.class);
-
-  private static final String STUCK =
-      "its data is corrupt, and no other replica is known to have all of it";
 
   /** The state of a corrupt replica since this start of the node. */
   private enum State {
@@ -59,17 +57,23 @@ final class CorruptReplicas {
     INTACT
   }
 
+  /**
+   * What this start of the node knows of a corrupt replica.
+   *
+   * @param cause empty if an earlier start has found it
+   * @param isRecorded whether an image has had the replica as lost
+   */
+  private record Damage(State state, Optional<CorruptLogException> cause, boolean isRecorded) {
+    String why() {
+      return cause.map(Throwable::getMessage).orElse("An earlier start of the node found that");
+    }
+  }
+
   private final int nodeId;
   private final LogDirectories directories;
   private final DirectoryReporter directoryReporter;
   private final TornTails tornTails;
-  private final Map<TopicIdPartition, State> states = new ConcurrentHashMap<>();
-
-  /**
-   * Replicas with records behind a torn end that other replicas still have. Their records before
-   * that end are good.
-   */
-  private final Set<TopicIdPartition> goodUntilTorn = ConcurrentHashMap.newKeySet();
+  private final Map<TopicIdPartition, Damage> damages = new ConcurrentHashMap<>();
 
   CorruptReplicas(
       int nodeId, LogDirectories directories, DirectoryReporter directoryReporter, LogEnds others) {
@@ -80,8 +84,7 @@ final class CorruptReplicas {
   }
 
   void left(TopicIdPartition id) {
-    states.remove(id);
-    goodUntilTorn.remove(id);
+    damages.remove(id);
     tornTails.settled(id);
   }
 
@@ -101,21 +104,20 @@ final class CorruptReplicas {
     LOG.error(
         "{} is corrupt and offline on this node: {}", id.topicPartition(), corruption.getMessage());
     tornTails.settled(id);
-    if (corruption.tornEnd().isPresent()) {
-      goodUntilTorn.add(id);
-    } else {
-      goodUntilTorn.remove(id);
-    }
-    states.put(id, State.WAITS);
+    Damage damage = new Damage(State.WAITS, Optional.of(corruption), false);
+    damages.put(id, damage);
     directoryReporter.corrupt(id);
-    return known.filter(this::isAlone).isPresent()
-        ? stuck(id)
-        : waits(id, String.valueOf(corruption.getMessage()));
+    return known.filter(this::isAlone).isPresent() ? stuck(id, damage) : reason(id, damage);
   }
 
-  private String waits(TopicIdPartition id, String why) {
-    states.put(id, State.WAITS);
-    return "its data is corrupt, and will be copied from the leader: " + why;
+  private static String reason(TopicIdPartition id, Damage damage) {
+    if (damage.state() == State.WAITS) {
+      return "its data is corrupt, and will be copied from the leader: " + damage.why();
+    }
+    // The command comes first, because reports shorten the text.
+    return ("its data is corrupt, and no other replica is known to have all of it. 'barnabas"
+            + " cluster elect-unclean %s:%s' accepts the loss. %s")
+        .formatted(id.topic(), id.partition(), damage.why());
   }
 
   private boolean isAlone(PartitionImage known) {
@@ -129,18 +131,36 @@ final class CorruptReplicas {
         .toList();
   }
 
-  private String stuck(TopicIdPartition id) {
-    states.put(id, State.STUCK);
-    LOG.error(
-        "{} stays offline: no other replica is known to have all of its records. Restore its"
-            + " files from a backup and restart the node; or restart it as it is, which"
-            + " truncates the log at the corrupt batch if that is above the recovery point;"
-            + " or truncate there in any case: stop the node, remove the partition's line and"
-            + " the last line from recovery-point-offset-checkpoint, lower its entry count by"
-            + " two, and start the node; or run an unclean election, which loses the records"
-            + " that the new leader lacks",
-        id.topicPartition());
-    return STUCK;
+  private String stuck(TopicIdPartition id, Damage before) {
+    Damage damage = new Damage(State.STUCK, before.cause(), before.isRecorded());
+    damages.put(id, damage);
+    if (before.state() != State.STUCK) {
+      LOG.error(
+          "{} stays offline, and keeps its files: no other replica is known to have all of its"
+              + " records. If you have the newest files, put them back and restart the node."
+              + " Otherwise put back what you have, and accept the loss of the rest with 'barnabas"
+              + " cluster elect-unclean {}:{}'",
+          id.topicPartition(),
+          id.topic(),
+          id.partition());
+    }
+    return reason(id, damage);
+  }
+
+  /** The damage of a replica that has not been repaired. */
+  private Optional<Damage> unrepaired(TopicIdPartition id) {
+    return Optional.ofNullable(damages.get(id)).filter(each -> each.state() != State.INTACT);
+  }
+
+  private boolean isRepaired(TopicIdPartition id) {
+    return damages.containsKey(id) && unrepaired(id).isEmpty();
+  }
+
+  /** Reports a corrupt replica again if the metadata does not have it as such. */
+  void repeatReport(TopicIdPartition id) {
+    if (unrepaired(id).isPresent()) {
+      directoryReporter.corrupt(id);
+    }
   }
 
   /**
@@ -148,7 +168,7 @@ final class CorruptReplicas {
    * node has not repaired it.
    */
   boolean mustReopen(TopicIdPartition id, PartitionImage known) {
-    return known.isLost(nodeId) && states.get(id) != State.INTACT;
+    return known.isLost(nodeId) && !isRepaired(id);
   }
 
   /**
@@ -184,20 +204,24 @@ final class CorruptReplicas {
   /** Opens a log if that is allowed. Creates it if it does not exist. */
   Opened open(LogDirectory directory, TopicIdPartition id, PartitionImage known, LogConfig config)
       throws IOException {
-    State state = states.get(id);
+    Optional<Damage> damage = unrepaired(id);
     try {
-      if (known.isLost(nodeId) && state != State.INTACT) {
+      if (known.isLost(nodeId) && !isRepaired(id)) {
         return openLost(directory, id, known, config);
       }
-      if (state == State.WAITS || state == State.STUCK) {
+      if (damage.isPresent() && damage.get().isRecorded() && isLossAccepted(known)) {
+        return acceptLoss(directory, id, known, config);
+      }
+      if (damage.isPresent()) {
         // The metadata lacks the corruption: not yet there, or gone with a move away and back.
         directoryReporter.corrupt(id);
-        return Opened.not("its data is corrupt");
+        return Opened.not(reason(id, damage.get()));
       }
       Optional<CorruptLogException> doubt = tornTails.corruptionOf(id);
+      Tail tail = copies(known).isEmpty() ? Tail.TRUNCATE : Tail.REFUSE;
       return doubt.isPresent()
           ? settle(directory, id, known, config, doubt.get())
-          : opened(id, directory.openOrCreate(id, config, !copies(known).isEmpty()));
+          : opened(id, directory.openOrCreate(id, config, opening(known, tail)));
     } catch (CorruptLogException e) {
       if (e.tornEnd().isPresent() && ReplicaLocations.isReliedOn(known, nodeId)) {
         tornTails.found(id, e, e.tornEnd().get());
@@ -205,6 +229,30 @@ final class CorruptReplicas {
       }
       return Opened.not(found(id, e, Optional.of(known)));
     }
+  }
+
+  private Opening opening(PartitionImage known, Tail tail) {
+    return new Opening(tail, known.leaderEpoch(), ReplicaLocations.isReliedOn(known, nodeId));
+  }
+
+  /**
+   * Whether an unclean election has chosen this replica although it was lost. That takes its
+   * directory out of the metadata, which no report of this node does.
+   */
+  private boolean isLossAccepted(PartitionImage known) {
+    return known.leader() == nodeId && known.directoryOf(nodeId).equals(PartitionImage.UNASSIGNED);
+  }
+
+  private Opened acceptLoss(
+      LogDirectory directory, TopicIdPartition id, PartitionImage known, LogConfig config)
+      throws IOException {
+    PartitionLog log =
+        directory.acceptLoss(id, config, known.leaderEpoch(), directories.knownEndOffset(id));
+    LOG.warn(
+        "{} was elected uncleanly. It has the records that can be read, and goes on at offset {}",
+        id.topicPartition(),
+        log.view().logEndOffset());
+    return sound(id, log);
   }
 
   private Opened opened(TopicIdPartition id, PartitionLog log) {
@@ -229,7 +277,7 @@ final class CorruptReplicas {
               "its end may be torn, and not all of the nodes %s have reported their log end offsets"
                   .formatted(copies),
               true);
-      case TORN -> opened(id, directory.openOrCreate(id, config, false));
+      case TORN -> opened(id, directory.openOrCreate(id, config, opening(known, Tail.TRUNCATE)));
       case CORRUPT -> Opened.not(found(id, doubt, Optional.of(known)));
     };
   }
@@ -237,15 +285,22 @@ final class CorruptReplicas {
   private Opened openLost(
       LogDirectory directory, TopicIdPartition id, PartitionImage known, LogConfig config)
       throws IOException {
+    Optional<CorruptLogException> cause = unrepaired(id).flatMap(Damage::cause);
+    if (known.isr().contains(nodeId) && cause.isEmpty()) {
+      return reopen(directory, id, known, config);
+    }
+    Damage damage = new Damage(unrepaired(id).map(Damage::state).orElse(State.WAITS), cause, true);
     if (known.isr().contains(nodeId)) {
-      return reopen(directory, id, config);
+      return Opened.not(stuck(id, damage));
     }
+    damage = new Damage(State.WAITS, cause, true);
+    damages.put(id, damage);
     if (known.leader() == PartitionImage.NO_LEADER) {
-      return Opened.not(waits(id, "it has no leader at present"));
+      return Opened.not(reason(id, damage));
     }
-    if (goodUntilTorn.remove(id)) {
+    if (cause.filter(CorruptLogException::hasIntactBeginning).isPresent()) {
       try {
-        PartitionLog log = directory.openOrCreate(id, config, false);
+        PartitionLog log = directory.openOrCreate(id, config, opening(known, Tail.REFETCH));
         LOG.info(
             "{} keeps its records below offset {}, and copies the rest from node {}",
             id.topicPartition(),
@@ -257,7 +312,9 @@ final class CorruptReplicas {
             "{} is corrupt before its torn end, too: {}", id.topicPartition(), e.getMessage());
       }
     }
-    Optional<Path> aside = directory.setCorruptAside(id);
+    Optional<Path> aside =
+        directory.setCorruptAside(
+            id, "The replica was corrupt, and was copied again. %s.".formatted(damage.why()));
     PartitionLog log = directory.openOrCreate(id, config);
     LOG.info(
         "{} is copied again from node {}; {}",
@@ -270,27 +327,21 @@ final class CorruptReplicas {
   }
 
   /** Opens the only in-sync replica after corruption: the operator may have repaired its files. */
-  private Opened reopen(LogDirectory directory, TopicIdPartition id, LogConfig config)
+  private Opened reopen(
+      LogDirectory directory, TopicIdPartition id, PartitionImage known, LogConfig config)
       throws IOException {
-    State state = states.get(id);
-    if (state != null) {
-      return Opened.not(state == State.STUCK ? STUCK : stuck(id));
-    }
     try {
-      PartitionLog log = directory.reopenIfIntact(id, config);
-      LOG.warn(
-          "{} was corrupt and can be read again. If it had to be truncated, an earlier line"
-              + " says so",
-          id.topicPartition());
+      PartitionLog log = directory.reopenIfIntact(id, config, known.leaderEpoch());
+      LOG.warn("{} was corrupt and can be read again", id.topicPartition());
       return sound(id, log);
     } catch (CorruptLogException e) {
       LOG.error("{} is still corrupt: {}", id.topicPartition(), e.getMessage());
-      return Opened.not(stuck(id));
+      return Opened.not(stuck(id, new Damage(State.WAITS, Optional.of(e), true)));
     }
   }
 
   private Opened sound(TopicIdPartition id, PartitionLog log) {
-    states.put(id, State.INTACT);
+    damages.put(id, new Damage(State.INTACT, Optional.empty(), false));
     return opened(id, log);
   }
 }

@@ -368,6 +368,7 @@ final class DirectoryReconciler {
       return true;
     }
     setFailed(id);
+    node.corruptReplicas().repeatReport(id);
     if (known.isLost(node.self().nodeId())
         && !ReplicaLocations.isReliedOn(known, node.self().nodeId())) {
       // It begins anew without its files, which another directory can do.

@@ -113,18 +113,20 @@ final class StrayReplicas {
     for (StoredPartition stored : found) {
       try {
         look(directory, stored, wanted);
-      } catch (KafkaStorageException e) {
+      } catch (IOException | KafkaStorageException e) {
         LOG.error("It is unknown whether {} belongs to this node, so it stays", stored.folder(), e);
       }
     }
   }
 
-  private void look(LogDirectory directory, StoredPartition stored, ClusterImage wanted) {
+  private void look(LogDirectory directory, StoredPartition stored, ClusterImage wanted)
+      throws IOException {
     TopicImage topic = wanted.topics().get(stored.id().topicId());
     if (topic != null && isKnown(stored.id(), topic)) {
       Uuid known =
           wanted.partition(topic.id(), stored.id().partition()).orElseThrow().directoryOf(nodeId);
       if (isHome(directory, stored.id(), known, wanted)) {
+        directories.foundIn(stored.id(), directory);
         locations.found(
             new TopicIdPartition(topic.id(), stored.id().partition(), topic.name()),
             directory,

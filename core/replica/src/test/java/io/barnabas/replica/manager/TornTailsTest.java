@@ -7,6 +7,7 @@ import io.barnabas.log.LogDirectory;
 import io.barnabas.log.PartitionLog;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.partition.AppendContext;
+import io.barnabas.log.recovery.Opening;
 import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.log.settings.LogConfig;
@@ -94,7 +95,11 @@ class TornTailsTest {
                 found.complete(
                     catchThrowableOfType(
                         CorruptLogException.class,
-                        () -> logs.openOrCreate(ID, LogConfig.of(Map.of()), true)));
+                        () ->
+                            logs.openOrCreate(
+                                ID,
+                                LogConfig.of(Map.of()),
+                                new Opening(Opening.Tail.REFUSE, 0, true))));
               }
             });
     assertThat(end).isEqualTo(RunEnd.FINISHED);

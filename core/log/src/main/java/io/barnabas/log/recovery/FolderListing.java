@@ -1,4 +1,4 @@
-package io.barnabas.log.partition;
+package io.barnabas.log.recovery;
 
 import io.barnabas.log.disk.WatchedDisk;
 import io.barnabas.log.segment.SegmentSwap;
@@ -20,13 +20,14 @@ import java.util.regex.Pattern;
  * @param segments the data files, by their base offsets
  * @param indexed the base offsets that have an offset index
  */
-record FolderListing(
+public record FolderListing(
     List<Path> names, NavigableMap<Long, Path> segments, NavigableSet<Long> indexed) {
   private static final int NAME_DIGITS = 20;
+  private static final Pattern OF_OFFSET = Pattern.compile("\\d{20}\\.\\w+");
   private static final Pattern NAME = Pattern.compile("\\d{20}\\.(log|index)");
 
   /** Looks into a folder, after it has ended what a crash left half done. */
-  static FolderListing tidied(WatchedDisk disk, Path folder, long nowMs) throws IOException {
+  public static FolderListing tidied(WatchedDisk disk, Path folder, long nowMs) throws IOException {
     List<Path> listed = disk.list(folder);
     if (SegmentSwap.isUnfinished(listed)) {
       SegmentSwap.complete(disk, folder, nowMs);
@@ -52,8 +53,17 @@ record FolderListing(
     return found;
   }
 
+  /** The highest offset that a file is named after. The log has had the offsets below it. */
+  long highestOffset() {
+    return names.stream()
+        .map(Path::toString)
+        .filter(OF_OFFSET.asMatchPredicate())
+        .mapToLong(name -> Long.parseLong(name, 0, NAME_DIGITS, 10))
+        .reduce(0, Math::max);
+  }
+
   /** Whether any segment has files that describe its batches. */
-  boolean hasIndexFiles() {
+  public boolean hasIndexFiles() {
     for (Path name : names) {
       String text = name.toString();
       if (text.endsWith("index") || text.endsWith(".checksums")) {

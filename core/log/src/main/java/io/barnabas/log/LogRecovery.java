@@ -1,0 +1,194 @@
+package io.barnabas.log;
+
+import io.barnabas.log.directory.DirectoryFiles;
+import io.barnabas.log.directory.DirectoryServices;
+import io.barnabas.log.disk.MalformedFileException;
+import io.barnabas.log.journal.JournalledLog;
+import io.barnabas.log.partition.LogLoader;
+import io.barnabas.log.recovery.Evidence;
+import io.barnabas.log.recovery.LogSalvage;
+import io.barnabas.log.recovery.Opening;
+import io.barnabas.log.segment.CorruptLogException;
+import io.barnabas.log.settings.LogConfig;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares a log's folder with what its data directory knows of it, and loads or creates the log.
+ * For one thread at a time for each partition, whose log must be closed.
+ */
+final class LogRecovery {
+  private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
+
+  private final DirectoryServices directory;
+  private final DirectoryFiles files;
+  private final boolean wasCleanlyClosed;
+
+  /** The files that the replay has fsynced, until their folder is first opened. */
+  private final Map<Path, List<Path>> replayed;
+
+  /**
+   * Reads nothing yet.
+   *
+   * @param replayed by folder, the files that the replay of the journal has fsynced
+   */
+  LogRecovery(
+      DirectoryServices directory, boolean wasCleanlyClosed, Map<Path, List<Path>> replayed) {
+    this.directory = directory;
+    this.wasCleanlyClosed = wasCleanlyClosed;
+    this.replayed = new ConcurrentHashMap<>(replayed);
+    files = directory.files();
+  }
+
+  /**
+   * Loads a log, or creates it unless the directory had it and the cluster relies on that.
+   *
+   * @param readAll whether all batches are checked
+   * @throws CorruptLogException if it has lost records
+   */
+  PartitionLog load(
+      Path folder, TopicIdPartition id, LogConfig config, Opening opening, boolean readAll)
+      throws IOException {
+    directory.noteSettings(id, config);
+    if (files.folders().isMarked(folder) || files.folders().hasSegments(folder)) {
+      checkOwner(folder, id);
+      directory.journal().settle(journalled(id, folder));
+    } else if (opening.isReliedOn() && files.bounds().had(id)) {
+      throw gone(folder, id);
+    } else {
+      create(folder, id);
+    }
+    // A topic that is not fsynced may lose much in a crash, and the cluster does not rely on it.
+    boolean isDurable = config.flushMessages() == 1 && !files.unforced().lists(id.topicId());
+    boolean isFuture = directory.isFuture(id, folder);
+    Evidence evidence =
+        files.bounds().of(id, isDurable && !isFuture ? files.watermarks().of(id) : 0);
+    boolean mayLack =
+        opening.tail() == Opening.Tail.REFUSE && files.unforced().mayLack(id.topicId());
+    LogLoader.Known known =
+        new LogLoader.Known(
+            evidence,
+            mayLack ? opening.with(Opening.Tail.TRUNCATE) : opening,
+            readAll,
+            files.failure().isFound(),
+            Objects.requireNonNullElse(replayed.remove(folder), List.of()));
+    PartitionLog log = new PartitionLog(directory, id, folder, config, known);
+    // The log may have lost its end, or the checkpoints may be from an earlier topic of this name.
+    try {
+      files.watermarks().truncate(id.topicPartition(), log.view().logEndOffset());
+      files.cleaned().truncate(id.topicPartition(), log.view().logEndOffset());
+    } catch (IOException e) {
+      log.close(false);
+      throw e;
+    }
+    if (opening.isReliedOn() && !wasCleanlyClosed) {
+      log.parts().truncation().presumeAcknowledged();
+    }
+    return log;
+  }
+
+  CorruptLogException gone(Path folder, TopicIdPartition id) {
+    Evidence evidence = evidenceOf(id);
+    long last =
+        evidence.endOffset() > evidence.startOffset() ? evidence.endOffset() - 1 : Long.MAX_VALUE;
+    return new CorruptLogException(folder, 0, evidence.startOffset(), last, "is gone");
+  }
+
+  /** With the high watermark of any topic: it tells which offsets were used. */
+  Evidence evidenceOf(TopicIdPartition id) {
+    return files.bounds().of(id, files.watermarks().of(id));
+  }
+
+  private void checkOwner(Path folder, TopicIdPartition id) throws IOException {
+    Path mark = files.folders().mark(folder);
+    if (files.folders().isMarked(folder)) {
+      if (files.folders().isMarkedAs(folder, id.topicId())) {
+        return;
+      }
+      if (files.folders().isMisspelt(folder, id)) {
+        LOG.warn("{} had one corrupt character, and is rewritten", mark);
+        files.folders().mark(folder, id);
+        return;
+      }
+      try {
+        Uuid owner = files.folders().topicId(folder);
+        if (!owner.equals(id.topicId())) {
+          throw new ForeignFilesException(folder + " belongs to another topic of that name");
+        }
+        return;
+      } catch (MalformedFileException e) {
+        LOG.warn("{}", e.getMessage());
+      }
+    }
+    if (!files.bounds().has(id)) {
+      // A topic that is gone was taken away, so most likely it is this one's.
+      throw new CorruptLogException(mark, 0, 0, Long.MAX_VALUE, "is gone or names no topic");
+    }
+    LOG.warn("{} is rewritten from the checkpoint, which has the topic's id", mark);
+    files.folders().mark(folder, id);
+  }
+
+  private void create(Path folder, TopicIdPartition id) throws IOException {
+    if (files.bounds().has(id)) {
+      LOG.warn("{} is gone, and begins empty. The cluster does not rely on this replica", folder);
+    }
+    // The bounds may be left from an earlier topic of the same name, and would describe its
+    // records.
+    if (files.bounds().forget(id)) {
+      directory.checkpoint();
+    }
+    files.watermarks().forget(id.topicPartition());
+    files.watermarks().writeForgotten(id.topicPartition());
+    make(folder, id);
+  }
+
+  private void make(Path folder, TopicIdPartition id) throws IOException {
+    forgetJournal(id, folder);
+    if (files.disk().isDirectory(folder)) {
+      files.disk().forceDirectory(directory.path());
+    } else {
+      files.folders().make(folder);
+    }
+    files.folders().mark(folder, id);
+  }
+
+  /** As {@link LogDirectory#acceptLoss}, but only prepares the files. */
+  void salvage(Path folder, TopicIdPartition id, int leaderEpoch, long leastEndOffset)
+      throws IOException {
+    if (files.disk().isDirectory(folder)) {
+      directory.journal().settle(journalled(id, folder));
+    }
+    if (!files.folders().isMarked(folder) || files.folders().isOf(folder, id)) {
+      make(folder, id);
+    }
+    checkOwner(folder, id);
+    Evidence evidence = evidenceOf(id);
+    long nowMs = directory.world().clock().wallTimeMillis();
+    long end =
+        new LogSalvage(
+                directory.disk(),
+                folder,
+                leaderEpoch,
+                nowMs,
+                reason -> directory.damaged().forPartition(id, reason))
+            .run(evidence, Math.max(leastEndOffset, evidence.endOffset()));
+    files.bounds().put(id, evidence.startOffset(), end);
+  }
+
+  /** Keeps a replay from writing the records of an earlier log of this name into the folder. */
+  void forgetJournal(TopicIdPartition id, Path folder) throws IOException {
+    directory.journal().forget(journalled(id, folder), Long.MAX_VALUE, 0);
+  }
+
+  JournalledLog journalled(TopicIdPartition id, Path folder) {
+    return directory.journal().log(id.topicId(), folder.getFileName().toString());
+  }
+}

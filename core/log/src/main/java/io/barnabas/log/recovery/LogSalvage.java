@@ -1,0 +1,203 @@
+package io.barnabas.log.recovery;
+
+import io.barnabas.log.batch.BatchCursor;
+import io.barnabas.log.disk.NotWrittenException;
+import io.barnabas.log.disk.WatchedDisk;
+import io.barnabas.log.segment.CorruptLogException;
+import io.barnabas.log.segment.EpochCache;
+import io.barnabas.log.segment.Segment;
+import io.barnabas.log.segment.SegmentFiles;
+import io.barnabas.world.DiskFile;
+import io.barnabas.world.DiskFullException;
+import io.barnabas.world.TooManyFilesException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes a corrupt log loadable after the operator has accepted its loss. Every readable batch keeps
+ * its offsets. The unreadable offsets become gaps, as after compaction, and the log ends no earlier
+ * than it did, so that no offset is used twice. It can be repeated after a crash. For one use.
+ */
+public final class LogSalvage {
+  private static final Logger LOG = LoggerFactory.getLogger(LogSalvage.class);
+
+  /** Positions in a segment's file. */
+  private record Range(int from, int to) {}
+
+  private final WatchedDisk disk;
+  private final Path folder;
+  private final int newestEpoch;
+  private final long nowMs;
+  private final SetAsideFiles.Keeper keeper;
+
+  // Of the batches that are kept so far.
+  private long endOffset;
+  private int epoch = -1;
+  private long timestampMs = -1;
+
+  /**
+   * Changes nothing yet.
+   *
+   * @param newestEpoch no batch can have a later one
+   */
+  public LogSalvage(
+      WatchedDisk disk, Path folder, int newestEpoch, long nowMs, SetAsideFiles.Keeper keeper) {
+    this.disk = disk;
+    this.folder = folder;
+    this.newestEpoch = newestEpoch;
+    this.nowMs = nowMs;
+    this.keeper = keeper;
+  }
+
+  /**
+   * Rewrites the log. All of it is fsynced afterwards.
+   *
+   * @param leastEndOffset up to which the log is known to have had records
+   * @return the log end offset
+   * @throws NotWrittenException if the disk is too full
+   */
+  public long run(Evidence evidence, long leastEndOffset) throws IOException {
+    FolderListing found = listing();
+    // It is rebuilt from the batches that stay, and may itself be what is corrupt.
+    disk.delete(folder.resolve(EpochCache.FILE));
+    long leastEnd = Math.max(leastEndOffset, found.highestOffset());
+    for (long base : found.indexed()) {
+      if (!found.segments().containsKey(base)) {
+        SegmentFiles.deleteIndexes(disk, folder, base);
+        disk.delete(folder.resolve(Segment.name(base, ".index")));
+      }
+    }
+    NavigableMap<Long, Path> files = found.segments();
+    long start = evidence.startOffset();
+    Long first = files.floorKey(start);
+    if (first == null && !evidence.hasStart()) {
+      first = files.isEmpty() ? leastEnd : files.firstKey();
+    }
+    endOffset = first == null ? start : first;
+    for (long base : files.tailMap(endOffset, true).keySet()) {
+      skipTo(base);
+      Long next = files.higherKey(base);
+      salvage(base, next == null ? Long.MAX_VALUE : next);
+    }
+    skipTo(leastEnd);
+    // The last batch may now follow a gap, which recovery believes only before another segment.
+    Segment active = Segment.create(disk, folder, endOffset, nowMs);
+    try {
+      active.fsync();
+    } finally {
+      active.retire();
+    }
+    disk.forceDirectory(folder);
+    return endOffset;
+  }
+
+  private FolderListing listing() throws IOException {
+    while (true) {
+      try {
+        return FolderListing.tidied(disk, folder, nowMs);
+      } catch (CorruptLogException e) {
+        SetAsideFiles aside = keeper.forReason("A compacted segment was corrupt.");
+        aside.begin();
+        aside.move(e.file());
+        aside.finish();
+      }
+    }
+  }
+
+  private void skipTo(long offset) throws IOException {
+    if (offset > endOffset) {
+      LOG.warn("{} has lost the offsets {} to {}", folder, endOffset, offset - 1);
+      new GapSegments(disk, folder, Math.max(0, epoch), timestampMs).fill(endOffset, offset);
+      endOffset = offset;
+    }
+  }
+
+  private void salvage(long base, long nextBase) throws IOException {
+    Segment segment = new Segment(disk, folder, base, nowMs);
+    try {
+      List<Range> good = new ArrayList<>();
+      int firstBad = takeGood(segment, 0, nextBase, good);
+      long firstLost = endOffset;
+      for (int bad = firstBad; bad < segment.size(); ) {
+        long lost = endOffset;
+        int from = ValidBatchSearch.behind(segment, bad, Math.max(1, lost)).orElse(segment.size());
+        bad = takeGood(segment, from, nextBase, good);
+        if (bad > from) {
+          LOG.warn("{} skips unreadable batches from offset {} on", segment.path(".log"), lost);
+        }
+      }
+      if (firstBad == segment.size()) {
+        segment.fsync();
+        return;
+      }
+      SetAsideFiles aside =
+          keeper.forReason(
+              "An unclean election gave up the unreadable batches of %s, the first at offset %s."
+                  .formatted(Segment.name(base, ".log"), firstLost));
+      aside.beginWithEnd(segment, firstBad, firstLost);
+      replace(segment, good, aside);
+    } finally {
+      segment.retire();
+    }
+  }
+
+  /** Adds the good batches from a position on to the ranges; returns where they end. */
+  private int takeGood(Segment segment, int from, long nextBase, List<Range> good)
+      throws IOException {
+    BatchCursor batch = segment.cursor(from, segment.size());
+    int to = from;
+    while (batch.advance() && isGood(segment, batch, nextBase)) {
+      to += batch.size();
+      endOffset = batch.lastOffset() + 1;
+      epoch = batch.leaderEpoch();
+      timestampMs = Math.max(timestampMs, batch.maxTimestamp());
+    }
+    if (to > from) {
+      good.add(new Range(from, to));
+    }
+    return to;
+  }
+
+  private boolean isGood(Segment segment, BatchCursor batch, long nextBase) throws IOException {
+    if (!batch.isPlausible(endOffset)
+        || batch.lastOffset() >= nextBase
+        || batch.lastOffset() - segment.baseOffset > Integer.MAX_VALUE
+        || batch.leaderEpoch() < epoch
+        || batch.leaderEpoch() > newestEpoch
+        || !batch.crcHolds()) {
+      return false;
+    }
+    if (batch.baseOffset() == endOffset && batch.leaderEpoch() == epoch) {
+      return true;
+    }
+    // A flipped bit that raises an offset or an epoch must not cost all the batches behind it.
+    BatchCursor next = BatchJudge.behind(segment, batch);
+    return !next.advance()
+        || !next.isPlausible(endOffset)
+        || next.leaderEpoch() < epoch
+        || (next.baseOffset() > batch.lastOffset() && next.leaderEpoch() >= batch.leaderEpoch());
+  }
+
+  private void replace(Segment segment, List<Range> good, SetAsideFiles aside) throws IOException {
+    Path rewritten = segment.path(".log.tmp");
+    try (DiskFile file = disk.openForAppend(rewritten)) {
+      for (Range range : good) {
+        SetAsideFiles.copy(segment, range.from(), range.to(), file);
+      }
+      file.force();
+    } catch (DiskFullException | TooManyFilesException e) {
+      disk.delete(rewritten);
+      aside.cancel();
+      throw new NotWrittenException(rewritten, e);
+    }
+    aside.finish();
+    SegmentFiles.deleteIndexes(disk, folder, segment.baseOffset);
+    disk.forceDirectory(folder);
+    disk.rename(rewritten, segment.path(".log"));
+  }
+}

@@ -1,0 +1,203 @@
+package io.barnabas.log.recovery;
+
+import io.barnabas.log.batch.BatchCursor;
+import io.barnabas.log.disk.WatchedDisk;
+import io.barnabas.log.segment.CorruptLogException;
+import io.barnabas.log.segment.EpochCache;
+import io.barnabas.log.segment.EpochEnd;
+import io.barnabas.log.segment.Segment;
+import io.barnabas.log.segment.SegmentFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What follows the last good batch of a log that is being loaded: the rest of its segment, and
+ * later segments.
+ *
+ * <p>If the checkpoints name later records, the log has lost them. Otherwise a crash may have torn
+ * it there. But good batches behind a bad one are no torn end. Either they were fsynced and
+ * acknowledged. Or the power failed before the fsync, and the disk had taken their pages first.
+ * Nothing here tells which. So where other replicas have all acknowledged records, the log is not
+ * opened before they were asked: if this replica led without these records, the others would lose
+ * them, too. Without such replicas the tail is set aside. Otherwise a standalone node could not
+ * start after a power loss.
+ */
+public final class LogTail {
+  private static final Logger LOG = LoggerFactory.getLogger(LogTail.class);
+
+  private final WatchedDisk disk;
+  private final Path folder;
+  private final Optional<Segment> last;
+  private final int position;
+  private final EpochEnd end;
+  private final List<Long> later;
+
+  /**
+   * Reads nothing yet.
+   *
+   * @param last the segment with the last good batch; empty if the log has no segment
+   * @param position behind that batch
+   * @param end of the good batches
+   * @param later the base offsets of the segments behind it
+   */
+  public LogTail(
+      WatchedDisk disk,
+      Path folder,
+      Optional<Segment> last,
+      int position,
+      EpochEnd end,
+      List<Long> later) {
+    this.disk = disk;
+    this.folder = folder;
+    this.last = last;
+    this.position = position;
+    this.end = end;
+    this.later = later;
+  }
+
+  /**
+   * Removes the tail, or sets it aside unless it is a torn write.
+   *
+   * @return whether there was one
+   * @throws CorruptLogException if that is not allowed; nothing was changed
+   */
+  public boolean giveUp(Evidence evidence, Opening opening, SetAsideFiles.Keeper keeper)
+      throws IOException {
+    if (end.endOffset() < evidence.recoveryPoint()) {
+      throw corrupt(evidence.recoveryPoint());
+    }
+    if (end.endOffset() < evidence.highWatermark() && opening.tail() != Opening.Tail.REFETCH) {
+      throw withIntactBeginning(corrupt(evidence.highWatermark()));
+    }
+    if (last.isEmpty() || (!hasBytes() && later.isEmpty())) {
+      return false;
+    }
+    Segment segment = last.get();
+    UnreadableBytes found = classify(segment);
+    if (found == UnreadableBytes.OLD_FORMAT || evidence.source() == Evidence.Source.CLEAN_STOP) {
+      throw corrupt(Long.MAX_VALUE);
+    }
+    boolean isDoubtful =
+        found == UnreadableBytes.VALID_BATCHES
+            || (found == UnreadableBytes.CHANGED_BATCH && opening.isReliedOn());
+    if (isDoubtful && opening.tail() == Opening.Tail.REFUSE) {
+      throw withIntactBeginning(corrupt(Long.MAX_VALUE)).orTornBehind(end);
+    }
+    if (found == UnreadableBytes.TORN) {
+      drop(segment);
+    } else {
+      setAside(segment, keeper);
+    }
+    return true;
+  }
+
+  private boolean hasBytes() {
+    return last.isPresent() && position < last.get().size();
+  }
+
+  private UnreadableBytes classify(Segment segment) throws IOException {
+    UnreadableBytes worst = UnreadableBytes.of(segment, position, end.endOffset());
+    for (int i = 0; i < later.size() && worst.compareTo(UnreadableBytes.VALID_BATCHES) < 0; i++) {
+      Segment next = new Segment(disk, folder, later.get(i), 0);
+      try {
+        worst = worst.orWorse(UnreadableBytes.of(next, 0, end.endOffset()));
+      } finally {
+        next.retire();
+      }
+    }
+    return worst;
+  }
+
+  /**
+   * If the bad batch matches its checksum, the offsets or the epoch before it may be what is bad.
+   */
+  private CorruptLogException withIntactBeginning(CorruptLogException corruption)
+      throws IOException {
+    Optional<BatchCursor> bad = badBatch();
+    boolean contradicts =
+        bad.isPresent()
+            && bad.get().crcHolds()
+            && (bad.get().baseOffset() < end.endOffset() || bad.get().leaderEpoch() < end.epoch());
+    return contradicts ? corruption : corruption.withIntactBeginning();
+  }
+
+  private Optional<BatchCursor> badBatch() throws IOException {
+    if (!hasBytes()) {
+      return Optional.empty();
+    }
+    BatchCursor batch = last.get().cursor(position, last.get().size());
+    return batch.advance() ? Optional.of(batch) : Optional.empty();
+  }
+
+  /**
+   * Describes the loss.
+   *
+   * @param knownBelow the offset up to which the log is known to have had records
+   */
+  private CorruptLogException corrupt(long knownBelow) throws IOException {
+    long first = end.endOffset();
+    long lostBelow = later.isEmpty() ? knownBelow : Math.min(knownBelow, later.getFirst());
+    if (hasBytes()) {
+      Segment segment = last.get();
+      int next = ValidBatchSearch.behind(segment, position, first + 1).orElse(segment.size());
+      BatchCursor valid = segment.cursor(next, segment.size());
+      lostBelow = valid.advance() ? Math.min(lostBelow, valid.baseOffset()) : lostBelow;
+    }
+    Path file = last.map(it -> it.path(".log")).orElse(folder.resolve(Segment.name(first, ".log")));
+    long lastLost = lostBelow == Long.MAX_VALUE ? lostBelow : Math.max(first, lostBelow - 1);
+    return new CorruptLogException(file, position, first, lastLost, problem());
+  }
+
+  private String problem() throws IOException {
+    if (last.isEmpty()) {
+      return "is gone";
+    }
+    if (!hasBytes()) {
+      String next = Segment.name(end.endOffset(), ".log");
+      return position == 0 ? "is empty" : "ends too early, or %s is gone,".formatted(next);
+    }
+    if (OldFormat.isAt(last.get().file, position)) {
+      return OldFormat.PROBLEM + ", which Barnabas does not read,";
+    }
+    Optional<BatchCursor> bad = badBatch();
+    return bad.isPresent() && bad.get().isPlausible(0) && bad.get().crcHolds()
+        ? "contradicts the batches around it, or %s,".formatted(EpochCache.FILE)
+        : "is corrupt";
+  }
+
+  private void drop(Segment segment) throws IOException {
+    if (hasBytes()) {
+      LOG.warn(
+          "Truncating {} from {} to {} bytes: it ends in a torn write",
+          segment.path(".log"),
+          segment.size(),
+          position);
+      segment.truncateTo(position);
+    }
+    for (long base : later) {
+      LOG.warn("The segment {} of {} has no whole batch, and is removed", base, folder);
+      SegmentFiles.delete(disk, folder, base);
+    }
+  }
+
+  private void setAside(Segment segment, SetAsideFiles.Keeper keeper) throws IOException {
+    String reason =
+        ("Recovery gave up the log from offset %s on: %s %s at byte %s. No checkpoint says that"
+                + " these records were acknowledged here, or the leader has them.")
+            .formatted(end.endOffset(), segment.path(".log").getFileName(), problem(), position);
+    SetAsideFiles aside = keeper.forReason(reason);
+    aside.beginWithEnd(segment, position, end.endOffset());
+    for (long base : later.reversed()) {
+      aside.moveSegment(folder, base);
+    }
+    aside.finish();
+    LOG.error("{} They are set aside in {}", reason, aside.folder());
+    if (hasBytes()) {
+      segment.truncateTo(position);
+    }
+  }
+}

@@ -1,0 +1,131 @@
+package io.barnabas.log.recovery;
+
+import io.barnabas.log.disk.AtomicFiles;
+import io.barnabas.log.disk.NotWrittenException;
+import io.barnabas.log.disk.ReservedSpace;
+import io.barnabas.log.segment.Segment;
+import io.barnabas.log.segment.SegmentFiles;
+import io.barnabas.world.Disk;
+import io.barnabas.world.DiskFile;
+import io.barnabas.world.DiskFullException;
+import io.barnabas.world.TooManyFilesException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+
+/** Fills a folder with what a log gives up at one time. For one thread. */
+public final class SetAsideFiles {
+  /** A file in the folder with a sentence that says why it exists. */
+  public static final String REASON = "reason.txt";
+
+  private static final int CHUNK_BYTES = 1 << 20;
+
+  /** Names a new folder for a partition's files. */
+  public interface Keeper {
+    SetAsideFiles forReason(String reason) throws IOException;
+  }
+
+  /** Hears of a folder when it is complete. */
+  public interface Listener {
+    void complete(Path folder) throws IOException;
+  }
+
+  private final Disk disk;
+  private final ReservedSpace reserve;
+  private final Path folder;
+  private final String reason;
+  private final Listener listener;
+
+  /**
+   * Writes nothing yet.
+   *
+   * @param folder does not exist
+   */
+  public SetAsideFiles(
+      Disk disk, ReservedSpace reserve, Path folder, String reason, Listener listener) {
+    this.disk = disk;
+    this.reserve = reserve;
+    this.folder = folder;
+    this.reason = reason;
+    this.listener = listener;
+  }
+
+  public Path folder() {
+    return folder;
+  }
+
+  /**
+   * Makes the folder with its reason, durably.
+   *
+   * @throws NotWrittenException if the disk is full: there is no folder
+   */
+  public void begin() throws IOException {
+    write(() -> {});
+  }
+
+  /**
+   * Like {@link #begin}, with a copy of a segment's end, which is a segment of its own there.
+   *
+   * @param offset at which that end begins
+   */
+  public void beginWithEnd(Segment segment, int position, long offset) throws IOException {
+    write(
+        () -> {
+          if (position < segment.size()) {
+            try (DiskFile file = disk.openForAppend(folder.resolve(Segment.name(offset, ".log")))) {
+              copy(segment, position, segment.size(), file);
+              file.force();
+            }
+          }
+        });
+  }
+
+  static void copy(Segment segment, int from, int to, DiskFile target) throws IOException {
+    ByteBuffer chunk = ByteBuffer.allocate(Math.min(CHUNK_BYTES, to - from));
+    for (long at = from; at < to; at += CHUNK_BYTES) {
+      segment.file.read(chunk.clear().limit((int) Math.min(CHUNK_BYTES, to - at)), at);
+      target.append(chunk.flip());
+    }
+  }
+
+  private void write(ReservedSpace.Writing writing) throws IOException {
+    reserve.write(
+        () -> {
+          try {
+            disk.createDirectories(folder);
+            writing.run();
+            AtomicFiles.replace(disk, folder.resolve(REASON), reason + "\n");
+          } catch (DiskFullException | TooManyFilesException | NotWrittenException e) {
+            cancel();
+            throw e instanceof NotWrittenException same ? same : new NotWrittenException(folder, e);
+          }
+        });
+  }
+
+  /** Takes a whole segment out of a log's folder, and removes its indexes. */
+  public void moveSegment(Path from, long baseOffset) throws IOException {
+    SegmentFiles.deleteIndexes(disk, from, baseOffset);
+    move(from.resolve(Segment.name(baseOffset, ".log")));
+    SegmentFiles.delete(disk, from, baseOffset);
+  }
+
+  public void move(Path file) throws IOException {
+    disk.rename(file, folder.resolve(file.getFileName()));
+  }
+
+  /** Makes the moves durable. Must come before the fsync of the folder that the files have left. */
+  public void finish() throws IOException {
+    disk.forceDirectory(folder);
+    listener.complete(folder);
+  }
+
+  /** Removes the folder. It must have nothing but copies. */
+  public void cancel() throws IOException {
+    if (disk.exists(folder)) {
+      for (Path name : disk.list(folder)) {
+        disk.delete(folder.resolve(name));
+      }
+      disk.delete(folder);
+    }
+  }
+}

@@ -1,0 +1,85 @@
+package io.barnabas.log.recovery;
+
+import io.barnabas.log.batch.BatchCursor;
+import io.barnabas.log.batch.BatchFormat;
+import io.barnabas.log.segment.Segment;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.OptionalInt;
+
+/** Searches unreadable bytes for batches that match their checksums. */
+final class ValidBatchSearch {
+  private static final int CHUNK_BYTES = 256 * 1024;
+
+  /**
+   * The search ends after so many bytes that match no checksum. The value of a record can look like
+   * any number of large batches.
+   */
+  private static final long MOST_CHECKED_BYTES = 256L << 20;
+
+  private final Segment segment;
+  private final long leastOffset;
+  private long checkedBytes;
+
+  private ValidBatchSearch(Segment segment, long leastOffset) {
+    this.leastOffset = leastOffset;
+    this.segment = segment;
+  }
+
+  /**
+   * The position of the first such batch behind a bad one. Where the length of the bad batch leads
+   * to one, its offsets do not matter. Elsewhere it may be in the value of a record.
+   *
+   * @param leastOffset a batch that is found elsewhere must have at least this one
+   */
+  static OptionalInt behind(Segment segment, int bad, long leastOffset) throws IOException {
+    ValidBatchSearch search = new ValidBatchSearch(segment, leastOffset);
+    BatchCursor batch = segment.cursor(bad, segment.size());
+    return batch.advance() && search.isValid(bad + batch.size())
+        ? OptionalInt.of(bad + batch.size())
+        : search.find(bad + 1);
+  }
+
+  private OptionalInt find(int from) throws IOException {
+    ByteBuffer chunk = ByteBuffer.allocate(Math.clamp(segment.size() - from, 0, CHUNK_BYTES));
+    int start = from;
+    while (segment.size() - start >= BatchFormat.HEADER_BYTES) {
+      chunk.clear().limit(Math.min(CHUNK_BYTES, segment.size() - start));
+      segment.file.read(chunk, start);
+      chunk.flip();
+      int places = chunk.limit() - BatchFormat.HEADER_BYTES + 1;
+      for (int at = 0; at < places; at++) {
+        if (mayBegin(chunk, at, segment.size() - start - at) && isValid(start + at)) {
+          return OptionalInt.of(start + at);
+        }
+      }
+      if (places <= 0 || checkedBytes >= MOST_CHECKED_BYTES) {
+        return OptionalInt.empty();
+      }
+      start += places;
+    }
+    return OptionalInt.empty();
+  }
+
+  private boolean mayBegin(ByteBuffer bytes, int at, int left) {
+    if (bytes.get(at + BatchFormat.MAGIC) != 2) {
+      return false;
+    }
+    long base = BatchFormat.baseOffset(bytes, at);
+    int size = BatchFormat.size(bytes, at);
+    return base >= leastOffset
+        && BatchFormat.lastOffset(bytes, at) >= base
+        && base - segment.baseOffset <= Integer.MAX_VALUE
+        && size >= BatchFormat.HEADER_BYTES
+        && size <= left;
+  }
+
+  private boolean isValid(int position) throws IOException {
+    BatchCursor cursor = segment.cursor(position, segment.size());
+    if (!cursor.advance() || cursor.size() > MOST_CHECKED_BYTES - checkedBytes) {
+      return false;
+    }
+    checkedBytes += cursor.size();
+    return cursor.crcHolds();
+  }
+}
