@@ -20,9 +20,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.ElectLeadersRequestData;
-import org.apache.kafka.common.message.ElectLeadersRequestData.TopicPartitions;
-import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -425,14 +422,8 @@ class DamagedReplicaTest {
   }
 
   private static void electUncleanly(SimulatedCluster cluster) throws Exception {
-    ElectLeadersRequestData request =
-        new ElectLeadersRequestData().setElectionType((byte) 1).setTimeoutMs(LIMIT_MS);
-    request.topicPartitions().add(new TopicPartitions().setTopic("t").setPartitions(List.of(0)));
     try (TestClient client = cluster.client(cluster.controller())) {
-      var answer = client.call(ApiKeys.ELECT_LEADERS, 2, request, ElectLeadersResponseData.class);
-      assertThat(
-              answer.replicaElectionResults().getFirst().partitionResult().getFirst().errorCode())
-          .isZero();
+      assertThat(Requests.electUncleanly(client, "t")).isEqualTo(Errors.NONE);
     }
   }
 }

@@ -24,6 +24,8 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicCon
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
+import org.apache.kafka.common.message.ElectLeadersRequestData;
+import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
@@ -199,6 +201,21 @@ final class Requests {
                 .getFirst()
                 .errorCode())
         .isZero();
+  }
+
+  /** Asks for an unclean election of the first partition of a topic. */
+  static Errors electUncleanly(TestClient client, String topic) throws IOException {
+    ElectLeadersRequestData request =
+        new ElectLeadersRequestData().setElectionType((byte) 1).setTimeoutMs(WAIT_MS);
+    request
+        .topicPartitions()
+        .add(
+            new ElectLeadersRequestData.TopicPartitions()
+                .setTopic(topic)
+                .setPartitions(List.of(0)));
+    var response = client.call(ApiKeys.ELECT_LEADERS, 2, request, ElectLeadersResponseData.class);
+    return Errors.forCode(
+        response.replicaElectionResults().getFirst().partitionResult().getFirst().errorCode());
   }
 
   static long newProducerId(TestClient client) throws IOException {

@@ -297,7 +297,12 @@ final class SimulatedCluster {
 
   /** Ends a node without warning. Its machine goes on. */
   void kill(int id) {
-    crash(id);
+    kill(id, CrashMode.LOSE_UNFORCED);
+  }
+
+  void kill(int id, CrashMode mode) {
+    nodes.remove(id);
+    world.machine(machine(id)).crash(mode);
     world.restart(machine(id));
   }
 

@@ -19,8 +19,6 @@ class DeferredCheckpointTest {
             () -> {
               try (LogDirectory logs = Samples.open(world)) {
                 var _ = diskOperationsOf(1, logs);
-                // The checkpoint that names the new log is not to be counted.
-                world.threads().sleep(200_000_000);
                 long ofOne = diskOperationsOf(1, logs);
                 assertThat(diskOperationsOf(20, logs)).isPositive().isEqualTo(ofOne);
               }
@@ -38,7 +36,8 @@ class DeferredCheckpointTest {
                 logs.services().checkpointSoon();
               }
             });
-    world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+    // Three such waits end before the directory writes its reserve.
+    world.threads().sleep(TimeUnit.MILLISECONDS.toNanos(500));
     return world.disk().operations() - before;
   }
 }
