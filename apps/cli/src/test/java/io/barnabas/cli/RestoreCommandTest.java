@@ -118,11 +118,40 @@ class RestoreCommandTest {
     make("meta.properties", "notes-0/");
     assertThat(restore()).isEqualTo(1);
     assertThat(err()).contains("no node of a Barnabas cluster has used it");
-    make("quorum/");
-    assertThat(restore()).isEqualTo(1);
-    assertThat(err())
-        .contains("start the node with it as it is. If other nodes have joined the cluster since");
-    assertThat(files()).containsExactly("meta.properties", "notes-0", "quorum");
+    assertThat(files()).containsExactly("meta.properties", "notes-0");
+  }
+
+  @Test
+  void marksEachDirectoryOfAStandaloneNodeAndKeepsItsNote() throws IOException {
+    String note = "{\"version\":0,\"brokerEpoch\":-1,\"metadataVersion\":9,\"leaderEpoch\":2}";
+    make("meta.properties", "metadata/", "metadata/meta.properties", "metadata/quorum/");
+    Files.writeString(data.resolve("broker.epoch"), note);
+    Path metadata = data.resolve("metadata");
+
+    assertThat(restore()).isZero();
+    assertThat(Commands.run("restore", data.toString(), metadata.toString())).isZero();
+
+    assertThat(files()).contains("restored-metadata").doesNotContain("restored-partitions");
+    assertThat(metadata.resolve("restored-metadata")).exists();
+    assertThat(data.resolve("broker.epoch")).hasContent(note);
+    assertThat(out.toString(StandardCharsets.UTF_8))
+        .contains("it skips the leader epochs and producer IDs", "If other nodes have joined");
+  }
+
+  @Test
+  void refusesAStandaloneNodesMetadataBesidePartitionsOfACluster() throws IOException {
+    make(
+        "meta.properties",
+        "broker.epoch",
+        "metadata/",
+        "metadata/meta.properties",
+        "metadata/quorum/");
+    Path metadata = data.resolve("metadata");
+
+    assertThat(Commands.run("restore", metadata.toString(), data.toString())).isEqualTo(1);
+
+    assertThat(err()).contains("empty its directories");
+    assertThat(metadata.resolve("restored-metadata")).doesNotExist();
   }
 
   @Test

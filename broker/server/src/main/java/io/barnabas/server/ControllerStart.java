@@ -2,9 +2,12 @@ package io.barnabas.server;
 
 import io.barnabas.api.StartupException;
 import io.barnabas.control.Controller;
+import io.barnabas.log.LogDirectories;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.security.NodeSecurity;
+import io.barnabas.server.membership.OlderMetadata;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingsException;
 import io.barnabas.world.World;
@@ -12,7 +15,9 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Opens a node's quorum, and starts its controller. */
 record ControllerStart(World world, NodeSettings settings, NodeSecurity security) {
@@ -50,18 +55,45 @@ record ControllerStart(World world, NodeSettings settings, NodeSecurity security
     return records;
   }
 
-  Controller start(QuorumFactory.Opened opened, Consumer<String> onFailure)
+  /** A standalone node repairs older metadata in its first entry, and waits for that. */
+  Controller start(
+      QuorumFactory.Opened opened, LogDirectories directories, Consumer<String> onFailure)
       throws IOException, StartupException {
+    List<MetadataRecord> repairs = new ArrayList<>();
+    Controller controller;
     try {
-      return Controller.start(
-          world,
-          opened.quorum(),
-          opened.clusterId(),
-          this::firstDecisions,
-          cause ->
-              onFailure.accept("The cluster's metadata log has failed: " + cause.getMessage()));
+      controller =
+          Controller.start(
+              world,
+              opened.quorum(),
+              opened.clusterId(),
+              replayed -> {
+                if (!settings.cluster().hasQuorum()) {
+                  repairs.addAll(
+                      new OlderMetadata(world, settings, directories, replayed).repairs());
+                }
+                return image ->
+                    Stream.concat(repairs.stream(), firstDecisions(image).stream()).toList();
+              },
+              cause ->
+                  onFailure.accept("The cluster's metadata log has failed: " + cause.getMessage()));
     } catch (IOException e) {
       throw ofQuorum(e);
+    }
+    if (!repairs.isEmpty()) {
+      awaitFirstEntry(controller);
+    }
+    return controller;
+  }
+
+  /** With the image from before it, the replicas would set newer partitions aside. */
+  private static void awaitFirstEntry(Controller controller) throws IOException, StartupException {
+    try {
+      controller.submit((_, _) -> new Decision<>(List.of(), true)).join();
+    } catch (CompletionException e) {
+      controller.close();
+      throw new StartupException(
+          "The older metadata could not be repaired: %s.".formatted(e.getMessage()), e);
     }
   }
 

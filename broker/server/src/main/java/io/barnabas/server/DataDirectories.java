@@ -8,8 +8,10 @@ import io.barnabas.control.identity.ForeignDirectoryException;
 import io.barnabas.log.DirectoryInUseException;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
+import io.barnabas.log.directory.PartitionFolders;
 import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingsException;
 import io.barnabas.world.World;
@@ -217,6 +219,9 @@ final class DataDirectories {
    * @param image has all that the cluster has committed before this start
    */
   void checkAgainst(ClusterImage image) throws IOException, StartupException {
+    if (!settings.cluster().hasQuorum()) {
+      refuseMisspeltIds(image);
+    }
     if (!hasMetadataOnDisk
         || !settings.cluster().hasQuorum()
         || image.broker(settings.nodeId()).isPresent()) {
@@ -235,6 +240,22 @@ final class DataDirectories {
                   + " with the new metadata. If the partitions are no longer needed, empty this"
                   + " node's data directories.")
               .formatted(stored.size(), stored.getFirst().folder()));
+    }
+  }
+
+  /** With another id, a directory would pass for a new one, and its partitions for lost. */
+  private void refuseMisspeltIds(ClusterImage image) throws StartupException {
+    List<Uuid> known =
+        image.broker(settings.nodeId()).map(BrokerImage::directories).orElse(List.of());
+    for (Map.Entry<Path, DirectoryIdentity> each : identities.entrySet()) {
+      Uuid id = each.getValue().directoryId();
+      Optional<Uuid> right =
+          known.stream().filter(other -> PartitionFolders.isMisspelt(id, other)).findFirst();
+      if (right.isPresent() && !known.contains(id)) {
+        throw new StartupException(
+            "%s is corrupt: its directory.id is %s, but was %s. Correct it."
+                .formatted(each.getKey().resolve("meta.properties"), id, right.get()));
+      }
     }
   }
 

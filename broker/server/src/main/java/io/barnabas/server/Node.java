@@ -34,6 +34,8 @@ import io.barnabas.server.membership.DirectoryStatus;
 import io.barnabas.server.membership.DiskHealth;
 import io.barnabas.server.membership.LoneBroker;
 import io.barnabas.server.membership.MemberSessions;
+import io.barnabas.server.membership.MetadataNotes;
+import io.barnabas.server.membership.OlderMetadata;
 import io.barnabas.settings.LiveSettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingsException;
@@ -121,7 +123,7 @@ public final class Node implements AutoCloseable {
     CodecLibraries.place(world.disk(), directories.all().stream().map(LogDirectory::path).toList());
     missingVoters =
         lifecycle.add("The search for voters", new MissingVoters(world, settings, LOG::warn));
-    controller = lifecycle.add("The controller", control.start(opened, this::fail));
+    controller = lifecycle.add("The controller", control.start(opened, directories, this::fail));
     controller.onLeadership(missingVoters::heard);
     security.follow(controller::image);
     MetadataCatchUp.await(world, opened.quorum(), controller, ended);
@@ -188,10 +190,12 @@ public final class Node implements AutoCloseable {
   }
 
   /** Joins the cluster. Empty if this node is the whole cluster. */
-  private Optional<ClusterMembership> join(NodeIdentity self) throws StartupException {
+  private Optional<ClusterMembership> join(NodeIdentity self) throws IOException, StartupException {
     DirectoryStatus news = DirectoryStatus.of(controller, replicas, live, directories);
     if (sessions.isEmpty()) {
       new LoneBroker(self, controller, directories, news).join();
+      controller.onImage(new MetadataNotes(world, directories)::accept);
+      OlderMetadata.removeMarks(world.disk(), settings, directories);
       return Optional.empty();
     }
     ClusterMembership member =

@@ -74,6 +74,7 @@ final class Quorums implements QuorumFactory {
       return alone(world, settings, identity);
     }
     if (wasAlone) {
+      refuseIfRestored(world, path);
       refuseIfStrays(world, settings);
     } else if (identity.clusterId().isPresent() && !RatisQuorum.isKnownIn(raft)) {
       throw forgotten(path, identity.clusterId().get());
@@ -97,6 +98,17 @@ final class Quorums implements QuorumFactory {
         world,
         options(world, settings, expected).with(heritage.withOrphansIn(orphans.directory())),
         settings.metadataLogDir().resolve(ALONE_FOLDER));
+  }
+
+  /** Only a standalone start skips the epochs and ids that were given out after the backup. */
+  private static void refuseIfRestored(World world, Path path) throws StartupException {
+    if (RestoreMark.METADATA.isIn(world.disk(), path)) {
+      throw new StartupException(
+          ("%s is a backup of a standalone node. If other nodes have joined its cluster since,"
+                  + " empty its data directories, so that it joins them. Otherwise start it once"
+                  + " without controller.quorum.voters.")
+              .formatted(path));
+    }
   }
 
   /** Topics that the metadata lacks can only be brought back while the node is alone. */

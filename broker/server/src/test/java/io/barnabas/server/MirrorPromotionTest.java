@@ -15,6 +15,7 @@ import io.barnabas.metadata.mirror.MirrorStatus.Kind;
 import io.barnabas.metadata.mirror.MirrorTopic.Phase;
 import io.barnabas.metadata.mirroring.MirrorRequest;
 import io.barnabas.replica.Replica;
+import java.io.IOException;
 import java.util.Map;
 import java.util.OptionalInt;
 import org.apache.kafka.common.protocol.Errors;
@@ -41,6 +42,52 @@ class MirrorPromotionTest {
           pair.awaitNote(Kind.LATE_WRITE, "from offset 1 on");
           pair.direct(new MirrorRequest.Delete(MIRROR));
           assertThat(pair.values()).containsExactly("old", "new");
+        });
+  }
+
+  @Test
+  void noBrokerGivesOutIdsThatItTookBeforeTheMirror() {
+    MirroredPair.run(
+        1,
+        3,
+        pair -> {
+          for (int broker = 1; broker <= 3; broker++) {
+            newProducerId(pair.target(), broker);
+          }
+          pair.create();
+          pair.promote(false);
+          pair.awaitPhase(Phase.PROMOTED);
+
+          for (int broker = 1; broker <= 3; broker++) {
+            assertThat(newProducerId(pair.target(), broker)).isGreaterThan(1L << 40);
+          }
+        });
+  }
+
+  private static long newProducerId(SimulatedCluster cluster, int broker) throws IOException {
+    try (TestClient client = cluster.client(broker)) {
+      return Requests.newProducerId(client);
+    }
+  }
+
+  @Test
+  void aTransactionalIdDoesNotHandOnAProducerIdFromBeforeTheMirror() {
+    MirroredPair.run(
+        1,
+        1,
+        pair -> {
+          new TransactionalClient(pair.target(), "payments").initialise();
+          pair.create();
+          pair.promote(false);
+          pair.awaitPhase(Phase.PROMOTED);
+
+          TransactionalClient producer = new TransactionalClient(pair.target(), "payments");
+          producer.initialise();
+          long given = producer.producerId();
+          producer.initialise();
+
+          assertThat(given).isGreaterThan(1L << 40);
+          assertThat(producer.producerId()).as("only once").isEqualTo(given);
         });
   }
 

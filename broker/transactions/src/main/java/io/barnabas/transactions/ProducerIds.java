@@ -4,6 +4,7 @@ import io.barnabas.api.pipeline.InternalClient;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.cluster.AllocateProducerIds;
+import io.barnabas.metadata.cluster.SkippedEpochsAndIds;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,8 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Hands out producer ids that are unique in the cluster. They come from blocks that the controller
- * allocates. Asks for the next block well before the present one runs out. Thread-safe; never
- * waits.
+ * allocates, and drops these when the controller's counter jumps. Asks for the next block well
+ * before the present one runs out. Thread-safe; never waits.
  */
 final class ProducerIds {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerIds.class);
@@ -39,6 +40,8 @@ final class ProducerIds {
   private static final long NOT_REGISTERED = -1;
 
   private record Range(long next, long end) {
+    static final Range NONE = new Range(0, 0);
+
     long left() {
       return end - next;
     }
@@ -47,9 +50,10 @@ final class ProducerIds {
   private record Given(Consumer<OptionalLong> asker, OptionalLong id) {}
 
   private final Supplier<CompletableFuture<AllocateProducerIds.Block>> allocation;
+  private final Supplier<ClusterImage> images;
   private final ReentrantLock lock = new ReentrantLock();
   private final Queue<Consumer<OptionalLong>> waiting = new ArrayDeque<>();
-  private Range current = new Range(0, 0);
+  private Range current = Range.NONE;
   private @Nullable Range following;
   private boolean allocating;
 
@@ -61,7 +65,10 @@ final class ProducerIds {
    *
    * @param allocation asks the controller for a block; must not wait
    */
-  ProducerIds(Supplier<CompletableFuture<AllocateProducerIds.Block>> allocation) {
+  ProducerIds(
+      Supplier<CompletableFuture<AllocateProducerIds.Block>> allocation,
+      Supplier<ClusterImage> images) {
+    this.images = images;
     this.allocation = allocation;
   }
 
@@ -116,7 +123,8 @@ final class ProducerIds {
                       .setBrokerId(nodeId)
                       .setBrokerEpoch(self == null ? NOT_REGISTERED : self.epoch()))
               .thenApply(answer -> block((AllocateProducerIdsResponseData) answer));
-        });
+        },
+        images);
   }
 
   private static AllocateProducerIds.Block block(AllocateProducerIdsResponseData answer) {
@@ -128,6 +136,7 @@ final class ProducerIds {
 
   /** Gives ids to the waiting requests in their order, until the ids run out. */
   private void giveTo(List<Given> given) {
+    dropSkipped();
     while (!waiting.isEmpty()) {
       if (current.left() == 0) {
         if (following == null) {
@@ -138,6 +147,17 @@ final class ProducerIds {
       }
       given.add(new Given(waiting.remove(), OptionalLong.of(current.next())));
       current = new Range(current.next() + 1, current.end());
+    }
+  }
+
+  /** A restored or mirrored log, or a producer that has moved here, may have such ids. */
+  private void dropSkipped() {
+    ClusterImage image = images.get();
+    if (SkippedEpochsAndIds.isSkipped(current.next(), image)) {
+      current = Range.NONE;
+    }
+    if (following != null && SkippedEpochsAndIds.isSkipped(following.next(), image)) {
+      following = null;
     }
   }
 

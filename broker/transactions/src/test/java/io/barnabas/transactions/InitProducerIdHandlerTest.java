@@ -4,7 +4,9 @@ import static io.barnabas.api.simulated.Wire.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.api.simulated.FakeCall;
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.cluster.AllocateProducerIds;
+import io.barnabas.metadata.cluster.SkippedEpochsAndIds;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.Test;
 class InitProducerIdHandlerTest {
   private final Deque<CompletableFuture<AllocateProducerIds.Block>> allocations =
       new ArrayDeque<>();
+  private ClusterImage image = ClusterImage.empty("c");
   private final InitProducerIdHandler handler =
       new InitProducerIdHandler(
           new ProducerIds(
@@ -32,7 +35,8 @@ class InitProducerIdHandlerTest {
                 CompletableFuture<AllocateProducerIds.Block> allocation = new CompletableFuture<>();
                 allocations.add(allocation);
                 return allocation;
-              }),
+              },
+              () -> image),
           (id, timeoutMs, has) ->
               CompletableFuture.failedFuture(new NotCoordinatorException("not here")));
 
@@ -144,6 +148,18 @@ class InitProducerIdHandlerTest {
     FakeCall again = ask();
     allocate(12, 2);
     assertThat(answer(again).producerId()).isEqualTo(12);
+  }
+
+  @Test
+  void aBlockThatWasUnderWayDuringAJumpIsNotUsed() {
+    FakeCall call = ask();
+    image = image.apply(List.of(SkippedEpochsAndIds.ofProducers(1_000, 0)));
+
+    allocate(0, AllocateProducerIds.BLOCK_LENGTH);
+    assertThat(call.isAnswered()).isFalse();
+
+    allocate(image.nextProducerId(), AllocateProducerIds.BLOCK_LENGTH);
+    assertThat(answer(call).producerId()).isEqualTo(image.nextProducerId());
   }
 
   @Test

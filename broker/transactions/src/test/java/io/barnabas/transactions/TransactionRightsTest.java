@@ -16,6 +16,7 @@ import io.barnabas.coordinator.transaction.TransactionCommand;
 import io.barnabas.coordinator.transaction.TransactionLimits;
 import io.barnabas.coordinator.transaction.TransactionMachine;
 import io.barnabas.coordinator.transaction.TransactionsState;
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.TransactionTopic;
 import io.barnabas.net.Access;
 import io.barnabas.world.simulated.RunEnd;
@@ -68,7 +69,9 @@ class TransactionRightsTest {
                             new Transactions(
                                 node::image,
                                 coordinator,
-                                new ProducerIds(() -> new CompletableFuture<>()));
+                                new ProducerIds(
+                                    () -> new CompletableFuture<>(),
+                                    () -> ClusterImage.empty("c")));
                         open(node, transactions);
                         body.run(node, transactions);
                       }

@@ -76,26 +76,36 @@ public final class Controller implements AutoCloseable {
   public static Controller start(
       World world, Quorum quorum, String clusterId, Consumer<IOException> onFailure)
       throws IOException {
-    return start(world, quorum, clusterId, image -> List.of(), onFailure);
+    return start(world, quorum, clusterId, _ -> _ -> List.of(), onFailure);
   }
 
-  /**
-   * Starts a controller whose first decisions, when it becomes active, include those of {@code
-   * first}. That function must not wait.
-   */
+  /** Looks at the replayed metadata before the controller adds to it. */
+  public interface Preparation {
+    /**
+     * Returns the first decisions of this controller whenever it becomes active. That function must
+     * not wait.
+     *
+     * @throws IOException if the node must not go on with this metadata
+     */
+    Function<ClusterImage, List<MetadataRecord>> after(ClusterImage replayed) throws IOException;
+  }
+
+  /** Starts a controller with first decisions of its own. */
   public static Controller start(
       World world,
       Quorum quorum,
       String clusterId,
-      Function<ClusterImage, List<MetadataRecord>> first,
+      Preparation preparation,
       Consumer<IOException> onFailure)
       throws IOException {
     Monitor monitor = world.threads().newMonitor();
     StateChangeLog changeLog = new StateChangeLog(world.threads());
     CommittedState state = new CommittedState(monitor, ClusterImage.empty(clusterId), changeLog);
+    Function<ClusterImage, List<MetadataRecord>> first;
     try {
       quorum.start(state);
       state.checkReplayed(clusterId);
+      first = preparation.after(state.image());
     } catch (IOException | RuntimeException e) {
       quorum.close();
       throw e;

@@ -108,6 +108,12 @@ record MetadataEntry(
    */
   ClusterImage applyTo(ClusterImage image) {
     boolean comparable = digestFormat == ClusterImage.DIGEST_FORMAT;
+    if (version == 0 && image.version() == 0 && comparable && digest != image.digest()) {
+      // The cluster id is all that an empty image has.
+      throw new IllegalStateException(
+          "It is not of the cluster %s, which meta.properties names; restore that file from a backup"
+              .formatted(image.clusterId()));
+    }
     if (version != image.version() || (comparable && digest != image.digest())) {
       throw new IllegalStateException(
           String.format(

@@ -63,12 +63,11 @@ public final class StoredMetadata {
       quorum.start(state);
       for (RecoveredTopic topic : topics) {
         ClusterImage image = state.image();
+        long nowMs = world.clock().wallTimeMillis();
+        List<MetadataRecord> records = new ArrayList<>(topic.records(image, node.nodeId()));
+        records.add(SkippedEpochsAndIds.ofProducers(image.nextProducerId(), nowMs));
         byte[] entry =
-            MetadataEntry.encoded(
-                image,
-                image.activeController().epoch(),
-                world.clock().wallTimeMillis(),
-                topic.records(image, node.nodeId()));
+            MetadataEntry.encoded(image, image.activeController().epoch(), nowMs, records);
         quorum.propose(image.version(), entry).join();
         if (state.failure().isPresent()) {
           throw state.failure().get();
@@ -115,7 +114,7 @@ public final class StoredMetadata {
       throws IOException {
     long nowMs = world.clock().wallTimeMillis();
     MetadataSnapshot later = replay(world, clusterId, stored);
-    later = later.apply(SkippedEpochsAndIds.after(later.image()), nowMs);
+    later = later.apply(SkippedEpochsAndIds.after(later.image(), nowMs), nowMs);
     later = later.apply(RebootstrappedBrokers.records(later.image(), givenUp), nowMs);
     if (restored) {
       later = later.apply(RestoredMetadata.records(later.image()), nowMs);

@@ -219,6 +219,16 @@ public final class LogDirectory implements DataDirectory, Closeable {
     note(() -> epochs.use(epoch));
   }
 
+  /** As {@link BrokerEpochs#seen}. */
+  public Optional<BrokerEpochs.SeenMetadata> seenMetadata() {
+    return epochs.seen();
+  }
+
+  /** As {@link BrokerEpochs#see}; fails as {@link #useWithEpoch}. */
+  public void seeMetadata(BrokerEpochs.SeenMetadata metadata) throws IOException {
+    note(() -> epochs.see(metadata));
+  }
+
   private void note(ReservedSpace.Writing writing) throws IOException {
     try {
       reserve.write(writing);

@@ -39,7 +39,7 @@ public final class StrayFolders {
   }
 
   /** Whether a node of a cluster has used the directory, and not only a node alone. */
-  public boolean isOfCluster() {
+  public boolean isOfCluster() throws IOException {
     return BrokerEpochs.areIn(disk, directory);
   }
 

@@ -440,19 +440,40 @@ public final class ReplicationState {
         callbacks -> {
           minInsyncReplicas = newMinInsyncReplicas;
           if (!closed && !role.isAfter(assigned)) {
+            Role allowed = unlessLogIsAhead(assigned);
             TieredLeadership kept =
                 newMode.tieredGeneration().equals(mode.tieredGeneration())
                     ? tiered
                     : TieredLeadership.NONE;
             mode = newMode;
-            tiered = newMode.isTiered() ? kept.with(assigned) : kept;
-            Role changed = tiered.admit(role, assigned);
+            tiered = newMode.isTiered() ? kept.with(allowed) : kept;
+            Role changed = tiered.admit(role, allowed);
             if (role.isBefore(changed)) {
               take(changed, callbacks);
             }
           }
           inSyncChanged(callbacks);
         });
+  }
+
+  /** A replica does not lead in an epoch below its log's. Only a new leadership takes its lock. */
+  private Role unlessLogIsAhead(Role assigned) {
+    if (!(assigned instanceof Role.Leader)
+        || leading != null
+        || log.latestEpoch().value() <= assigned.leaderEpoch()) {
+      return assigned;
+    }
+    Role waiting = Role.Follower.ofNobody(assigned.leaderEpoch(), assigned.partitionEpoch());
+    if (!waiting.equals(role)) {
+      LOG.error(
+          "{} is not served: its log has the leader epoch {}, but the metadata only {}. If the"
+              + " metadata is an older copy, stop this node, run \"barnabas restore\" with its"
+              + " data directories, and start it",
+          log.id().topicPartition(),
+          log.latestEpoch().value(),
+          assigned.leaderEpoch());
+    }
+    return waiting;
   }
 
   /**

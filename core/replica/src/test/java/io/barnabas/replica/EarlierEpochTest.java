@@ -43,7 +43,8 @@ class EarlierEpochTest {
     void run(Replicas replicas);
   }
 
-  private void run(Body body) {
+  /** Each body has another start of the node. */
+  private void run(Body... bodies) {
     ReplicaLinks none = ReplicaLinks.none();
     ReplicaLinks links =
         new ReplicaLinks(
@@ -58,12 +59,14 @@ class EarlierEpochTest {
     RunEnd end =
         world.run(
             () -> {
-              try (LogDirectory directory =
-                      LogDirectory.open(world, Path.of("/data"), LogDirectoryOptions.defaults());
-                  Replicas replicas =
-                      new Replicas(
-                          world, LogDirectories.of(directory), 1, image -> Map.of(), links)) {
-                body.run(replicas);
+              for (Body body : bodies) {
+                try (LogDirectory directory =
+                        LogDirectory.open(world, Path.of("/data"), LogDirectoryOptions.defaults());
+                    Replicas replicas =
+                        new Replicas(
+                            world, LogDirectories.of(directory), 1, image -> Map.of(), links)) {
+                  body.run(replicas);
+                }
               }
             });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
@@ -98,6 +101,32 @@ class EarlierEpochTest {
           replicas.reconcile(lead(register(before, THIS_START), 1, 1)).join();
           replica.append(Samples.batch("v"), Origin.CLIENT, Acks.LEADER);
           assertThat(replica.log().latestEpoch().value()).isEqualTo(1);
+        });
+  }
+
+  /** Recovery would take records whose epoch goes down for corrupt. */
+  @Test
+  void aLogWithALaterEpochNeitherLeadsNorAppendsUntilTheEpochHasPassedIt() {
+    ClusterImage older =
+        register(Samples.topic(ClusterImage.empty("c"), "t", TOPIC, 1), THIS_START);
+    run(
+        replicas -> {
+          replicas.reconcile(lead(older, 1, 5)).join();
+          replicas.require(T0).append(Samples.batch("v"), Origin.CLIENT, Acks.LEADER);
+        },
+        replicas -> {
+          ClusterImage behind = lead(older, 1, 4);
+          replicas.reconcile(behind).join();
+          Replica replica = replicas.require(T0);
+          AppendContext context = new AppendContext(4, Origin.CLIENT, Optional.empty());
+
+          assertThatThrownBy(() -> replica.log().append(Samples.batch("v"), context))
+              .isInstanceOf(NotLeaderOrFollowerException.class);
+          assertThat(replica.isLeader()).isFalse();
+
+          replicas.reconcile(lead(behind, 1, 6)).join();
+          replica.append(Samples.batch("v"), Origin.CLIENT, Acks.LEADER);
+          assertThat(replica.view().logEndOffset()).isEqualTo(2);
         });
   }
 

@@ -6,6 +6,7 @@ import io.barnabas.cli.client.ClientCommand;
 import io.barnabas.cli.client.ClientFactory;
 import io.barnabas.cli.text.Output;
 import io.barnabas.control.membership.RestoreMark;
+import io.barnabas.log.directory.BrokerEpochs;
 import io.barnabas.world.World;
 import io.barnabas.world.real.RealWorld;
 import java.io.Closeable;
@@ -38,6 +39,9 @@ import picocli.CommandLine.Spec;
           + " that any of them has. Without this command the cluster may wait for files"
           + " that are lost, or continue with older metadata than one of the nodes has.",
       "",
+      "A standalone node has no other copies. It skips the leader epochs and producer IDs that it"
+          + " may have given out since the backup, because its clients may still have them.",
+      "",
       "With --from-bucket, a running, empty cluster restores another cluster's topics, settings,"
           + " ACLs and groups' offsets from tiered storage. All options belong to this form."
     })
@@ -45,7 +49,7 @@ public final class RestoreCommand extends ClientCommand {
   private static final String IDENTITY = "meta.properties";
   private static final String LOCK = ".lock";
 
-  /** A node writes this file when the cluster accepts its registration. */
+  /** A node writes this file once it is registered. */
   private static final String USED_BY_BROKER = "broker.epoch";
 
   private static final String METADATA_OF_SEVERAL = "raft";
@@ -88,16 +92,24 @@ public final class RestoreCommand extends ClientCommand {
     Map<Path, Set<RestoreMark>> wanted = new LinkedHashMap<>();
     List<Closeable> held = new ArrayList<>();
     try {
+      boolean isStandalone = false;
+      for (Path directory : directories) {
+        isStandalone |= isOfStandalone(directory);
+      }
       // All are looked at before the first one changes.
       for (Path directory : directories) {
-        wanted.put(directory, marksFor(directory));
+        wanted.put(directory, marksFor(directory, isStandalone));
         held.add(hold(directory));
       }
       // The metadata first: an older copy of it without a mark would vote as if it were the newest.
       mark(wanted, RestoreMark.METADATA);
       mark(wanted, RestoreMark.PARTITIONS);
       wanted.keySet().forEach(each -> System.out.println(each + " is marked as an older copy."));
-      explain(wanted.values().stream().anyMatch(marks -> marks.contains(RestoreMark.METADATA)));
+      if (isStandalone) {
+        explainStandalone();
+      } else {
+        explain(wanted.values().stream().anyMatch(marks -> marks.contains(RestoreMark.METADATA)));
+      }
 
     } catch (IOException e) {
       throw new AdminException("The directory cannot be marked: %s.".formatted(e.getMessage()), e);
@@ -114,7 +126,17 @@ public final class RestoreCommand extends ClientCommand {
     }
   }
 
-  private Set<RestoreMark> marksFor(Path directory) {
+  private boolean isOfStandalone(Path directory) throws IOException {
+    return has(directory, METADATA_OF_ONE)
+        ? !has(directory, METADATA_OF_SEVERAL)
+        : has(directory, USED_BY_BROKER) && !isOfCluster(directory);
+  }
+
+  private boolean isOfCluster(Path directory) throws IOException {
+    return has(directory, METADATA_OF_SEVERAL) || BrokerEpochs.areIn(world.disk(), directory);
+  }
+
+  private Set<RestoreMark> marksFor(Path directory, boolean isStandalone) throws IOException {
     if (!world.disk().isDirectory(directory)) {
       throw new AdminException("There is no directory %s.".formatted(directory));
     }
@@ -123,18 +145,18 @@ public final class RestoreCommand extends ClientCommand {
           "There is nothing to restore in %s: it has no %s, so it is not a node's data directory."
               .formatted(directory, IDENTITY));
     }
-    if (has(directory, METADATA_OF_ONE)) {
+    if (isStandalone && isOfCluster(directory)) {
       throw new AdminException(
-          ("%s is from a cluster of one node, which has no other copies to compare: start the node"
-                  + " with it as it is. If other nodes have joined the cluster since, empty the"
-                  + " directory instead, so that the node joins them.")
+          ("%s is from a cluster of several nodes, but another directory is from a standalone node."
+                  + " If other nodes have joined that one since its backup, empty its directories,"
+                  + " so that it joins them.")
               .formatted(directory));
     }
     Set<RestoreMark> marks = EnumSet.noneOf(RestoreMark.class);
-    if (has(directory, USED_BY_BROKER)) {
+    if (BrokerEpochs.areIn(world.disk(), directory)) {
       marks.add(RestoreMark.PARTITIONS);
     }
-    if (has(directory, METADATA_OF_SEVERAL)) {
+    if (isStandalone || has(directory, METADATA_OF_SEVERAL)) {
       marks.add(RestoreMark.METADATA);
     }
     if (marks.isEmpty()) {
@@ -166,6 +188,16 @@ public final class RestoreCommand extends ClientCommand {
     } catch (IOException e) {
       throw new AdminException("The directory stays locked: %s.".formatted(e.getMessage()), e);
     }
+  }
+
+  private static void explainStandalone() {
+    System.out.println(
+        "Start the node: it skips the leader epochs and producer IDs that its clients may have.");
+    System.out.println(
+        "If its partitions are older too, restart the consumers: offsets are used again.");
+    System.out.println(
+        "If other nodes have joined the cluster since, empty the directories instead, so that it"
+            + " joins them.");
   }
 
   private static void explain(boolean hasMetadata) {

@@ -1,11 +1,13 @@
 package io.barnabas.tiering.backup;
 
+import io.barnabas.log.segment.LeaderEpoch;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.ImageCodec;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.cluster.SkippedEpochsAndIds;
 import io.barnabas.metadata.topic.PresetTopic;
 import io.barnabas.reports.Query;
 import io.barnabas.reports.json.Json;
@@ -41,10 +43,9 @@ import org.apache.kafka.common.protocol.Errors;
  * segments, then the groups' offsets. Every step can be repeated, also by another controller.
  */
 final class Restore {
-  /** The source may have given out more of these since its last backup. */
+  /** The source may have given out more epochs since its last backup. */
   private static final int SKIPPED_EPOCHS = 10_000;
 
-  private static final long SKIPPED_PRODUCER_IDS = 1_000_000_000L;
   private static final int RECORDS_PER_CHANGE = 50;
 
   private final TieringNode node;
@@ -141,12 +142,13 @@ final class Restore {
   }
 
   private void restoreSettingsAndRules() throws IOException {
-    long nextProducerId = metadata.image().nextProducerId() + SKIPPED_PRODUCER_IDS;
+    long ofSource = metadata.image().nextProducerId();
+    long nowMs = node.world().clock().wallTimeMillis();
     target.change(
         image ->
             List.of(
-                new MetadataRecord.ProducerIdsAllocated(
-                    Math.max(image.nextProducerId(), nextProducerId))));
+                SkippedEpochsAndIds.ofProducers(
+                    Math.max(image.nextProducerId(), ofSource), nowMs)));
     for (List<MetadataRecord> some :
         metadata.settingsAndRules().stream()
             .gather(Gatherers.windowFixed(RECORDS_PER_CHANGE))
@@ -164,7 +166,9 @@ final class Restore {
     List<Integer> epochs = new ArrayList<>();
     for (PartitionImage old : new TreeMap<>(topic.partitions()).values()) {
       int uploaderEpoch = metadata.isTiered(topic) ? restoreSegments(topic, epochs.size()) : 0;
-      epochs.add(Math.max(old.leaderEpoch(), uploaderEpoch) + SKIPPED_EPOCHS);
+      // In a new era the log forgets the source's producers, whose ids clients here may have.
+      epochs.add(
+          LeaderEpoch.firstOfNextEra(Math.max(old.leaderEpoch(), uploaderEpoch) + SKIPPED_EPOCHS));
     }
     int replicas = replicationFactor(topic);
     Map<String, String> defaults = node.live().topicDefaults(node.image());

@@ -29,6 +29,11 @@ public record DirectoryIdentity(Optional<String> clusterId, int nodeId, Uuid dir
       World world, Path directory, int nodeId, Optional<String> clusterId)
       throws IOException, ForeignDirectoryException {
     Optional<MetaProperties> found = findForced(world.disk(), directory, nodeId, clusterId);
+    if (found.flatMap(MetaProperties::clusterId).isEmpty()
+        && world.disk().exists(directory.resolve("quorum"))) {
+      throw MetaProperties.damaged(
+          directory.resolve(MetaProperties.NAME), "it has no cluster.id", null);
+    }
     String cluster =
         found
             .flatMap(MetaProperties::clusterId)
@@ -148,7 +153,7 @@ public record DirectoryIdentity(Optional<String> clusterId, int nodeId, Uuid dir
       throws ForeignDirectoryException {
     if (found.nodeId() != nodeId) {
       throw new ForeignDirectoryException(
-          "The setting node.id is %s, but the data in %s is that of node %s."
+          "The setting node.id is %s, but the data in %s is that of node %s, by its meta.properties."
               .formatted(nodeId, directory, found.nodeId()));
     }
     Optional<String> kept = found.clusterId();

@@ -64,6 +64,9 @@ record MetaProperties(
           Optional.ofNullable(properties.getProperty("directory.id")).map(Uuid::fromString);
       int nodeId = Integer.parseInt(get(path, properties, "node.id"));
       Optional<String> clusterId = Optional.ofNullable(properties.getProperty("cluster.id"));
+      if (format != UNSTATED) {
+        get(path, properties, "directory.id");
+      }
       if (directoryId.isEmpty() || clusterId.filter(String::isEmpty).isPresent()) {
         get(path, properties, "cluster.id");
       }
@@ -168,7 +171,7 @@ record MetaProperties(
         .collect(Collectors.joining());
   }
 
-  private static IOException damaged(Path path, String how, @Nullable Exception cause) {
+  static IOException damaged(Path path, String how, @Nullable Exception cause) {
     String sentence = "%s cannot be used: %s; restore it from a backup".formatted(path, how);
     return cause == null
         ? new UnusableDirectoryException(sentence)

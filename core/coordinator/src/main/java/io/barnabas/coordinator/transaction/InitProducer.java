@@ -3,6 +3,8 @@ package io.barnabas.coordinator.transaction;
 import io.barnabas.coordinator.Producer;
 import io.barnabas.coordinator.transaction.TransactionCommand.Initialise;
 import io.barnabas.coordinator.transaction.TransactionsState.Held;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.cluster.SkippedEpochsAndIds;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -20,19 +22,23 @@ final class InitProducer {
     this.limits = limits;
   }
 
-  void initialise(TransactionStep step, Initialise asked, Held held) {
+  void initialise(TransactionStep step, Initialise asked, Held held, ClusterImage image) {
     Optional<Transaction> known = step.state().find(asked.id());
     if (asked.timeoutMs() <= 0 || asked.timeoutMs() > limits.maxTimeoutMs()) {
       refuse(step, held, Errors.INVALID_TRANSACTION_TIMEOUT);
     } else if (known.isEmpty()) {
       give(step, asked, held, Optional.empty());
     } else {
-      initialise(step, asked, held, known.get());
+      initialise(step, asked, held, known.get(), image);
     }
   }
 
   private void initialise(
-      TransactionStep step, Initialise asked, Held held, Transaction transaction) {
+      TransactionStep step,
+      Initialise asked,
+      Held held,
+      Transaction transaction,
+      ClusterImage image) {
     Optional<Producer> has = asked.has();
     boolean repeats = has.isPresent() && has.equals(transaction.former());
     if (has.isPresent() && !repeats && !has.get().equals(transaction.current())) {
@@ -42,9 +48,12 @@ final class InitProducer {
       DeferredCommands.hold(step, transaction, held);
     } else if (transaction.status() == TransactionStatus.ONGOING) {
       EndTransaction.abort(step, transaction, has);
-      initialise(step, asked, held, step.state().find(asked.id()).orElseThrow());
+      initialise(step, asked, held, step.state().find(asked.id()).orElseThrow(), image);
     } else if (repeats && transaction.isUsable()) {
       step.answer(held.waiter(), ProducerAnswer.of(transaction.current()));
+    } else if (has.isEmpty() && SkippedEpochsAndIds.isSkipped(transaction.current().id(), image)) {
+      // Another cluster's producer may have this id, or a living client a later epoch of it.
+      give(step, asked, held, Optional.empty());
     } else {
       give(step, asked, held, Optional.of(transaction));
     }

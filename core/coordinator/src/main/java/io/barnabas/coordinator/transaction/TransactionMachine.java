@@ -89,21 +89,21 @@ public final class TransactionMachine
       ClusterImage image,
       long nowMs) {
     TransactionStep step = new TransactionStep(state, nowMs);
-    decide(step, new Held(command, waiter));
+    decide(step, new Held(command, waiter), image);
     return step.decision();
   }
 
-  private void decide(TransactionStep step, Held asked) {
+  private void decide(TransactionStep step, Held asked, ClusterImage image) {
     switch (asked.command()) {
       case TransactionCommand.Initialise initialise ->
-          producers.initialise(step, initialise, asked);
+          producers.initialise(step, initialise, asked, image);
       case TransactionCommand.Add add -> AddPartitions.add(step, add, asked);
       case TransactionCommand.End end -> EndTransaction.end(step, end, asked);
       case TransactionCommand.Marked marked -> {
         boolean isOver = EndTransaction.marked(step, marked);
         step.answer(asked.waiter(), marked.ending());
         if (isOver) {
-          step.release(marked.id()).forEach(held -> decide(step, held));
+          step.release(marked.id()).forEach(held -> decide(step, held, image));
         }
       }
     }

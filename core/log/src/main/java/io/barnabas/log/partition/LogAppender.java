@@ -98,6 +98,9 @@ public final class LogAppender {
     try {
       lifecycle.checkUsable();
       epochs.checkEpoch(context.leaderEpoch());
+      if (context.origin() != Origin.FOLLOWER) {
+        epochs.checkNotBehind(context.leaderEpoch());
+      }
       Appended duplicate = producers.check(batches, context, nowMs);
       appended = duplicate == null ? write(batches, context, settings, nowMs) : duplicate;
       if (duplicate == null) {

@@ -124,6 +124,18 @@ public final class LogEpochs {
     }
   }
 
+  /**
+   * Refuses a leader whose epoch is below the log's last one. Recovery would take its batches for
+   * corrupt.
+   */
+  void checkNotBehind(int epoch) {
+    if (epoch < starts.latest()) {
+      throw new NotLeaderOrFollowerException(
+          "%s has the leader epoch %s, so it cannot be led in epoch %s"
+              .formatted(log.id.topicPartition(), starts.latest(), epoch));
+    }
+  }
+
   /** As {@link #latest}. */
   int latestValue() {
     return starts.latest();

@@ -3,6 +3,7 @@ package io.barnabas.metadata.cluster;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.TransactionTopic;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -45,14 +46,23 @@ public record RecoveredTopic(String name, Uuid id, Map<Integer, Integer> lastLea
   }
 
   /**
-   * The metadata records that let the node serve the topic again. Numbers that may have been given
-   * out are skipped, as in {@link SkippedEpochsAndIds}.
+   * The metadata records that let the node serve the partitions that the image lacks. Leader epochs
+   * that may have been given out are skipped, as in {@link SkippedEpochsAndIds}.
    */
   public List<MetadataRecord> records(ClusterImage image, int broker) {
     List<MetadataRecord> records = new ArrayList<>();
-    records.add(SkippedEpochsAndIds.ofProducers(image));
-    records.add(new MetadataRecord.TopicCreated(name, id));
-    for (int number = 0; number <= Collections.max(lastLeaderEpochs.keySet()); number++) {
+    Optional<TopicImage> known = image.topicById(id);
+    if (known.isEmpty()) {
+      records.add(new MetadataRecord.TopicCreated(name, id));
+      ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
+      (COMPACTED.contains(name) ? OF_COORDINATORS : KEEPS_ALL)
+          .forEach(
+              (setting, value) ->
+                  records.add(
+                      new MetadataRecord.ConfigChanged(resource, setting, Optional.of(value))));
+    }
+    int first = known.map(topic -> topic.partitions().size()).orElse(0);
+    for (int number = first; number <= Collections.max(lastLeaderEpochs.keySet()); number++) {
       int epoch = SkippedEpochsAndIds.leaderEpochAfter(lastLeaderEpochs.getOrDefault(number, -1));
       records.add(
           new MetadataRecord.PartitionAdded(
@@ -61,12 +71,6 @@ public record RecoveredTopic(String name, Uuid id, Map<Integer, Integer> lastLea
               new PartitionImage(
                   List.of(broker), List.of(broker), PartitionImage.NO_LEADER, epoch, 0)));
     }
-    ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
-    (COMPACTED.contains(name) ? OF_COORDINATORS : KEEPS_ALL)
-        .forEach(
-            (setting, value) ->
-                records.add(
-                    new MetadataRecord.ConfigChanged(resource, setting, Optional.of(value))));
     return records;
   }
 }

@@ -5,6 +5,7 @@ import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.cluster.SkippedEpochsAndIds;
 import io.barnabas.metadata.mirror.MirrorTopic;
 import io.barnabas.metadata.mirror.MirrorTopic.Phase;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ public record AdvancePromotion(ClusterImage seen, Map<Uuid, MirrorTopic> next)
     }
     List<MetadataRecord> records = new ArrayList<>();
     if (next.values().stream().anyMatch(topic -> topic.phase() == Phase.PROMOTED)) {
-      records.add(MirrorEpochs.skipProducerIds(image, nowMs));
+      records.add(SkippedEpochsAndIds.ofProducers(image.nextProducerId(), nowMs));
     }
     new TreeMap<>(next)
         .forEach((id, topic) -> records.addAll(MirrorEpochs.change(image, id, topic)));

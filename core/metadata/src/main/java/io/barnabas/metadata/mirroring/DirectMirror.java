@@ -7,6 +7,7 @@ import io.barnabas.metadata.Features;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MirrorChange;
 import io.barnabas.metadata.ReleaseLevels;
+import io.barnabas.metadata.cluster.SkippedEpochsAndIds;
 import io.barnabas.metadata.encoding.RecordOutput;
 import io.barnabas.metadata.mirror.Mirror;
 import io.barnabas.metadata.mirror.MirrorSource;
@@ -77,7 +78,7 @@ public record DirectMirror(MirrorRequest request) implements Command<Boolean> {
     require(
         image.mirrors().byName().size() < MAX_MIRRORS,
         "A cluster may have %s mirrors. Delete one first.".formatted(MAX_MIRRORS));
-    return List.of(define(mirror), MirrorEpochs.skipProducerIds(image, nowMs));
+    return List.of(define(mirror), SkippedEpochsAndIds.ofProducers(image.nextProducerId(), nowMs));
   }
 
   private static Mirror updated(Mirror old, MirrorRequest.Update update) {

@@ -10,12 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 
-/** Keeps this cluster's leader epochs and producer ids apart from a source's. */
+/** Keeps this cluster's leader epochs apart from a source's. */
 final class MirrorEpochs {
   /** The epochs of an era. A log forgets its producers where the era of its batches changes. */
   private static final int ERA = 1 << 24;
-
-  private static final long PRODUCER_IDS_PER_MS = 1_000;
 
   private MirrorEpochs() {}
 
@@ -41,15 +39,5 @@ final class MirrorEpochs {
             .orElseThrow()
             .raisingEpochs(Cause.Type.MIRROR, (_, epoch) -> epoch + 1));
     return records;
-  }
-
-  /**
-   * Skips the ids that the source's producers may bring along. The time is the measure, because the
-   * source may once have been a mirror itself. Logs do not rely on this: they forget the source's
-   * producers.
-   */
-  static MetadataRecord skipProducerIds(ClusterImage image, long nowMs) {
-    return new MetadataRecord.ProducerIdsAllocated(
-        Math.max(image.nextProducerId(), nowMs * PRODUCER_IDS_PER_MS));
   }
 }

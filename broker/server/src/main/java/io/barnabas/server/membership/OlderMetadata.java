@@ -1,0 +1,207 @@
+package io.barnabas.server.membership;
+
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
+import static java.util.stream.Collectors.toMap;
+
+import io.barnabas.control.membership.RestoreMark;
+import io.barnabas.log.LogDirectories;
+import io.barnabas.log.LogDirectory;
+import io.barnabas.log.StrayFolders;
+import io.barnabas.log.directory.BrokerEpochs.SeenMetadata;
+import io.barnabas.log.directory.PartitionFolders;
+import io.barnabas.log.directory.StoredPartition;
+import io.barnabas.log.segment.LeaderEpoch;
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.cluster.RecoveredTopic;
+import io.barnabas.metadata.cluster.SkippedEpochsAndIds;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.tiering.s3.StoreSettings;
+import io.barnabas.world.Disk;
+import io.barnabas.world.World;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds out whether a standalone node starts with metadata that lacks entries, and repairs that.
+ * The evidence is an operator's mark or the {@link MetadataNotes}. Where a note is missing, it is
+ * the leader epochs of the logs. For one use.
+ */
+public final class OlderMetadata {
+  private static final Logger LOG = LoggerFactory.getLogger(OlderMetadata.class);
+
+  private final World world;
+  private final NodeSettings settings;
+  private final LogDirectories directories;
+  private final ClusterImage image;
+  private final Path quorum;
+  private final List<SeenMetadata> notes;
+
+  /** The partitions on disk with the last epochs of their logs, once they are read. */
+  private final Map<TopicIdPartition, Integer> logs = new LinkedHashMap<>();
+
+  public OlderMetadata(
+      World world, NodeSettings settings, LogDirectories directories, ClusterImage replayed) {
+    this.world = world;
+    this.settings = settings;
+    this.directories = directories;
+    image = replayed;
+    quorum = settings.metadataLogDir().resolve("quorum");
+    notes = directories.all().stream().flatMap(each -> each.seenMetadata().stream()).toList();
+  }
+
+  private static List<Path> marked(Disk disk, NodeSettings settings, LogDirectories directories) {
+    return Stream.concat(
+            Stream.of(settings.metadataLogDir()),
+            directories.all().stream().map(LogDirectory::path))
+        .filter(path -> RestoreMark.METADATA.isIn(disk, path))
+        .toList();
+  }
+
+  /** Must follow the commit of the {@link #repairs}. */
+  public static void removeMarks(Disk disk, NodeSettings settings, LogDirectories directories)
+      throws IOException {
+    for (Path path : marked(disk, settings, directories)) {
+      RestoreMark.METADATA.remove(disk, path);
+    }
+  }
+
+  /**
+   * The metadata records that skip epochs and ids, and add the partitions that only the disks have.
+   * None if the metadata is current.
+   *
+   * @throws IOException if the node must not start; the message is for the operator
+   */
+  public List<MetadataRecord> repairs() throws IOException {
+    boolean isMarked = !marked(world.disk(), settings, directories).isEmpty();
+    boolean isNoted = notes.stream().anyMatch(each -> each.version() > image.version());
+    if (!isMarked && !isNoted && notes.size() == directories.all().size()) {
+      return List.of();
+    }
+    readLogs();
+    if (image.version() == 0 && !logs.isEmpty()) {
+      throw new IOException(
+          ("%s has no entries, but this node has partitions. Put it back as it was last, or from a"
+                  + " backup. If it is lost, see 'barnabas strays --help'")
+              .formatted(quorum));
+    }
+    if (!isMarked && !isNoted && logs.keySet().stream().noneMatch(this::isAhead)) {
+      return List.of();
+    }
+    List<RecoveredTopic> newer = newerTopics();
+    refuseIfUnsafe(isMarked, newer);
+    LOG.warn(
+        "The metadata in {} is an older copy, or has lost entries after entry {}. Leader epochs and"
+            + " producer IDs are skipped. Later changes of settings, ACLs and credentials are lost:"
+            + " check them, above all the topics' retention",
+        quorum,
+        image.version());
+    return records(newer);
+  }
+
+  private void readLogs() throws IOException {
+    for (LogDirectory directory : directories.all()) {
+      StrayFolders folders = new StrayFolders(world.disk(), directory.path());
+      for (StoredPartition stored : directory.stored()) {
+        logs.merge(stored.id(), folders.lastLeaderEpoch(stored), Math::max);
+      }
+    }
+  }
+
+  private boolean isAhead(TopicIdPartition id) {
+    return image
+        .partition(id.topicId(), id.partition())
+        .filter(state -> state.leaderEpoch() < logs.getOrDefault(id, -1))
+        .isPresent();
+  }
+
+  private void refuseIfUnsafe(boolean isMarked, List<RecoveredTopic> newer) throws IOException {
+    if (!newer.isEmpty() && !directories.missing().isEmpty()) {
+      throw new IOException(
+          ("%s lacks the newest topics, and some of their partitions may be in %s, which cannot be"
+                  + " used. Repair that directory, or remove it from log.dirs")
+              .formatted(quorum, directories.missing().getFirst()));
+    }
+    if (!isMarked && settings.get(StoreSettings.ENABLED)) {
+      throw new IOException(
+          ("%s is an older copy, or has lost entries. With it, the node would delete the remote"
+                  + " segments of topics that were tiered since. Put it back as it was last, or run"
+                  + " 'barnabas restore --from-bucket' on a new node. To go on with this copy, run"
+                  + " 'barnabas restore %s'")
+              .formatted(quorum, settings.metadataLogDir()));
+    }
+  }
+
+  /** The highest epoch that a log or a client may have, as far as the disks tell. */
+  private int usedEpoch(TopicIdPartition id, int inImage) {
+    int known = Math.max(inImage, logs.getOrDefault(id, -1));
+    int noted = notes.stream().mapToInt(SeenMetadata::leaderEpoch).max().orElse(0);
+    return Math.max(known, LeaderEpoch.firstOfEra(known) + noted);
+  }
+
+  /** Folders of several topics with one name are left out, and become strays. */
+  private List<RecoveredTopic> newerTopics() {
+    return logs.keySet().stream()
+        .collect(groupingBy(TopicIdPartition::topic, TreeMap::new, toList()))
+        .values()
+        .stream()
+        .filter(all -> all.stream().map(TopicIdPartition::topicId).distinct().count() == 1)
+        .filter(all -> all.stream().anyMatch(this::isNewer))
+        .map(
+            all ->
+                new RecoveredTopic(
+                    all.getFirst().topic(),
+                    all.getFirst().topicId(),
+                    all.stream()
+                        .collect(toMap(TopicIdPartition::partition, id -> usedEpoch(id, -1)))))
+        .toList();
+  }
+
+  private boolean isNewer(TopicIdPartition id) {
+    Optional<Uuid> named = image.topicByName(id.topic()).map(TopicImage::id);
+    if (named.equals(Optional.of(id.topicId()))) {
+      return image.partition(id.topicId(), id.partition()).isEmpty();
+    }
+    return image.topicById(id.topicId()).isEmpty()
+        && named.filter(known -> PartitionFolders.isMisspelt(id.topicId(), known)).isEmpty();
+  }
+
+  private List<MetadataRecord> records(List<RecoveredTopic> newer) {
+    List<MetadataRecord> records =
+        new ArrayList<>(
+            SkippedEpochsAndIds.after(
+                image,
+                world.clock().wallTimeMillis(),
+                Cause.of(Cause.Type.OLD_FILES, settings.nodeId()),
+                this::usedEpoch));
+    for (RecoveredTopic topic : newer) {
+      // Such a topic has no folder left: it was deleted, and created again.
+      image
+          .topicByName(topic.name())
+          .filter(former -> !former.id().equals(topic.id()))
+          .ifPresent(former -> records.add(new MetadataRecord.TopicDeleted(former.id())));
+      records.addAll(topic.records(image, settings.nodeId()));
+      LOG.warn(
+          image.topicById(topic.id()).isPresent()
+              ? "The topic {} gets its newer partitions back"
+              : "The topic {} is recovered from its partitions. Its settings are lost, so it keeps"
+                  + " all records until you set them again",
+          topic.name());
+    }
+    return records;
+  }
+}

@@ -1,0 +1,281 @@
+package io.barnabas.server;
+
+import static io.barnabas.server.StandaloneLife.DATA;
+import static io.barnabas.server.StandaloneLife.End.KILL;
+import static io.barnabas.server.StandaloneLife.End.STOP;
+import static io.barnabas.server.StandaloneLife.METADATA;
+import static io.barnabas.server.StandaloneLife.ROOT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.barnabas.api.StartupException;
+import io.barnabas.control.membership.RestoreMark;
+import io.barnabas.server.StandaloneLife.End;
+import io.barnabas.world.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.CreatePartitionsRequestData;
+import org.apache.kafka.common.message.CreatePartitionsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A standalone node starts on metadata that lacks entries, or on a damaged file beside it. */
+class OlderMetadataTest {
+  private static final Path ENTRIES = METADATA.resolve("quorum/entries-00000000000000000001");
+  private static final Path NOTE = DATA.resolve("broker.epoch");
+
+  /** Returns a backup of the metadata that is two starts old. */
+  private static DirectoryCopy backUpAndGoOn(StandaloneLife life, End end) throws Exception {
+    life.live(STOP, (node, client) -> life.create(node, client, "orders"));
+    DirectoryCopy backup = DirectoryCopy.of(life.disk, METADATA);
+    life.live(STOP, (node, client) -> life.write(node, client, "orders", 0));
+    life.live(end, (node, client) -> life.write(node, client, "orders", 0));
+    return backup;
+  }
+
+  private static void replace(StandaloneLife life, Path file, byte[] content) throws IOException {
+    life.disk.delete(file);
+    try (DiskFile written = life.disk.openForAppend(file)) {
+      written.append(ByteBuffer.wrap(content));
+    }
+  }
+
+  private static void assertRefuses(StandaloneLife life, String... parts) {
+    assertThatThrownBy(() -> life.live(STOP, (_, _) -> {}))
+        .isInstanceOf(StartupException.class)
+        .hasMessageContainingAll(parts);
+  }
+
+  @ParameterizedTest
+  @EnumSource(End.class)
+  void epochsAndIdsAreSkippedAlsoIfOneBackupIsRestoredTwice(End end) {
+    StandaloneLife.run(
+        life -> {
+          DirectoryCopy backup = backUpAndGoOn(life, end);
+          backup.restore(life.disk);
+          life.assertGoesOn();
+
+          life.live(end, (_, _) -> {});
+          backup.restore(life.disk);
+          life.assertGoesOn();
+        });
+  }
+
+  @Test
+  void aLostLastEntryDoesNotGiveItsProducerIdsOutAgain() {
+    StandaloneLife.run(
+        life -> {
+          life.live(KILL, (node, client) -> life.create(node, client, "orders"));
+          byte[] entries = life.disk.content(ENTRIES);
+          entries[entries.length - 1] ^= 1;
+          replace(life, ENTRIES, entries);
+
+          life.assertGoesOn();
+        });
+  }
+
+  @Test
+  void theLogsEpochsTellOfItWhereAnEarlierReleaseHasNotedNothing() {
+    StandaloneLife.run(
+        life -> {
+          backUpAndGoOn(life, STOP).restore(life.disk);
+          life.disk.delete(NOTE);
+
+          life.assertGoesOn();
+        });
+  }
+
+  @Test
+  void newerTopicsAndPartitionsAreServed() {
+    StandaloneLife.run(
+        life -> {
+          life.live(
+              STOP,
+              (node, client) -> {
+                life.create(node, client, "orders");
+                life.create(node, client, "again");
+              });
+          DirectoryCopy backup = DirectoryCopy.of(life.disk, METADATA);
+          life.live(
+              KILL,
+              (node, client) -> {
+                life.create(node, client, "later");
+                addPartition(client, "orders");
+                life.write(node, client, "orders", 1);
+                Requests.deleteTopic(client, "again");
+                life.giveUp("again");
+                life.create(node, client, "again");
+              });
+          backup.restore(life.disk);
+
+          life.assertGoesOn();
+        });
+  }
+
+  private static void addPartition(TestClient client, String topic) throws IOException {
+    var request = new CreatePartitionsRequestData().setTimeoutMs(30_000);
+    request
+        .topics()
+        .add(
+            new CreatePartitionsRequestData.CreatePartitionsTopic()
+                .setName(topic)
+                .setCount(2)
+                .setAssignments(null));
+    var response =
+        client.call(ApiKeys.CREATE_PARTITIONS, 3, request, CreatePartitionsResponseData.class);
+    assertThat(response.results().getFirst().errorCode()).isZero();
+  }
+
+  @ParameterizedTest
+  @EnumSource(End.class)
+  void currentMetadataSkipsNothingAndBringsNoDeletedTopicBack(End end) {
+    StandaloneLife.run(
+        life -> {
+          life.live(STOP, (node, client) -> life.create(node, client, "orders"));
+          DirectoryCopy folder = DirectoryCopy.of(life.disk, DATA.resolve("orders-0"));
+          life.live(end, (_, client) -> Requests.deleteTopic(client, "orders"));
+          folder.restoreIn(life.disk, DATA.resolve("orders-0"));
+
+          life.live(
+              STOP,
+              (node, client) -> {
+                assertThat(node.image().topics()).isEmpty();
+                assertThat(Requests.newProducerId(client)).isEqualTo(1_000);
+              });
+        });
+  }
+
+  @Test
+  void aMarkedBackupOfAllFilesSkipsWhatLivingClientsHave() {
+    StandaloneLife.run(
+        life -> {
+          life.live(STOP, (_, client) -> Requests.createTopic(client, "orders", 1, Map.of()));
+          DirectoryCopy backup = DirectoryCopy.of(life.disk, ROOT);
+          life.live(STOP, (node, client) -> life.write(node, client, "orders", 0));
+          life.giveUp("orders");
+          backup.restore(life.disk);
+          RestoreMark.METADATA.put(life.world, METADATA);
+
+          life.live(
+              STOP,
+              (node, client) -> {
+                life.write(node, client, "orders", 0);
+                Uuid id = node.image().topicByName("orders").orElseThrow().id();
+                assertThat(node.image().partition(id, 0).orElseThrow().leaderEpoch())
+                    .isGreaterThan(1);
+              });
+          assertThat(RestoreMark.METADATA.isIn(life.disk, METADATA)).isFalse();
+        });
+  }
+
+  @Test
+  void aLogThatIsAheadWithoutEarlierEvidenceTakesNoRecordsUntilTheDirectoryIsMarked() {
+    StandaloneLife.run(
+        life -> {
+          life.live(STOP, (node, client) -> life.create(node, client, "orders"));
+          byte[] note = life.disk.exists(NOTE) ? life.disk.content(NOTE) : new byte[0];
+          DirectoryCopy backup = DirectoryCopy.of(life.disk, METADATA);
+          life.live(STOP, (_, _) -> {});
+          life.live(STOP, (node, client) -> life.write(node, client, "orders", 0));
+          backup.restore(life.disk);
+          replace(life, NOTE, note);
+
+          life.live(
+              STOP,
+              (node, client) -> {
+                Uuid id = node.image().topicByName("orders").orElseThrow().id();
+                assertThat(Requests.produce(client, id, 0, -1, 10)).isNotEqualTo(Errors.NONE);
+              });
+          RestoreMark.METADATA.put(life.world, DATA);
+          life.assertGoesOn();
+        });
+  }
+
+  @Test
+  void anEmptyMetadataLogIsRefusedUntilThePartitionsAreBroughtBack() {
+    StandaloneLife.run(
+        life -> {
+          backUpAndGoOn(life, STOP);
+          replace(life, ENTRIES, new byte[0]);
+
+          assertRefuses(life, METADATA.resolve("quorum").toString(), "barnabas strays");
+          try (StrayRecovery recovery = StrayRecovery.open(life.world, List.of(METADATA, DATA))) {
+            recovery.bringBack();
+          }
+          life.assertGoesOn();
+        });
+  }
+
+  @Test
+  void newerTopicsAreNotRecoveredWithoutAllDataDirectories() {
+    StandaloneLife.run(
+        life -> {
+          Path second = ROOT.resolve("second");
+          life.settings.put("log.dirs", DATA + "," + second);
+          life.live(STOP, (_, _) -> {});
+          DirectoryCopy backup = DirectoryCopy.of(life.disk, METADATA);
+          life.live(STOP, (_, client) -> Requests.createTopic(client, "later", 2, Map.of()));
+          backup.restore(life.disk);
+          life.disk.rename(second, ROOT.resolve("away"));
+          replace(life, second, new byte[1]);
+
+          assertRefuses(life, second.toString());
+        });
+  }
+
+  @Test
+  void withTieredStorageOnlyTheOperatorGivesUpNewerMetadata() {
+    StandaloneLife.run(
+        life -> {
+          life.settings.put("remote.log.storage.system.enable", "true");
+          life.settings.put("remote.storage.directory", "/store");
+          backUpAndGoOn(life, STOP).restore(life.disk);
+
+          assertRefuses(life, METADATA.resolve("quorum").toString(), "barnabas restore");
+          assertRefuses(life, "barnabas restore");
+          RestoreMark.METADATA.put(life.world, METADATA);
+          life.assertGoesOn();
+        });
+  }
+
+  /** The bit flips in the last character of the given start of a line. */
+  @ParameterizedTest
+  @ValueSource(strings = {"c", "cluster.id=?", "d", "directory.id=?", "node.id=?"})
+  void aFlippedBitInMetaPropertiesIsNamedAndTheIdsAreKept(String upTo) {
+    StandaloneLife.run(
+        life -> {
+          life.settings.remove("metadata.log.dir");
+          life.live(STOP, (node, client) -> life.create(node, client, "orders"));
+          Path file = DATA.resolve("meta.properties");
+          byte[] intact = life.disk.content(file);
+          byte[] flipped = intact.clone();
+          int line =
+              new String(intact, StandardCharsets.US_ASCII).indexOf("\n" + upTo.replace("?", ""));
+          flipped[line + upTo.length()] ^= 1;
+          replace(life, file, flipped);
+
+          assertRefuses(life, "meta.properties");
+
+          assertThat(
+                  new String(life.disk.content(file), StandardCharsets.US_ASCII)
+                      .lines()
+                      .filter(each -> each.contains(".id=")))
+              .containsExactlyElementsOf(
+                  new String(flipped, StandardCharsets.US_ASCII)
+                      .lines()
+                      .filter(each -> each.contains(".id="))
+                      .toList());
+          replace(life, file, intact);
+          life.assertGoesOn();
+        });
+  }
+}
