@@ -1,10 +1,12 @@
 package io.barnabas.quorum.ratis;
 
+import io.barnabas.quorum.QuorumLogger;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.ratis.Bootstrap.Round;
 import io.barnabas.quorum.ratis.config.RatisOptions;
 import io.barnabas.quorum.ratis.config.RatisOptions.Voter;
 import io.barnabas.quorum.ratis.group.NewGroup;
+import io.barnabas.quorum.ratis.group.RaftNode;
 import io.barnabas.quorum.ratis.group.StoredGroup;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Answer;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
@@ -15,6 +17,8 @@ import io.barnabas.quorum.ratis.storage.Generation;
 import io.barnabas.quorum.ratis.storage.LogEnd;
 import io.barnabas.quorum.ratis.transport.PeerNames;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -42,7 +46,7 @@ final class Rejoin {
   private final MembershipRpc rpc;
   private final Bootstrap founding;
 
-  /** Nothing if Ratis has no files in the directory. */
+  /** Nothing if Ratis has no files in the directory, or if those of a copy are corrupt. */
   private volatile Optional<StoredGroup> stored = Optional.empty();
 
   Rejoin(RatisOptions options, QuorumMember self, MembershipRpc rpc, Bootstrap founding) {
@@ -57,8 +61,23 @@ final class Rejoin {
    * older copy for the newest.
    */
   void recall(ClusterFile own) throws IOException {
-    if (own.hasState(options.directory())) {
-      stored = Optional.of(StoredGroup.read(own, options.directory(), options.tuning()));
+    if (!own.hasState(options.directory())) {
+      return;
+    }
+    Path group = own.raftDirectory(options.directory());
+    try {
+      StoredGroup read = StoredGroup.read(own, options.directory(), options.tuning());
+      if (own.begun() && !own.restored()) {
+        read.check(group);
+      }
+      stored = Optional.of(read);
+    } catch (FileSystemException e) {
+      throw e;
+    } catch (IOException e) {
+      if (!own.restored()) {
+        throw RaftNode.withRemedy(e, group);
+      }
+      QuorumLogger.LOG.warn("{}. This node needs the other controllers' metadata", e.getMessage());
     }
   }
 
@@ -80,7 +99,7 @@ final class Rejoin {
    * @return the cluster as the node takes part in it, on disk; or why it has to wait
    */
   Round ask(ClusterFile own) throws IOException {
-    if (own.begun() && stored.isEmpty()) {
+    if (own.begun() && stored.isEmpty() && !own.restored()) {
       // The start refuses: what this node promised is gone.
       return new Round(Optional.of(own), "");
     }
@@ -181,7 +200,8 @@ final class Rejoin {
                 .count()
             + (votes && !restored ? 1 : 0);
     if (2 * sound > voters.size() || answers.stream().anyMatch(Answer::leads)) {
-      return restored ? joinAnew(own, own.generation(), answers) : goOn(own);
+      boolean isUnusable = restored || stored.isEmpty();
+      return isUnusable ? joinAnew(own, own.generation(), answers) : goOn(own);
     }
     List<Voter> silent =
         controllers(own).stream().filter(each -> !isHeard(each, voters, answers)).toList();
@@ -243,8 +263,8 @@ final class Rejoin {
           stored.orElseThrow(
               () ->
                   new IOException(
-                      "None of the controllers has any metadata; empty their data directories, so"
-                          + " that they found a cluster"));
+                      "None of the controllers has metadata that it can read; restore a backup, or"
+                          + " empty their data directories, so that they found a cluster"));
       return new Round(Optional.of(NewGroup.foundAnew(options, own, newest)), "");
     }
     return waiting(

@@ -133,6 +133,16 @@ public final class RaftNode {
     return division;
   }
 
+  /** Adds the remedy to an error that corrupt files of a group may have caused. */
+  public static IOException withRemedy(Exception cause, Path group) {
+    return new IOException(
+        ("%s. If files in %s are corrupt or lost, run \"barnabas restore\" with this node's data"
+                + " directories and start it: it sets these files aside, and gets the metadata"
+                + " from the other controllers")
+            .formatted(cause.getMessage(), group),
+        cause);
+  }
+
   /**
    * Begins the group, or goes on with what is on disk.
    *
@@ -152,7 +162,11 @@ public final class RaftNode {
     cluster.forceOpenSegment(options.directory());
     Path storage = cluster.makeStorage(options.directory());
     RatisSettings.setStorage(properties, storage);
-    add(cluster, votes);
+    try {
+      add(cluster, votes);
+    } catch (IOException | IllegalStateException e) {
+      throw withRemedy(e, state);
+    }
     if (!cluster.begun()) {
       SnapshotFiles.forceDirectory(state);
       SnapshotFiles.forceDirectory(storage);

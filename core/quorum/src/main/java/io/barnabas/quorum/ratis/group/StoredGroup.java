@@ -8,11 +8,13 @@ import io.barnabas.quorum.ratis.config.RatisTuning;
 import io.barnabas.quorum.ratis.storage.ClusterFile;
 import io.barnabas.quorum.ratis.storage.LogEnd;
 import io.barnabas.quorum.ratis.storage.SnapshotFiles;
+import io.barnabas.quorum.ratis.storage.VoteFile;
 import io.barnabas.quorum.ratis.transport.PeerNames;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -28,6 +30,7 @@ import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.util.ProtoUtils;
 import org.apache.ratis.util.SizeInBytes;
 
@@ -37,11 +40,17 @@ import org.apache.ratis.util.SizeInBytes;
  * and a leader elected by all would keep them.
  */
 public final class StoredGroup implements StoredEntries {
+  private static final String MEMBERS = "raft-meta.conf";
+
   private final Optional<Path> snapshot;
   private final List<LogSegmentPath> segments;
   private final SizeInBytes maxEntry;
   private LogEnd end = LogEnd.NONE;
   private List<QuorumMember> voters;
+  private boolean hasMembers;
+
+  /** A gap or a repetition that loses no entry. Ratis would refuse it, or hang. */
+  private Optional<IOException> unfit = Optional.empty();
 
   private StoredGroup(
       Optional<Path> snapshot,
@@ -65,7 +74,7 @@ public final class StoredGroup implements StoredEntries {
     Path group = cluster.raftDirectory(directory);
     List<LogSegmentPath> segments =
         list(group.resolve("current"))
-            .filter(path -> path.getFileName().toString().startsWith("log_") && !isEmpty(path))
+            .filter(path -> path.getFileName().toString().startsWith("log_"))
             .map(LogSegmentPath::matchLogSegment)
             .filter(Objects::nonNull)
             .sorted(Comparator.comparing(LogSegmentPath::getStartEnd))
@@ -76,7 +85,11 @@ public final class StoredGroup implements StoredEntries {
             segments,
             SizeInBytes.valueOf(RatisSettings.entryBytes(tuning)),
             cluster.voters());
-    stored.lookThrough(group.resolve("current").resolve("raft-meta.conf"));
+    if (cluster.restored() && stored.snapshot.isPresent()) {
+      // A copy that cannot be loaded must not pass for the newest.
+      var _ = SnapshotFiles.read(stored.snapshot.get());
+    }
+    stored.lookThrough(group.resolve("current").resolve(MEMBERS));
     return stored;
   }
 
@@ -87,10 +100,6 @@ public final class StoredGroup implements StoredEntries {
     try (Stream<Path> all = Files.list(directory)) {
       return all.toList().stream();
     }
-  }
-
-  private static boolean isEmpty(Path file) {
-    return file.toFile().length() == 0;
   }
 
   private static Optional<Path> newestSnapshot(Path directory) throws IOException {
@@ -111,6 +120,10 @@ public final class StoredGroup implements StoredEntries {
     if (Files.exists(configuration)) {
       try (InputStream in = new BufferedInputStream(Files.newInputStream(configuration))) {
         lookAt(LogEntryProto.parseFrom(in));
+      } catch (InvalidProtocolBufferException
+          | IllegalArgumentException
+          | IndexOutOfBoundsException e) {
+        throw corrupt(configuration, e);
       }
     }
     snapshot.ifPresent(file -> end = LogEnd.of(lastIn(file)));
@@ -123,6 +136,7 @@ public final class StoredGroup implements StoredEntries {
 
   private void lookAt(LogEntryProto entry) {
     if (entry.hasConfigurationEntry()) {
+      hasMembers = true;
       voters =
           PeerNames.members(ProtoUtils.toRaftPeers(entry.getConfigurationEntry().getPeersList()));
     }
@@ -131,33 +145,77 @@ public final class StoredGroup implements StoredEntries {
   /** Those behind the snapshot. Without one that is missing, the state would be another one. */
   private void forEach(Consumer<LogEntryProto> reader) throws IOException {
     long[] next = {snapshot.map(file -> lastIn(file).getIndex()).orElse(-1L) + 1};
+    long[] last = {-1};
     for (LogSegmentPath segment : segments) {
-      try {
-        LogSegment.readSegmentFile(
-            segment.getPath().toFile(),
-            segment.getStartEnd(),
-            maxEntry,
-            CorruptionPolicy.EXCEPTION,
-            null,
-            entry -> {
-              if (entry.getIndex() > next[0]) {
-                throw new UncheckedIOException(missing(segment, next[0]));
-              }
-              if (entry.getIndex() == next[0]) {
-                next[0]++;
-                reader.accept(entry);
-              }
-            });
-      } catch (UncheckedIOException e) {
-        throw e.getCause();
-      }
+      read(
+          segment,
+          entry -> {
+            if (entry.getIndex() > next[0]) {
+              throw new UncheckedIOException(broken(segment, next[0], entry.getIndex()));
+            }
+            if (last[0] >= 0 && entry.getIndex() != last[0] + 1) {
+              unfit = Optional.of(broken(segment, last[0] + 1, entry.getIndex()));
+            }
+            last[0] = entry.getIndex();
+            if (entry.getIndex() == next[0]) {
+              next[0]++;
+              reader.accept(entry);
+            }
+          });
     }
   }
 
-  private static IOException missing(LogSegmentPath segment, long index) {
+  private void read(LogSegmentPath segment, Consumer<LogEntryProto> reader) throws IOException {
+    if (segment.getPath().toFile().length() == 0) {
+      return;
+    }
+    try {
+      LogSegment.readSegmentFile(
+          segment.getPath().toFile(),
+          segment.getStartEnd(),
+          maxEntry,
+          CorruptionPolicy.EXCEPTION,
+          null,
+          reader);
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    } catch (FileSystemException e) {
+      throw e;
+    } catch (IOException | IllegalStateException e) {
+      throw corrupt(segment.getPath(), e);
+    }
+  }
+
+  private static IOException corrupt(Path file, Exception cause) {
+    return new IOException("%s is corrupt (%s)".formatted(file, cause.getMessage()), cause);
+  }
+
+  /**
+   * Refuses files with which the node must not take part, although their entries can be read.
+   *
+   * @param group the folder of these files
+   */
+  public void check(Path group) throws IOException {
+    VoteFile.check(group.resolve("current").resolve(VoteFile.NAME), end.term());
+    boolean hasEntries = snapshot.filter(file -> lastIn(file).getIndex() < end.index()).isPresent();
+    if (hasEntries && !hasMembers) {
+      // The node would count majorities among the voters that it began with.
+      throw new IOException(group.resolve("current").resolve(MEMBERS) + " is missing or corrupt");
+    }
+    if (unfit.isPresent()) {
+      throw unfit.get();
+    }
+  }
+
+  private IOException broken(LogSegmentPath segment, long expected, long found) {
+    int place = segments.indexOf(segment);
     return new IOException(
-        "Entry %s is missing before %s; restore the directory from a backup"
-            .formatted(index, segment.getPath()));
+        "Entry %s is %s %s%s"
+            .formatted(
+                Math.min(expected, found),
+                found > expected ? "missing before" : "repeated in",
+                segment.getPath(),
+                place == 0 ? "" : ", which follows " + segments.get(place - 1).getPath()));
   }
 
   /** The last entry. */

@@ -18,6 +18,7 @@ import java.util.Properties;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 
 /**
  * Which cluster a directory belongs to, on disk before Ratis hears of it: Ratis itself keeps the
@@ -55,6 +56,7 @@ public record ClusterFile(
   private static final String PLACE = "place";
   private static final String INVITED = "invited";
   private static final String RESTORED = "restored";
+  private static final String CHECKSUM = "#crc32c=";
 
   /** The folder for files of earlier foundings, which are not read any more. */
   private static final String SET_ASIDE = "set-aside";
@@ -80,7 +82,13 @@ public record ClusterFile(
     }
     Properties properties = new Properties();
     try {
-      properties.load(new StringReader(Files.readString(file, StandardCharsets.UTF_8)));
+      String content = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+      properties.load(new StringReader(content));
+      int end = content.indexOf(CHECKSUM);
+      // Earlier releases write no checksum.
+      if (end >= 0 && !content.equals(withChecksum(content.substring(0, end)))) {
+        throw corrupt(file, "its checksum is wrong");
+      }
       UUID clusterId = UUID.fromString(value(properties, CLUSTER_ID, file));
       List<QuorumMember> voters = new ArrayList<>();
       for (String voter : value(properties, VOTERS, file).split(",", -1)) {
@@ -102,14 +110,27 @@ public record ClusterFile(
                   .toList(),
               Boolean.parseBoolean(properties.getProperty(RESTORED))));
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-      throw new IOException(file + " is corrupt: " + e.getMessage(), e);
+      throw corrupt(file, String.valueOf(e.getMessage()));
     }
+  }
+
+  private static IOException corrupt(Path file, String how) {
+    return new IOException(
+        ("%s is corrupt: %s; restore it as it was last, or empty the whole data directory, so that"
+                + " the node joins as a new one")
+            .formatted(file, how));
+  }
+
+  private static String withChecksum(String lines) {
+    CRC32C checksum = new CRC32C();
+    checksum.update(lines.getBytes(StandardCharsets.UTF_8));
+    return lines + CHECKSUM + checksum.getValue() + "\n";
   }
 
   private static String value(Properties properties, String name, Path file) throws IOException {
     String value = properties.getProperty(name);
     if (value == null) {
-      throw new IOException(file + " is corrupt: no " + name);
+      throw corrupt(file, "no " + name);
     }
     return value;
   }
@@ -170,7 +191,8 @@ public record ClusterFile(
     Files.createDirectories(directory);
     Path file = directory.resolve(NAME);
     Path unfinished = directory.resolve(NAME + ".unfinished");
-    SnapshotFiles.writeForced(unfinished, ByteBuffer.wrap(text().getBytes(StandardCharsets.UTF_8)));
+    SnapshotFiles.writeForced(
+        unfinished, ByteBuffer.wrap(withChecksum(text()).getBytes(StandardCharsets.UTF_8)));
     Files.move(
         unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     SnapshotFiles.forceDirectory(directory);

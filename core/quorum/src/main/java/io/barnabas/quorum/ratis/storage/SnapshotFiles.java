@@ -3,6 +3,7 @@ package io.barnabas.quorum.ratis.storage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,24 +55,32 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
   @Override
   public void init(RaftStorage storage) throws IOException {
     raftStorage = storage;
-    removeEmptySums(storage.getStorageDir().getStateMachineDir().toPath());
+    removeWrongSums(storage.getStorageDir().getStateMachineDir().toPath());
     super.init(storage);
   }
 
   /**
-   * A full disk leaves the file of a snapshot's sum empty. With such a file Ratis finds no snapshot
-   * at all, but it does without a missing one.
+   * A full disk leaves the file of a snapshot's sum empty. With an unreadable sum Ratis finds no
+   * snapshot at all, and with a wrong one no member takes it. It does without a missing one.
    */
-  private static void removeEmptySums(Path directory) throws IOException {
+  private static void removeWrongSums(Path directory) throws IOException {
     if (Files.isDirectory(directory)) {
       try (DirectoryStream<Path> sums = Files.newDirectoryStream(directory, "*.md5")) {
         for (Path sum : sums) {
-          if (Files.size(sum) == 0) {
+          if (!isRight(sum)) {
             Files.delete(sum);
           }
         }
       }
     }
+  }
+
+  private static boolean isRight(Path sum) throws IOException {
+    String name = String.valueOf(sum.getFileName()).replace(".md5", "");
+    Path snapshot = sum.resolveSibling(name);
+    return Files.exists(snapshot)
+        && Files.readString(sum, StandardCharsets.ISO_8859_1)
+            .equals(MD5FileUtil.computeMd5ForFile(snapshot.toFile()) + " *" + name + "\n");
   }
 
   /**

@@ -1,9 +1,12 @@
 package io.barnabas.quorum.ratis.storage;
 
 import java.io.IOException;
+import java.io.StringReader;
 import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Properties;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -83,6 +86,26 @@ public final class VoteFile implements RaftStorageMetadataFile {
       throw e;
     } finally {
       lock.unlock();
+    }
+  }
+
+  /**
+   * Refuses a file that has lost the node's vote.
+   *
+   * @param logTerm the term of the log's last entry, which the node has been in
+   */
+  public static void check(Path file, long logTerm) throws IOException {
+    Properties properties = new Properties();
+    if (Files.exists(file)) {
+      properties.load(new StringReader(Files.readString(file, StandardCharsets.ISO_8859_1)));
+    }
+    String term = properties.getProperty("term", "");
+    if (!term.matches("[0-9]{1,18}") || !properties.containsKey("votedFor")) {
+      throw new IOException(file + " is missing or corrupt");
+    }
+    if (Long.parseLong(term) < logTerm) {
+      throw new IOException(
+          "%s has the term %s, but the log has entries of term %s".formatted(file, term, logTerm));
     }
   }
 
