@@ -4,6 +4,7 @@ import io.barnabas.log.LogView;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.mirror.copy.Copiers;
+import io.barnabas.mirror.source.Sources;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.reports.mirror.MirrorPartition;
@@ -20,13 +21,15 @@ final class LedPartitions implements AutoCloseable {
   private final World world;
   private final int nodeId;
   private final Replicas replicas;
+  private final Sources sources;
   private final ReentrantLock lock = new ReentrantLock();
 
   // Written under the lock.
   private volatile Optional<Copiers> copiers = Optional.empty();
   private boolean closed;
 
-  LedPartitions(World world, int nodeId, Replicas replicas) {
+  LedPartitions(World world, int nodeId, Replicas replicas, Sources sources) {
+    this.sources = sources;
     this.world = world;
     this.nodeId = nodeId;
     this.replicas = replicas;
@@ -36,7 +39,7 @@ final class LedPartitions implements AutoCloseable {
     lock.lock();
     try {
       if (!closed && copiers.isEmpty() && !image.mirrors().topics().isEmpty()) {
-        copiers = Optional.of(new Copiers(world, nodeId, replicas));
+        copiers = Optional.of(new Copiers(world, nodeId, replicas, sources));
       }
     } finally {
       lock.unlock();

@@ -8,6 +8,7 @@ import io.barnabas.api.pipeline.InternalClient;
 import io.barnabas.control.Controller;
 import io.barnabas.mirror.control.ControllerNode;
 import io.barnabas.mirror.control.MirrorLoops;
+import io.barnabas.mirror.source.Sources;
 import io.barnabas.net.Access;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.reports.mirror.MirrorPartitionsQuery;
@@ -43,11 +44,17 @@ public final class MirrorFeature implements Feature {
       InternalClient client) {
     this.world = world;
     this.controller = controller;
-    led = new LedPartitions(world, live.atStart().nodeId(), replicas);
+    Sources sources = new Sources(world, live.atStart());
+    led = new LedPartitions(world, live.atStart().nodeId(), replicas, sources);
     reports = new MirrorReports(controller::image, led);
     node =
         new ControllerNode(
-            world, live, controller, client, query -> reports.partitions(query, Access.UNLIMITED));
+            world,
+            live,
+            controller,
+            client,
+            sources,
+            query -> reports.partitions(query, Access.UNLIMITED));
   }
 
   @Override
@@ -63,7 +70,7 @@ public final class MirrorFeature implements Feature {
     }
     var carrier = (Route<AlterPartitionReassignmentsRequestData>) route;
     return new Route<>(
-        new MirrorRequestHandler(world, controller, carrier.handler()),
+        new MirrorRequestHandler(world, controller, node.sources(), carrier.handler()),
         carrier.scope(),
         carrier.auditor().map(MirrorChanges::new),
         carrier.arrival());

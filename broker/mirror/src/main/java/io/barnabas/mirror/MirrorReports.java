@@ -163,7 +163,7 @@ record MirrorReports(Supplier<ClusterImage> images, LedPartitions led) {
         MirrorsReport.Promotion.valueOf(topic.promotion().name()),
         topic.stopped().size(),
         stopped,
-        topic.endOffsets(),
+        topic.isReadOnly() ? List.of() : topic.endOffsets(),
         sums(led.of(here, /* withSealedEnd= */ false)));
   }
 

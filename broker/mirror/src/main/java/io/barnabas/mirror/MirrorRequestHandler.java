@@ -6,9 +6,10 @@ import io.barnabas.control.Controller;
 import io.barnabas.control.FutureFailures;
 import io.barnabas.coordinator.ClientRegex;
 import io.barnabas.metadata.mirror.Mirror;
+import io.barnabas.metadata.mirror.MirrorSource;
 import io.barnabas.metadata.mirroring.DirectMirror;
 import io.barnabas.metadata.mirroring.MirrorRequest;
-import io.barnabas.mirror.source.Source;
+import io.barnabas.mirror.source.Sources;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Call;
 import io.barnabas.world.World;
@@ -23,13 +24,18 @@ import org.jspecify.annotations.Nullable;
 final class MirrorRequestHandler extends Handler<AlterPartitionReassignmentsRequestData> {
   private final World world;
   private final Controller controller;
+  private final Sources sources;
   private final ApiHandler<AlterPartitionReassignmentsRequestData> next;
 
   MirrorRequestHandler(
-      World world, Controller controller, ApiHandler<AlterPartitionReassignmentsRequestData> next) {
+      World world,
+      Controller controller,
+      Sources sources,
+      ApiHandler<AlterPartitionReassignmentsRequestData> next) {
     super(next);
     this.world = world;
     this.controller = controller;
+    this.sources = sources;
     this.next = next;
   }
 
@@ -60,8 +66,13 @@ final class MirrorRequestHandler extends Handler<AlterPartitionReassignmentsRequ
       check(mirror.source().bootstrapServers(), mirror.source().settings(), mirror.topics());
     } else if (request instanceof MirrorRequest.Update update) {
       // The parts are checked independently, so any valid value stands for one that stays.
+      // Only references depend on the address.
+      Optional<Mirror> present = controller.image().mirrors().mirror(update.name());
       check(
-          update.bootstrapServers().orElse("unchanged:1"),
+          update
+              .bootstrapServers()
+              .or(() -> present.map(it -> it.source().bootstrapServers()))
+              .orElse("unchanged:1"),
           update.settings().orElse(Map.of()),
           update.topics().orElse(Mirror.ALL_TOPICS));
     }
@@ -69,7 +80,7 @@ final class MirrorRequestHandler extends Handler<AlterPartitionReassignmentsRequ
 
   /** Opens no connection. */
   private void check(String servers, Map<String, String> settings, String topics) {
-    var _ = Source.of(world, servers, settings);
+    sources.check(new MirrorSource(servers, settings));
     var _ = ClientRegex.compile("The pattern of topics", topics);
   }
 

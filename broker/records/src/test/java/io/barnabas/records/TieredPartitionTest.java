@@ -201,6 +201,38 @@ class TieredPartitionTest {
         });
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {10, 11, 15})
+  void aReaderOfAForgottenEpochLearnsWhereItEnded(int offset) {
+    run(
+        1,
+        (node, topic) -> {
+          Replica replica = node.replicas.require(topic, 0);
+          lead(node, topic, DataNode.led(1, 1));
+          replica.tiering().take(1, replica.tiering().range());
+          for (int i = 7; i < 15; i++) {
+            node.append(topic, 0, "x");
+          }
+          remote.upload(replica);
+          remote.upload(replica);
+          node.world.threads().sleep(TimeUnit.MINUTES.toNanos(6));
+          long localStart = replica.log().view().logStartOffset();
+          assertThat(localStart).isEqualTo(11);
+          FetchRequestData diverged = Wire.fetch(topic, at(0, offset).setLastFetchedEpoch(0));
+
+          PartitionData early = only(node.fetch(diverged));
+          assertThat(valuesOf(early)).isEmpty();
+          assertThat(early.errorCode() != 0 || early.highWatermark() > offset)
+              .as("the reader does not seem to be caught up")
+              .isTrue();
+          remote.respond();
+          assertThat(only(node.fetch(diverged)).divergingEpoch().endOffset()).isEqualTo(7);
+          PartitionData same =
+              only(node.fetch(Wire.fetch(topic, at(0, localStart).setLastFetchedEpoch(1))));
+          assertThat(valuesOf(same)).isNotEmpty();
+        });
+  }
+
   @Test
   void aFollowerSendsReadersToTheLeaderAndANewLeaderWaitsForItsRange() {
     run(

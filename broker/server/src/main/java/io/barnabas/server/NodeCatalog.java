@@ -7,6 +7,7 @@ import io.barnabas.cluster.quorum.QuorumFeature;
 import io.barnabas.cluster.telemetry.TelemetryFeature;
 import io.barnabas.cluster.topics.TopicsFeature;
 import io.barnabas.groups.GroupCoordinatorSettings;
+import io.barnabas.mirror.source.MirrorSettings;
 import io.barnabas.records.fetch.FetchSettings;
 import io.barnabas.records.replication.ReplicationSettings;
 import io.barnabas.security.settings.SecuritySettings;
@@ -37,6 +38,7 @@ public final class NodeCatalog {
           TransactionSettings.ALL,
           StoreSettings.ALL,
           SegmentSettings.ALL,
+          MirrorSettings.ALL,
           AuditFeature.SETTINGS);
 
   private NodeCatalog() {}

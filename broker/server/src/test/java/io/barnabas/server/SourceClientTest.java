@@ -3,8 +3,12 @@ package io.barnabas.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.metadata.mirror.MirrorSource;
 import io.barnabas.mirror.source.Source;
 import io.barnabas.mirror.source.SourceClient;
+import io.barnabas.mirror.source.Sources;
+import io.barnabas.settings.SettingsException;
+import io.barnabas.world.World;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import io.barnabas.world.simulated.fixtures.Certificates;
@@ -67,9 +71,15 @@ class SourceClientTest {
         });
   }
 
+  private static Source open(World world, String servers, Map<String, String> settings)
+      throws SettingsException {
+    return new Sources(world, NodeCatalog.SETTINGS.parse(Map.of()))
+        .open(new MirrorSource(servers, settings));
+  }
+
   private static String clusterId(SimulatedCluster cluster, Map<String, String> settings)
-      throws IOException {
-    try (SourceClient client = Source.of(cluster.world(), "n1:9095", settings).client()) {
+      throws IOException, SettingsException {
+    try (SourceClient client = open(cluster.world(), "n1:9095", settings).client()) {
       return client.metadata().clusterId();
     }
   }
@@ -87,7 +97,7 @@ class SourceClientTest {
   void itRefusesPathsClassesAndInvalidValuesWithoutRepeatingThem(String name) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     assertThatThrownBy(
-            () -> Source.of(world, "n1:9092", Map.of("security.protocol", "SSL", name, SECRET)))
+            () -> open(world, "n1:9092", Map.of("security.protocol", "SSL", name, SECRET)))
         .isInstanceOf(InvalidConfigurationException.class)
         .hasMessageNotContaining(SECRET);
   }
@@ -96,6 +106,6 @@ class SourceClientTest {
   @ValueSource(strings = {"", "n1", ":9092", "n1:0", "n1:99999999999", "n1:9092,", "a b:1"})
   void itRefusesInvalidAddresses(String servers) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
-    assertThatThrownBy(() -> Source.of(world, servers, Map.of())).hasMessageContaining("HOST:PORT");
+    assertThatThrownBy(() -> open(world, servers, Map.of())).hasMessageContaining("HOST:PORT");
   }
 }

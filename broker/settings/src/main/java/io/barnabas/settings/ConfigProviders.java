@@ -52,6 +52,30 @@ final class ConfigProviders {
     }
   }
 
+  /** As {@link NodeSettings#provided}. */
+  static String lookUp(Map<String, String> given, String name, String placeholder)
+      throws SettingsException {
+    String prefix = NAMES + "." + name;
+    try (ConfigProvider provider = provider(given, prefix)) {
+      String limit =
+          prefix
+              + PARAMETER
+              + (provider instanceof EnvVarConfigProvider ? "allowlist.pattern" : "allowed.paths");
+      if (given.getOrDefault(limit, "").isBlank()) {
+        throw new SettingsException("The setting %s must limit the provider.".formatted(limit));
+      }
+      return new ConfigTransformer(Map.of(name, provider))
+          .transform(Map.of(name, placeholder)).data().values().stream()
+              .filter(value -> !value.equals(placeholder))
+              .findAny()
+              .orElseThrow(() -> new ConfigException("no value"));
+    } catch (ConfigException | IllegalArgumentException | IOException _) {
+      // One sentence for all causes, so that a client learns nothing about the node's files.
+      throw new SettingsException(
+          "The provider %s has no such value, or its parameters do not allow it.".formatted(name));
+    }
+  }
+
   private static ConfigProvider provider(Map<String, String> given, String prefix)
       throws SettingsException {
     String name = given.getOrDefault(prefix + CLASS, "").trim();

@@ -29,6 +29,7 @@ final class GivenSettings {
   private final Map<String, GivenSetting> sorted = new TreeMap<>();
   private final Map<String, String> own = new TreeMap<>();
   private final Map<String, String> kafkaOnly = new TreeMap<>();
+  private final Map<String, String> ofProviders = new TreeMap<>();
 
   /** The name under which each of the node's settings was given. */
   private final Map<String, String> written = new TreeMap<>();
@@ -47,6 +48,11 @@ final class GivenSettings {
   /** The accepted settings that only Apache Kafka uses, as they were written. */
   Map<String, String> kafkaOnly() {
     return kafkaOnly;
+  }
+
+  /** The classes and parameters of config providers. */
+  Map<String, String> ofProviders() {
+    return ofProviders;
   }
 
   /** All given settings, by name. */
@@ -135,6 +141,7 @@ final class GivenSettings {
       return new GivenSetting(name, Use.LEFT_OVER, WITHOUT_MECHANISM);
     }
     if (name.startsWith(NodeSettings.PROVIDERS.name() + ".")) {
+      ofProviders.put(name, value);
       return new GivenSetting(name, Use.IN_USE, "");
     }
     Optional<Setting<?>> declared = catalog.find(catalog.ownName(name));

@@ -50,6 +50,7 @@ public final class NodeSettings {
   private final SettingCatalog catalog;
   private final Values values;
   private final Map<String, String> kafkaOnly;
+  private final Map<String, String> ofProviders;
   private final List<GivenSetting> verdicts;
   private final Map<Class<?>, Object> parts;
   private final int nodeId;
@@ -60,6 +61,7 @@ public final class NodeSettings {
     this.values = values;
     this.parts = Map.copyOf(parts);
     kafkaOnly = Map.copyOf(given.kafkaOnly());
+    ofProviders = Map.copyOf(given.ofProviders());
     verdicts = given.all();
     nodeId = values.get(NODE_ID);
   }
@@ -171,10 +173,20 @@ public final class NodeSettings {
   public NodeSettings with(Map<String, String> others) throws SettingsException {
     Map<String, String> all = new TreeMap<>(values.given());
     all.putAll(kafkaOnly);
+    all.putAll(ofProviders);
     all.putAll(others);
     // The placeholders are resolved already, and their files may be gone.
     all.remove(PROVIDERS.name());
     return catalog.parse(all);
+  }
+
+  /**
+   * The present value for a placeholder that a client has chosen. May read a file.
+   *
+   * @throws SettingsException if there is none, or the provider could read any file or variable
+   */
+  public String provided(String provider, String placeholder) throws SettingsException {
+    return ConfigProviders.lookUp(ofProviders, provider, placeholder);
   }
 
   /** The settings as clients see them. */

@@ -5,6 +5,8 @@ import io.barnabas.admin.Blocking;
 import io.barnabas.admin.client.ControllerRequests;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.units.Amounts;
+import io.barnabas.admin.units.Times;
+import io.barnabas.metadata.mirror.MirrorStop;
 import io.barnabas.metadata.mirroring.MirrorRequest;
 import io.barnabas.reports.json.Json;
 import io.barnabas.reports.mirror.MirrorPartition;
@@ -14,6 +16,7 @@ import io.barnabas.reports.mirror.MirrorsReport.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +24,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 
@@ -30,6 +35,10 @@ import org.apache.kafka.common.TopicPartition;
  * @param topics those that were read-only when it was planned
  * @param lagRecords as far as it is known
  * @param behind the partitions that lag, have an open transaction, or do not know the source's end
+ * @param completeUntilMs the topics have all that the source had at this time; empty if a leader
+ *     has not heard from the source
+ * @param unresolved the partitions that have stopped because a transaction's outcome is unknown
+ * @param leftOut the mirror's notes, from after the promotion if it is executed
  */
 public record Promotion(
     String mirror,
@@ -37,10 +46,16 @@ public record Promotion(
     boolean isExecuted,
     List<String> topics,
     long lagRecords,
-    List<Behind> behind) {
+    List<Behind> behind,
+    Optional<Long> completeUntilMs,
+    List<TopicPartition> unresolved,
+    List<MirrorsReport.Note> leftOut) {
   private static final int PAGE_PARTITIONS = 2_000;
   private static final int TOPICS_PER_REQUEST = 4_000;
   private static final long PAUSE_MS = 250;
+
+  /** A leader reports no lag for this long after its last response from the source. */
+  private static final long FRESH_MS = 2_000;
 
   /**
    * A partition that may lack records.
@@ -67,6 +82,7 @@ public record Promotion(
       throw new AdminException(
           "The mirror %s has no topic that matches '%s'.".formatted(view.name(), regex));
     }
+    long askedMs = Times.nowMs();
     Map<TopicPartition, MirrorPartition> reported = partitions(reports, view.name());
     List<Behind> behind = new ArrayList<>();
     for (MirrorView.Topic topic : topics) {
@@ -89,7 +105,51 @@ public record Promotion(
         false,
         topics.stream().map(MirrorView.Topic::name).toList(),
         behind.stream().mapToLong(it -> it.lagRecords().orElse(0L)).sum(),
-        behind);
+        behind,
+        completeUntilMs(askedMs, topics, reported),
+        unresolved(view, topics, reported),
+        view.leftOut());
+  }
+
+  private static Stream<TopicPartition> ids(MirrorView.Topic topic) {
+    return IntStream.range(0, topic.partitions())
+        .mapToObj(i -> new TopicPartition(topic.name(), i));
+  }
+
+  private static Optional<Long> completeUntilMs(
+      long askedMs, List<MirrorView.Topic> topics, Map<TopicPartition, MirrorPartition> reported) {
+    long lagMs = 0;
+    for (TopicPartition id : topics.stream().flatMap(Promotion::ids).toList()) {
+      MirrorPartition led = reported.get(id);
+      if (led == null || led.lagRecords().isEmpty()) {
+        return Optional.empty();
+      }
+      lagMs = Math.max(lagMs, led.copy().orElseThrow().lagMs());
+    }
+    return Optional.of(askedMs - lagMs - FRESH_MS);
+  }
+
+  /** A leader knows of a stop before the metadata has it. */
+  private static List<TopicPartition> unresolved(
+      MirrorView view,
+      List<MirrorView.Topic> topics,
+      Map<TopicPartition, MirrorPartition> reported) {
+    String cause = MirrorStop.Reason.MARKER_MISSED.name();
+    Set<TopicPartition> stopped = new HashSet<>();
+    view.stopped().stream()
+        .filter(it -> it.cause().equals(cause))
+        .forEach(it -> stopped.add(new TopicPartition(it.topic(), it.partition())));
+    reported.forEach(
+        (id, led) ->
+            led.copy()
+                .flatMap(MirrorPartition.Copy::stop)
+                .filter(it -> it.reason().equals(cause))
+                .ifPresent(_ -> stopped.add(id)));
+    return topics.stream()
+        .filter(it -> it.promotion() != MirrorsReport.Promotion.FORCED)
+        .flatMap(Promotion::ids)
+        .filter(stopped::contains)
+        .toList();
   }
 
   private static boolean isReady(MirrorPartition partition) {
@@ -155,7 +215,15 @@ public record Promotion(
         ControllerRequests.awaitEffect(
             () -> versions(reports), all -> all.stream().allMatch(it -> it >= newest));
     return new Promotion(
-        mirror, isForced, true, topics, isForced ? lagRecords : 0, isForced ? behind : List.of());
+        mirror,
+        isForced,
+        true,
+        topics,
+        isForced ? lagRecords : 0,
+        isForced ? behind : List.of(),
+        completeUntilMs.filter(_ -> isForced),
+        unresolved,
+        Mirrors.named(reports, mirror).leftOut());
   }
 
   private void begin(Reports reports, List<String> some) {

@@ -221,6 +221,11 @@ public final class ClientFactory {
     return unchecked();
   }
 
+  /** Whether the clients resolve references such as {@code ${file:/path:key}}. */
+  public boolean hasConfigProviders() {
+    return file().settings().containsKey("config.providers");
+  }
+
   /** Whether the clients authenticate with a password or a token. */
   public boolean usesSasl() {
     return file().protocol().startsWith("SASL");

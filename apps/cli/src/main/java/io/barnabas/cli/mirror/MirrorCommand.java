@@ -88,21 +88,24 @@ public final class MirrorCommand extends CommandGroup {
     @Override
     void run(String mirror, ClientFactory cluster, Reports reports, Output out) {
       long limit = bytesPerSecond(rate);
-      SourceOptions.Reached source = from.reach(Optional.empty(), out);
-      try (Admin there = source.clients().admin();
-          Admin here = cluster.admin()) {
+      MirrorSource source = from.define(out, other -> checkDiffers(other, cluster));
+      MirrorView view =
+          new MirrorControl(reports)
+              .create(new Mirror(mirror, source, topics, limit, !skipsAccess, false));
+      out.show(
+          view,
+          "Created the mirror %s. Follow it with: %s"
+              .formatted(mirror, cluster.withOptions(ShellCommand.of("mirror status", mirror))));
+    }
+
+    private static void checkDiffers(ClientFactory source, ClientFactory target) {
+      try (Admin there = source.admin();
+          Admin here = target.admin()) {
         if (MirrorCheck.isSameCluster(there, here)) {
           throw new AdminException(
               "The source has the id of this cluster. Name the target with --bootstrap.");
         }
       }
-      MirrorView view =
-          new MirrorControl(reports)
-              .create(new Mirror(mirror, source.forNodes(), topics, limit, !skipsAccess, false));
-      out.show(
-          view,
-          "Created the mirror %s. Follow it with: %s"
-              .formatted(mirror, cluster.withOptions(ShellCommand.of("mirror status", mirror))));
     }
   }
 
@@ -149,9 +152,7 @@ public final class MirrorCommand extends CommandGroup {
       }
 
       Optional<MirrorSource> source =
-          from.isGiven()
-              ? Optional.of(from.reach(Optional.empty(), out).forNodes())
-              : Optional.empty();
+          from.isGiven() ? Optional.of(from.define(out, _ -> {})) : Optional.empty();
       var update =
           new MirrorRequest.Update(
               mirror,

@@ -1,5 +1,6 @@
 package io.barnabas.cli.mirror;
 
+import io.barnabas.admin.AdminException;
 import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.mirror.MirrorControl;
@@ -13,6 +14,7 @@ import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
 import io.barnabas.metadata.mirror.Mirror;
 import java.time.Duration;
+import java.time.Instant;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -31,6 +33,11 @@ final class PromoteCommand extends MirrorCommand.Named {
       names = "--force",
       description = "For a lost source: give up what is not copied, and abort open transactions.")
   private boolean isForced;
+
+  @Option(
+      names = "--abort-unresolved",
+      description = "With --force: also abort transactions whose markers the mirror has missed.")
+  private boolean abortsUnresolved;
 
   @Option(names = "--execute", description = "Do it, and wait until the topics are writable.")
   private boolean executes;
@@ -58,9 +65,22 @@ final class PromoteCommand extends MirrorCommand.Named {
     Promotion plan = Promotion.plan(reports, view, topics, isForced);
     if (!out.isJson() && !plan.topics().isEmpty()) {
       print(plan, out);
-      MirrorText.printLeftOut(view.leftOut(), out);
+      MirrorText.printLeftOut(plan.leftOut(), out);
+    }
+    if (executes && isForced && !abortsUnresolved && !plan.unresolved().isEmpty()) {
+      throw new AdminException(
+          "%s Delete the topics here to copy them anew, or add --abort-unresolved."
+              .formatted(unresolved(plan)));
     }
     Promotion result = executes ? plan.execute(reports, limit, out::progress) : plan;
+    if (!out.isJson()) {
+      // The last copy of offsets and settings may have found more.
+      MirrorText.printLeftOut(
+          result.leftOut().stream()
+              .filter(it -> plan.topics().isEmpty() || !plan.leftOut().contains(it))
+              .toList(),
+          out);
+    }
     if (plan.topics().isEmpty()) {
       out.show(result, "The topics are already writable.");
     } else if (executes) {
@@ -84,6 +104,11 @@ final class PromoteCommand extends MirrorCommand.Named {
             .formatted(Amounts.countIs(view.topics().size(), "topic"), view.promoted().size()));
   }
 
+  private static String unresolved(Promotion plan) {
+    return "A transaction in %s may be committed at the source. Aborting it hides its records."
+        .formatted(Amounts.some(plan.unresolved().stream().map(String::valueOf).toList()));
+  }
+
   private static void print(Promotion plan, Output out) {
     out.line("To promote: %s.".formatted(Amounts.some(plan.topics())));
     Table table = new Table("PARTITION", ">COPIED TO", ">KNOWN LAG", "TRANSACTION");
@@ -101,8 +126,20 @@ final class PromoteCommand extends MirrorCommand.Named {
       out.line(
           "Missing here: %s, and all that the source got after its last response."
               .formatted(Amounts.count(plan.lagRecords(), "known record")));
+      out.line("Open transactions are aborted, even if committed elsewhere.");
+      if (!plan.unresolved().isEmpty()) {
+        out.line(unresolved(plan));
+      }
       out.line(
-          "Open transactions are aborted, even if committed elsewhere. Groups may read again.");
+          "Groups may read again, or skip input whose output is missing here: their offsets can be"
+              + " newer than the topics that lag.");
+      out.line(
+          "Reset groups that write to these topics to %s, less the lag that they had then."
+              .formatted(
+                  plan.completeUntilMs()
+                      .map(ms -> Instant.ofEpochMilli(ms).toString())
+                      .orElse(
+                          "the time of the last record here in the partition furthest behind")));
     } else {
       out.line(
           "It waits until the source gets no records, the lag is 0 and no transaction is open.");

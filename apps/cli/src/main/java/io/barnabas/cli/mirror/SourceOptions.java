@@ -10,6 +10,7 @@ import io.barnabas.metadata.mirror.MirrorSource;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -29,7 +30,7 @@ final class SourceOptions {
       description = "The client settings for the source, written as for --client-config.")
   private @Nullable Path file;
 
-  /** A source that has responded to this command. */
+  /** A source, for this command and for the nodes. */
   record Reached(ClientFactory clients, MirrorSource forNodes) {}
 
   boolean isGiven() {
@@ -43,15 +44,37 @@ final class SourceOptions {
    *     get no credentials
    */
   Reached reach(Optional<String> otherwise, Output out) {
+    Reached source = read(otherwise, out);
+    connect(source.clients());
+    return source;
+  }
+
+  /**
+   * The source for a mirror's definition. It is reached and checked first, unless only the nodes
+   * can resolve the references in its credentials.
+   */
+  MirrorSource define(Output out, Consumer<ClientFactory> check) {
+    Reached source = read(Optional.empty(), out);
+    if (!source.forNodes().hasReferences() || source.clients().hasConfigProviders()) {
+      connect(source.clients());
+      check.accept(source.clients());
+    }
+    return source.forNodes();
+  }
+
+  private Reached read(Optional<String> otherwise, Output out) {
     String address =
         Optional.ofNullable(servers)
             .or(() -> otherwise.filter(_ -> file == null))
             .orElseThrow(() -> new InvalidArgumentException("Name the source with --from."));
     ClientFactory clients = ClientFactory.of(address, Optional.ofNullable(file));
     Map<String, String> settings = new SourceCredentials(clients.settings(out)).forNodes(out::warn);
+    return new Reached(clients, new MirrorSource(clients.servers(), settings));
+  }
+
+  private static void connect(ClientFactory clients) {
     try (Reports reports = clients.reports()) {
       var _ = reports.brokers();
-      return new Reached(clients, new MirrorSource(clients.servers(), settings));
     } catch (AdminException | KafkaException e) {
       throw new AdminException(
           "The source cannot be used. " + withTheseOptions(ErrorMessages.of(e)), e);

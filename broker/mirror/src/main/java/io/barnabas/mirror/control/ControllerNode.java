@@ -2,6 +2,7 @@ package io.barnabas.mirror.control;
 
 import io.barnabas.api.pipeline.InternalClient;
 import io.barnabas.control.Controller;
+import io.barnabas.mirror.source.Sources;
 import io.barnabas.reports.mirror.MirrorPartitionsQuery;
 import io.barnabas.settings.LiveSettings;
 import io.barnabas.world.World;
@@ -17,6 +18,7 @@ public record ControllerNode(
     LiveSettings live,
     Controller controller,
     InternalClient client,
+    Sources sources,
     Function<MirrorPartitionsQuery, MirrorPartitionsQuery.Page> led) {
   int nodeId() {
     return live.atStart().nodeId();

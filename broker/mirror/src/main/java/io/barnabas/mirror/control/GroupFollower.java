@@ -31,15 +31,19 @@ final class GroupFollower {
   private static final int FIND_VERSION = 3;
   private static final long MAX_NAME_BYTES = 16 << 20;
 
+  private final Target target;
   private final SourceCluster source;
   private final LocalGroups local;
+  private final OwnCommits own;
 
   /** The groups that were listed last. While its coordinator moves, no broker lists a group. */
   private Set<String> known = Set.of();
 
-  GroupFollower(Target target, SourceCluster source) {
+  GroupFollower(Target target, SourceCluster source, OwnCommits own) {
+    this.own = own;
+    this.target = target;
     this.source = source;
-    local = new LocalGroups(target);
+    local = new LocalGroups(target, own);
   }
 
   /**
@@ -79,6 +83,7 @@ final class GroupFollower {
       throw new IOException("Some groups of the source have no coordinator.");
     }
     checkSealedAreListed(metadata, leaders);
+    own.sawAll();
   }
 
   /** A broker with outdated metadata may omit a topic, whose offsets were then skipped. */
@@ -174,14 +179,17 @@ final class GroupFollower {
         && !SourceCluster.isGranted(offsets.errorCode(), "its offsets")) {
       return Optional.of("Its offsets need Describe on the group at the source.");
     }
-    Map<TopicPartition, LocalGroups.Position> wanted = new LinkedHashMap<>();
+    Map<TopicPartition, LocalGroups.Wanted> wanted = new LinkedHashMap<>();
     for (var topic : offsets.topics()) {
       for (var each : topic.partitions()) {
         TopicPartition id = new TopicPartition(topic.name(), each.partitionIndex());
         Optional<MirrorPartition> log =
             leaders.of(id).filter(here -> isSameLog(here, metadata, leaders.image()));
         if (log.isPresent() && each.errorCode() == 0 && each.committedOffset() >= 0) {
-          wanted.put(id, LocalGroups.Position.of(each).within(log.get()));
+          wanted.put(
+              id,
+              new LocalGroups.Wanted(
+                  each.committedOffset(), LocalGroups.Position.of(each).within(log.get())));
         } else if (each.errorCode() != 0
             && log.flatMap(MirrorPartition::sealedEndOffset).isPresent()) {
           throw new IOException(
@@ -190,7 +198,10 @@ final class GroupFollower {
         }
       }
     }
-    Optional<String> refusal = wanted.isEmpty() ? Optional.empty() : local.commit(group, wanted);
+    // A group's offsets here are also looked at while the leaders of its partitions are silent.
+    boolean isOfMirror =
+        offsets.topics().stream().anyMatch(it -> target.readOnly(it.name()).isPresent());
+    Optional<String> refusal = isOfMirror ? local.commit(group, wanted) : Optional.empty();
     // The offsets of sealed partitions get no later chance.
     wanted
         .keySet()

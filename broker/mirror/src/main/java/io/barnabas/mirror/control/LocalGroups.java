@@ -4,15 +4,14 @@ import io.barnabas.api.pipeline.TopicCreator;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.mirror.control.OwnCommits.Origin;
 import io.barnabas.reports.mirror.MirrorPartition;
 import java.io.IOException;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Gatherers;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
@@ -29,7 +28,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Commits offsets in this cluster as an admin client does, so a group with members refuses them. A
- * group that has had members here may have read on, so its offsets only move forward.
+ * group that has committed here may have read on, so its offsets only move forward.
  */
 final class LocalGroups {
   static final int FETCH_VERSION = 7;
@@ -59,21 +58,31 @@ final class LocalGroups {
     }
   }
 
+  /** A position at the source, and the same within the log here. */
+  record Wanted(long sourceOffset, Position position) {}
+
   private final Target target;
+  private final OwnCommits own;
   private final TopicCreator creator;
 
-  LocalGroups(Target target) {
+  LocalGroups(Target target, OwnCommits own) {
+    this.own = own;
     this.target = target;
     creator = target.node().client().newTopicCreator();
   }
 
   /** Commits the offsets that differ. Returns why the group is left out, if it is. */
-  Optional<String> commit(String group, Map<TopicPartition, Position> wanted) throws IOException {
+  Optional<String> commit(String group, Map<TopicPartition, Wanted> wanted) throws IOException {
     int coordinator = coordinator(group);
-    Map<TopicPartition, Position> changed = changed(coordinator, group, wanted);
+    Map<TopicPartition, Position> present = present(coordinator, group);
+    Map<TopicPartition, Position> changed = changed(coordinator, group, wanted, present);
     for (var some :
         changed.entrySet().stream().gather(Gatherers.windowFixed(OFFSETS_AT_ONCE)).toList()) {
       target.confirmCurrent();
+      for (var each : some) {
+        long before = present.containsKey(each.getKey()) ? present.get(each.getKey()).offset() : -1;
+        own.expect(group, each.getKey(), before, each.getValue().offset());
+      }
       var response =
           target.call(
               coordinator, OffsetCommitResponseData.class, COMMIT_VERSION, request(group, some));
@@ -84,35 +93,84 @@ final class LocalGroups {
         }
         check(each.errorCode());
       }
+      for (var each : some) {
+        own.expect(group, each.getKey(), each.getValue().offset(), each.getValue().offset());
+      }
     }
     return Optional.empty();
   }
 
-  private Map<TopicPartition, Position> changed(
-      int coordinator, String group, Map<TopicPartition, Position> wanted) throws IOException {
-    var present =
+  /** The group's offsets in the mirror's read-only topics. */
+  private Map<TopicPartition, Position> present(int coordinator, String group) throws IOException {
+    var response =
         target.call(
             coordinator,
             OffsetFetchResponseData.class,
             FETCH_VERSION,
             new OffsetFetchRequestData().setGroupId(group).setTopics(null));
-    check(present.errorCode());
-    Map<TopicPartition, Position> changed = new LinkedHashMap<>(wanted);
-    Set<TopicPartition> notAhead = new HashSet<>();
-    for (var topic : present.topics()) {
-      for (var each : topic.partitions()) {
-        TopicPartition id = new TopicPartition(topic.name(), each.partitionIndex());
-        changed.remove(id, Position.of(each));
-        Position next = changed.get(id);
-        if (next != null && next.offset() <= each.committedOffset()) {
-          notAhead.add(id);
+    check(response.errorCode());
+    if (response.topics().isEmpty()) {
+      own.unmark(group);
+    }
+    Map<TopicPartition, Position> present = new LinkedHashMap<>();
+    for (var topic : response.topics()) {
+      if (target.readOnly(topic.name()).isPresent()) {
+        for (var each : topic.partitions()) {
+          present.put(new TopicPartition(topic.name(), each.partitionIndex()), Position.of(each));
         }
       }
     }
-    if (!notAhead.isEmpty() && hasHadMembers(coordinator, group)) {
-      changed.keySet().removeAll(notAhead);
+    return present;
+  }
+
+  private Map<TopicPartition, Position> changed(
+      int coordinator,
+      String group,
+      Map<TopicPartition, Wanted> wanted,
+      Map<TopicPartition, Position> present)
+      throws IOException {
+    boolean isUsedHere = own.isUsedHere(group) || hasCommitted(coordinator, group, wanted, present);
+    if (isUsedHere) {
+      own.markUsedHere(group);
+    } else {
+      present.forEach((id, here) -> own.expect(group, id, here.offset(), here.offset()));
     }
+    Map<TopicPartition, Position> changed = new LinkedHashMap<>();
+    wanted.forEach(
+        (id, next) -> {
+          Position here = present.get(id);
+          if (here == null
+              || (isUsedHere
+                  ? next.position().offset() > here.offset()
+                  : !next.position().equals(here))) {
+            changed.put(id, next.position());
+          }
+        });
     return changed;
+  }
+
+  /** An offset of unknown origin is a client's if it is ahead, or if the group had members. */
+  private boolean hasCommitted(
+      int coordinator,
+      String group,
+      Map<TopicPartition, Wanted> wanted,
+      Map<TopicPartition, Position> present)
+      throws IOException {
+    boolean isInDoubt = false;
+    for (var each : present.entrySet()) {
+      long offset = each.getValue().offset();
+      Origin origin = own.originOf(group, each.getKey(), offset);
+      Wanted next = wanted.get(each.getKey());
+      if (origin == Origin.MIRROR || (next != null && next.position().offset() == offset)) {
+        continue;
+      }
+      if (origin == Origin.CLIENT
+          || (next != null && offset > Math.max(next.sourceOffset(), next.position().offset()))) {
+        return true;
+      }
+      isInDoubt = true;
+    }
+    return isInDoubt && hasHadMembers(coordinator, group);
   }
 
   /** Offsets alone make an empty classic group without a protocol type. */

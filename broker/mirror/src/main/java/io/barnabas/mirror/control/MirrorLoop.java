@@ -1,10 +1,13 @@
 package io.barnabas.mirror.control;
 
 import io.barnabas.metadata.mirror.MirrorStatus.Kind;
+import io.barnabas.metadata.mirror.MirrorStatus.Note;
 import io.barnabas.mirror.source.SourceMetadata;
 import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +33,8 @@ final class MirrorLoop {
   private final GroupFollower groups;
   private final AccessFollower access;
   private final Promoter promoter;
+  private final OwnCommits commits;
+  private final CopyFindings findings;
   private long sourceDueNanos;
   private long fullRoundDueNanos;
 
@@ -38,12 +43,14 @@ final class MirrorLoop {
 
   private boolean isSourceUsable = true;
 
-  MirrorLoop(Target target) {
+  MirrorLoop(Target target, OwnCommits commits) {
+    this.commits = commits;
+    findings = new CopyFindings(target);
     this.target = target;
     source = new SourceCluster(target);
     notes = new Notes(target);
     topics = new TopicFollower(target, source);
-    groups = new GroupFollower(target, source);
+    groups = new GroupFollower(target, source, commits);
     access = new AccessFollower(target, source);
     promoter = new Promoter(target, source);
     sourceDueNanos = target.nowNanos();
@@ -68,7 +75,7 @@ final class MirrorLoop {
     }
   }
 
-  private void round() {
+  private void round() throws IOException {
     Leaders leaders = Leaders.ask(target);
     isComplete = false;
     if (!target.mirror().isPaused() && target.nowNanos() - sourceDueNanos >= 0) {
@@ -76,13 +83,25 @@ final class MirrorLoop {
       // The timeouts of a dead source must not hold up every round of a forced promotion.
       sourceDueNanos = target.nowNanos() + (isSourceUsable ? 0 : ROUND_NANOS);
     }
+    List<Note> tombstones = findings.missedTombstones(leaders);
+    notes.keep(
+        Kind.TOPIC, Stream.concat(tombstones.stream(), topics.otherRetentions().stream()).toList());
+    notes.keep(Kind.GROUP, commits.notes());
+    // A topic must not become writable before the notes on it can be read.
+    notes.store();
+    var round =
+        new Promoter.Round(
+            isSourceUsable && !target.mirror().isPaused(),
+            isComplete,
+            tombstones,
+            topics::obstacle);
     notes.take(
         Kind.PROMOTION,
         waits -> {
           promoter.advanceForced(leaders, waits);
-          promoter.advancePlanned(
-              leaders, isSourceUsable && !target.mirror().isPaused(), isComplete, waits);
+          promoter.advancePlanned(leaders, round, waits);
         });
+    findings.storeEmptyPartitions(leaders);
   }
 
   private void follow(SourceMetadata metadata, Leaders leaders) throws IOException {

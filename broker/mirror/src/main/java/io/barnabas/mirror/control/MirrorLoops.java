@@ -16,7 +16,7 @@ import org.apache.kafka.common.Uuid;
  * one definition of its mirror in one term, and begins when the one before has ended. Thread-safe.
  */
 public final class MirrorLoops implements AutoCloseable {
-  private record Running(Target target, WorldThread thread) {}
+  private record Running(Target target, OwnCommits commits, WorldThread thread) {}
 
   private final ControllerNode node;
   private final ReentrantLock lock = new ReentrantLock();
@@ -57,18 +57,22 @@ public final class MirrorLoops implements AutoCloseable {
       return;
     }
     Target target = new Target(node, mirror);
+    OwnCommits commits =
+        last.filter(each -> each.target().hasTermOf(target))
+            .map(Running::commits)
+            .orElseGet(() -> new OwnCommits(mirror.name(), target.storedNotes()));
     // A round for many partitions computes for a while, which would keep a carrier thread.
     WorldThread thread =
         node.world()
             .threads()
-            .startPlatform("barnabas-mirror-" + mirror.name(), () -> run(target, last));
-    loops.put(mirror.name(), new Running(target, thread));
+            .startPlatform("barnabas-mirror-" + mirror.name(), () -> run(target, commits, last));
+    loops.put(mirror.name(), new Running(target, commits, thread));
   }
 
-  private void run(Target target, Optional<Running> last) {
+  private void run(Target target, OwnCommits commits, Optional<Running> last) {
     last.ifPresent(each -> each.thread().join());
     try (target) {
-      new MirrorLoop(target).run();
+      new MirrorLoop(target, commits).run();
     }
     lock.lock();
     try {

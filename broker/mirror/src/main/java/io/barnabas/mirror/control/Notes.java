@@ -6,6 +6,7 @@ import io.barnabas.metadata.mirroring.ChangeStatus;
 import io.barnabas.world.Printable;
 import io.barnabas.world.RareLog;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.ApiException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +27,7 @@ final class Notes {
   private static final Logger LOG = LoggerFactory.getLogger(Notes.class);
   private static final int MAX_OF_KIND = 100;
   private static final int MAX_CHARACTERS = 300;
+  private static final String MORE = "More are not listed.";
   private static final long LOG_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   /** A step of a round, which tells what it leaves out. */
@@ -36,13 +39,12 @@ final class Notes {
   private final RareLog warnings;
   private final Set<Kind> failing = EnumSet.noneOf(Kind.class);
   private final Map<Kind, List<Note>> byKind = new EnumMap<>(Kind.class);
+  private final Map<Kind, List<Note>> lasting = new EnumMap<>(Kind.class);
 
   Notes(Target target) {
     this.target = target;
     warnings = new RareLog(target.node().world().clock(), LOG_PAUSE_NANOS, Kind.values().length);
-    byKind.putAll(
-        target.image().mirrors().status(target.mirror().name()).notes().stream()
-            .collect(Collectors.groupingBy(Note::kind)));
+    byKind.putAll(target.storedNotes().stream().collect(Collectors.groupingBy(Note::kind)));
   }
 
   /**
@@ -59,7 +61,7 @@ final class Notes {
             if (notes.size() < MAX_OF_KIND) {
               notes.add(printable(note));
             } else if (!notes.contains(printable(note))) {
-              notes.add(new Note(kind, "", "More are not listed."));
+              notes.add(new Note(kind, "", MORE));
             }
           });
     } catch (IOException | ApiException e) {
@@ -78,6 +80,16 @@ final class Notes {
     return hasSucceeded;
   }
 
+  /** Replaces the notes that neither a failed step nor its many other notes may displace. */
+  void keep(Kind kind, List<Note> notes) {
+    List<Note> kept =
+        new ArrayList<>(notes.stream().limit(MAX_OF_KIND).map(Notes::printable).toList());
+    if (notes.size() > MAX_OF_KIND) {
+      kept.add(new Note(kind, "", MORE));
+    }
+    lasting.put(kind, kept);
+  }
+
   private static Note printable(Note note) {
     return new Note(
         note.kind(),
@@ -88,8 +100,9 @@ final class Notes {
   /** Writes them to the metadata if they have changed. */
   void store() throws IOException {
     List<Note> all =
-        byKind.values().stream()
+        Stream.concat(byKind.values().stream(), lasting.values().stream())
             .flatMap(List::stream)
+            .distinct()
             .sorted(
                 Comparator.comparing(Note::kind)
                     .thenComparing(Note::subject)

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -40,6 +41,27 @@ final class Promoter {
 
   /** A topic's end offsets at the source, and when they were first seen. */
   private record Ends(List<Long> offsets, long sinceNanos) {}
+
+  /**
+   * What a round has found out.
+   *
+   * @param isComplete whether offsets and settings were copied after the leaders' reports
+   * @param doubts on topics whose records may differ from the source's
+   * @param settings why a topic's settings forbid its promotion; current if the round is complete
+   */
+  record Round(
+      boolean hasSource,
+      boolean isComplete,
+      List<Note> doubts,
+      Function<String, Optional<String>> settings) {
+    Optional<String> obstacle(String topic) {
+      return doubts.stream()
+          .filter(note -> note.subject().equals(topic))
+          .map(Note::sentence)
+          .findFirst()
+          .or(() -> isComplete ? settings.apply(topic) : Optional.empty());
+    }
+  }
 
   private final Target target;
   private final SourceCluster source;
@@ -82,18 +104,13 @@ final class Promoter {
     advance(leaders, next);
   }
 
-  /**
-   * Takes the next step, after a new look at the source.
-   *
-   * @param isComplete whether offsets and settings were copied after the leaders' reports
-   */
-  void advancePlanned(Leaders leaders, boolean hasSource, boolean isComplete, Consumer<Note> waits)
-      throws IOException {
+  /** Takes the next step, after a new look at the source. */
+  void advancePlanned(Leaders leaders, Round round, Consumer<Note> waits) throws IOException {
     Map<Uuid, MirrorTopic> topics = promoting(leaders.image(), topic -> !topic.isForced());
     ends.keySet().retainAll(topics.keySet());
     if (topics.isEmpty()) {
       return;
-    } else if (!hasSource) {
+    } else if (!round.hasSource()) {
       waits.accept(waiting("", "The mirror is paused, or its source fails."));
       return;
     }
@@ -105,7 +122,9 @@ final class Promoter {
           if (topic.phase() == Phase.SEALED && !isWhole(leaders, id)) {
             late.put(id, topic.in(Phase.COPYING, Promotion.PLANNED));
           }
-          obstacle(leaders, id, topic).ifPresent(why -> obstacles.add(waiting(topic.name(), why)));
+          obstacle(leaders, id, topic)
+              .or(() -> round.obstacle(topic.name()))
+              .ifPresent(why -> obstacles.add(waiting(topic.name(), why)));
         });
     obstacles.forEach(waits);
     if (!obstacles.isEmpty()) {
@@ -113,7 +132,7 @@ final class Promoter {
     } else if (topics.values().stream().anyMatch(topic -> topic.phase() == Phase.COPYING)) {
       topics.replaceAll((_, topic) -> topic.in(Phase.SEALED, Promotion.PLANNED));
       advance(leaders, topics);
-    } else if (isComplete) {
+    } else if (round.isComplete()) {
       topics.replaceAll((id, topic) -> topic.promotedAt(leaders.sealedEnds(id).orElseThrow()));
       advance(leaders, topics);
     } else {
@@ -126,10 +145,7 @@ final class Promoter {
     Map<TopicPartition, Long> all = source.ends(metadata, topics.values());
     topics.forEach(
         (id, topic) -> {
-          int count =
-              SourceCluster.original(metadata, topic)
-                  .map(there -> there.partitions().size())
-                  .orElse(0);
+          int count = partitionsAtSource(metadata, topic);
           List<TopicPartition> ids = Leaders.ids(topic.name(), count);
           if (count == 0 || !all.keySet().containsAll(ids)) {
             ends.remove(id);
@@ -138,6 +154,12 @@ final class Promoter {
             ends.merge(id, now, (old, _) -> old.offsets().equals(now.offsets()) ? old : now);
           }
         });
+  }
+
+  private static int partitionsAtSource(SourceMetadata metadata, MirrorTopic topic) {
+    return SourceCluster.original(metadata, topic)
+        .map(there -> there.partitions().size())
+        .orElse(0);
   }
 
   /** False if the logs here are known to differ from the source's, or to end in a transaction. */
@@ -208,15 +230,15 @@ final class Promoter {
    * stays, even if the source no longer shows it.
    */
   List<Note> lateWrites(SourceMetadata metadata) throws IOException {
-    List<Note> notes =
-        new ArrayList<>(target.image().mirrors().status(target.mirror().name()).notes());
+    List<Note> notes = new ArrayList<>(target.storedNotes());
     notes.removeIf(note -> note.kind() != Kind.LATE_WRITE || note.subject().isEmpty());
     List<MirrorTopic> promoted =
         target.topics().values().stream().filter(topic -> !topic.isReadOnly()).toList();
     Map<TopicPartition, Long> all = source.ends(metadata, promoted);
     for (MirrorTopic topic : promoted) {
-      for (TopicPartition id : Leaders.ids(topic.name(), topic.endOffsets().size())) {
-        long end = topic.endOffsets().get(id.partition());
+      List<Long> copied = topic.endOffsets();
+      for (TopicPartition id : Leaders.ids(topic.name(), partitionsAtSource(metadata, topic))) {
+        long end = id.partition() < copied.size() ? copied.get(id.partition()) : 0;
         if (all.getOrDefault(id, end) > end) {
           notes.add(
               new Note(

@@ -5,9 +5,9 @@ import io.barnabas.metadata.mirror.MirrorSource;
 import io.barnabas.metadata.mirror.MirrorTopic;
 import io.barnabas.metadata.mirroring.ChangeStatus;
 import io.barnabas.metadata.mirroring.MirrorRules;
-import io.barnabas.mirror.source.Source;
 import io.barnabas.mirror.source.SourceClient;
 import io.barnabas.mirror.source.SourceMetadata;
+import io.barnabas.mirror.source.Sources;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,11 +26,13 @@ import org.jspecify.annotations.Nullable;
 final class SourceCluster {
   private final Target target;
   private final Predicate<String> pattern;
-  private @Nullable SourceClient client;
+  private volatile @Nullable SourceClient client;
+  private @Nullable MirrorSource resolved;
 
   SourceCluster(Target target) {
     this.target = target;
     pattern = ClientRegex.compile("The pattern of topics", target.mirror().topics())::matches;
+    target.onStop(this::close);
   }
 
   boolean selects(String topic) {
@@ -39,18 +41,38 @@ final class SourceCluster {
 
   /** Built on demand, so that settings which are no longer valid do not block a promotion. */
   SourceClient client() {
-    if (client == null) {
-      MirrorSource source = target.mirror().source();
-      client =
-          Source.of(target.node().world(), source.bootstrapServers(), source.settings()).client();
-      target.onStop(client::close);
+    SourceClient present = client;
+    return present == null ? renewedClient() : present;
+  }
+
+  /** Builds a new client if a provider's secret has changed. */
+  private SourceClient renewedClient() {
+    Sources sources = target.node().sources();
+    MirrorSource now = sources.resolved(target.mirror().source());
+    SourceClient present = client;
+    if (present == null || !now.equals(resolved)) {
+      present = sources.open(now).client();
+      close();
+      client = present;
+      resolved = now;
+      if (target.signal().isClosed()) {
+        close();
+      }
     }
-    return client;
+    return present;
+  }
+
+  /** Any thread may call it. */
+  private void close() {
+    SourceClient present = client;
+    if (present != null) {
+      present.close();
+    }
   }
 
   /** New metadata of the cluster that the mirror first reached. */
   SourceMetadata metadata() throws IOException {
-    SourceMetadata metadata = client().metadata();
+    SourceMetadata metadata = renewedClient().metadata();
     String id = metadata.clusterId();
     if (id.equals(target.image().clusterId())) {
       throw new IOException(

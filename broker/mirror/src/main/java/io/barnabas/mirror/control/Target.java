@@ -6,10 +6,12 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.mirror.Mirror;
+import io.barnabas.metadata.mirror.MirrorStatus.Note;
 import io.barnabas.metadata.mirror.MirrorTopic;
 import io.barnabas.net.peers.PeerLimits;
 import io.barnabas.world.Signal;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -69,6 +71,23 @@ final class Target implements AutoCloseable {
   /** The mirror's topics in all phases. */
   Map<Uuid, MirrorTopic> topics() {
     return image().mirrors().topicsOf(mirror.name());
+  }
+
+  /** The topic of this name, if it is one of this mirror's and not promoted. */
+  Optional<MirrorTopic> readOnly(String topic) {
+    ClusterImage image = image();
+    return image
+        .topicByName(topic)
+        .flatMap(here -> image.mirrors().topic(here.id()))
+        .filter(each -> each.mirror().equals(mirror.name()));
+  }
+
+  List<Note> storedNotes() {
+    return image().mirrors().status(mirror.name()).notes();
+  }
+
+  boolean hasTermOf(Target other) {
+    return term == other.term;
   }
 
   /** Whether the term and the mirror's definition are still those of this loop. */

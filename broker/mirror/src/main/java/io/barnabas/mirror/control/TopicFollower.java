@@ -1,6 +1,7 @@
 package io.barnabas.mirror.control;
 
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.mirror.MirrorStatus;
 import io.barnabas.metadata.mirror.MirrorStatus.Kind;
 import io.barnabas.metadata.mirror.MirrorStatus.Note;
 import io.barnabas.metadata.mirror.MirrorStop;
@@ -12,6 +13,7 @@ import io.barnabas.metadata.mirroring.StopPartitions;
 import io.barnabas.metadata.mirroring.StopPartitions.Found;
 import io.barnabas.metadata.settings.TopicSettings;
 import io.barnabas.metadata.topic.TopicDefaults;
+import io.barnabas.mirror.source.MirrorSettings;
 import io.barnabas.mirror.source.SourceMetadata;
 import io.barnabas.reports.mirror.MirrorPartition;
 import io.barnabas.settings.NewTopicSettings;
@@ -61,6 +63,8 @@ final class TopicFollower {
   /** What the last round with settings has noted. The rounds between do not see all of it. */
   private List<Note> ofSettings = List.of();
 
+  private Optional<RetentionCheck> retention = Optional.empty();
+
   TopicFollower(Target target, SourceCluster source) {
     this.target = target;
     this.source = source;
@@ -82,26 +86,26 @@ final class TopicFollower {
     }
     stop(metadata, leaders);
     List<Note> found = new ArrayList<>();
+    RetentionCheck check = new RetentionCheck();
     for (List<String> some :
         names(metadata, notes).stream().gather(Gatherers.windowFixed(TOPICS_AT_ONCE)).toList()) {
       ClusterImage image = target.image();
+      Map<String, DescribeConfigsResult> described =
+          describe(
+              some.stream()
+                  .filter(name -> withSettings || !image.topicIds().containsKey(name))
+                  .toList());
+      described.values().removeIf(it -> it.errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
       NodeSettings node = target.node().live().asOf(image);
       TopicDefaults defaults =
           new TopicDefaults(
               1,
               NewTopicSettings.replicas(node, NewTopicSettings.REPLICATION_FACTOR, image),
               node.topicDefaults());
-      Map<String, DescribeConfigsResult> described =
-          describe(
-              some.stream()
-                  .filter(name -> withSettings || !image.topicIds().containsKey(name))
-                  .toList());
       List<SourceTopic> topics = new ArrayList<>();
       for (String name : some) {
         DescribeConfigsResult result = described.get(name);
-        if (result == null
-            ? image.topicIds().containsKey(name)
-            : result.errorCode() != Errors.UNKNOWN_TOPIC_OR_PARTITION.code()) {
+        if (result != null || (!withSettings && image.topicIds().containsKey(name))) {
           SourceMetadata.Topic there = Objects.requireNonNull(metadata.topics().get(name));
           topics.add(
               new SourceTopic(
@@ -111,14 +115,41 @@ final class TopicFollower {
                   result == null ? Optional.empty() : settings(result, defaults, found)));
         }
       }
+      boolean tiers = node.get(MirrorSettings.TIERS_NEW_TOPICS);
       found.addAll(
-          target.decide(new FollowTopics(target.mirror().name(), topics, defaults, target::newId)));
+          target.decide(
+              new FollowTopics(target.mirror().name(), topics, defaults, tiers, target::newId)));
+      described.values().stream()
+          .filter(result -> isCopy(metadata, result.resourceName()))
+          .forEach(result -> check.compare(result, target.image(), defaults.settings()));
     }
     if (withSettings) {
       ofSettings = found.stream().limit(MAX_LEFT_OUT).toList();
+      retention = Optional.of(check);
     }
     found.forEach(notes);
     ofSettings.forEach(notes);
+  }
+
+  private boolean isCopy(SourceMetadata metadata, String name) {
+    return target
+        .readOnly(name)
+        .flatMap(topic -> SourceCluster.original(metadata, topic))
+        .isPresent();
+  }
+
+  /** Why a topic's settings forbid a planned promotion, as of the last round with settings. */
+  Optional<String> obstacle(String topic) {
+    return retention.orElseGet(RetentionCheck::new).obstacle(topic);
+  }
+
+  /** The copies whose retention differs from the source's, as far as that is known. */
+  List<Note> otherRetentions() {
+    return retention.map(RetentionCheck::notes).orElseGet(target::storedNotes).stream()
+        .filter(note -> note.kind() == Kind.TOPIC)
+        .filter(note -> note.sentence().startsWith(MirrorStatus.KEEPS_OTHER_RECORDS))
+        .filter(note -> target.image().topicIds().containsKey(note.subject()))
+        .toList();
   }
 
   /** The topics to follow. A copy goes on even if the pattern no longer selects it. */
@@ -196,7 +227,8 @@ final class TopicFollower {
               Kind.TOPIC,
               result.resourceName(),
               "Its settings need DescribeConfigs at the source. A copy begins without them, and"
-                  + " keeps all records: set its retention and cleanup.policy here."));
+                  + " keeps all records: set its retention and cleanup.policy after its"
+                  + " promotion."));
       return Optional.empty();
     }
     Map<String, String> copied = new TreeMap<>();

@@ -52,6 +52,7 @@ final class CopiedPartition {
   private volatile boolean isEnabled;
   private volatile long deleteRetentionMs;
   private volatile long heldUntilOffset;
+  private volatile boolean mayLackTombstones;
   private volatile Optional<String> error = Optional.empty();
   private volatile Optional<MirrorStop> stop = Optional.empty();
 
@@ -60,7 +61,6 @@ final class CopiedPartition {
   private OptionalLong transactionInDoubt = OptionalLong.empty();
   private int failedAppends;
   private int invalidFetches;
-  private boolean hasWarnedOfTombstones;
   private long notBeforeNanos;
 
   CopiedPartition(Clock clock, Replica replica, int leaderEpoch, Uuid sourceId) {
@@ -89,7 +89,7 @@ final class CopiedPartition {
   }
 
   MirrorPartition.Copy report() {
-    return progress.report(error, stop);
+    return progress.report(error, mayLackTombstones, stop);
   }
 
   boolean isOf(Replica present, int epoch) {
@@ -184,10 +184,9 @@ final class CopiedPartition {
     return replica.view().logEndOffset();
   }
 
-  /** A copy begins wherever the source's log starts at that time. */
   private long fetchOffset() {
-    long end = logEnd();
-    return transactionInDoubt.orElse(end == 0 ? Math.max(0, progress.sourceStart()) : end);
+    return transactionInDoubt.orElse(
+        progress.hasBegun() ? logEnd() : Math.max(0, progress.sourceStart()));
   }
 
   private int lastEpoch() {
@@ -257,7 +256,7 @@ final class CopiedPartition {
   }
 
   private AppendTicket append(MemoryRecords batches) {
-    warnOfMissedTombstones(batches);
+    checkTombstones(batches);
     AppendTicket ticket = replica.mirror().append(batches.buffer(), leaderEpoch);
     progress.copied(batches.sizeInBytes(), batches.lastBatch().orElseThrow().maxTimestamp());
     markers.forgetFound();
@@ -266,12 +265,12 @@ final class CopiedPartition {
     return ticket;
   }
 
-  private void warnOfMissedTombstones(MemoryRecords batches) {
-    if (!hasWarnedOfTombstones
+  private void checkTombstones(MemoryRecords batches) {
+    if (!mayLackTombstones
         && progress.behindForMs() > deleteRetentionMs
         && logEnd() > 0
         && SourceBatches.lackRecords(batches, logEnd())) {
-      hasWarnedOfTombstones = true;
+      mayLackTombstones = true;
       LOG.warn(
           "The copy of {} was behind for longer than delete.retention.ms, so it may keep keys"
               + " that the source has deleted. Check it with: barnabas mirror verify",
@@ -289,9 +288,9 @@ final class CopiedPartition {
       progress.sawStart(sourceStart);
       progress.sawEnd(sourceEnd);
       LogView view = replica.view();
-      if (view.logEndOffset() == 0 && sourceStart != asked.offset()) {
+      if (!progress.hasBegun() && sourceStart != asked.offset()) {
         followStart();
-      } else if (view.logEndOffset() > 0 && sourceStart > view.logEndOffset()) {
+      } else if (progress.hasBegun() && sourceStart > view.logEndOffset()) {
         stop(MirrorStop.Reason.DELETED_BEFORE_COPIED, sourceStart);
       } else if (sourceStart > asked.offset()) {
         stop(MirrorStop.Reason.MARKER_MISSED, asked.offset());
@@ -335,7 +334,7 @@ final class CopiedPartition {
     if (start <= view.logStartOffset()) {
       return;
     }
-    if (view.logEndOffset() > 0) {
+    if (progress.hasBegun()) {
       replica.mirror().raiseStart(start, leaderEpoch);
     } else if (start == progress.sourceEnd()) {
       replica.mirror().startAt(start, leaderEpoch);

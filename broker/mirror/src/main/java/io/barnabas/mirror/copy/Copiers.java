@@ -2,11 +2,12 @@ package io.barnabas.mirror.copy;
 
 import io.barnabas.log.producer.ActiveProducer;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MirrorsImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.mirror.Mirror;
 import io.barnabas.metadata.mirror.MirrorSource;
 import io.barnabas.metadata.mirror.MirrorTopic;
-import io.barnabas.mirror.source.Source;
+import io.barnabas.mirror.source.Sources;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.reports.mirror.MirrorPartition;
@@ -55,6 +56,7 @@ public final class Copiers implements AutoCloseable {
   private final World world;
   private final int nodeId;
   private final Replicas replicas;
+  private final Sources sources;
   private final Signal signal;
   private final WorldThread thread;
   private volatile ClusterImage newest = ClusterImage.empty("");
@@ -66,7 +68,8 @@ public final class Copiers implements AutoCloseable {
   private boolean mustRetry;
 
   /** Starts the thread. */
-  public Copiers(World world, int nodeId, Replicas replicas) {
+  public Copiers(World world, int nodeId, Replicas replicas, Sources sources) {
+    this.sources = sources;
     this.world = world;
     this.nodeId = nodeId;
     this.replicas = replicas;
@@ -122,13 +125,7 @@ public final class Copiers implements AutoCloseable {
                                       deleteRetentionMs(image, here)))));
       led.forEach(each -> all.put(idOf(each.replica()), each));
       if (!led.isEmpty()) {
-        Link link =
-            new Link(
-                mirror.name(),
-                mirror.source(),
-                image.mirrors().status(mirror.name()).sourceClusterId());
-        used.add(link);
-        route(link, led, mirror.bytesPerSecond());
+        route(image.mirrors(), mirror, led).ifPresent(used::add);
       }
     }
     copied = all;
@@ -160,7 +157,7 @@ public final class Copiers implements AutoCloseable {
               if (replica.isEmpty()) {
                 mustRetry = true;
               } else if (topic.phase() == MirrorTopic.Phase.COPYING) {
-                CopiedPartition partition = copyOf(replica.get(), epoch, topic.sourceId());
+                CopiedPartition partition = copyOf(replica.get(), epoch, topic);
                 partition.configure(
                     !isPaused && !topic.stopped().containsKey(index), deleteRetentionMs);
                 led.add(partition);
@@ -171,11 +168,16 @@ public final class Copiers implements AutoCloseable {
     return led;
   }
 
-  private CopiedPartition copyOf(Replica replica, int epoch, Uuid sourceId) {
+  private CopiedPartition copyOf(Replica replica, int epoch, MirrorTopic topic) {
     CopiedPartition known = copied.get(idOf(replica));
-    return known != null && known.isOf(replica, epoch)
-        ? known
-        : new CopiedPartition(world.clock(), replica, epoch, sourceId);
+    CopiedPartition partition =
+        known != null && known.isOf(replica, epoch)
+            ? known
+            : new CopiedPartition(world.clock(), replica, epoch, topic.sourceId());
+    if (topic.beginsAtZero(replica.id().partition())) {
+      partition.progress().beginAtZero();
+    }
+    return partition;
   }
 
   private static PartitionId idOf(Replica replica) {
@@ -206,17 +208,25 @@ public final class Copiers implements AutoCloseable {
     }
   }
 
-  private void route(Link link, List<CopiedPartition> led, long bytesPerSecond) {
+  private Optional<Link> route(MirrorsImage mirrors, Mirror mirror, List<CopiedPartition> led) {
     try {
-      routers.computeIfAbsent(link, this::startRouter).update(led, bytesPerSecond);
+      Link link =
+          new Link(
+              mirror.name(),
+              sources.resolved(mirror.source()),
+              mirrors.status(mirror.name()).sourceClusterId());
+      routers
+          .computeIfAbsent(link, this::startRouter)
+          .update(led, mirror.bytesPerSecond(), mirrors.byName().size());
+      return Optional.of(link);
     } catch (InvalidConfigurationException e) {
       led.forEach(each -> each.dropRoute(String.valueOf(e.getMessage())));
+      return Optional.empty();
     }
   }
 
   private SourceRouter startRouter(Link link) {
-    Source source = Source.of(world, link.source().bootstrapServers(), link.source().settings());
-    SourceRouter router = new SourceRouter(world, source, link.clusterId());
+    SourceRouter router = new SourceRouter(world, sources.open(link.source()), link.clusterId());
     routerThreads.add(router.thread());
     return router;
   }

@@ -21,6 +21,7 @@ final class CopyProgress {
   private volatile long sourceStart = -1;
   private volatile long sourceEnd = -1;
   private volatile int sourceEpoch = -1;
+  private volatile boolean beginsAtZero;
   private volatile long newestTimestampMs = -1;
 
   /** The source's high watermark at some time. */
@@ -57,6 +58,19 @@ final class CopyProgress {
 
   void sawEnd(long offset) {
     sourceEnd = offset;
+    if (offset == 0) {
+      beginAtZero();
+    }
+  }
+
+  /** Notes that the source was empty, so that every record which it gets belongs to the copy. */
+  void beginAtZero() {
+    beginsAtZero = true;
+  }
+
+  /** Until then, the copy begins wherever the source's log starts. */
+  boolean hasBegun() {
+    return beginsAtZero || replica.view().logEndOffset() > 0;
   }
 
   void sawEpoch(int epoch) {
@@ -108,7 +122,8 @@ final class CopyProgress {
         clock.nanoTime() - (last == null ? beganNanos : last.nanos()));
   }
 
-  MirrorPartition.Copy report(Optional<String> error, Optional<MirrorStop> stop) {
+  MirrorPartition.Copy report(
+      Optional<String> error, boolean mayLackTombstones, Optional<MirrorStop> stop) {
     return new MirrorPartition.Copy(
         sourceStart,
         sourceEnd,
@@ -116,6 +131,7 @@ final class CopyProgress {
         lagMs(),
         copiedBytes.get(),
         error,
+        mayLackTombstones,
         stop.map(
             each ->
                 new MirrorPartition.Stop(

@@ -11,6 +11,9 @@ final class FetchLimits {
   /** For the responses of all fetchers. Only a single larger batch exceeds a fetcher's part. */
   private static final int TOTAL_BYTES = 16 << 20;
 
+  /** Many mirrors share this instead. */
+  private static final int NODE_BYTES = 32 << 20;
+
   private static final int MAX_FETCH_BYTES = 4 << 20;
 
   /** Under a rate limit, smaller fetches spread the load evenly. */
@@ -20,6 +23,7 @@ final class FetchLimits {
   private final TokenBucket bucket;
   private volatile long bytesPerSecond;
   private volatile int fetchers = 1;
+  private volatile int mirrorBytes = TOTAL_BYTES;
 
   FetchLimits(Clock clock) {
     this.clock = clock;
@@ -29,8 +33,9 @@ final class FetchLimits {
             clock.nanoTime());
   }
 
-  /** Sets the rate limit; 0 for none. */
-  void limitRate(long limit) {
+  /** Takes the rate limit, 0 for none, and the number of the cluster's mirrors. */
+  void configure(long limit, int mirrors) {
+    mirrorBytes = Math.min(TOTAL_BYTES, NODE_BYTES / mirrors);
     bytesPerSecond = limit;
   }
 
@@ -40,7 +45,7 @@ final class FetchLimits {
 
   int maxFetchBytes() {
     long limit = bytesPerSecond;
-    long total = limit == 0 ? TOTAL_BYTES : Math.min(TOTAL_BYTES, limit / FETCHES_PER_SECOND);
+    long total = limit == 0 ? mirrorBytes : Math.min(mirrorBytes, limit / FETCHES_PER_SECOND);
     return Math.clamp(total / fetchers, 1, MAX_FETCH_BYTES);
   }
 

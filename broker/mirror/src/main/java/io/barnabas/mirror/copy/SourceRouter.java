@@ -54,8 +54,8 @@ final class SourceRouter {
     thread = world.threads().startPlatform("barnabas-mirror-route", this::run);
   }
 
-  void update(List<CopiedPartition> led, long bytesPerSecond) {
-    limits.limitRate(bytesPerSecond);
+  void update(List<CopiedPartition> led, long bytesPerSecond, int mirrors) {
+    limits.configure(bytesPerSecond, mirrors);
     if (!led.equals(partitions)) {
       partitions = led;
       signal.wake();

@@ -1,16 +1,41 @@
 package io.barnabas.mirror.source;
 
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the sum of the response buffers of a source's open connections. They are outside the heap,
- * where the node's clients need memory too. Thread-safe.
+ * Bounds the sum of the response buffers of a node's connections to sources. They are outside the
+ * heap, where the node's clients need memory too. One source gets at most half. Thread-safe.
  */
 final class ResponseMemory {
-  private static final long MAX_BYTES = 128 << 20;
+  private static final long MAX_NODE_BYTES = 256 << 20;
 
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock;
+  private final long maxBytes;
+  private final @Nullable ResponseMemory whole;
   private long usedBytes;
+
+  private ResponseMemory(ReentrantLock lock, long maxBytes, @Nullable ResponseMemory whole) {
+    this.lock = lock;
+    this.maxBytes = maxBytes;
+    this.whole = whole;
+  }
+
+  static ResponseMemory ofNode() {
+    return new ResponseMemory(new ReentrantLock(), MAX_NODE_BYTES, null);
+  }
+
+  ResponseMemory ofSource() {
+    return new ResponseMemory(lock, maxBytes / 2, this);
+  }
+
+  private boolean take(long bytes) {
+    if (usedBytes + bytes > maxBytes || (whole != null && !whole.take(bytes))) {
+      return false;
+    }
+    usedBytes += bytes;
+    return true;
+  }
 
   /** The part of one connection. */
   final class Share {
@@ -21,10 +46,9 @@ final class ResponseMemory {
     boolean resize(int wantedBytes) {
       lock.lock();
       try {
-        if (closed || usedBytes - bytes + wantedBytes > MAX_BYTES) {
+        if (closed || !take(wantedBytes - bytes)) {
           return false;
         }
-        usedBytes += wantedBytes - bytes;
         bytes = wantedBytes;
         return true;
       } finally {

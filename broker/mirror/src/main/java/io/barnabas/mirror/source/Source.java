@@ -28,9 +28,14 @@ public final class Source {
   private final Network network;
   private final String clientId;
   private final PeerLimits limits;
-  private final ResponseMemory memory = new ResponseMemory();
+  private final ResponseMemory memory;
 
-  private Source(World world, List<InetSocketAddress> bootstrap, SourceSettings settings) {
+  private Source(
+      World world,
+      List<InetSocketAddress> bootstrap,
+      SourceSettings settings,
+      ResponseMemory memory) {
+    this.memory = memory;
     this.world = world;
     this.bootstrap = bootstrap;
     network = settings.network(world);
@@ -47,10 +52,11 @@ public final class Source {
    * @param bootstrapServers HOST:PORT, separated by commas
    * @throws InvalidConfigurationException with a sentence that repeats no value
    */
-  public static Source of(World world, String bootstrapServers, Map<String, String> settings) {
+  static Source of(
+      World world, String bootstrapServers, Map<String, String> settings, ResponseMemory memory) {
     List<InetSocketAddress> bootstrap =
         Stream.of(bootstrapServers.split(",", -1)).map(each -> parse(each.strip())).toList();
-    return new Source(world, bootstrap, new SourceSettings(settings));
+    return new Source(world, bootstrap, new SourceSettings(settings), memory);
   }
 
   private static InetSocketAddress parse(String server) {

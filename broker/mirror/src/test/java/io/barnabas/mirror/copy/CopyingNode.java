@@ -11,8 +11,12 @@ import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.mirror.Mirror;
 import io.barnabas.metadata.mirror.MirrorSource;
 import io.barnabas.metadata.mirror.MirrorTopic;
+import io.barnabas.mirror.source.MirrorSettings;
+import io.barnabas.mirror.source.Sources;
 import io.barnabas.replica.Replica;
 import io.barnabas.reports.mirror.MirrorPartition;
+import io.barnabas.settings.SettingCatalog;
+import io.barnabas.settings.SettingsException;
 import io.barnabas.world.FileRegion;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -33,16 +37,18 @@ final class CopyingNode {
 
   private final SimulatedWorld world;
   private final DataNode node;
+  private final Sources sources;
   private Copiers copiers;
 
   interface Body {
     void run(CopyingNode node, FakeSource source) throws Exception;
   }
 
-  private CopyingNode(SimulatedWorld world, DataNode node) {
+  private CopyingNode(SimulatedWorld world, DataNode node) throws SettingsException {
+    sources = new Sources(node.world, SettingCatalog.of(MirrorSettings.ALL).parse(Map.of()));
     this.world = world;
     this.node = node;
-    copiers = new Copiers(node.world, 1, node.replicas);
+    copiers = new Copiers(node.world, 1, node.replicas, sources);
   }
 
   static void run(Body body) {
@@ -97,7 +103,7 @@ final class CopyingNode {
   void restartAround(Runnable change) {
     copiers.close();
     change.run();
-    copiers = new Copiers(node.world, 1, node.replicas);
+    copiers = new Copiers(node.world, 1, node.replicas, sources);
     copiers.accept(node.image());
   }
 

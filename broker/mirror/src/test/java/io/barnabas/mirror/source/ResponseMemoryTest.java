@@ -9,7 +9,7 @@ class ResponseMemoryTest {
 
   @Test
   void oneConnectionAtATimeGetsAHugeBuffer() {
-    ResponseMemory memory = new ResponseMemory();
+    ResponseMemory memory = ResponseMemory.ofNode().ofSource();
     ResponseMemory.Share first = memory.newShare();
     ResponseMemory.Share second = memory.newShare();
     assertThat(first.resize(HUGE)).isTrue();
@@ -18,5 +18,17 @@ class ResponseMemoryTest {
     first.close();
     assertThat(first.resize(1)).isFalse();
     assertThat(second.resize(HUGE)).isTrue();
+  }
+
+  @Test
+  void allSourcesOfANodeShareOneBound() {
+    ResponseMemory node = ResponseMemory.ofNode();
+    ResponseMemory.Share first = node.ofSource().newShare();
+    ResponseMemory.Share third = node.ofSource().newShare();
+    assertThat(first.resize(HUGE)).isTrue();
+    assertThat(node.ofSource().newShare().resize(HUGE)).isTrue();
+    assertThat(third.resize(HUGE)).isFalse();
+    first.close();
+    assertThat(third.resize(HUGE)).isTrue();
   }
 }

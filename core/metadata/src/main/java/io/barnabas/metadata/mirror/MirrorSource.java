@@ -2,7 +2,11 @@ package io.barnabas.metadata.mirror;
 
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * How a mirror's source cluster is reached.
@@ -11,8 +15,31 @@ import java.util.TreeMap;
  * @param settings of the client, with its credentials. They are never shown or logged
  */
 public record MirrorSource(String bootstrapServers, Map<String, String> settings) {
+  private static final Pattern REFERENCE = Pattern.compile("\\$\\{([^}:]+):[^}]+}");
+  private static final Set<String> CREDENTIALS =
+      Set.of(
+          "sasl.username",
+          "sasl.password",
+          "ssl.key.password",
+          "ssl.keystore.key",
+          "ssl.keystore.certificate.chain",
+          "ssl.truststore.certificates");
+
   public MirrorSource {
     settings = Collections.unmodifiableMap(new TreeMap<>(settings));
+  }
+
+  /** The config provider, if a credential's whole value is like {@code ${file:/path:key}}. */
+  public Optional<String> providerOf(String setting) {
+    return Optional.ofNullable(settings.get(setting))
+        .filter(_ -> CREDENTIALS.contains(setting))
+        .map(REFERENCE::matcher)
+        .filter(Matcher::matches)
+        .map(reference -> reference.group(1));
+  }
+
+  public boolean hasReferences() {
+    return CREDENTIALS.stream().anyMatch(setting -> providerOf(setting).isPresent());
   }
 
   @Override

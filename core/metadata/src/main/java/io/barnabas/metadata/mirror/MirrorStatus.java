@@ -20,6 +20,12 @@ public record MirrorStatus(
    */
   public record Note(Kind kind, String subject, String sentence) {}
 
+  /** Begins the note on a topic that would keep other records than the source's. */
+  public static final String KEEPS_OTHER_RECORDS = "It does not keep what the source keeps";
+
+  /** Begins the note on a topic that may have missed tombstones. */
+  public static final String MAY_KEEP_DELETED_KEYS = "It may keep keys that the source has deleted";
+
   /** What a note is about. The ordinals are stored, so new kinds go to the end. */
   public enum Kind {
     /** The source cannot be used at all. */

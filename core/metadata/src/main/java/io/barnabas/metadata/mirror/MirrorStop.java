@@ -29,13 +29,17 @@ public record MirrorStop(Reason reason, long offset, long sourceOffset) {
               "The source deleted the offsets from %s up to %s before they were copied."
                   .formatted(offset, sourceOffset);
           case MARKER_MISSED ->
-              "The source may have compacted away the marker of the transaction at offset %s."
+              ("The source may have compacted away the marker of the transaction at offset %s,"
+                      + " which may have been committed.")
                   .formatted(sourceOffset);
           case INVALID_BATCH ->
               "The source's batch at offset %s cannot be copied. Resume the mirror to retry."
                   .formatted(offset);
         };
     return cause
-        + " To copy the topic anew, delete it here. To keep it as it is, promote it with --force.";
+        + " To copy the topic anew, delete it here. "
+        + (reason == Reason.MARKER_MISSED
+            ? "To keep it and abort the transaction, promote it with --force --abort-unresolved."
+            : "To keep it as it is, promote it with --force.");
   }
 }

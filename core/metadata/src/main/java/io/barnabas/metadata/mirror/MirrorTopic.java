@@ -3,7 +3,9 @@ package io.barnabas.metadata.mirror;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -12,7 +14,8 @@ import org.apache.kafka.common.Uuid;
  * @param sourceId the topic's id at the source; zero if the source has no ids. The id here is the
  *     same, unless an earlier copy had it
  * @param stopped the partitions that are no longer copied
- * @param endOffsets of each partition when the topic became writable; none before
+ * @param endOffsets of each partition when the topic became writable. Until then, 0 marks a
+ *     partition that was empty at the source, and -1 or no entry any other
  */
 public record MirrorTopic(
     String mirror,
@@ -72,6 +75,20 @@ public record MirrorTopic(
 
   public MirrorTopic withStopped(Map<Integer, MirrorStop> others) {
     return new MirrorTopic(mirror, name, sourceId, phase, promotion, others, endOffsets);
+  }
+
+  /** Whether a partition's copy begins at offset 0, wherever the source's log starts by now. */
+  public boolean beginsAtZero(int partition) {
+    return isReadOnly() && partition < endOffsets.size() && endOffsets.get(partition) == 0;
+  }
+
+  public MirrorTopic beginningAtZero(Set<Integer> partitions) {
+    int count = Math.max(endOffsets.size(), Collections.max(partitions) + 1);
+    List<Long> marks =
+        IntStream.range(0, count)
+            .mapToObj(each -> partitions.contains(each) || beginsAtZero(each) ? 0L : -1L)
+            .toList();
+    return new MirrorTopic(mirror, name, sourceId, phase, promotion, stopped, marks);
   }
 
   public MirrorTopic promotedAt(List<Long> ends) {

@@ -12,10 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Takes topics to another phase, all or none. Answers false, and changes nothing, if a topic or one
- * of its leader epochs has changed since the step was planned.
+ * Takes topics to another phase, all or none. Answers false, and changes nothing, if a topic, its
+ * settings or one of its leader epochs has changed since the step was planned.
  *
  * @param seen the image on which it was planned
  * @param next each topic as it is to be
@@ -38,7 +39,13 @@ public record AdvancePromotion(ClusterImage seen, Map<Uuid, MirrorTopic> next)
 
   private boolean isUnchanged(ClusterImage image, Uuid id) {
     return image.mirrors().topic(id).equals(seen.mirrors().topic(id))
-        && epochs(image, id).equals(epochs(seen, id));
+        && epochs(image, id).equals(epochs(seen, id))
+        && settings(image, id).equals(settings(seen, id));
+  }
+
+  private static Map<String, String> settings(ClusterImage image, Uuid id) {
+    String name = image.topicById(id).orElseThrow().name();
+    return image.configsOf(new ConfigResource(ConfigResource.Type.TOPIC, name));
   }
 
   private static List<Integer> epochs(ClusterImage image, Uuid id) {

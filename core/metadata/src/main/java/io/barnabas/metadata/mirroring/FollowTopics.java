@@ -33,10 +33,15 @@ import org.apache.kafka.common.errors.TopicExistsException;
  * Creates a mirror's topics, and lets their partitions, epochs and settings follow the source's.
  * Answers with a note for each topic that cannot follow.
  *
+ * @param tiersNewTopics whether a new topic is tiered if its settings allow it
  * @param newIds for topics that cannot have the source's id
  */
 public record FollowTopics(
-    String mirror, List<SourceTopic> topics, TopicDefaults defaults, Supplier<Uuid> newIds)
+    String mirror,
+    List<SourceTopic> topics,
+    TopicDefaults defaults,
+    boolean tiersNewTopics,
+    Supplier<Uuid> newIds)
     implements Command<List<Note>> {
   /** Once so many of the sources' ids were used, copies get ids of their own. */
   private static final int MAX_USED_IDS = 50_000;
@@ -44,8 +49,7 @@ public record FollowTopics(
   /** Further topics wait for the next command, so that the records fit into one entry. */
   private static final int ENOUGH_RECORDS = 10_000;
 
-  private static final Map<String, String> KEEPS_ALL =
-      Map.of("cleanup.policy", "delete", "retention.ms", "-1", "retention.bytes", "-1");
+  private static final String POLICY = "cleanup.policy";
 
   /**
    * A topic of the source.
@@ -98,7 +102,11 @@ public record FollowTopics(
             && !Uuid.RESERVED.contains(source.id())
             && !image.topics().containsKey(source.id());
     Uuid id = keepsId ? source.id() : newIds.get();
-    Map<String, String> settings = source.settings().orElse(KEEPS_ALL);
+    Map<String, String> settings =
+        source
+            .settings()
+            .map(copied -> tiersNewTopics ? tieredIfValid(image, source.name(), copied) : copied)
+            .orElse(MirrorRules.KEEPS_ALL);
     records.addAll(
         preset(id, source)
             .create(image, defaults.replicationFactor(), settings, defaults.settings()));
@@ -107,6 +115,13 @@ public record FollowTopics(
     if (keepsId) {
       records.add(new MirrorChange.IdUsed(id).record());
     }
+  }
+
+  private Map<String, String> tieredIfValid(
+      ClusterImage image, String topic, Map<String, String> copied) {
+    Map<String, String> tiered = new TreeMap<>(copied);
+    tiered.put(TieredTopicSettings.ENABLE, "true");
+    return refusal(image, topic, Map.of(), tiered).isEmpty() ? tiered : copied;
   }
 
   /** The records of the earlier steps stay if a later one is refused. */
@@ -130,7 +145,7 @@ public record FollowTopics(
         records.addAll(preset(here.id(), source).grow(image));
       }
     }
-    source.settings().ifPresent(copied -> records.addAll(configure(image, here.name(), copied)));
+    source.settings().ifPresent(copied -> configure(image, here.name(), copied, records));
   }
 
   private static PresetTopic preset(Uuid id, SourceTopic source) {
@@ -138,26 +153,68 @@ public record FollowTopics(
         source.name(), id, source.leaderEpochs().stream().map(MirrorEpochs::above).toList());
   }
 
-  private List<MetadataRecord> configure(
-      ClusterImage image, String topic, Map<String, String> copied) {
+  private void configure(
+      ClusterImage image, String topic, Map<String, String> copied, List<MetadataRecord> records) {
     ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
     Map<String, String> before = RemoteSegmentsTopic.visible(image.configsOf(resource));
-    Map<String, String> after = new TreeMap<>(before);
-    after.keySet().removeIf(name -> !MirrorRules.isLocal(name));
-    after.putAll(copied);
-    if (after.equals(before)) {
-      return List.of();
+    Map<String, String> wanted = new TreeMap<>(before);
+    wanted.keySet().removeIf(name -> !MirrorRules.isLocal(name));
+    wanted.putAll(copied);
+    if (wanted.equals(before)) {
+      return;
     }
-    TopicSettings.validate(topic, after, defaults.settings());
-    TieredTopicSettings.checkChange(image, topic, before, after, defaults.settings());
-    return Stream.concat(before.keySet().stream(), after.keySet().stream())
+    Optional<ApiException> refusal = refusal(image, topic, before, wanted);
+    Map<String, String> after = refusal.isEmpty() ? wanted : nearest(image, topic, before, wanted);
+    for (String name : differing(before, after)) {
+      records.add(
+          new MetadataRecord.ConfigChanged(resource, name, Optional.ofNullable(after.get(name))));
+    }
+    if (refusal.isPresent()) {
+      throw refusal.get();
+    }
+  }
+
+  /** Takes each wanted value that is valid with those taken before it. */
+  private Map<String, String> nearest(
+      ClusterImage image, String topic, Map<String, String> before, Map<String, String> wanted) {
+    Map<String, String> goal = new TreeMap<>(wanted);
+    if (refusal(image, topic, before, with(before, POLICY, wanted)).isPresent()) {
+      // The source's retention is meant for its own policy, which may ignore it.
+      goal.putAll(MirrorRules.KEEPS_ALL);
+    }
+    Map<String, String> taken = before;
+    for (String name : differing(before, goal)) {
+      Map<String, String> next = with(taken, name, goal);
+      if (refusal(image, topic, before, next).isEmpty()) {
+        taken = next;
+      }
+    }
+    return taken;
+  }
+
+  private static Map<String, String> with(
+      Map<String, String> settings, String name, Map<String, String> from) {
+    Map<String, String> changed = new TreeMap<>(settings);
+    changed.compute(name, (_, _) -> from.get(name));
+    return changed;
+  }
+
+  private static List<String> differing(Map<String, String> one, Map<String, String> other) {
+    return Stream.concat(one.keySet().stream(), other.keySet().stream())
         .distinct()
         .sorted()
-        .filter(name -> !Objects.equals(before.get(name), after.get(name)))
-        .<MetadataRecord>map(
-            name ->
-                new MetadataRecord.ConfigChanged(
-                    resource, name, Optional.ofNullable(after.get(name))))
+        .filter(name -> !Objects.equals(one.get(name), other.get(name)))
         .toList();
+  }
+
+  private Optional<ApiException> refusal(
+      ClusterImage image, String topic, Map<String, String> before, Map<String, String> after) {
+    try {
+      TopicSettings.validate(topic, after, defaults.settings());
+      TieredTopicSettings.checkChange(image, topic, before, after, defaults.settings());
+      return Optional.empty();
+    } catch (ApiException e) {
+      return Optional.of(e);
+    }
   }
 }

@@ -3,6 +3,8 @@ package io.barnabas.metadata.mirroring;
 import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.settings.TieredTopicSettings;
 import io.barnabas.metadata.settings.TopicSettings;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.acl.AclBinding;
@@ -20,15 +22,23 @@ public final class MirrorRules {
           "leader.replication.throttled.replicas",
           "follower.replication.throttled.replicas");
 
-  /** These decide which records a topic keeps and accepts, so the source's defaults count too. */
-  private static final Set<String> OF_RECORDS =
-      Set.of(
+  /** The settings that decide which records a topic keeps. */
+  public static final List<String> OF_RETENTION =
+      List.of(
           "cleanup.policy",
           "retention.ms",
           "retention.bytes",
           "delete.retention.ms",
           "min.compaction.lag.ms",
-          "max.compaction.lag.ms",
+          "max.compaction.lag.ms");
+
+  /** With these, a topic deletes nothing. */
+  public static final Map<String, String> KEEPS_ALL =
+      Map.of("cleanup.policy", "delete", "retention.ms", "-1", "retention.bytes", "-1");
+
+  /** These decide which records a topic accepts, and in which form. */
+  private static final Set<String> OF_RECORDS =
+      Set.of(
           "max.message.bytes",
           "compression.type",
           "message.timestamp.type",
@@ -53,7 +63,7 @@ public final class MirrorRules {
    * Whether a value that a topic inherits at the source is copied, if it differs from that here.
    */
   public static boolean followsDefault(String setting) {
-    return OF_RECORDS.contains(setting);
+    return OF_RETENTION.contains(setting) || OF_RECORDS.contains(setting);
   }
 
   /** Why a topic's setting is not copied, as a sentence. */

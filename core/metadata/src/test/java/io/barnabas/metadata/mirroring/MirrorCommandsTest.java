@@ -80,6 +80,7 @@ class MirrorCommandsTest {
             "m",
             List.of(new FollowTopics.SourceTopic(topic, ID, List.of(3), Optional.empty())),
             Clusters.DEFAULTS,
+            false,
             ids));
   }
 

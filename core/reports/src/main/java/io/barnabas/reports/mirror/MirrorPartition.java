@@ -29,6 +29,7 @@ public record MirrorPartition(
    * @param sourceEpoch the highest leader epoch in the fetched batches, appended or not; -1 if none
    * @param copiedBytes by this leader
    * @param error why the last fetch failed
+   * @param mayLackTombstones whether this leader has found gaps after a long lag
    * @param stop the active controller reads it here, and stores it in the metadata
    */
   public record Copy(
@@ -38,6 +39,7 @@ public record MirrorPartition(
       long lagMs,
       long copiedBytes,
       Optional<String> error,
+      boolean mayLackTombstones,
       Optional<Stop> stop) {}
 
   /** The fields of the metadata's {@code MirrorStop}. */

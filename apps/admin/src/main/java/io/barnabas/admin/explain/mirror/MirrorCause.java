@@ -7,6 +7,8 @@ import io.barnabas.admin.explain.Severity;
 public enum MirrorCause implements Cause {
   MIRROR_STOPPED,
   MIRROR_LATE_WRITE,
+  MIRROR_OTHER_RETENTION,
+  MIRROR_MISSED_TOMBSTONES,
   MIRROR_SOURCE_FAILS,
   MIRROR_FETCH_FAILS,
   MIRROR_NEAR_RETENTION,
@@ -17,8 +19,12 @@ public enum MirrorCause implements Cause {
   @Override
   public Severity severity() {
     return switch (this) {
-      case MIRROR_STOPPED, MIRROR_LATE_WRITE -> Severity.ERROR;
-      case MIRROR_SOURCE_FAILS, MIRROR_FETCH_FAILS, MIRROR_NEAR_RETENTION -> Severity.WARNING;
+      case MIRROR_STOPPED, MIRROR_LATE_WRITE, MIRROR_OTHER_RETENTION -> Severity.ERROR;
+      case MIRROR_MISSED_TOMBSTONES,
+          MIRROR_SOURCE_FAILS,
+          MIRROR_FETCH_FAILS,
+          MIRROR_NEAR_RETENTION ->
+          Severity.WARNING;
       case MIRROR_COPYING, MIRROR_PAUSED, MIRROR_PROMOTING -> Severity.NOTE;
     };
   }

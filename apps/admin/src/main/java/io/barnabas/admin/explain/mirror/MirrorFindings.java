@@ -8,6 +8,7 @@ import io.barnabas.admin.mirror.Mirrors;
 import io.barnabas.admin.topics.TopicConfigs;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.admin.units.Times;
+import io.barnabas.metadata.mirror.MirrorStatus;
 import io.barnabas.reports.mirror.MirrorPartition;
 import io.barnabas.reports.mirror.MirrorPartitionsQuery;
 import io.barnabas.reports.mirror.MirrorsQuery;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -53,6 +55,8 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
     return Stream.of(
             stopped(),
             lateWrites(),
+            otherRetention(),
+            missedTombstones(),
             source().or(() -> fetches(reports)),
             nearRetention(TopicConfigs.read(admin, lagging)),
             paused(),
@@ -96,6 +100,37 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
         Finding.of(MirrorCause.MIRROR_LATE_WRITE, what)
             .details(details)
             .step("Stop the source's producers, and produce these records again here."));
+  }
+
+  private Optional<Finding> otherRetention() {
+    List<String> details = topicNotes(MirrorStatus.KEEPS_OTHER_RECORDS);
+    String what =
+        "The mirror %s cannot apply the source's retention, so a planned promotion would wait."
+            .formatted(view.name());
+    return when(
+        !details.isEmpty(), Finding.of(MirrorCause.MIRROR_OTHER_RETENTION, what).details(details));
+  }
+
+  private Optional<Finding> missedTombstones() {
+    List<String> details = topicNotes(MirrorStatus.MAY_KEEP_DELETED_KEYS);
+    String what =
+        "The mirror %s may have missed tombstones, so a planned promotion would wait."
+            .formatted(view.name());
+    return when(
+        !details.isEmpty(),
+        Finding.of(MirrorCause.MIRROR_MISSED_TOMBSTONES, what)
+            .details(details)
+            .step("Compare the records.", command("verify")));
+  }
+
+  private List<String> topicNotes(String beginning) {
+    Set<String> readOnly = Set.copyOf(names(_ -> true));
+    return view.leftOut().stream()
+        .filter(it -> it.kind() == Kind.TOPIC && it.sentence().startsWith(beginning))
+        .filter(it -> readOnly.contains(it.subject()))
+        .limit(MAX_DETAILS)
+        .map(MirrorView::line)
+        .toList();
   }
 
   private Optional<Finding> source() {

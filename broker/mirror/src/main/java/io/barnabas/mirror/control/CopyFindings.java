@@ -1,0 +1,67 @@
+package io.barnabas.mirror.control;
+
+import io.barnabas.metadata.mirror.MirrorStatus;
+import io.barnabas.metadata.mirror.MirrorStatus.Kind;
+import io.barnabas.metadata.mirror.MirrorStatus.Note;
+import io.barnabas.metadata.mirroring.BeginAtZero;
+import io.barnabas.reports.mirror.MirrorPartition;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.apache.kafka.common.Uuid;
+
+/** Keeps what a leader has found out about its copy, and the next would not. For one thread. */
+final class CopyFindings {
+  private static final String TOMBSTONES =
+      MirrorStatus.MAY_KEEP_DELETED_KEYS
+          + ": it was behind for longer than delete.retention.ms. Run 'mirror verify'. Then delete"
+          + " it here to copy it anew, or promote it with --force.";
+
+  private final Target target;
+
+  /** By id, because a new copy of a topic begins afresh. */
+  private final Set<Uuid> mayLackTombstones = new TreeSet<>();
+
+  CopyFindings(Target target) {
+    this.target = target;
+    List<Note> stored = target.storedNotes();
+    target
+        .topics()
+        .forEach(
+            (id, topic) -> {
+              if (stored.contains(note(topic.name()))) {
+                mayLackTombstones.add(id);
+              }
+            });
+  }
+
+  private static Note note(String topic) {
+    return new Note(Kind.TOPIC, topic, TOMBSTONES);
+  }
+
+  /** A note for each topic that may have missed tombstones, now or earlier. */
+  List<Note> missedTombstones(Leaders leaders) {
+    for (MirrorPartition each : leaders.partitions().values()) {
+      if (each.copy().filter(MirrorPartition.Copy::mayLackTombstones).isPresent()) {
+        mayLackTombstones.add(each.topicId());
+      }
+    }
+    mayLackTombstones.retainAll(leaders.image().topics().keySet());
+    return mayLackTombstones.stream()
+        .map(id -> note(leaders.image().topicById(id).orElseThrow().name()))
+        .toList();
+  }
+
+  void storeEmptyPartitions(Leaders leaders) throws IOException {
+    Map<Uuid, Set<Integer>> empty = new TreeMap<>();
+    for (MirrorPartition each : leaders.partitions().values()) {
+      if (each.copy().filter(copy -> copy.sourceEndOffset() == 0).isPresent()) {
+        empty.computeIfAbsent(each.topicId(), _ -> new TreeSet<>()).add(each.partition());
+      }
+    }
+    boolean _ = target.decide(new BeginAtZero(empty));
+  }
+}

@@ -1,0 +1,94 @@
+package io.barnabas.mirror.control;
+
+import io.barnabas.metadata.mirror.MirrorStatus.Kind;
+import io.barnabas.metadata.mirror.MirrorStatus.Note;
+import io.barnabas.world.HeapShare;
+import io.barnabas.world.Printable;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells the offsets that a mirror has committed from those that clients have committed here. It
+ * lasts for a term of the active controller; the notes carry its findings to the next. For one
+ * thread at a time.
+ */
+final class OwnCommits {
+  private static final Logger LOG = LoggerFactory.getLogger(OwnCommits.class);
+  private static final long MAX_BYTES = 16 << 20;
+  private static final long ENTRY_BYTES = 160;
+  private static final int MAX_USED_HERE = 10_000;
+  private static final String USED_HERE =
+      "It may have committed here, so its offsets only move forward to the source's, and it may"
+          + " skip records. To get the source's offsets, delete it here before the promotion.";
+
+  enum Origin {
+    MIRROR,
+    CLIENT,
+    /** The offset is older than this term, or there was no memory for it. */
+    UNKNOWN
+  }
+
+  private record Key(String group, TopicPartition id) {}
+
+  /** A commit without a response may or may not have replaced the offset before it. */
+  private record Offsets(long before, long sent) {}
+
+  private final String mirror;
+  private final Map<Key, Offsets> known = new HashMap<>();
+  private final Set<String> usedHere = new LinkedHashSet<>();
+  private long bytes;
+  private boolean hasSeenAll;
+
+  OwnCommits(String mirror, List<Note> stored) {
+    this.mirror = mirror;
+    stored.stream()
+        .filter(note -> note.sentence().equals(USED_HERE))
+        .forEach(note -> usedHere.add(note.subject()));
+  }
+
+  Origin originOf(String group, TopicPartition id, long offset) {
+    Offsets own = known.get(new Key(group, id));
+    if (own == null) {
+      return hasSeenAll && bytes < MAX_BYTES ? Origin.CLIENT : Origin.UNKNOWN;
+    }
+    return offset == own.before() || offset == own.sent() ? Origin.MIRROR : Origin.CLIENT;
+  }
+
+  /** Notes that a group has one of these two offsets unless a client commits. */
+  void expect(String group, TopicPartition id, long before, long sent) {
+    Key key = new Key(group, id);
+    if ((bytes < MAX_BYTES || known.containsKey(key))
+        && known.put(key, new Offsets(before, sent)) == null) {
+      bytes += ENTRY_BYTES + HeapShare.bytesOf(group) + HeapShare.bytesOf(id.topic());
+    }
+  }
+
+  /** Notes that a round has seen all groups' offsets, so that any other is a client's. */
+  void sawAll() {
+    hasSeenAll = true;
+  }
+
+  boolean isUsedHere(String group) {
+    return usedHere.contains(group);
+  }
+
+  void markUsedHere(String group) {
+    if (usedHere.size() < MAX_USED_HERE && usedHere.add(group)) {
+      LOG.warn("Mirror {}, group {}: {}", mirror, Printable.line(group, 300), USED_HERE);
+    }
+  }
+
+  void unmark(String group) {
+    usedHere.remove(group);
+  }
+
+  List<Note> notes() {
+    return usedHere.stream().map(group -> new Note(Kind.GROUP, group, USED_HERE)).toList();
+  }
+}
