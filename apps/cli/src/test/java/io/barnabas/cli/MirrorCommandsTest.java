@@ -2,6 +2,8 @@ package io.barnabas.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.metadata.mirror.MirrorStop;
+import io.barnabas.metadata.mirroring.StopPartitions;
 import io.barnabas.world.simulated.fixtures.Certificates;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +13,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.config.provider.FileConfigProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -139,9 +144,119 @@ class MirrorCommandsTest {
           .contains("The source cannot be used", "Say where it is with --from.");
       here.await("mirror promote old --force --json", it -> it.contains("\"endOffset\":3"));
       assertThat(here.output("mirror promote old --force --execute"))
-          .contains("Missing here", "1 topic is writable");
+          .contains(
+              "Missing here", "or skip input", "time of the last record", "1 topic is writable");
       here.output(produce("orders"));
     }
+  }
+
+  @Test
+  void forceAloneDoesNotAbortATransactionWhoseMarkerWasMissed() throws Exception {
+    try (ServedNode source = start("source", Map.of());
+        ServedNode target = start("target", Map.of())) {
+      Terminal here = target.terminal();
+      source.terminal().output(produce("orders"));
+      here.output("mirror create old --from " + source.address());
+      awaitCopy(here);
+      assertThat(here.output("mirror promote old --force"))
+          .containsPattern("these topics to \\d{4}-\\S+Z, less");
+      var controller = target.watch().parts().orElseThrow().controller();
+      var topic = controller.image().topicByName("orders").orElseThrow();
+      var stop =
+          new StopPartitions.Found(
+              new TopicIdPartition(topic.id(), 0, "orders"),
+              controller.image().partition(topic.id(), 0).orElseThrow().leaderEpoch(),
+              new MirrorStop(MirrorStop.Reason.MARKER_MISSED, 3, 0));
+      assertThat(controller.submit(new StopPartitions(List.of(stop))).get()).hasSize(1);
+
+      assertThat(here.errors(1, "mirror promote old --force --execute --json"))
+          .contains("orders-0 may be committed");
+      assertThat(here.errors(1, produce("orders"))).contains("mirror");
+      assertThat(here.output("mirror promote old --force --abort-unresolved --execute"))
+          .contains("1 topic is writable");
+    }
+  }
+
+  @Test
+  void aPromotionNamesAGroupThatHasCommittedHereAndWaitsForARefusedPolicy() throws Exception {
+    Map<String, String> tiered =
+        Map.of(
+            "remote.log.storage.system.enable", "true",
+            "remote.log.metadata.topic.num.partitions", "1",
+            "remote.storage.directory", directory.resolve("bucket").toString(),
+            "mirror.remote.storage.enable", "true");
+    try (ServedNode source = start("source", Map.of());
+        ServedNode target = start("target", tiered)) {
+      Terminal there = source.terminal();
+      Terminal here = target.terminal();
+      there.output(produce("orders"));
+      there.output("groups reset billing --topic orders --to 1 --execute");
+      here.output("mirror create old --from " + source.address());
+      awaitCopy(here);
+      there.output("topics config set orders cleanup.policy=compact");
+      assertThat(here.errors(1, "mirror promote old --execute --timeout 0.1s"))
+          .contains("--cancel");
+      here.await("mirror status old --json", it -> it.contains("MIRROR_OTHER_RETENTION"));
+      Terminal.Result status = here.run("mirror status old");
+      assertThat(status.exitCode()).isEqualTo(3);
+      assertThat(status.output()).contains("cleanup.policy is compact there, and delete here");
+
+      here.output("groups reset billing --topic orders --to 3 --execute");
+      there.output("topics config set orders cleanup.policy=delete");
+      assertThat(here.output("mirror promote old --execute"))
+          .contains("billing: It may have committed here");
+    }
+  }
+
+  @Test
+  void aPasswordThatOnlyTheNodesHaveIsNotStored() throws Exception {
+    Path secrets = Files.createDirectory(directory.resolve("secrets"));
+    Path file = Files.writeString(secrets.resolve("old"), "password=" + PASSWORD);
+    try (ServedNode source = startGuarded();
+        ServedNode target =
+            start(
+                "target",
+                Map.of(
+                    "config.providers.file.class",
+                    "FileConfigProvider",
+                    "config.providers.file.param.allowed.paths",
+                    secrets.toString(),
+                    "mirror.config.providers",
+                    "file",
+                    "mirror.config.providers.sources",
+                    source.address()))) {
+      Path root = clientFile(tls(), JAAS.formatted("root", "root"));
+      Terminal there = new Terminal("-b %s --client-config %s".formatted(source.address(), root));
+      there.output(produce("orders"));
+      there.output("acls create --user reader --topic orders read");
+      Terminal here = target.terminal();
+      String from = " --from %s --from-config ".formatted(source.address());
+      String jaas = JAAS.formatted("reader", "${file:%s:password}".formatted(file));
+      here.output("mirror create old" + from + clientFile(tls(), jaas));
+      awaitCopy(here);
+
+      Map<String, String> resolving = tls();
+      resolving.put("config.providers", "file");
+      resolving.put("config.providers.file.class", FileConfigProvider.class.getName());
+      assertThat(here.output("mirror verify old" + from + clientFile(resolving, jaas)))
+          .contains("3 records are equal");
+      here.output("mirror update old" + from + clientFile(resolving, jaas));
+
+      // The user may not read the topic's settings, so only a copy that keeps all is safe.
+      here.output("topics config set orders retention.ms=1000");
+      here.errors(1, "mirror promote old --execute --timeout 0.1s");
+      here.await("mirror status old", it -> it.contains("cannot be compared"));
+      here.output("topics config set orders retention.ms=-1");
+      here.output("mirror promote old --execute");
+    }
+    StringBuilder stored = new StringBuilder();
+    try (Stream<Path> files = Files.walk(directory.resolve("target/quorum"))) {
+      for (Path each : files.filter(Files::isRegularFile).toList()) {
+        stored.append(Files.readString(each, StandardCharsets.ISO_8859_1));
+      }
+    }
+    assertThat(stored.indexOf(file.toString())).isPositive();
+    assertThat(stored.indexOf(PASSWORD)).isNegative();
   }
 
   private ServedNode startGuarded() throws Exception {

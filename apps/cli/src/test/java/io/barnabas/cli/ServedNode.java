@@ -19,7 +19,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** A standalone node with its console, in this JVM. */
-record ServedNode(Node node, Console console) implements AutoCloseable {
+record ServedNode(Node node, Console console, NodeWatch watch) implements AutoCloseable {
   static ServedNode start(Path data, Map<String, String> more) throws Exception {
     Map<String, String> given =
         new HashMap<>(
@@ -41,7 +41,7 @@ record ServedNode(Node node, Console console) implements AutoCloseable {
     Console console = Console.start(world, settings, watch);
     Node node = Node.start(world, settings, watch);
     assertThat(node.awaitReady()).isTrue();
-    return new ServedNode(node, console);
+    return new ServedNode(node, console, watch);
   }
 
   String address() {

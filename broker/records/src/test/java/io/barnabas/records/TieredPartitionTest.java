@@ -222,7 +222,10 @@ class TieredPartitionTest {
 
           PartitionData early = only(node.fetch(diverged));
           assertThat(valuesOf(early)).isEmpty();
-          assertThat(early.errorCode() != 0 || early.highWatermark() > offset)
+          assertThat(
+                  early.errorCode() != 0
+                      || early.divergingEpoch().endOffset() >= 0
+                      || early.highWatermark() > offset)
               .as("the reader does not seem to be caught up")
               .isTrue();
           remote.respond();

@@ -19,9 +19,14 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -166,6 +171,55 @@ class MirrorCutOverTest {
           pair.await("the stop", () -> !pair.topic().orElseThrow().stopped().isEmpty());
           assertThat(pair.topic().orElseThrow().stopped())
               .containsValue(new MirrorStop(MirrorStop.Reason.DELETED_BEFORE_COPIED, 0, 2));
+        });
+  }
+
+  private static void writeKey(MirroredPair pair, String key, @Nullable String value)
+      throws IOException {
+    SimpleRecord record =
+        new SimpleRecord(
+            pair.source().world().clock().wallTimeMillis(),
+            Utils.utf8(key),
+            value == null ? null : Utils.utf8(value));
+    try (TestClient client = pair.source().client(pair.source().controller())) {
+      MemoryRecords batch = MemoryRecords.withRecords(Compression.NONE, record);
+      assertThat(Requests.produce(client, MirroredPair.id(pair.source()), 0, -1, batch).errorCode())
+          .isZero();
+    }
+  }
+
+  @Test
+  void aPlannedPromotionWaitsAfterMissedTombstonesUntilTheTopicIsCopiedAnew() {
+    MirroredPair.run(
+        7,
+        3,
+        pair -> {
+          apply(
+              pair.source(),
+              setting("cleanup.policy", "compact"),
+              setting("segment.ms", "1000"),
+              setting("min.cleanable.dirty.ratio", "0"),
+              setting("delete.retention.ms", "5000"));
+          writeKey(pair, "deleted", "old");
+          pair.create();
+          pair.awaitCopied(1);
+          pair.direct(new MirrorRequest.Pause(MIRROR));
+          passSeconds(pair, 2);
+          writeKey(pair, "deleted", null);
+          for (int i = 0; i < 6; i++) {
+            passSeconds(pair, 40);
+            writeKey(pair, "other", "new");
+          }
+          pair.direct(new MirrorRequest.Resume(MIRROR));
+          pair.promote(false);
+          pair.awaitNote(Kind.PROMOTION, "may keep keys");
+
+          pair.target().kill(pair.target().controller());
+          passSeconds(pair, 40);
+          assertThat(pair.topic().orElseThrow().isReadOnly()).isTrue();
+
+          apply(pair.target(), new MetadataRecord.TopicDeleted(MirroredPair.id(pair.target())));
+          pair.await("the note goes", () -> pair.notes(Kind.TOPIC).isEmpty());
         });
   }
 

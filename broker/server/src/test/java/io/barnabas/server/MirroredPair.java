@@ -54,10 +54,17 @@ record MirroredPair(SimulatedCluster source, SimulatedCluster target) {
   }
 
   static void run(long seed, int nodes, Body body) {
+    run(seed, nodes, Map.of(), body);
+  }
+
+  /** With further settings for the target's nodes. */
+  static void run(long seed, int nodes, Map<String, String> more, Body body) {
+    Map<String, String> ofTarget = new HashMap<>(SMALL);
+    ofTarget.putAll(more);
     SimulatedCluster.run(
         seed,
         nodes,
-        SMALL,
+        ofTarget,
         target -> {
           Map<String, String> settings = new HashMap<>(SMALL);
           settings.put("log.retention.hours", "-1");

@@ -133,7 +133,14 @@ final class LocalGroups {
     if (isUsedHere) {
       own.markUsedHere(group);
     } else {
-      present.forEach((id, here) -> own.expect(group, id, here.offset(), here.offset()));
+      present.forEach(
+          (id, here) -> {
+            if (wanted.containsKey(id)) {
+              own.expect(group, id, here.offset(), here.offset());
+            } else {
+              own.postpone(group, id, here.offset());
+            }
+          });
     }
     Map<TopicPartition, Position> changed = new LinkedHashMap<>();
     wanted.forEach(
@@ -161,14 +168,14 @@ final class LocalGroups {
       long offset = each.getValue().offset();
       Origin origin = own.originOf(group, each.getKey(), offset);
       Wanted next = wanted.get(each.getKey());
-      if (origin == Origin.MIRROR || (next != null && next.position().offset() == offset)) {
-        continue;
-      }
-      if (origin == Origin.CLIENT
-          || (next != null && offset > Math.max(next.sourceOffset(), next.position().offset()))) {
+      if (origin == Origin.CLIENT) {
         return true;
+      } else if (origin == Origin.UNKNOWN && next != null && offset != next.position().offset()) {
+        if (offset > Math.max(next.sourceOffset(), next.position().offset())) {
+          return true;
+        }
+        isInDoubt = true;
       }
-      isInDoubt = true;
     }
     return isInDoubt && hasHadMembers(coordinator, group);
   }

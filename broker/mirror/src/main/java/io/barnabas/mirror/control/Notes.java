@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 final class Notes {
   private static final Logger LOG = LoggerFactory.getLogger(Notes.class);
   private static final int MAX_OF_KIND = 100;
-  private static final int MAX_CHARACTERS = 300;
+  static final int MAX_CHARACTERS = 300;
   private static final String MORE = "More are not listed.";
   private static final long LOG_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(5);
 

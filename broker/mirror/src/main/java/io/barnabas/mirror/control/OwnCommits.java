@@ -37,7 +37,7 @@ final class OwnCommits {
   private record Key(String group, TopicPartition id) {}
 
   /** A commit without a response may or may not have replaced the offset before it. */
-  private record Offsets(long before, long sent) {}
+  private record Offsets(long before, long sent, Origin origin) {}
 
   private final String mirror;
   private final Map<Key, Offsets> known = new HashMap<>();
@@ -57,14 +57,24 @@ final class OwnCommits {
     if (own == null) {
       return hasSeenAll && bytes < MAX_BYTES ? Origin.CLIENT : Origin.UNKNOWN;
     }
-    return offset == own.before() || offset == own.sent() ? Origin.MIRROR : Origin.CLIENT;
+    return offset == own.before() || offset == own.sent() ? own.origin() : Origin.CLIENT;
   }
 
   /** Notes that a group has one of these two offsets unless a client commits. */
   void expect(String group, TopicPartition id, long before, long sent) {
+    put(group, id, new Offsets(before, sent, Origin.MIRROR));
+  }
+
+  /** Notes an offset that cannot be compared with the source's yet, so its origin stays open. */
+  void postpone(String group, TopicPartition id, long offset) {
+    if (!known.containsKey(new Key(group, id))) {
+      put(group, id, new Offsets(offset, offset, Origin.UNKNOWN));
+    }
+  }
+
+  private void put(String group, TopicPartition id, Offsets offsets) {
     Key key = new Key(group, id);
-    if ((bytes < MAX_BYTES || known.containsKey(key))
-        && known.put(key, new Offsets(before, sent)) == null) {
+    if ((bytes < MAX_BYTES || known.containsKey(key)) && known.put(key, offsets) == null) {
       bytes += ENTRY_BYTES + HeapShare.bytesOf(group) + HeapShare.bytesOf(id.topic());
     }
   }
@@ -75,17 +85,22 @@ final class OwnCommits {
   }
 
   boolean isUsedHere(String group) {
-    return usedHere.contains(group);
+    return usedHere.contains(shown(group));
   }
 
   void markUsedHere(String group) {
-    if (usedHere.size() < MAX_USED_HERE && usedHere.add(group)) {
-      LOG.warn("Mirror {}, group {}: {}", mirror, Printable.line(group, 300), USED_HERE);
+    if (usedHere.size() < MAX_USED_HERE && usedHere.add(shown(group))) {
+      LOG.warn("Mirror {}, group {}: {}", mirror, shown(group), USED_HERE);
     }
   }
 
   void unmark(String group) {
-    usedHere.remove(group);
+    usedHere.remove(shown(group));
+  }
+
+  /** As a note has it, which also bounds its size. */
+  private static String shown(String group) {
+    return Printable.line(group, Notes.MAX_CHARACTERS);
   }
 
   List<Note> notes() {

@@ -372,6 +372,23 @@ class TieringTest {
   }
 
   @Test
+  void aMirrorCreatesItsTopicsTieredIfTheNodesSaySo() {
+    script(
+        1,
+        Map.of("mirror.remote.storage.enable", "true"),
+        cluster -> {
+          TieringCluster source = cluster.startOther(1, Map.of());
+          source.client().create(TOPIC, source.nodes().ids(), Map.of("segment.ms", "100"));
+          MirrorSource from =
+              new MirrorSource(
+                  Nodes.machine(source.nodes().ids().getFirst()) + ":" + Nodes.PORT, Map.of());
+          ask(cluster, new MirrorRequest.Create(new Mirror("move", from, Mirror.ALL_TOPICS)));
+          source.write(5);
+          cluster.awaitState("records are uploaded", state -> state.tieredEndOffset() > 0);
+        });
+  }
+
+  @Test
   void aMirrorTopicIsTieredFollowsItsSourcesLogStartAndIsPromoted() {
     script(
         3,

@@ -18,8 +18,10 @@ import io.barnabas.metadata.mirror.MirrorTopic;
 import io.barnabas.metadata.mirror.MirrorTopic.Phase;
 import io.barnabas.metadata.mirror.MirrorTopic.Promotion;
 import io.barnabas.metadata.security.CreateAcls;
+import io.barnabas.metadata.settings.TieredTopicSettings;
 import io.barnabas.metadata.topic.CreatePartitions;
 import io.barnabas.metadata.topic.PartitionQuota;
+import io.barnabas.metadata.topic.TopicDefaults;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -84,6 +86,15 @@ class MirrorCommandsTest {
             ids));
   }
 
+  /** Follows a topic on nodes that have a store and tier new copies. Returns its settings. */
+  private Map<String, String> followTiered(String topic, Map<String, String> settings) {
+    var source =
+        new FollowTopics.SourceTopic(topic, Uuid.ZERO_UUID, List.of(3), Optional.of(settings));
+    var defaults = new TopicDefaults(1, 1, Map.of(TieredTopicSettings.SYSTEM_ENABLE, "true"));
+    decide(new FollowTopics("m", List.of(source), defaults, true, ids));
+    return image.configsOf(Clusters.topicResource(topic));
+  }
+
   private MirrorTopic topic() {
     return image.mirrors().topic(ID).orElseThrow();
   }
@@ -122,6 +133,33 @@ class MirrorCommandsTest {
     long before = image.digest();
     assertThat(follow("own")).hasSize(1);
     assertThat(image.digest()).isEqualTo(before);
+  }
+
+  @Test
+  void newCopiesAreTieredUnlessTheyAreCompacted() {
+    assertThat(followTiered("events", Map.of())).isEqualTo(Map.of("remote.storage.enable", "true"));
+    assertThat(followTiered("table", Map.of("cleanup.policy", "compact")))
+        .isEqualTo(Map.of("cleanup.policy", "compact"));
+  }
+
+  @Test
+  void aCopyThatCannotBeCompactedKeepsAllAndTakesTheOtherSettings() {
+    followTiered("events", Map.of("retention.ms", "1000"));
+    Map<String, String> compacted =
+        Map.of("cleanup.policy", "compact", "retention.ms", "5", "segment.ms", "7000");
+    assertThat(followTiered("events", compacted))
+        .containsAllEntriesOf(MirrorRules.KEEPS_ALL)
+        .containsEntry("segment.ms", "7000");
+  }
+
+  @Test
+  void aPromotionIsNotCompletedAfterASettingHasChanged() {
+    var completion = new AdvancePromotion(image, Map.of(ID, topic().promotedAt(List.of(7L))));
+    var change =
+        new MetadataRecord.ConfigChanged(
+            Clusters.topicResource("t"), "retention.ms", Optional.of("1"));
+    image = image.apply(List.of(change));
+    assertThat(decide(completion)).isFalse();
   }
 
   @Test
