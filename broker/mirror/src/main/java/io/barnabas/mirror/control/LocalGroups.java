@@ -79,25 +79,27 @@ final class LocalGroups {
     for (var some :
         changed.entrySet().stream().gather(Gatherers.windowFixed(OFFSETS_AT_ONCE)).toList()) {
       target.confirmCurrent();
-      for (var each : some) {
-        long before = present.containsKey(each.getKey()) ? present.get(each.getKey()).offset() : -1;
-        own.expect(group, each.getKey(), before, each.getValue().offset());
-      }
+      some.forEach(
+          it -> own.expect(group, it.getKey(), offsetIn(present, it), it.getValue().offset()));
       var response =
           target.call(
               coordinator, OffsetCommitResponseData.class, COMMIT_VERSION, request(group, some));
       for (var each :
           response.topics().stream().flatMap(topic -> topic.partitions().stream()).toList()) {
         if (each.errorCode() == Errors.UNKNOWN_MEMBER_ID.code()) {
+          some.forEach(it -> own.expect(group, it.getKey(), offsetIn(present, it)));
           return Optional.of("It has members in this cluster, so its offsets are not copied.");
         }
         check(each.errorCode());
       }
-      for (var each : some) {
-        own.expect(group, each.getKey(), each.getValue().offset(), each.getValue().offset());
-      }
+      some.forEach(it -> own.expect(group, it.getKey(), it.getValue().offset()));
     }
     return Optional.empty();
+  }
+
+  private static long offsetIn(
+      Map<TopicPartition, Position> present, Map.Entry<TopicPartition, Position> change) {
+    return Optional.ofNullable(present.get(change.getKey())).map(Position::offset).orElse(-1L);
   }
 
   /** The group's offsets in the mirror's read-only topics. */
@@ -136,7 +138,7 @@ final class LocalGroups {
       present.forEach(
           (id, here) -> {
             if (wanted.containsKey(id)) {
-              own.expect(group, id, here.offset(), here.offset());
+              own.expect(group, id, here.offset());
             } else {
               own.postpone(group, id, here.offset());
             }

@@ -60,6 +60,11 @@ final class OwnCommits {
     return offset == own.before() || offset == own.sent() ? own.origin() : Origin.CLIENT;
   }
 
+  /** Notes that a group has this offset unless a client commits. */
+  void expect(String group, TopicPartition id, long offset) {
+    expect(group, id, offset, offset);
+  }
+
   /** Notes that a group has one of these two offsets unless a client commits. */
   void expect(String group, TopicPartition id, long before, long sent) {
     put(group, id, new Offsets(before, sent, Origin.MIRROR));

@@ -8,6 +8,7 @@ import io.barnabas.metadata.mirror.MirrorStop;
 import io.barnabas.metadata.mirror.MirrorTopic;
 import io.barnabas.metadata.mirroring.MirrorRequest;
 import io.barnabas.replica.Replica;
+import io.barnabas.server.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.world.WorldThread;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -46,10 +47,12 @@ final class MirrorRun extends MirrorSide {
   private final boolean deletesEarly = isForced && below(3) == 0;
 
   private final Map<String, Long> counts = new TreeMap<>();
+  private final long clocksBackMs;
   private boolean isOver;
 
-  private MirrorRun(long seed) {
+  private MirrorRun(long seed, long clocksBackMs) {
     super(seed);
+    this.clocksBackMs = clocksBackMs;
   }
 
   record Result(Map<String, Long> counts, long traceHash) {
@@ -64,7 +67,12 @@ final class MirrorRun extends MirrorSide {
    * @throws AssertionError if something was wrong; the message has the seed
    */
   static Result run(long seed) {
-    MirrorRun run = new MirrorRun(seed);
+    return run(seed, 0);
+  }
+
+  /** Also sets the target's clocks back before the promotion. */
+  static Result run(long seed, long clocksBackMs) {
+    MirrorRun run = new MirrorRun(seed, clocksBackMs);
     run.carryOut();
     return new Result(run.counts, run.world().traceHash());
   }
@@ -89,6 +97,12 @@ final class MirrorRun extends MirrorSide {
     source.nodes().heal(machines());
     source.endProducers();
     await("the source's producers end", () -> !producing.isAlive());
+    if (clocksBackMs > 0) {
+      for (int id : nodes().ids()) {
+        nodes().injected(Fault.CLOCK_JUMP, id);
+        nodes().on(id).jumpWallClock(-clocksBackMs);
+      }
+    }
     promote(here);
     correctClocksFarBehind();
     for (TopicPartition partition : PARTITIONS) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.world.simulated.seeds.Seeds;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -49,7 +50,9 @@ class MirrorSimulationTest {
 
   @Test
   void producersWriteAfterAPromotionWhenALeadersClockWasFarBehind() {
-    assertThat(MirrorRun.run(5307).counts()).containsKey("corrected clocks");
-    assertThat(MirrorRun.run(5526).counts()).containsKey("corrected clocks");
+    assertThat(MirrorRun.run(5307, TimeUnit.HOURS.toMillis(5)).counts())
+        .containsKey("corrected clocks");
+    assertThat(MirrorRun.run(5526, TimeUnit.HOURS.toMillis(5)).counts())
+        .containsKey("corrected clocks");
   }
 }
