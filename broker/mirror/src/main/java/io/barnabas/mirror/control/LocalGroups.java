@@ -4,15 +4,14 @@ import io.barnabas.api.pipeline.TopicCreator;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.mirror.control.OwnCommits.Origin;
 import io.barnabas.reports.mirror.MirrorPartition;
 import java.io.IOException;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Gatherers;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
@@ -29,7 +28,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Commits offsets in this cluster as an admin client does, so a group with members refuses them. A
- * group that has had members here may have read on, so its offsets only move forward.
+ * group that has committed here may have read on, so its offsets only move forward.
  */
 final class LocalGroups {
   static final int FETCH_VERSION = 7;
@@ -59,60 +58,128 @@ final class LocalGroups {
     }
   }
 
+  /** A position at the source, and the same within the log here. */
+  record Wanted(long sourceOffset, Position position) {}
+
   private final Target target;
+  private final OwnCommits own;
   private final TopicCreator creator;
 
-  LocalGroups(Target target) {
+  LocalGroups(Target target, OwnCommits own) {
+    this.own = own;
     this.target = target;
     creator = target.node().client().newTopicCreator();
   }
 
   /** Commits the offsets that differ. Returns why the group is left out, if it is. */
-  Optional<String> commit(String group, Map<TopicPartition, Position> wanted) throws IOException {
+  Optional<String> commit(String group, Map<TopicPartition, Wanted> wanted) throws IOException {
     int coordinator = coordinator(group);
-    Map<TopicPartition, Position> changed = changed(coordinator, group, wanted);
+    Map<TopicPartition, Position> present = present(coordinator, group);
+    Map<TopicPartition, Position> changed = changed(coordinator, group, wanted, present);
     for (var some :
         changed.entrySet().stream().gather(Gatherers.windowFixed(OFFSETS_AT_ONCE)).toList()) {
       target.confirmCurrent();
+      some.forEach(
+          it -> own.expect(group, it.getKey(), offsetIn(present, it), it.getValue().offset()));
       var response =
           target.call(
               coordinator, OffsetCommitResponseData.class, COMMIT_VERSION, request(group, some));
       for (var each :
           response.topics().stream().flatMap(topic -> topic.partitions().stream()).toList()) {
         if (each.errorCode() == Errors.UNKNOWN_MEMBER_ID.code()) {
+          some.forEach(it -> own.expect(group, it.getKey(), offsetIn(present, it)));
           return Optional.of("It has members in this cluster, so its offsets are not copied.");
         }
         check(each.errorCode());
       }
+      some.forEach(it -> own.expect(group, it.getKey(), it.getValue().offset()));
     }
     return Optional.empty();
   }
 
-  private Map<TopicPartition, Position> changed(
-      int coordinator, String group, Map<TopicPartition, Position> wanted) throws IOException {
-    var present =
+  private static long offsetIn(
+      Map<TopicPartition, Position> present, Map.Entry<TopicPartition, Position> change) {
+    return Optional.ofNullable(present.get(change.getKey())).map(Position::offset).orElse(-1L);
+  }
+
+  /** The group's offsets in the mirror's read-only topics. */
+  private Map<TopicPartition, Position> present(int coordinator, String group) throws IOException {
+    var response =
         target.call(
             coordinator,
             OffsetFetchResponseData.class,
             FETCH_VERSION,
             new OffsetFetchRequestData().setGroupId(group).setTopics(null));
-    check(present.errorCode());
-    Map<TopicPartition, Position> changed = new LinkedHashMap<>(wanted);
-    Set<TopicPartition> notAhead = new HashSet<>();
-    for (var topic : present.topics()) {
-      for (var each : topic.partitions()) {
-        TopicPartition id = new TopicPartition(topic.name(), each.partitionIndex());
-        changed.remove(id, Position.of(each));
-        Position next = changed.get(id);
-        if (next != null && next.offset() <= each.committedOffset()) {
-          notAhead.add(id);
+    check(response.errorCode());
+    if (response.topics().isEmpty()) {
+      own.unmark(group);
+    }
+    Map<TopicPartition, Position> present = new LinkedHashMap<>();
+    for (var topic : response.topics()) {
+      if (target.readOnly(topic.name()).isPresent()) {
+        for (var each : topic.partitions()) {
+          present.put(new TopicPartition(topic.name(), each.partitionIndex()), Position.of(each));
         }
       }
     }
-    if (!notAhead.isEmpty() && hasHadMembers(coordinator, group)) {
-      changed.keySet().removeAll(notAhead);
+    return present;
+  }
+
+  private Map<TopicPartition, Position> changed(
+      int coordinator,
+      String group,
+      Map<TopicPartition, Wanted> wanted,
+      Map<TopicPartition, Position> present)
+      throws IOException {
+    boolean isUsedHere = own.isUsedHere(group) || hasCommitted(coordinator, group, wanted, present);
+    if (isUsedHere) {
+      own.markUsedHere(group);
+    } else {
+      present.forEach(
+          (id, here) -> {
+            if (wanted.containsKey(id)) {
+              own.expect(group, id, here.offset());
+            } else {
+              own.postpone(group, id, here.offset());
+            }
+          });
     }
+    Map<TopicPartition, Position> changed = new LinkedHashMap<>();
+    wanted.forEach(
+        (id, next) -> {
+          Position here = present.get(id);
+          if (here == null
+              || (isUsedHere
+                  ? next.position().offset() > here.offset()
+                  : !next.position().equals(here))) {
+            changed.put(id, next.position());
+          }
+        });
     return changed;
+  }
+
+  /** An offset of unknown origin is a client's if it is ahead, or if the group had members. */
+  private boolean hasCommitted(
+      int coordinator,
+      String group,
+      Map<TopicPartition, Wanted> wanted,
+      Map<TopicPartition, Position> present)
+      throws IOException {
+    boolean isInDoubt = false;
+    for (var each : present.entrySet()) {
+      long offset = each.getValue().offset();
+      Origin origin = own.originOf(group, each.getKey(), offset);
+      Wanted next = wanted.get(each.getKey());
+      if (origin == Origin.CLIENT) {
+        return true;
+      } else if (origin == Origin.UNKNOWN && next != null && offset != next.position().offset()) {
+        if (offset > Math.max(next.sourceOffset(), next.position().offset())) {
+          return true;
+        }
+        isInDoubt = true;
+      }
+    }
+    return isInDoubt && hasHadMembers(coordinator, group);
   }
 
   /** Offsets alone make an empty classic group without a protocol type. */
