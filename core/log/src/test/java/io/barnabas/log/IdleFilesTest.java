@@ -126,11 +126,12 @@ class IdleFilesTest {
           fill(log, 3);
           world.threads().sleep(MINUTE);
           Samples.overwrite(world, Samples.log(0), "something else");
-          assertThatThrownBy(() -> log.append(batch("value-3"), CLIENT))
-              .isInstanceOf(KafkaStorageException.class)
+          assertThatThrownBy(() -> log.read(0, 3, 1_000, true))
+              .isInstanceOf(IOException.class)
               .hasMessageContaining("was changed by another program");
-          assertThatThrownBy(() -> log.read(0, 3, 1_000, true)).isInstanceOf(IOException.class);
           assertThatThrownBy(() -> log.verify(0, 1_000)).isInstanceOf(CorruptLogException.class);
+          assertThatThrownBy(() -> log.append(batch("value-3"), CLIENT))
+              .isInstanceOf(KafkaStorageException.class);
           assertThat(logs.failure()).isEmpty();
         });
   }
