@@ -101,7 +101,8 @@ final class Quorums implements QuorumFactory {
   }
 
   /** Only a standalone start skips the epochs and ids that were given out after the backup. */
-  private static void refuseIfRestored(World world, Path path) throws StartupException {
+  private static void refuseIfRestored(World world, Path path)
+      throws IOException, StartupException {
     if (RestoreMark.METADATA.isIn(world.disk(), path)) {
       throw new StartupException(
           ("%s is a backup of a standalone node. If other nodes have joined its cluster since,"

@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
@@ -64,12 +63,17 @@ public final class OlderMetadata {
     notes = directories.all().stream().flatMap(each -> each.seenMetadata().stream()).toList();
   }
 
-  private static List<Path> marked(Disk disk, NodeSettings settings, LogDirectories directories) {
-    return Stream.concat(
-            Stream.of(settings.metadataLogDir()),
-            directories.all().stream().map(LogDirectory::path))
-        .filter(path -> RestoreMark.METADATA.isIn(disk, path))
-        .toList();
+  private static List<Path> marked(Disk disk, NodeSettings settings, LogDirectories directories)
+      throws IOException {
+    List<Path> paths = new ArrayList<>(List.of(settings.metadataLogDir()));
+    directories.all().forEach(each -> paths.add(each.path()));
+    List<Path> marked = new ArrayList<>();
+    for (Path path : paths) {
+      if (RestoreMark.METADATA.isIn(disk, path)) {
+        marked.add(path);
+      }
+    }
+    return marked;
   }
 
   /** Must follow the commit of the {@link #repairs}. */
