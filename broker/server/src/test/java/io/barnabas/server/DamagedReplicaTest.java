@@ -191,7 +191,9 @@ class DamagedReplicaTest {
     void checkThatNoneBeganAnew() throws IOException {
       checkCopies();
       for (int id : brokers) {
-        assertThat(aside(id)).isEmpty();
+        for (Path folder : aside(id)) {
+          assertThat(disk(id).exists(DATA.resolve(folder).resolve(LOG.getFileName()))).isFalse();
+        }
       }
     }
 

@@ -1,5 +1,6 @@
 package io.barnabas.log;
 
+import org.apache.kafka.common.record.internal.RecordBatch;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.partition.Appended;
@@ -135,12 +136,14 @@ final class Samples {
         for (FileRegion region : slice.regions()) {
           ByteBuffer bytes = ByteBuffer.allocate(region.length());
           region.file().read(bytes, region.position());
-          for (Record record : MemoryRecords.readableRecords(bytes.flip()).records()) {
-            record.ensureValid();
-            if (record.offset() >= next) {
-              records.add(record);
-              next = record.offset() + 1;
+          for (RecordBatch batch : MemoryRecords.readableRecords(bytes.flip()).batches()) {
+            for (Record record : batch) {
+              record.ensureValid();
+              if (record.offset() >= next) {
+                records.add(record);
+              }
             }
+            next = batch.nextOffset();
           }
         }
       }

@@ -1,5 +1,7 @@
 package io.barnabas.replica.manager;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.PartitionLog;
@@ -31,7 +33,7 @@ import org.slf4j.LoggerFactory;
  *   <li>The replica is out of service at once, and this node reports the corruption. From then on
  *       the image has the replica as {@linkplain PartitionImage#LOST lost}: out of sync and without
  *       leadership.
- *   <li>As soon as another replica leads, the corrupt files are set aside. The replica begins again
+ *   <li>As soon as another replica serves as the leader, the corrupt files are set aside. The replica begins again
  *       without files, reports that, and copies all records from the leader. If only its end may be
  *       torn, it keeps the records before that.
  *   <li>If no other replica has all records, the operator must decide: put back good files and
@@ -69,22 +71,33 @@ final class CorruptReplicas {
     }
   }
 
+  /** A request to the leader of an epoch for its log end offset. */
+  private record Asked(int leaderEpoch, CompletableFuture<LogEnds.Answer> answer) {
+    boolean isServed() {
+      return answer.state() == Future.State.SUCCESS && answer.resultNow() instanceof LogEnds.Whole;
+    }
+  }
+
   private final int nodeId;
+  private final LogEnds others;
   private final LogDirectories directories;
   private final DirectoryReporter directoryReporter;
   private final TornTails tornTails;
   private final Map<TopicIdPartition, Damage> damages = new ConcurrentHashMap<>();
+  private final Map<TopicIdPartition, Asked> questions = new ConcurrentHashMap<>();
 
   CorruptReplicas(
       int nodeId, LogDirectories directories, DirectoryReporter directoryReporter, LogEnds others) {
     this.nodeId = nodeId;
     this.directories = directories;
     this.directoryReporter = directoryReporter;
+    this.others = others;
     tornTails = new TornTails(others);
   }
 
   void left(TopicIdPartition id) {
     damages.remove(id);
+    questions.remove(id);
     tornTails.settled(id);
   }
 
@@ -298,6 +311,9 @@ final class CorruptReplicas {
     if (known.leader() == PartitionImage.NO_LEADER) {
       return Opened.not(reason(id, damage));
     }
+    if (!isServed(id, known)) {
+      return new Opened(Optional.empty(), reason(id, damage), true);
+    }
     if (cause.filter(CorruptLogException::hasIntactBeginning).isPresent()) {
       try {
         PartitionLog log = directory.openOrCreate(id, config, opening(known, Tail.REFETCH));
@@ -326,6 +342,21 @@ final class CorruptReplicas {
     return sound(id, log);
   }
 
+  /**
+   * Whether the leader has responded that it serves the partition; asks it otherwise. It may yet
+   * find its own files corrupt, and an empty replica here would then win an unclean election.
+   */
+  private boolean isServed(TopicIdPartition id, PartitionImage known) {
+    Asked asked = questions.get(id);
+    if (asked == null
+        || asked.leaderEpoch() != known.leaderEpoch()
+        || (asked.answer().isDone() && !asked.isServed())) {
+      asked = new Asked(known.leaderEpoch(), others.ask(known.leader(), id));
+      questions.put(id, asked);
+    }
+    return asked.isServed();
+  }
+
   /** Opens the only in-sync replica after corruption: the operator may have repaired its files. */
   private Opened reopen(
       LogDirectory directory, TopicIdPartition id, PartitionImage known, LogConfig config)
@@ -341,6 +372,7 @@ final class CorruptReplicas {
   }
 
   private Opened sound(TopicIdPartition id, PartitionLog log) {
+    questions.remove(id);
     damages.put(id, new Damage(State.INTACT, Optional.empty(), false));
     return opened(id, log);
   }
