@@ -344,7 +344,8 @@ class QueueCommandsTest {
       assertThat(GroupList.read(admin, nodes, reports, page).groups())
           .extracting(row -> row.group() + " " + row.lag().orElseThrow())
           .containsExactly("both 2", "readers 3");
-      assertThat(TopicDeletion.plan(admin, "both").groups()).containsExactly("both", "readers");
+      assertThat(TopicDeletion.plan(admin, reports, "both").groups())
+          .containsExactly("both", "readers");
     }
   }
 

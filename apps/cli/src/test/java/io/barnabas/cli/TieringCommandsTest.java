@@ -6,7 +6,9 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class TieringCommandsTest {
   private static final String RESTORE = "restore --from-bucket";
+  private static final String TIERED = " --config remote.storage.enable=true --config segment.ms=1";
   private static final String KAFKA = "kafka_server_brokertopicmetrics_remote";
 
   private static Map<String, String> settings(Path store) {
@@ -54,8 +57,8 @@ class TieringCommandsTest {
       assertThat(node.post("/api/v1/topics/wanted/records/search", "{}")).contains("remembered");
 
       terminal.output("topics config set wanted retention.ms=1");
-      terminal.await("topics list", _ -> !hasSegments(store.resolve(source).toFile()));
-      assertThat(hasSegments(store.resolve(other).toFile())).isTrue();
+      terminal.await("topics list", _ -> files(store.resolve(source), ".log").isEmpty());
+      assertThat(files(store.resolve(other), ".log")).isNotEmpty();
     }
   }
 
@@ -67,23 +70,109 @@ class TieringCommandsTest {
         ServedNode.start(directory.resolve(topic), settings(directory.resolve("store")))) {
       Terminal terminal = node.terminal();
       terminal.output("topics create plain");
-      terminal.output(
-          "topics create %s --config remote.storage.enable=true --config segment.ms=1"
-              .formatted(topic));
-      Path line = Files.writeString(directory.resolve("line"), "remembered\n");
-      terminal.output("produce %s %s".formatted(topic, line));
-      terminal.await("explain topic " + topic, it -> it.contains("offsets 0 to 0"));
+      terminal.output("topics create " + topic + TIERED);
+      upload(node, directory, topic, 0);
       observer.await(RESTORE, listed.asPredicate());
     }
     return listed.matcher(observer.output(RESTORE)).results().findFirst().orElseThrow().group(1);
   }
 
-  /** Unlike a walk, this does not fail if files are deleted meanwhile. */
-  private static boolean hasSegments(File file) {
-    File[] children = file.listFiles();
-    return children == null
-        ? file.getName().endsWith(".log")
-        : Stream.of(children).anyMatch(TieringCommandsTest::hasSegments);
+  @Test
+  void anIncompleteRestoreSaysWhatIsMissingAndFails(@TempDir Path directory) throws Exception {
+    Path store = Files.createDirectory(directory.resolve("store"));
+    try (ServedNode node = ServedNode.start(directory.resolve("new"), settings(store))) {
+      Terminal terminal = node.terminal();
+      runAndLose("wanted", directory, terminal);
+      Files.delete(files(store, ".index").getFirst());
+
+      Terminal.Result result = terminal.run(RESTORE + " --adopt --execute");
+
+      assertThat(result.exitCode()).isEqualTo(1);
+      assertThat(result.output()).contains("wanted-0 is NOT restored");
+      assertThat(terminal.errors(1, RESTORE + " --adopt --execute")).contains("cannot adopt");
+      assertThat(terminal.output(RESTORE)).contains("wanted-0 is NOT restored", "is not adopted");
+    }
+  }
+
+  @Test
+  void afterAResetToASnapshotTheNewerObjectsStay(@TempDir Path directory) throws Exception {
+    Path store = Files.createDirectory(directory.resolve("store"));
+    Path data = directory.resolve("data");
+    Path snapshot = directory.resolve("snapshot");
+    try (ServedNode node = ServedNode.start(data, settings(store))) {
+      node.terminal().output("topics create earlier" + TIERED);
+      node.terminal().output("topics create plain --config segment.ms=1");
+      upload(node, directory, "earlier", 0);
+    }
+    for (Path each : files(data, "")) {
+      Files.copy(each, snapshot.resolve(data.relativize(each)));
+    }
+    try (ServedNode node = ServedNode.start(data, settings(store))) {
+      node.terminal().output("topics create later" + TIERED);
+      node.terminal().output("topics config set plain remote.storage.enable=true");
+      upload(node, directory, "earlier", 1);
+      upload(node, directory, "later", 0);
+      upload(node, directory, "plain", 0);
+    }
+    List<Path> segments = files(store, ".log");
+    assertThat(segments).hasSize(4);
+
+    try (ServedNode node = ServedNode.start(snapshot, settings(store))) {
+      upload(node, directory, "earlier", 1);
+      // Between the removals of two deleted topics, a sweep has seen all older objects.
+      for (String topic : List.of("first", "second")) {
+        List<Path> before = files(store, ".log");
+        node.terminal().output("topics create " + topic + TIERED);
+        upload(node, directory, topic, 0);
+        List<Path> added =
+            files(store, ".log").stream().filter(it -> !before.contains(it)).toList();
+        node.terminal().output("topics delete " + topic);
+        node.terminal().await("topics list", _ -> added.stream().noneMatch(Files::exists));
+      }
+    }
+
+    assertThat(segments).allMatch(Files::exists);
+  }
+
+  @Test
+  void previewsCountTheRecordsInTheStore(@TempDir Path directory) throws Exception {
+    try (ServedNode node =
+        ServedNode.start(directory.resolve("data"), settings(directory.resolve("store")))) {
+      node.terminal().output("topics create t --config local.retention.ms=1" + TIERED);
+      upload(node, directory, "t", 0);
+      node.terminal()
+          .await(
+              "explain topic t", it -> it.contains("those from 1 on") && it.contains("take 0 B"));
+      long bytes = Files.size(files(directory.resolve("store"), ".log").getFirst());
+      String preview = "/api/v1/topics/t/settings/preview";
+
+      assertThat(node.get("/api/v1/topics/t/deletion"))
+          .contains("\"bytes\":\"%s\"".formatted(bytes));
+      assertThat(node.post(preview, "{\"set\":{\"retention.bytes\":\"10\"}}"))
+          .contains("up to %s B of %s B".formatted(bytes - 10, bytes));
+      assertThat(
+              node.post(
+                  preview,
+                  "{\"set\":{\"remote.storage.enable\":\"false\",\"remote.log.delete.on.disable\":\"true\"}}"))
+          .contains("only in the object store are deleted: now up to 1 of 1 record");
+    }
+  }
+
+  /** Writes the record with this offset, and waits for its upload. */
+  private static void upload(ServedNode node, Path directory, String topic, int offset)
+      throws Exception {
+    Path line = Files.writeString(directory.resolve("line"), "remembered\n");
+    node.terminal().output("produce %s %s".formatted(topic, line));
+    node.terminal().await("explain topic " + topic, it -> it.contains("offsets 0 to " + offset));
+  }
+
+  /** A folder and all below it, as far as their names have an ending. Files may go meanwhile. */
+  private static List<Path> files(Path path, String ending) {
+    File[] children = Objects.requireNonNullElse(path.toFile().listFiles(), new File[0]);
+    return Stream.concat(
+            Stream.of(path).filter(it -> it.toString().endsWith(ending)),
+            Stream.of(children).flatMap(it -> files(it.toPath(), ending).stream()))
+        .toList();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.barnabas.tiering;
 
+import io.barnabas.api.Reporter;
 import io.barnabas.reports.tiering.RestoreReport;
 import io.barnabas.reports.tiering.TieredPartition;
 import io.barnabas.reports.tiering.TieringStats;
@@ -17,6 +18,7 @@ import io.barnabas.tiering.state.Namespaces;
 import io.barnabas.tiering.state.SegmentClient;
 import io.barnabas.tiering.state.SegmentCoordinator;
 import io.barnabas.tiering.state.SegmentSettings;
+import io.barnabas.tiering.state.SharedStore;
 import io.barnabas.tiering.state.TieringNode;
 import io.barnabas.tiering.upload.CountedObjects;
 import io.barnabas.tiering.upload.LedPartitions;
@@ -26,6 +28,7 @@ import io.barnabas.tiering.upload.Uploaders;
 import io.barnabas.world.ObjectStore;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +38,7 @@ import java.util.stream.Stream;
 final class TieredStorage implements TieringStats, AutoCloseable {
   private final TieringNode node;
   private final ObjectStore store;
+  private final SharedStore shared;
   private final SegmentCoordinator coordinator;
   private final SegmentClient commands;
 
@@ -56,6 +60,7 @@ final class TieredStorage implements TieringStats, AutoCloseable {
     this.node = node;
     World world = node.world();
     store = StoreSettings.open(world, node.settings());
+    shared = new SharedStore(node, store);
     coordinator = SegmentCoordinator.of(world, node.settings(), node.replicas());
     commands = new SegmentClient(world, node.settings(), node.client(), coordinator);
     searches = new SegmentClient(world, node.settings(), node.client(), coordinator);
@@ -69,10 +74,10 @@ final class TieredStorage implements TieringStats, AutoCloseable {
     unlisted = new UnlistedSegments(node, new SegmentObjects(store));
     backups = new Backups(store, world.clock());
     reports = new RestoreReports(node, backups);
-    restores = new Restores(node, backups, commands);
+    restores = new Restores(node, backups, commands, shared);
     tasks = new BackgroundTasks(world);
     electionSignal = new Signal(world);
-    uploaders = new Uploaders(node, commands, objects);
+    uploaders = new Uploaders(node, commands, objects, shared);
     led = new LedPartitions(node, commands, reader, uploaders, electionSignal::wake);
   }
 
@@ -82,28 +87,39 @@ final class TieredStorage implements TieringStats, AutoCloseable {
 
     tasks.start("leaders", electionSignal, led::pauseNanos, led::look);
     long taskNanos = node.nanosOf(SegmentSettings.TASK_INTERVAL_MS);
-    tasks.start("backup", taskNanos, new BackupWriter(node, backups, coordinator)::writeDue);
+    tasks.start("store-check", new Signal(node.world()), shared::pauseNanos, shared::check);
+    tasks.start(
+        "backup", taskNanos, ifShared(new BackupWriter(node, backups, coordinator)::writeDue));
     tasks.start("restore", taskNanos, restores::advance);
     Sweep sweep = new Sweep(node, coordinator, store, objects, unlisted);
     tasks.start(
-        "sweep",
-        node.nanosOf(SegmentSettings.SWEEP_INTERVAL_MS),
-        () -> {
-          Optional<String> own = Namespaces.of(node.image());
-          if (own.isPresent() && sweep.hasWork()) {
-            sweep.run(own.get(), _ -> true);
-            for (Ancestry.Adopted adopted :
-                Ancestry.sweepable(
-                    backups, own.get(), node.settings().get(SegmentSettings.BACKUP_INTERVAL_MS))) {
-              sweep.run(adopted.namespace(), adopted::covers);
-            }
-          }
-          unlisted.sweepEnded();
-        });
+        "sweep", node.nanosOf(SegmentSettings.SWEEP_INTERVAL_MS), ifShared(() -> sweep(sweep)));
   }
 
-  SegmentCoordinator coordinator() {
-    return coordinator;
+  private BackgroundTasks.Task ifShared(BackgroundTasks.Task task) {
+    return () -> {
+      if (shared.isShared()) {
+        task.run();
+      }
+    };
+  }
+
+  private void sweep(Sweep sweep) throws IOException {
+    Optional<String> own = Namespaces.of(node.image());
+    if (own.isPresent() && sweep.hasWork()) {
+      sweep.purgeRecords(own.get());
+      sweep.run(own.get(), _ -> true);
+      long intervalMs = node.settings().get(SegmentSettings.BACKUP_INTERVAL_MS);
+      for (Ancestry.Adopted adopted : Ancestry.sweepable(backups, own.get(), intervalMs)) {
+        sweep.run(adopted.namespace(), adopted::covers);
+      }
+    }
+    unlisted.sweepEnded();
+  }
+
+  /** What serves the other nodes. */
+  List<Reporter<?, ?>> reporters() {
+    return List.of(coordinator.reporter(), shared.reporter());
   }
 
   CompletableFuture<RestoreReport> restoreReport() {
@@ -112,7 +128,9 @@ final class TieredStorage implements TieringStats, AutoCloseable {
 
   @Override
   public List<TieredPartition> partitions() {
-    return Stream.concat(led.reports().stream(), unlisted.reports()).toList();
+    return Stream.of(led.reports().stream(), unlisted.reports(), shared.report().stream())
+        .flatMap(each -> each)
+        .toList();
   }
 
   @Override
@@ -142,6 +160,7 @@ final class TieredStorage implements TieringStats, AutoCloseable {
     tasks.stop();
     uploaders.stop();
     store.close();
+    shared.close();
     commands.close();
     searches.close();
     restores.close();

@@ -85,7 +85,7 @@ public final class TieringFeature implements Feature {
     List<Reporter<?, ?>> all = new ArrayList<>();
     all.add(Reporter.of(TieringQuery.class, this::report));
     all.add(Reporter.async(RestoreQuery.class, (_, call) -> restoreReport(call)));
-    storage.ifPresent(each -> all.add(each.coordinator().reporter()));
+    storage.ifPresent(each -> all.addAll(each.reporters()));
     return all;
   }
 

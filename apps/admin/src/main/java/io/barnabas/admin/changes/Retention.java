@@ -1,11 +1,15 @@
 package io.barnabas.admin.changes;
 
+import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.units.Amounts;
+import io.barnabas.metadata.settings.TieredTopicSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * The settings by which a topic loses records.
@@ -13,7 +17,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
  * @param maxAgeMs {@link #UNLIMITED} also if the cleanup policy does not delete
  * @param maxBytes of each partition, likewise
  */
-record Retention(long maxAgeMs, long maxBytes, boolean compacts) {
+record Retention(long maxAgeMs, long maxBytes, boolean compacts, boolean isTiered) {
   private static final long UNLIMITED = Long.MAX_VALUE;
 
   /** From validated settings. */
@@ -23,7 +27,8 @@ record Retention(long maxAgeMs, long maxBytes, boolean compacts) {
     return new Retention(
         deletes ? limit(settings, "retention.ms") : UNLIMITED,
         deletes ? limit(settings, "retention.bytes") : UNLIMITED,
-        policy.contains("compact"));
+        policy.contains("compact"),
+        TieredTopicSettings.isTiered(settings));
   }
 
   private static long limit(Map<String, String> settings, String name) {
@@ -32,9 +37,13 @@ record Retention(long maxAgeMs, long maxBytes, boolean compacts) {
   }
 
   /** Sentences on the records that this retention deletes, and an earlier one kept. */
-  List<String> lossesSince(Retention before, Admin admin, TopicDescription topic) {
+  List<String> lossesSince(Retention before, Admin admin, Reports reports, TopicDescription topic) {
     boolean startsCompaction = compacts && !before.compacts;
-    if (maxAgeMs >= before.maxAgeMs && maxBytes >= before.maxBytes && !startsCompaction) {
+    boolean endsTiering = before.isTiered && !isTiered;
+    if (maxAgeMs >= before.maxAgeMs
+        && maxBytes >= before.maxBytes
+        && !startsCompaction
+        && !endsTiering) {
       return List.of();
     }
     TopicContent content = TopicContent.read(admin, topic);
@@ -50,7 +59,12 @@ record Retention(long maxAgeMs, long maxBytes, boolean compacts) {
     if (maxBytes < before.maxBytes) {
       losses.add(
           "The oldest records of each partition are deleted down to %s, in whole segments%s."
-              .formatted(Amounts.bytes(maxBytes), surplus(admin, content)));
+              .formatted(Amounts.bytes(maxBytes), surplus(content.bytes(admin, reports))));
+    }
+    if (endsTiering) {
+      losses.add(
+          "The records that are only in the object store are deleted: now up to %s of %s."
+              .formatted(Amounts.count(content.offsetsOffDisk(admin)), all));
     }
     if (startsCompaction) {
       losses.add(
@@ -75,9 +89,8 @@ record Retention(long maxAgeMs, long maxBytes, boolean compacts) {
         : Amounts.duration(maxAgeMs).replaceFirst(" 0 .$", "");
   }
 
-  private String surplus(Admin admin, TopicContent content) {
-    return content
-        .bytes(admin)
+  private String surplus(Optional<Map<TopicPartition, Long>> bytes) {
+    return bytes
         .map(Map::values)
         .map(
             sizes ->

@@ -2,6 +2,7 @@ package io.barnabas.admin.changes;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.config.ResourceSettings;
 import io.barnabas.admin.config.TopicSettingView;
 import io.barnabas.admin.topics.Topics;
@@ -36,7 +37,7 @@ public record SettingsChange(
    * @param set values as people write them, such as 7d
    */
   public static SettingsChange plan(
-      Admin admin, String name, Map<String, String> set, List<String> unset) {
+      Admin admin, Reports reports, String name, Map<String, String> set, List<String> unset) {
     if (set.isEmpty() && unset.isEmpty()) {
       throw new InvalidArgumentException("Name at least one setting to set or unset.");
     }
@@ -53,7 +54,8 @@ public record SettingsChange(
     now.forEach((key, setting) -> before.put(key, setting.value()));
     Map<String, String> after = new HashMap<>(before);
     changes.forEach(change -> after.put(change.setting(), change.after()));
-    List<String> losses = Retention.of(after).lossesSince(Retention.of(before), admin, topic);
+    List<String> losses =
+        Retention.of(after).lossesSince(Retention.of(before), admin, reports, topic);
     return new SettingsChange(
         name, topic.topicId(), changes, losses, ResourceSettings.retentionWarnings(set));
   }

@@ -1,8 +1,12 @@
 package io.barnabas.admin.changes;
 
 import io.barnabas.admin.client.Brokers;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.config.TopicSettingView;
 import io.barnabas.admin.topics.LedPartitions;
 import io.barnabas.admin.topics.PartitionChoice;
+import io.barnabas.metadata.settings.TieredTopicSettings;
+import io.barnabas.reports.tiering.TieringQuery;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,9 +18,11 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 
 /** The offsets of a topic's partitions, as far as their leaders respond. */
 record TopicContent(
+    String topic,
     Set<TopicPartition> partitions,
     Map<TopicPartition, Long> starts,
     Map<TopicPartition, Long> ends) {
@@ -25,7 +31,7 @@ record TopicContent(
     LedPartitions.Bounds bounds =
         LedPartitions.of(admin, List.of(topic)).bounds(IsolationLevel.READ_UNCOMMITTED);
     bounds.starts().keySet().retainAll(bounds.ends().keySet());
-    return new TopicContent(all, bounds.starts(), bounds.ends());
+    return new TopicContent(topic.name(), all, bounds.starts(), bounds.ends());
   }
 
   /** The partitions that the counts leave out. */
@@ -44,6 +50,12 @@ record TopicContent(
         LedPartitions.find(admin, starts.keySet()).offsets(OffsetSpec.forTimestamp(timeMs)));
   }
 
+  /** The offsets that are only in the object store. */
+  long offsetsOffDisk(Admin admin) {
+    return offsetsBefore(
+        LedPartitions.find(admin, starts.keySet()).offsets(OffsetSpec.earliestLocal()));
+  }
+
   /** A limit that is missing or negative stands for the partition's end. */
   private long offsetsBefore(Map<TopicPartition, Long> limits) {
     long offsets = 0;
@@ -55,8 +67,41 @@ record TopicContent(
     return offsets;
   }
 
-  /** The size of each partition's largest replica; empty without Describe on the cluster. */
-  Optional<Map<TopicPartition, Long>> bytes(Admin admin) {
+  /**
+   * The size of each partition, in its largest replica and the object store. Empty without Describe
+   * on the cluster, or if the size in the store is not known.
+   */
+  Optional<Map<TopicPartition, Long>> bytes(Admin admin, Reports reports) {
+    Optional<Map<TopicPartition, Long>> onDisk = bytesOnDisk(admin);
+    if (onDisk.isEmpty() || !mayBeTiered(admin)) {
+      return onDisk;
+    }
+    Map<TopicPartition, Long> bytes = new HashMap<>();
+    reports.askAll(new TieringQuery(Optional.of(topic))).byNode().values().stream()
+        .flatMap(report -> report.partitions().stream())
+        .filter(it -> it.tieredEndOffset() >= 0)
+        .forEach(
+            it ->
+                bytes.merge(
+                    new TopicPartition(topic, it.partition()),
+                    it.remoteBytes() + it.copyBytes(),
+                    Math::max));
+    return Optional.of(bytes).filter(it -> it.keySet().containsAll(partitions));
+  }
+
+  private boolean mayBeTiered(Admin admin) {
+    try {
+      return TopicSettingView.list(admin, topic).stream()
+          .anyMatch(
+              it ->
+                  it.setting().equals(TieredTopicSettings.ENABLE)
+                      && Boolean.parseBoolean(it.value()));
+    } catch (TopicAuthorizationException e) {
+      return offsetsOffDisk(admin) > 0;
+    }
+  }
+
+  private Optional<Map<TopicPartition, Long>> bytesOnDisk(Admin admin) {
     Map<TopicPartition, Long> bytes = new HashMap<>();
     try {
       Brokers.logDirs(admin).values().stream()

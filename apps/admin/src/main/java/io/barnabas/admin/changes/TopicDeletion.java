@@ -3,6 +3,7 @@ package io.barnabas.admin.changes;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.Outcomes;
+import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.queues.ShareOffsets;
 import io.barnabas.admin.topics.Topics;
 import java.util.List;
@@ -34,7 +35,8 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
  *
  * @param offsets at least the number of records
  * @param unknownPartitions those without a leader, which the offsets leave out
- * @param bytes of one replica of each partition; empty without Describe on the cluster
+ * @param bytes of one replica of each partition, with its part in the object store; empty without
+ *     Describe on the cluster, or if that part is not known
  * @param groups the first of the visible groups that have committed offsets for the topic or are
  *     assigned to it
  * @param groupCount all of them
@@ -60,7 +62,7 @@ public record TopicDeletion(
    *
    * @throws AdminException if the topic is missing or internal
    */
-  public static TopicDeletion plan(Admin admin, String name) {
+  public static TopicDeletion plan(Admin admin, Reports reports, String name) {
     TopicDescription topic = deletable(admin, name);
     TopicContent content = TopicContent.read(admin, topic);
     ListGroupsResult listed = admin.listGroups(new ListGroupsOptions());
@@ -79,7 +81,9 @@ public record TopicDeletion(
         topic.partitions().size(),
         content.offsets(),
         content.unknownPartitions(),
-        content.bytes(admin).map(sizes -> sizes.values().stream().mapToLong(it -> it).sum()),
+        content
+            .bytes(admin, reports)
+            .map(sizes -> sizes.values().stream().mapToLong(it -> it).sum()),
         readers.stream().limit(MAX_NAMED_GROUPS).toList(),
         readers.size(),
         !isComplete);

@@ -9,6 +9,7 @@ import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
 import io.barnabas.reports.tiering.RestoreQuery;
 import io.barnabas.reports.tiering.RestoreReport;
+import io.barnabas.reports.tiering.RestoreReport.Origin;
 import io.barnabas.reports.tiering.RestoreReport.Outcome;
 import io.barnabas.reports.tiering.RestoreReport.Source;
 import java.time.Duration;
@@ -39,7 +40,7 @@ final class BucketRestore {
       names = "--adopt",
       description =
           "The old cluster is gone for good, so retention may delete its objects."
-              + " Default: only read them.")
+              + " Also for a cluster that is already restored. Default: only read them.")
   private boolean adopt;
 
   @Option(names = "--execute", description = "Restore from the bucket. Default: only preview.")
@@ -58,7 +59,7 @@ final class BucketRestore {
     RestoreReport before = firstReport(reports);
     if (!execute) {
       List<Source> shown = name.isPresent() ? List.of(choose(before.sources())) : before.sources();
-      RestoreReport report = new RestoreReport(shown, before.outcome());
+      RestoreReport report = new RestoreReport(shown, before.outcome(), before.origin());
       out.show(report, () -> preview(report, out));
       return;
     }
@@ -67,14 +68,26 @@ final class BucketRestore {
         List.of(set(RestoreQuery.FROM, source.name()), set(RestoreQuery.ADOPT, adopt));
     ConfigResource cluster = new ConfigResource(ConfigResource.Type.BROKER, "");
     Blocking.await(admin.incrementalAlterConfigs(Map.of(cluster, request)).all());
-    out.progress(
-        "Restoring %s with its metadata of %s."
-            .formatted(source.name(), Instant.ofEpochMilli(source.copiedMs())));
+    if (before.origin().isEmpty()) {
+      out.progress(
+          "Restoring %s with its metadata of %s."
+              .formatted(source.name(), Instant.ofEpochMilli(source.copiedMs())));
+    }
     Outcome outcome = await(reports, before.outcome(), limit);
     if (outcome.refusal().isPresent()) {
       throw new AdminException(outcome.refusal().orElseThrow());
     }
     out.show(outcome, () -> print(outcome, out));
+    if (outcome.isIncomplete()) {
+      throw new AdminException(
+          "The restore is incomplete, and has adopted nothing. Use this cluster as it is, or repair"
+              + " the cause and restore into another empty cluster.");
+    }
+    if (adopt) {
+      out.progress(
+          "If %s writes another backup, its adoption is void. Run the command without --execute to check."
+              .formatted(source.name()));
+    }
   }
 
   /** A node's first look into the bucket can take longer than a query may. */
@@ -135,11 +148,31 @@ final class BucketRestore {
     out.show(report.sources(), table, "The bucket has no other cluster.");
     report.sources().forEach(source -> printTopics(source, out));
     report.outcome().ifPresent(last -> print(last, out));
-    if (!report.sources().isEmpty()) {
+    if (report.origin().isPresent()) {
+      List<String> shown = report.outcome().map(Outcome::notes).orElse(List.of());
+      Origin origin = report.origin().orElseThrow();
+      origin.missing().stream().filter(it -> !shown.contains(it)).forEach(out::line);
+      out.line(
+          "This cluster was restored from %s, %s".formatted(origin.source(), adoption(origin)));
+    } else if (!report.sources().isEmpty()) {
       out.line("Nothing was changed. To restore into an empty cluster, add --execute.");
       out.line(
           "If the old cluster is gone for good, add --adopt too, or its objects never expire.");
     }
+  }
+
+  private static String adoption(Origin origin) {
+    String remedy = " When it is gone for good, run this command with --adopt --execute.";
+    return switch (origin.adoption()) {
+      case VALID -> "which is adopted: its objects are deleted as they expire.";
+      case NONE ->
+          "which is not adopted: its objects never expire."
+              + (origin.missing().isEmpty() ? remedy : "");
+      case VOID ->
+          "whose adoption is void, because it has written a backup since: its objects never expire."
+              + remedy;
+      case UNKNOWN -> "and this command is too old to tell whether that is adopted.";
+    };
   }
 
   private static void printTopics(Source source, Output out) {
@@ -156,6 +189,10 @@ final class BucketRestore {
   private static void print(Outcome outcome, Output out) {
     if (outcome.refusal().isPresent()) {
       out.line("The last restore was refused: " + outcome.refusal().orElseThrow());
+      return;
+    }
+    if (outcome.isLateAdoption()) {
+      out.line("Adopted the restored objects of %s.".formatted(outcome.source()));
       return;
     }
     Table table = new Table("TOPIC", ">PARTITION", ">START", ">END", "RECORDS UP TO");

@@ -73,7 +73,7 @@ final class ChangeEndpoints {
             "What is lost if the topic is deleted, and the id that its deletion needs.",
             Named.class,
             TopicDeletion.class,
-            (caller, in) -> TopicDeletion.plan(caller.admin(), in.topic())),
+            (caller, in) -> TopicDeletion.plan(caller.admin(), caller.reports(), in.topic())),
         Endpoint.delete(
             "/topics/{topic}",
             "Deletes the topic, if it still has this id.",
@@ -98,7 +98,9 @@ final class ChangeEndpoints {
             "Validates a change of settings, and says which records it would delete.",
             WantedSettings.class,
             SettingsChange.class,
-            (caller, in) -> SettingsChange.plan(caller.admin(), in.topic(), in.set(), in.unset())),
+            (caller, in) ->
+                SettingsChange.plan(
+                    caller.admin(), caller.reports(), in.topic(), in.set(), in.unset())),
         Endpoint.post(
             "/topics/{topic}/settings",
             "Applies the changes of a preview, unless the topic or these settings have changed.",

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
@@ -238,12 +239,21 @@ final class TieringClient {
   }
 
   Optional<FetchResponseData.PartitionData> fetch(long offset) {
+    return fetch(offset, IsolationLevel.READ_UNCOMMITTED);
+  }
+
+  Optional<FetchResponseData.PartitionData> fetch(long offset, IsolationLevel isolation) {
     var topic =
         new FetchTopic()
             .setTopicId(topicId())
             .setPartitions(
                 List.of(new FetchPartition().setFetchOffset(offset).setPartitionMaxBytes(1 << 18)));
-    var request = new FetchRequestData().setMaxWaitMs(100).setMinBytes(1).setTopics(List.of(topic));
+    var request =
+        new FetchRequestData()
+            .setMaxWaitMs(100)
+            .setMinBytes(1)
+            .setIsolationLevel(isolation.id())
+            .setTopics(List.of(topic));
     return run.askLeader(client, TOPIC, 0, request, FetchResponseData.class)
         .map(response -> response.responses().getFirst().partitions().getFirst());
   }

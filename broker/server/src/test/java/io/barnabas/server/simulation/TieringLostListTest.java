@@ -11,6 +11,7 @@ import io.barnabas.tiering.state.Namespaces;
 import io.barnabas.world.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,6 +60,22 @@ class TieringLostListTest {
   }
 
   @Test
+  void aLostSegmentThatLacksItsManifestKeepsItsRecords() {
+    script(
+        1,
+        Map.of(),
+        cluster -> {
+          List<String> objects = new ArrayList<>(fillAndLose(cluster, Loss.ALL));
+          assertThat(objects.get(2)).endsWith(".manifest");
+          cluster.bucket().objects().remove(objects.remove(2));
+
+          cluster.sleep(2 * BACKUP_MS);
+
+          assertThat(cluster.objects()).containsAll(objects);
+        });
+  }
+
+  @Test
   void deletingTheRecordsEndsTheFailureAndFreesTheirObjects() {
     script(
         1,
@@ -78,8 +95,9 @@ class TieringLostListTest {
         });
   }
 
-  @Test
-  void aLeaderThatOutlivesTheLossUploadsAgainWhatItHasOnDisk() {
+  @ParameterizedTest
+  @EnumSource(names = {"ALL", "ALL_BUT_THE_CLAIM"})
+  void aLeaderThatOutlivesTheLossUploadsAgainWhatItHasOnDisk(Loss loss) {
     script(
         2,
         Map.of("remote.log.metadata.topic.replication.factor", "1"),
@@ -90,12 +108,15 @@ class TieringLostListTest {
           List<Integer> other = List.of(3 - coordinator);
           cluster.client().move(other);
           cluster.awaitInSync(other);
+          cluster.sleep(2 * BACKUP_MS);
+          long keptBytes = loss == Loss.ALL ? 0 : listBytes(cluster, coordinator);
           cluster.write(3);
           cluster.awaitUploaded();
           int epoch = cluster.partition(TieringCluster.TOPIC, 0).orElseThrow().leaderEpoch();
           cluster
               .nodes()
-              .changeFilesAtNextStart(coordinator, (_, machine) -> truncate(machine.disk(), 0));
+              .changeFilesAtNextStart(
+                  coordinator, (_, machine) -> truncate(machine.disk(), keptBytes));
           cluster.nodes().stop(coordinator);
           cluster.sleep(3_000);
           cluster.write(1);
@@ -157,13 +178,13 @@ class TieringLostListTest {
       cluster.client().configure(TieringCluster.TIERED);
     }
     cluster.sleep(2 * BACKUP_MS);
-    long claimBytes = listBytes(cluster);
+    long claimBytes = listBytes(cluster, 1);
     cluster.write(1);
     long keptBytes =
         switch (loss) {
           case ALL, ALL_OF_A_LATER_GENERATION -> 0;
           case ALL_BUT_THE_CLAIM -> claimBytes;
-          case ALL_BUT_ONE_SEGMENT -> listBytes(cluster);
+          case ALL_BUT_ONE_SEGMENT -> listBytes(cluster, 1);
         };
     cluster.write(2);
     cluster.awaitUploaded();
@@ -185,10 +206,10 @@ class TieringLostListTest {
     return objects;
   }
 
-  private static long listBytes(TieringCluster cluster) {
+  private static long listBytes(TieringCluster cluster, int node) {
     cluster.awaitUploaded();
     var list = new TopicPartition(RemoteSegmentsTopic.NAME, 0);
-    return cluster.nodes().parts(1).replicas().get(list).orElseThrow().log().sizeBytes();
+    return cluster.nodes().parts(node).replicas().get(list).orElseThrow().log().sizeBytes();
   }
 
   private static void truncate(Disk disk, long keptBytes) throws IOException {

@@ -1,9 +1,12 @@
 package io.barnabas.server.simulation;
 
+import static io.barnabas.server.simulation.TieringCluster.BACKUP_MS;
 import static io.barnabas.server.simulation.TieringCluster.TOPIC;
 import static io.barnabas.server.simulation.TieringCluster.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.reports.tiering.RestoreQuery;
+import io.barnabas.reports.tiering.RestoreReport;
 import io.barnabas.reports.tiering.TieredPartition.Failure;
 import io.barnabas.reports.tiering.TieringQuery;
 import io.barnabas.world.simulated.SimulatedBucket.Requests;
@@ -18,6 +21,8 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** An object store in which some requests hang or fail, while the others work. */
 @Tag("slow")
@@ -59,6 +64,61 @@ class TieringStoreFaultsTest {
           cluster.await("all others are deleted", () -> cluster.objects().equals(List.of(first)));
           cluster.bucket().refuse(Requests.NONE);
           cluster.await("a later sweep deletes it", () -> cluster.objects().isEmpty());
+        });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"delete, /_meta/", "put, /_meta/segments-"})
+  void theMetadataIsCopiedWhileOtherRequestsOfBackupsFail(String refused, String folder) {
+    script(
+        1,
+        Map.of(),
+        cluster -> {
+          cluster.create(List.of(1), Map.of());
+          cluster.sleep(2 * BACKUP_MS);
+          cluster.bucket().refuse((method, key) -> method.equals(refused) && key.contains(folder));
+          cluster.write(1);
+          cluster.sleep(2 * BACKUP_MS);
+          cluster.client().create(LOCAL, List.of(1), Map.of());
+          cluster.sleep(2 * BACKUP_MS);
+
+          assertThat(
+                  cluster.startOther(1, Map.of()).client().query(11, new RestoreQuery()).sources())
+              .flatExtracting(RestoreReport.Source::topics)
+              .extracting(RestoreReport.Topic::name)
+              .contains(LOCAL);
+          assertThat(versions(cluster, "segments-0")).isLessThanOrEqualTo(2);
+
+          cluster.bucket().refuse(Requests.NONE);
+          cluster.await("old versions are deleted", () -> versions(cluster, "metadata") == 1);
+        });
+  }
+
+  private static long versions(TieringCluster cluster, String name) {
+    return cluster.bucket().objects().keySet().stream()
+        .filter(key -> key.contains("/_meta/" + name + "/"))
+        .count();
+  }
+
+  @Test
+  void nodesWithAStoreEachUploadNothingAndSayWhy() {
+    script(
+        2,
+        Map.of("remote.storage.s3.bucket", "", "remote.storage.directory", "/store"),
+        cluster -> {
+          cluster.create(List.of(1, 2), Map.of());
+          cluster.write(3);
+
+          var state = cluster.awaitState("uploads are refused", it -> it.failure().isPresent());
+
+          assertThat(state.failure().orElseThrow().reason())
+              .contains("Node 1 does not share its object store with node 2");
+          assertThat(state.remoteSegments()).isZero();
+          assertThat(state.localStartOffset()).isZero();
+          assertThat(cluster.client().query(2, new TieringQuery(Optional.empty())).partitions())
+              .as("the report of a node that leads no tiered partition")
+              .anyMatch(
+                  it -> it.failure().orElseThrow().reason().contains("Node 2 does not share"));
         });
   }
 

@@ -1,18 +1,28 @@
 package io.barnabas.tiering.backup;
 
+import io.barnabas.reports.json.Json;
+import io.barnabas.reports.tiering.RestoreReport.Adoption;
+import io.barnabas.reports.tiering.RestoreReport.Origin;
 import io.barnabas.tiering.format.SegmentId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Where a restored cluster comes from. It is stored when all segments are committed.
  *
- * @param adopted the namespaces whose objects the cluster may delete
+ * @param adopted the namespaces whose objects the cluster may delete, the source's first
+ * @param adoptable present if the restore is known to have all records of the source's backup
+ * @param missing sentences on what the restore has left out
  */
-public record Ancestry(String source, List<Adopted> adopted) {
+public record Ancestry(
+    String source, List<Adopted> adopted, Optional<Adopted> adoptable, List<String> missing) {
+  private static final Logger LOG = LoggerFactory.getLogger(Ancestry.class);
   private static final int MISSED_BACKUPS = 3;
 
   /**
@@ -20,11 +30,27 @@ public record Ancestry(String source, List<Adopted> adopted) {
    *
    * @param metadataKey its last copy of the metadata. A newer one shows that it lives after all
    * @param partitionCounts the restored tiered topics by id. Other partitions' objects stay
+   * @param endOffsets of their restored partitions. Later segments stay. Earlier releases wrote
+   *     none
    */
   public record Adopted(
-      String namespace, String metadataKey, Map<String, Integer> partitionCounts) {
+      String namespace,
+      String metadataKey,
+      Map<String, Integer> partitionCounts,
+      Map<String, List<Long>> endOffsets) {
     public boolean covers(SegmentId id) {
-      return id.partition() < partitionCounts.getOrDefault(id.topicId().toString(), 0);
+      String topic = id.topicId().toString();
+      List<Long> ends = endOffsets.get(topic);
+      return id.partition() < partitionCounts.getOrDefault(topic, 0)
+          && (ends == null || id.baseOffset() < ends.get(id.partition()));
+    }
+
+    Adopted asOf(String key) {
+      return new Adopted(namespace, key, partitionCounts, endOffsets);
+    }
+
+    boolean isVoid(Backups backups) throws IOException {
+      return !backups.newest(namespace, Backups.METADATA).equals(Optional.of(metadataKey));
     }
   }
 
@@ -32,8 +58,56 @@ public record Ancestry(String source, List<Adopted> adopted) {
     return backups.readJson(namespace, Backups.ANCESTRY, Ancestry.class);
   }
 
-  static List<Adopted> adoptedBy(Backups backups, String namespace) throws IOException {
+  private static List<Adopted> adoptedBy(Backups backups, String namespace) throws IOException {
     return of(backups, namespace).map(Ancestry::adopted).orElse(List.of());
+  }
+
+  void store(Backups backups, String namespace) throws IOException {
+    backups.write(namespace, Backups.ANCESTRY, 0, Json.bytesOf(this));
+  }
+
+  /** Adopts the source as of one of its backups, and all that the source had adopted. */
+  Ancestry adopting(Backups backups, String metadataKey) throws IOException {
+    List<Adopted> all = new ArrayList<>(List.of(adoptable.orElseThrow().asOf(metadataKey)));
+    all.addAll(adoptedBy(backups, source));
+    return new Ancestry(source, all, adoptable, missing);
+  }
+
+  /**
+   * Adopts the source after the restore has ended.
+   *
+   * @throws InvalidRequestException with a sentence for the operator
+   */
+  Ancestry adoptingLater(Backups backups) throws IOException {
+    if (adoption(backups) == Adoption.VALID) {
+      throw refusal("has adopted its source");
+    }
+    if (adoptable.isEmpty()) {
+      throw refusal(
+          "cannot adopt its source, because records may be missing. Delete the folder %s by hand when all its records have expired"
+              .formatted(source));
+    }
+    return adopting(
+        backups,
+        backups
+            .newest(source, Backups.METADATA)
+            .orElseThrow(() -> refusal("cannot adopt its source, whose backups are gone")));
+  }
+
+  private static InvalidRequestException refusal(String more) {
+    return new InvalidRequestException(
+        "This cluster has already been restored, and %s.".formatted(more));
+  }
+
+  Origin origin(Backups backups) throws IOException {
+    return new Origin(source, adoption(backups), missing);
+  }
+
+  private Adoption adoption(Backups backups) throws IOException {
+    if (adopted.isEmpty()) {
+      return Adoption.NONE;
+    }
+    return adopted.getFirst().isVoid(backups) ? Adoption.VOID : Adoption.VALID;
   }
 
   /** The adopted namespaces whose clusters have missed several backups, and shown no life since. */
@@ -42,10 +116,12 @@ public record Ancestry(String source, List<Adopted> adopted) {
     List<Adopted> found = new ArrayList<>();
     for (Adopted each : adoptedBy(backups, namespace)) {
       long silentMs = backups.clock().wallTimeMillis() - Backups.timeMs(each.metadataKey());
-      if (silentMs / MISSED_BACKUPS > backupIntervalMs
-          && backups
-              .newest(each.namespace(), Backups.METADATA)
-              .equals(Optional.of(each.metadataKey()))) {
+      if (each.isVoid(backups)) {
+        LOG.warn(
+            "The adoption of {} is void, because its backups have changed since. Its objects are"
+                + " not deleted. See restore --from-bucket",
+            each.namespace());
+      } else if (silentMs / MISSED_BACKUPS > backupIntervalMs) {
         found.add(each);
       }
     }

@@ -42,6 +42,7 @@ public final class BackupWriter {
     this.segments = segments;
   }
 
+  /** Tries all values that are due, and then fails if one has. */
   public void writeDue() throws IOException {
     // Taken before the states, so that no state is written under a later epoch than its own.
     ClusterImage image = node.image();
@@ -51,6 +52,7 @@ public final class BackupWriter {
     }
     Map<String, Value> values = values(image);
     written.keySet().retainAll(values.keySet());
+    Optional<IOException> failure = Optional.empty();
     for (Map.Entry<String, Value> entry : values.entrySet()) {
       Value value = entry.getValue();
       Optional<PartitionImage> led =
@@ -59,10 +61,17 @@ public final class BackupWriter {
               .map(topic -> topic.partitions().get(value.source().partition()))
               .filter(state -> state.leader() == node.live().atStart().nodeId());
       if (led.isPresent() && isDue(entry.getKey(), value)) {
-        backups.write(
-            namespace.get(), entry.getKey(), led.get().leaderEpoch(), value.bytes().get());
-        written.put(entry.getKey(), new Written(value.state(), backups.clock().nanoTime()));
+        try {
+          backups.write(
+              namespace.get(), entry.getKey(), led.get().leaderEpoch(), value.bytes().get());
+          written.put(entry.getKey(), new Written(value.state(), backups.clock().nanoTime()));
+        } catch (IOException e) {
+          failure = Optional.of(e);
+        }
       }
+    }
+    if (failure.isPresent()) {
+      throw failure.get();
     }
   }
 

@@ -3,12 +3,15 @@ package io.barnabas.tiering.backup;
 import io.barnabas.reports.json.Json;
 import io.barnabas.tiering.format.Envelope;
 import io.barnabas.tiering.state.Namespaces;
+import io.barnabas.tiering.state.Outcomes;
 import io.barnabas.world.Clock;
 import io.barnabas.world.HeapShare;
 import io.barnabas.world.ObjectStore;
+import io.barnabas.world.RareLog;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -16,16 +19,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.utils.Utils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Named values in the folder {@code _meta} of a namespace. Each version is an object of its own,
  * because stores may serve an overwritten one for long. The greatest key is the newest. Calls
  * block.
  */
-public record Backups(ObjectStore store, Clock clock) {
+public final class Backups {
+  private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
+
   static final String METADATA = "metadata";
   static final String OFFSETS = "offsets-";
   static final String SEGMENTS = "segments-";
@@ -33,9 +41,28 @@ public record Backups(ObjectStore store, Clock clock) {
   static final String OUTCOME = "outcome";
 
   private static final int MAX_NAMESPACES = 1_000;
+  private static final int MAX_FAILED_DELETIONS = 8;
   private static final int TIME_DIGITS = 16;
   private static final Pattern KEY =
       Pattern.compile("[^/]+/_meta/[\\w-]+/[0-9a-f]{8}-[0-9a-f]{16}");
+
+  private final ObjectStore store;
+  private final Clock clock;
+  private final RareLog warnings;
+
+  public Backups(ObjectStore store, Clock clock) {
+    this.store = store;
+    this.clock = clock;
+    warnings = new RareLog(clock, TimeUnit.MINUTES.toNanos(5), 1);
+  }
+
+  ObjectStore store() {
+    return store;
+  }
+
+  Clock clock() {
+    return clock;
+  }
 
   private static String folder(String namespace) {
     return namespace + "/_meta/";
@@ -54,9 +81,20 @@ public record Backups(ObjectStore store, Clock clock) {
     String key =
         folder(namespace) + name + "/" + hex.toHexDigits(epoch) + "-" + hex.toHexDigits(timeMs);
     store.put(key, Envelope.write(key, value.length, out -> out.put(value)));
-    for (String version : versions) {
-      if (version.compareTo(key) < 0) {
-        store.delete(version);
+    deleteAll(versions.stream().filter(version -> version.compareTo(key) < 0).toList());
+  }
+
+  /** A version that stays does no harm, and the next write tries again. */
+  private void deleteAll(List<String> versions) {
+    int failures = 0;
+    for (int i = 0; i < versions.size() && failures < MAX_FAILED_DELETIONS; i++) {
+      try {
+        store.delete(versions.get(i));
+      } catch (IOException e) {
+        failures++;
+        if (warnings.isDue("")) {
+          LOG.warn("An old backup stays in the bucket for now: {}", Outcomes.reason(e));
+        }
       }
     }
   }
@@ -105,6 +143,7 @@ public record Backups(ObjectStore store, Clock clock) {
   /** The namespaces in the bucket. Takes at most one request for each top-level folder. */
   List<String> namespaces() throws IOException {
     Set<String> found = new TreeSet<>();
+    Set<String> passed = new HashSet<>();
     List<String> page = store.list("", "");
     while (!page.isEmpty() && found.size() < MAX_NAMESPACES) {
       page.stream()
@@ -112,7 +151,12 @@ public record Backups(ObjectStore store, Clock clock) {
           .filter(Namespaces::isValid)
           .forEach(found::add);
       // '0' follows '/', so the next page begins behind the last key's folder.
-      page = store.list("", page.getLast().replaceFirst("(?s)/.*", "0"));
+      String after = page.getLast().replaceFirst("(?s)/.*", "0");
+      if (!passed.add(after)) {
+        throw new IOException(
+            "the store repeats a page of its listing: it must support StartAfter");
+      }
+      page = store.list("", after);
     }
     return List.copyOf(found);
   }

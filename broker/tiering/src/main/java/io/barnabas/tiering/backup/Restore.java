@@ -9,7 +9,6 @@ import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.topic.PresetTopic;
 import io.barnabas.reports.Query;
 import io.barnabas.reports.json.Json;
-import io.barnabas.reports.tiering.RestoreQuery;
 import io.barnabas.reports.tiering.RestoreReport.Outcome;
 import io.barnabas.reports.tiering.RestoreReport.Partition;
 import io.barnabas.tiering.format.RemoteSegment;
@@ -17,6 +16,7 @@ import io.barnabas.tiering.state.LogKey;
 import io.barnabas.tiering.state.Namespaces;
 import io.barnabas.tiering.state.SegmentSettings;
 import io.barnabas.tiering.state.TieringNode;
+import io.barnabas.tiering.upload.TotalRetention;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -31,6 +31,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
@@ -56,7 +58,8 @@ final class Restore {
   private final Map<TopicPartition, Partition> partitions = new LinkedHashMap<>();
   private final Set<String> notes = new LinkedHashSet<>();
   private final List<String> emptyTopics = new ArrayList<>();
-  private boolean isWhole = true;
+  private final Set<String> missing = new LinkedHashSet<>();
+  private boolean hasAllSegments = true;
 
   private Restore(
       TieringNode node,
@@ -80,9 +83,7 @@ final class Restore {
   static Restore begin(TieringNode node, Backups backups, RestoreTarget target, String source)
       throws IOException {
     String own = Namespaces.of(node.image()).orElseThrow();
-    if (Ancestry.of(backups, own).isPresent()) {
-      throw new InvalidRequestException("This cluster has already been restored.");
-    }
+
     Optional<String> key =
         Namespaces.isValid(source) && !source.equals(own)
             ? backups.newest(source, Backups.METADATA)
@@ -123,7 +124,7 @@ final class Restore {
             metadata.image().topics().keySet().stream()
                 .filter(node.image().topics()::containsKey)
                 .count();
-    storeAncestry(isWhole && topics == metadata.image().topics().size());
+    storeAncestry(hasAllSegments && topics == metadata.image().topics().size());
     List<Partition> listed = Json.fitting(partitions.values(), Query.MAX_REPORT_BYTES / 2);
     if (listed.size() < partitions.size()) {
       notes.add("Only %s of %s partitions are listed.".formatted(listed.size(), partitions.size()));
@@ -137,7 +138,10 @@ final class Restore {
         groups,
         listed,
         Json.fitting(emptyTopics, Query.MAX_REPORT_BYTES / 8),
-        Json.fitting(notes, Query.MAX_REPORT_BYTES / 8));
+        Json.fitting(
+            Stream.concat(missing.stream(), notes.stream()).toList(), Query.MAX_REPORT_BYTES / 8),
+        !missing.isEmpty(),
+        false);
   }
 
   private void restoreSettingsAndRules() throws IOException {
@@ -177,7 +181,7 @@ final class Restore {
                     : preset.create(
                         image, replicas, metadata.settingsOf(topic, defaults), defaults));
     if (refusal.isPresent()) {
-      notes.add("The topic %s is NOT restored: %s".formatted(topic.name(), refusal.get()));
+      missing.add("The topic %s is NOT restored: %s".formatted(topic.name(), refusal.get()));
       partitions.keySet().removeIf(each -> each.topic().equals(topic.name()));
     } else if (!metadata.isTiered(topic)) {
       emptyTopics.add(topic.name());
@@ -201,13 +205,16 @@ final class Restore {
 
   /** Returns the epoch of the last uploader. */
   private int restoreSegments(TopicImage topic, int number) throws IOException {
-    SegmentsBackup.Chain chain = segments.chain(LogKey.in(metadata.image(), topic.id(), number));
-    if (chain.isCutOff()) {
-      isWhole = false;
-      notes.add(
-          "%s-%s is NOT restored below offset %s: the segment before it is missing."
-              .formatted(topic.name(), number, chain.startOffset()));
-    }
+    MissingSegments found = segments.inspect(LogKey.in(metadata.image(), topic.id(), number));
+    SegmentsBackup.Chain chain = found.chain();
+    Map<String, String> defaults = node.live().topicDefaults(node.image());
+    List<String> gaps =
+        found.sentences(
+            new TopicPartition(topic.name(), number),
+            TotalRetention.of(metadata.settingsOf(topic, defaults), defaults),
+            node.world().clock().wallTimeMillis());
+    missing.addAll(gaps);
+    hasAllSegments &= gaps.isEmpty();
     long endOffset =
         node.image().topicById(topic.id()).isPresent()
             ? chain.endOffset()
@@ -234,7 +241,7 @@ final class Restore {
         if (error == Errors.NONE) {
           groups.add(commit.groupId());
         } else {
-          notes.add(
+          missing.add(
               "Offsets of the group %s are NOT restored: %s."
                   .formatted(
                       commit.groupId(),
@@ -251,24 +258,36 @@ final class Restore {
 
   private void storeAncestry(boolean hasAllRecords) throws IOException {
     Backups backups = segments.backups();
-    List<Ancestry.Adopted> adopted = new ArrayList<>();
-    boolean adopts =
-        Boolean.parseBoolean(
-            node.image().configsOf(SegmentSettings.CLUSTER).get(RestoreQuery.ADOPT));
-    if (adopts && hasAllRecords) {
-      Map<String, Integer> counts = new TreeMap<>();
-      metadata.image().topics().values().stream()
-          .filter(metadata::isTiered)
-          .forEach(topic -> counts.put(topic.id().toString(), topic.partitions().size()));
-      adopted.add(new Ancestry.Adopted(source(), metadataKey, counts));
-      adopted.addAll(Ancestry.adoptedBy(backups, source()));
-    } else if (adopts) {
-      notes.add("The source's objects are not adopted, because records are missing.");
+    Ancestry ancestry =
+        new Ancestry(
+            source(),
+            List.of(),
+            hasAllRecords ? Optional.of(adoptable()) : Optional.empty(),
+            Json.fitting(missing, Query.MAX_REPORT_BYTES / 16));
+    if (SegmentSettings.restoreAdopts(node.image())) {
+      if (hasAllRecords && missing.isEmpty()) {
+        ancestry = ancestry.adopting(backups, metadataKey);
+      } else {
+        notes.add("The source's objects are not adopted, because the restore is incomplete.");
+      }
     }
-    backups.write(
-        Namespaces.of(node.image()).orElseThrow(),
-        Backups.ANCESTRY,
-        0,
-        Json.bytesOf(new Ancestry(source(), adopted)));
+    ancestry.store(backups, Namespaces.of(node.image()).orElseThrow());
+  }
+
+  private Ancestry.Adopted adoptable() {
+    Map<String, Integer> counts = new TreeMap<>();
+    Map<String, List<Long>> ends = new TreeMap<>();
+    for (TopicImage topic : metadata.image().topics().values()) {
+      if (metadata.isTiered(topic)) {
+        int count = topic.partitions().size();
+        counts.put(topic.id().toString(), count);
+        ends.put(
+            topic.id().toString(),
+            IntStream.range(0, count)
+                .mapToObj(number -> endOffset(new TopicPartition(topic.name(), number)))
+                .toList());
+      }
+    }
+    return new Ancestry.Adopted(source(), metadataKey, counts, ends);
   }
 }

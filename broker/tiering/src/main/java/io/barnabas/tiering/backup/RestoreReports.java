@@ -99,11 +99,17 @@ public final class RestoreReports {
   private RestoreReport read() {
     Optional<String> own = Namespaces.of(node.image());
     try {
+      List<RestoreReport.Source> sources = sources(own);
+      if (own.isEmpty()) {
+        return new RestoreReport(sources, Optional.empty(), Optional.empty());
+      }
+      Optional<RestoreReport.Outcome> outcome =
+          backups.readJson(own.get(), Backups.OUTCOME, RestoreReport.Outcome.class);
+      Optional<Ancestry> ancestry = Ancestry.of(backups, own.get());
       return new RestoreReport(
-          sources(own),
-          own.isEmpty()
-              ? Optional.empty()
-              : backups.readJson(own.get(), Backups.OUTCOME, RestoreReport.Outcome.class));
+          sources,
+          outcome,
+          ancestry.isEmpty() ? Optional.empty() : Optional.of(ancestry.get().origin(backups)));
     } catch (IOException e) {
       throw new KafkaStorageException("The bucket cannot be read: " + Outcomes.reason(e), e);
     }

@@ -7,7 +7,9 @@ import io.barnabas.reports.tiering.RestoreReport.Outcome;
 import io.barnabas.tiering.state.Namespaces;
 import io.barnabas.tiering.state.SegmentClient;
 import io.barnabas.tiering.state.SegmentSettings;
+import io.barnabas.tiering.state.SharedStore;
 import io.barnabas.tiering.state.TieringNode;
+import io.barnabas.world.Printable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -26,11 +28,13 @@ public final class Restores implements AutoCloseable {
   private final TieringNode node;
   private final Backups backups;
   private final RestoreTarget target;
+  private final SharedStore store;
 
   /** Keeps its progress from one attempt to the next. */
   private Optional<Restore> running = Optional.empty();
 
-  public Restores(TieringNode node, Backups backups, SegmentClient segments) {
+  public Restores(TieringNode node, Backups backups, SegmentClient segments, SharedStore store) {
+    this.store = store;
     this.node = node;
     this.backups = backups;
     target = new RestoreTarget(node, segments);
@@ -41,29 +45,18 @@ public final class Restores implements AutoCloseable {
     Optional<String> asked =
         SegmentSettings.restoreSource(node.image()).filter(_ -> node.controller().isActive());
     running = running.filter(restore -> asked.equals(Optional.of(restore.source())));
-    if (asked.isEmpty() || !target.hasInternalTopics()) {
+    if (asked.isEmpty() || !target.hasInternalTopics() || !store.allowsUploads()) {
       return;
     }
     String source = asked.get();
     String own = Namespaces.of(node.image()).orElseThrow();
     Outcome outcome;
     try {
-      if (running.isEmpty()) {
-        running = Optional.of(Restore.begin(node, backups, target, source));
-      }
-      outcome = running.get().complete();
+      outcome = carryOut(source, own);
     } catch (InvalidRequestException e) {
       outcome =
-          new Outcome(
-              node.world().randomness().nextLong(),
-              source,
-              Optional.ofNullable(e.getMessage()),
-              0,
-              0,
-              0,
-              List.of(),
-              List.of(),
-              List.of());
+          Outcome.refused(
+              node.world().randomness().nextLong(), source, String.valueOf(e.getMessage()));
     }
     backups.write(own, Backups.OUTCOME, 0, Json.bytesOf(outcome));
     target.change(
@@ -72,9 +65,40 @@ public final class Restores implements AutoCloseable {
                 ? List.of(removal(RestoreQuery.FROM), removal(RestoreQuery.ADOPT))
                 : List.of());
     running = Optional.empty();
-    LOG.info(
-        "The restore from the bucket has ended: {}",
-        outcome.refusal().orElse(outcome.topics() + " topics"));
+    log(outcome);
+  }
+
+  private Outcome carryOut(String source, String own) throws IOException {
+    if (running.isEmpty()) {
+      Optional<Ancestry> earlier = Ancestry.of(backups, own);
+      if (earlier.isPresent()) {
+        return adoptLater(earlier.get(), source, own);
+      }
+      running = Optional.of(Restore.begin(node, backups, target, source));
+    }
+    return running.get().complete();
+  }
+
+  private Outcome adoptLater(Ancestry ancestry, String source, String own) throws IOException {
+    if (!SegmentSettings.restoreAdopts(node.image()) || !ancestry.source().equals(source)) {
+      throw new InvalidRequestException("This cluster has already been restored.");
+    }
+    ancestry.adoptingLater(backups).store(backups, own);
+    return Outcome.adoptedLater(node.world().randomness().nextLong(), source);
+  }
+
+  private static void log(Outcome outcome) {
+    if (outcome.isIncomplete()) {
+      LOG.warn(
+          "The restore from the bucket is incomplete: {}",
+          Printable.line(outcome.notes().getFirst()));
+    } else if (outcome.isLateAdoption()) {
+      LOG.info("The cluster has adopted the objects of {}", outcome.source());
+    } else {
+      LOG.info(
+          "The restore from the bucket has ended: {}",
+          outcome.refusal().orElse(outcome.topics() + " topics"));
+    }
   }
 
   private static MetadataRecord removal(String setting) {

@@ -31,7 +31,7 @@ import org.apache.kafka.common.Uuid;
  * other namespaces, and saves reading most manifests.
  */
 record SegmentsBackup(Backups backups, String namespace, TieredLogs copied) {
-  private static final int OBJECTS_PER_SEGMENT = 3;
+
   private static final Comparator<SegmentId> UPLOAD_ORDER =
       Comparator.comparingInt(SegmentId::leaderEpoch)
           .thenComparingLong(SegmentId::baseOffset)
@@ -72,17 +72,29 @@ record SegmentsBackup(Backups backups, String namespace, TieredLogs copied) {
     return new SegmentsBackup(backups, namespace, logs);
   }
 
+  /** What the bucket has of a partition, and what it lacks. */
+  MissingSegments inspect(LogKey key) throws IOException {
+    TieredLog log = copied.newest(key.topicId(), key.partition());
+    Map<SegmentId, FoundUpload> found = uploads(log, key.topicId(), key.partition());
+    List<SegmentId> complete =
+        found.entrySet().stream()
+            .filter(each -> each.getValue().isComplete())
+            .map(Map.Entry::getKey)
+            .sorted(UPLOAD_ORDER)
+            .toList();
+    return new MissingSegments(key, log, found, chain(key, log, complete));
+  }
+
   /**
    * Walks back from the newest upload. Each upload began at the committed end, and of the uploads
    * that end there, the committed one has the highest leader epoch.
    */
-  Chain chain(LogKey key) throws IOException {
-    TieredLog log = copied.newest(key.topicId(), key.partition());
+  private Chain chain(LogKey key, TieredLog log, List<SegmentId> complete) throws IOException {
     long startOffset = log.range().startOffset();
     Deque<RemoteSegment> chain = new ArrayDeque<>();
     List<RemoteSegment> older = new ArrayList<>();
     long lowestEnd = Long.MAX_VALUE;
-    for (SegmentId id : complete(log, key.topicId(), key.partition()).reversed()) {
+    for (SegmentId id : complete.reversed()) {
       if (!chain.isEmpty() && id.baseOffset() >= chain.getFirst().baseOffset()) {
         continue;
       }
@@ -99,7 +111,7 @@ record SegmentsBackup(Backups backups, String namespace, TieredLogs copied) {
         startOffset = Math.min(startOffset, id.baseOffset());
         segment = chain.isEmpty() ? segment : endingBefore(segment, chain.getFirst());
       }
-      if (segment.endOffset() > startOffset) {
+      if (segment.endOffset() > startOffset && (known.isPresent() || !isWithin(segment, log))) {
         lowestEnd = Math.min(lowestEnd, segment.endOffset());
         if (chain.isEmpty() || segment.endOffset() == chain.getFirst().baseOffset()) {
           chain.addFirst(segment);
@@ -124,6 +136,12 @@ record SegmentsBackup(Backups backups, String namespace, TieredLogs copied) {
         !chain.isEmpty() && lowestEnd < chain.getFirst().baseOffset());
   }
 
+  /** The list has other segments for these offsets, and perhaps other records. */
+  private static boolean isWithin(RemoteSegment segment, TieredLog log) {
+    return segment.baseOffset() >= log.range().startOffset()
+        && segment.endOffset() <= log.range().endOffset();
+  }
+
   private static RemoteSegment endingBefore(RemoteSegment segment, RemoteSegment next) {
     return new RemoteSegment(
         segment.id(),
@@ -134,20 +152,23 @@ record SegmentsBackup(Backups backups, String namespace, TieredLogs copied) {
         segment.maxTimestampMs());
   }
 
-  /** The uploads that have all their objects. */
-  private List<SegmentId> complete(TieredLog log, Uuid topicId, int partition) throws IOException {
+  /** The uploads in the source's namespace, and the listed ones in others. */
+  private Map<SegmentId, FoundUpload> uploads(TieredLog log, Uuid topicId, int partition)
+      throws IOException {
     Set<String> namespaces = new TreeSet<>(Set.of(namespace));
     log.segments().forEach(segment -> namespaces.add(segment.id().namespace()));
-    Map<SegmentId, Integer> objects = new HashMap<>();
+    Map<SegmentId, FoundUpload> found = new HashMap<>();
     for (String each : namespaces) {
       backups.forEachKey(
           SegmentId.prefix(each, topicId, partition),
-          key -> SegmentId.parse(key).ifPresent(id -> objects.merge(id, 1, Integer::sum)));
+          key ->
+              SegmentId.parse(key)
+                  .ifPresent(
+                      id ->
+                          found.put(
+                              id, found.getOrDefault(id, FoundUpload.NOTHING).with(id, key))));
     }
-    objects.values().removeIf(count -> count < OBJECTS_PER_SEGMENT);
-    return objects.keySet().stream()
-        .filter(id -> id.namespace().equals(namespace) || log.segment(id).isPresent())
-        .sorted(UPLOAD_ORDER)
-        .toList();
+    found.keySet().removeIf(id -> !id.namespace().equals(namespace) && log.segment(id).isEmpty());
+    return found;
   }
 }

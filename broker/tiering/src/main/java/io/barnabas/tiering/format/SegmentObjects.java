@@ -15,6 +15,8 @@ import java.util.zip.CRC32C;
  * All that is read is checked. Calls block. Thread-safe.
  */
 public final class SegmentObjects {
+  private static final int COMPARED_BYTES = 512 << 10;
+
   private final ObjectStore store;
 
   public SegmentObjects(ObjectStore store) {
@@ -66,6 +68,29 @@ public final class SegmentObjects {
     if ((int) crc.getValue() != chunk.checksum()) {
       throw new CorruptObjectException(id.logKey() + " at position " + chunk.position());
     }
+  }
+
+  /**
+   * Whether the batches of consecutive segments, taken as one file, have a chunk's bytes at its
+   * position.
+   */
+  public boolean contain(List<RemoteSegment> segments, Chunk chunk) throws IOException {
+    CRC32C crc = new CRC32C();
+    ByteBuffer part = ByteBuffer.allocate(Math.min(COMPARED_BYTES, chunk.sizeBytes()));
+    long position = chunk.position();
+    long left = chunk.sizeBytes();
+    for (RemoteSegment segment : segments) {
+      while (left > 0 && position < segment.sizeBytes()) {
+        int length =
+            (int) Math.min(Math.min(left, part.capacity()), segment.sizeBytes() - position);
+        store.read(segment.id().logKey(), position, part.clear().limit(length));
+        crc.update(part.flip());
+        position += length;
+        left -= length;
+      }
+      position -= segment.sizeBytes();
+    }
+    return left == 0 && (int) crc.getValue() == chunk.checksum();
   }
 
   public void delete(SegmentId id) throws IOException {

@@ -43,6 +43,7 @@ final class SegmentCache {
   private final Clock clock;
   private final SegmentObjects objects;
   private final SegmentLookup lookup;
+  private final CutTransactions cut;
   private final Supplier<NodeSettings> settings;
   private final PagePool pool = new PagePool();
   private final DownloadCache<RemoteSegment> segments;
@@ -59,6 +60,7 @@ final class SegmentCache {
     this.objects = objects;
     this.lookup = lookup;
     this.settings = settings;
+    cut = new CutTransactions(objects, lookup);
     clock = world.clock();
     rate = new TokenBucket(RATE, clock.nanoTime());
     closed = new Signal(world);
@@ -142,7 +144,7 @@ final class SegmentCache {
     return new Download<>(
         new CacheKey(segment.id().indexKey(), 0),
         ENTRY_BYTES + 3L * segment.indexBytes(),
-        () -> counted(segment.indexBytes(), () -> objects.index(segment)));
+        () -> counted(segment.indexBytes(), () -> cut.addTo(objects.index(segment), segment)));
   }
 
   private Download<Pages> bytesOf(SegmentId id, Chunk chunk) {

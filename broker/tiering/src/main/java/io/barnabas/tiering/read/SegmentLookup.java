@@ -20,4 +20,7 @@ public interface SegmentLookup {
 
   /** The newest segment that was committed before this call. */
   Optional<RemoteSegment> last(TopicIdPartition partition) throws IOException;
+
+  /** Whether another cluster has uploaded a segment. */
+  boolean isRestored(RemoteSegment segment);
 }

@@ -164,8 +164,14 @@ final class S3Store implements ObjectStore {
       if (keys.stream().anyMatch(key -> !key.startsWith(prefix) || key.equals(after))) {
         throw new IOException("the store listed keys that were not asked for");
       }
-      if (!keys.isEmpty()) {
-        return keys.stream().map(key -> key.substring(root.length())).toList();
+      // A console stores a folder as an object, which has no key below the prefix.
+      List<String> below =
+          keys.stream()
+              .map(key -> key.substring(root.length()))
+              .filter(key -> !key.isEmpty())
+              .toList();
+      if (!below.isEmpty()) {
+        return below;
       }
     }
     return List.of();

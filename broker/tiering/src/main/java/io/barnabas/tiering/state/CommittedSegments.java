@@ -29,6 +29,11 @@ public record CommittedSegments(SegmentClient client, Supplier<ClusterImage> ima
     return find(partition, Goal.LAST, 0, -1);
   }
 
+  @Override
+  public boolean isRestored(RemoteSegment segment) {
+    return !Namespaces.of(images.get()).equals(Optional.of(segment.id().namespace()));
+  }
+
   private Optional<RemoteSegment> find(
       TopicIdPartition partition, Goal goal, long offset, long timestampMs) throws IOException {
     LogKey key = LogKey.in(images.get(), partition.topicId(), partition.partition());

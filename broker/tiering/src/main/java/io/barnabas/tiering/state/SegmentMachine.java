@@ -96,16 +96,15 @@ final class SegmentMachine implements StateMachine<TieredLogs, SegmentCommand, O
     for (RemoteSegment segment : append.segments()) {
       TieredRange range = log.range();
       // The log start may have moved into the segment, or beyond it, during its upload.
-      boolean follows = range.isEmpty() || segment.baseOffset() == range.endOffset();
+      // It never jumps to a segment: this list may have lost the entries in between.
+      boolean follows =
+          range.isEmpty()
+              ? segment.baseOffset() <= range.endOffset()
+              : segment.baseOffset() == range.endOffset();
       if (!follows
           || segment.endOffset() <= segment.baseOffset()
           || !Namespaces.isValid(segment.id().namespace())) {
         throw Errors.INVALID_REQUEST.exception("The segment does not continue the tiered log.");
-      }
-      if (segment.baseOffset() > range.endOffset()) {
-        log =
-            startingAt(log.with(log.head().withFirst(segment.baseOffset())), segment.baseOffset());
-        records.add(SegmentRecords.of(append.key(), log.head()));
       }
       log = log.with(segment);
       records.add(SegmentRecords.of(append.key(), segment));

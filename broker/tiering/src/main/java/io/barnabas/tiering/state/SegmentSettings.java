@@ -70,4 +70,9 @@ public final class SegmentSettings {
   public static Optional<String> restoreSource(ClusterImage image) {
     return Optional.ofNullable(image.configsOf(CLUSTER).get(RESTORE_FROM.name()));
   }
+
+  /** Whether the restore that is asked for is to adopt its source. */
+  public static boolean restoreAdopts(ClusterImage image) {
+    return Boolean.parseBoolean(image.configsOf(CLUSTER).get(RESTORE_ADOPT.name()));
+  }
 }

@@ -77,7 +77,8 @@ public record TieredLog(Head head, PSortedMap<Long, RemoteSegment> stored, long 
     return above(offset).filter(each -> each.maxTimestampMs() >= timestampMs).findFirst();
   }
 
-  Stream<RemoteSegment> above(long offset) {
+  /** The segments that have records and end above an offset, oldest first. */
+  public Stream<RemoteSegment> above(long offset) {
     return Stream.iterate(
             stored.higherEntry(Math.max(offset, head.startOffset())),
             Objects::nonNull,

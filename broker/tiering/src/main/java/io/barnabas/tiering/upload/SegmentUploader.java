@@ -14,6 +14,7 @@ import io.barnabas.tiering.state.Namespaces;
 import io.barnabas.tiering.state.Outcomes;
 import io.barnabas.tiering.state.SegmentClient;
 import io.barnabas.tiering.state.SegmentCommand;
+import io.barnabas.tiering.state.SharedStore;
 import io.barnabas.tiering.state.TieringNode;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Monitor;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.FencedStateEpochException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
  * Adds a segment to a tiered log, or removes one. Objects are written before their commit, and
@@ -35,15 +37,22 @@ final class SegmentUploader {
   private final TieringNode node;
   private final SegmentClient client;
   private final CountedObjects objects;
+  private final SharedStore store;
   private final Signal stopped;
   private final Clock clock;
   private final TokenBucket rate;
   private final Monitor reserving;
 
-  SegmentUploader(TieringNode node, SegmentClient client, CountedObjects objects, Signal stopped) {
+  SegmentUploader(
+      TieringNode node,
+      SegmentClient client,
+      CountedObjects objects,
+      SharedStore store,
+      Signal stopped) {
     this.node = node;
     this.client = client;
     this.objects = objects;
+    this.store = store;
     this.stopped = stopped;
     clock = node.world().clock();
     reserving = node.world().threads().newMonitor();
@@ -109,6 +118,7 @@ final class SegmentUploader {
     UploadBacklog backlog = replica.tiering().backlog();
     long expectedBytes = backlog.closedBytes() / Math.max(1, backlog.closedSegments());
     if (!TieringPolicy.of(node, replica).isUploadDue(backlog, clock.wallTimeMillis())
+        || !store.allowsUploads()
         || !awaitRate(expectedBytes)) {
       return false;
     }
@@ -149,8 +159,10 @@ final class SegmentUploader {
     try {
       commit(partition, new SegmentCommand.Append(partition.key(), session, List.of(segment)));
     } catch (IOException e) {
-      // Left to the sweep, these objects would make it void another upload.
-      if (e.getCause() instanceof FencedStateEpochException) {
+      // Left to the sweep, these objects would make it void another upload. Those of a deleted
+      // topic may come too late for it.
+      if (e.getCause() instanceof FencedStateEpochException
+          || e.getCause() instanceof UnknownTopicOrPartitionException) {
         objects.delete(segment.id(), segment.sizeBytes());
       }
       throw e;

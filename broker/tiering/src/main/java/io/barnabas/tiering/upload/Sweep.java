@@ -38,7 +38,6 @@ public record Sweep(
   }
 
   public void run(String namespace, Predicate<SegmentId> covered) throws IOException {
-    purgeRecords();
     String prefix = namespace + "/";
     for (List<String> page = store.list(prefix, "");
         !page.isEmpty();
@@ -71,7 +70,7 @@ public record Sweep(
       if (logs == null || logs.get(key).segment(id).isPresent() || isRecent(id)) {
         continue;
       }
-      if (!unlisted.mustKeep(image, id, key, logs.get(key))) {
+      if (!unlisted.mustKeep(image, id, key, logs)) {
         found.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(id);
       }
     }
@@ -83,15 +82,23 @@ public record Sweep(
     return Math.abs(ageMs) < node.settings().get(SegmentSettings.SWEEP_INTERVAL_MS);
   }
 
-  private void purgeRecords() throws IOException {
+  /** Removes the entries of expired segments, earlier generations and deleted topics. */
+  public void purgeRecords(String namespace) throws IOException {
     for (TieredLogs logs : coordinator.runtime().loadedStates().values()) {
       for (LogKey key : logs.byKey().keySet()) {
         TieredLog log = logs.get(key);
-        while (log.needsPurge(key.isLiveIn(image()))) {
+        while (log.needsPurge(key.isLiveIn(image())) && !provesDeletion(namespace, key, log)) {
           log = Outcomes.await(coordinator.submit(new SegmentCommand.Purge(key)));
         }
       }
     }
+  }
+
+  /** Only its head tells a deleted partition's objects from those of an unknown one. */
+  private boolean provesDeletion(String namespace, LogKey key, TieredLog log) throws IOException {
+    return log.stored().isEmpty()
+        && image().topicById(key.topicId()).isEmpty()
+        && !store.list(SegmentId.prefix(namespace, key.topicId(), key.partition()), "").isEmpty();
   }
 
   private ClusterImage image() {

@@ -3,7 +3,6 @@ package io.barnabas.tiering.upload;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.TopicImage;
-import io.barnabas.metadata.settings.TopicSettings;
 import io.barnabas.reports.tiering.TieredPartition;
 import io.barnabas.tiering.format.CorruptObjectException;
 import io.barnabas.tiering.format.RemoteSegment;
@@ -13,6 +12,7 @@ import io.barnabas.tiering.state.LogKey;
 import io.barnabas.tiering.state.Namespaces;
 import io.barnabas.tiering.state.Outcomes;
 import io.barnabas.tiering.state.TieredLog;
+import io.barnabas.tiering.state.TieredLogs;
 import io.barnabas.tiering.state.TieringNode;
 import io.barnabas.world.RareLog;
 import java.io.IOException;
@@ -52,26 +52,36 @@ public final class UnlistedSegments {
   public UnlistedSegments(TieringNode node, SegmentObjects objects) {
     this.node = node;
     this.objects = objects;
-    warnings = new RareLog(node.world().clock(), TimeUnit.MINUTES.toNanos(5), 1);
+    warnings = new RareLog(node.world().clock(), TimeUnit.MINUTES.toNanos(5), 4);
   }
 
   /**
    * Whether an upload without an entry may have records that are neither deleted nor in a listed
    * segment. An ordinary orphan has them until its repetition is committed.
    */
-  boolean mustKeep(ClusterImage image, SegmentId id, LogKey key, TieredLog log) {
+  boolean mustKeep(ClusterImage image, SegmentId id, LogKey key, TieredLogs logs) {
     boolean isOwn = Namespaces.of(image).equals(Optional.of(id.namespace()));
     boolean isCurrent = isOwn ? UploadIds.mayBelongTo(key, id) : key.generation() == 0;
     Optional<TopicImage> topic = image.topicById(id.topicId());
-    if (topic.isEmpty() || !isCurrent) {
-      return topic.isEmpty() && key.isLiveIn(image);
+    if (topic.isEmpty()) {
+      return key.isLiveIn(image)
+          || (isOwn && UnknownUploads.isOfUnknownTopic(id, logs) && noteUnknown(id, "its topic"));
     }
+    if (isOwn && UnknownUploads.isOfUnknownGeneration(image, id, topic.get())) {
+      return noteUnknown(id, "that its topic was tiered");
+    }
+    return isCurrent && mustKeep(image, id, key, topic.get(), logs.get(key));
+  }
+
+  private boolean mustKeep(
+      ClusterImage image, SegmentId id, LogKey key, TopicImage topic, TieredLog log) {
     TieredLog.Head head = log.head();
     RemoteSegment segment;
     try {
       segment = objects.manifest(id).segment();
     } catch (NoSuchFileException e) {
-      return false;
+      // Where entries are lost, this may be more than a failed upload.
+      return isLost(image, topic, new RemoteSegment(id, id.baseOffset(), -1, 0, 0, -1), log);
     } catch (CorruptObjectException e) {
       boolean isDeleted =
           id.baseOffset() < head.startOffset() && !head.mayHaveSkipped(id.baseOffset());
@@ -83,21 +93,48 @@ public final class UnlistedSegments {
       noteUnreadable(key, e);
       return true;
     }
-    long endOffset = log.range().endOffset();
-    boolean isLost =
-        (head.mayHaveSkipped(id.baseOffset()) || id.baseOffset() > endOffset)
-            && !isExpired(image, topic.get(), segment, log);
-    if (isLost) {
-      long foundNanos =
-          Optional.ofNullable(reported.get(key))
-              .map(Loss::foundNanos)
-              .orElseGet(node.world().clock()::nanoTime);
-      // The leader still has the records from the local start of its claim on.
-      boolean isClaimed = head.leaderEpoch() >= 0 && head.mayHaveSkipped(0);
-      long lostEnd = isClaimed ? head.firstOffset() : segment.endOffset();
-      found.put(key, new Loss(topic.get().name(), lostEnd, foundNanos));
+    if (isLost(image, topic, segment, log)) {
+      noteLoss(key, topic, segment, head);
+      return true;
     }
-    return isLost || segment.endOffset() > endOffset;
+    try {
+      return segment.endOffset() > log.range().endOffset()
+          || (UnknownUploads.hasOtherRecords(objects, segment, log)
+              && noteUnknown(id, "its records"));
+    } catch (IOException e) {
+      noteUnreadable(key, e);
+      return true;
+    }
+  }
+
+  private boolean isLost(
+      ClusterImage image, TopicImage topic, RemoteSegment segment, TieredLog log) {
+    long base = segment.baseOffset();
+    return (log.head().mayHaveSkipped(base) || base > log.range().endOffset())
+        && !isExpired(image, topic, segment, log);
+  }
+
+  private void noteLoss(LogKey key, TopicImage topic, RemoteSegment segment, TieredLog.Head head) {
+    long foundNanos =
+        Optional.ofNullable(reported.get(key))
+            .map(Loss::foundNanos)
+            .orElseGet(node.world().clock()::nanoTime);
+    // The leader still has the records from the local start of its claim on.
+    boolean isClaimed = head.leaderEpoch() >= 0 && head.mayHaveSkipped(0);
+    long lostEnd = isClaimed ? head.firstOffset() : segment.endOffset();
+    found.put(key, new Loss(topic.name(), lostEnd, foundNanos));
+  }
+
+  /** Returns true, because the upload stays. */
+  private boolean noteUnknown(SegmentId id, String unknown) {
+    if (warnings.isDue(unknown)) {
+      LOG.warn(
+          "The sweep keeps {} and segments like it, because the cluster does not know {}, as after"
+              + " a reset to a snapshot. Delete them if they are not needed",
+          id.logKey(),
+          unknown);
+    }
+    return true;
   }
 
   /** A loss that was reported stays so. */
@@ -114,14 +151,11 @@ public final class UnlistedSegments {
     Map<String, String> own =
         image.configsOf(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()));
     Map<String, String> defaults = node.live().topicDefaults(image);
-    long ms = Long.parseLong(TopicSettings.valueOf("retention.ms", own, defaults));
-    long bytes = Long.parseLong(TopicSettings.valueOf("retention.bytes", own, defaults));
     long newerBytes =
         log.range().startOffset() > segment.baseOffset() ? log.summary().sizeBytes() : 0;
-    return TopicSettings.valueOf("cleanup.policy", own, defaults).contains("delete")
-        && image.mirrors().topic(topic.id()).isEmpty()
-        && ((ms >= 0 && node.world().clock().wallTimeMillis() - TieringPolicy.timeMs(segment) > ms)
-            || (bytes >= 0 && newerBytes >= bytes));
+    return image.mirrors().topic(topic.id()).isEmpty()
+        && TotalRetention.of(own, defaults)
+            .hasExpired(segment, newerBytes, node.world().clock().wallTimeMillis());
   }
 
   /** Reports what a whole sweep has found, until the next one ends. */
@@ -139,7 +173,6 @@ public final class UnlistedSegments {
   private TieredPartition report(LogKey key, Loss loss) {
     long ageMs = TimeUnit.NANOSECONDS.toMillis(node.world().clock().nanoTime() - loss.foundNanos());
     var failure = new TieredPartition.Failure(ageMs, loss.reason(key));
-    return new TieredPartition(
-        loss.topic(), key.partition(), -1, -1, -1, 0, 0, 0, 0, 0, Optional.of(failure));
+    return TieredPartition.failing(loss.topic(), key.partition(), failure);
   }
 }

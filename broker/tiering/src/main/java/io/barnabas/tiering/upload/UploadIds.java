@@ -28,4 +28,9 @@ public final class UploadIds {
   public static boolean mayBelongTo(LogKey key, SegmentId id) {
     return key.generation() == 0 || id.uploadId() % GENERATIONS == key.generation() % GENERATIONS;
   }
+
+  /** The generation of an upload, or a lower one if its topic has had many. */
+  static int leastGeneration(SegmentId id) {
+    return Math.floorMod(id.uploadId(), GENERATIONS);
+  }
 }

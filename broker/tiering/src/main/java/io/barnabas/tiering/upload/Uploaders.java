@@ -2,6 +2,7 @@ package io.barnabas.tiering.upload;
 
 import io.barnabas.tiering.state.SegmentClient;
 import io.barnabas.tiering.state.SegmentSettings;
+import io.barnabas.tiering.state.SharedStore;
 import io.barnabas.tiering.state.TieringNode;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.RareLog;
@@ -36,10 +37,11 @@ public final class Uploaders {
   private final Set<LedPartition> queuedOrRunning = new HashSet<>();
   private int threads;
 
-  public Uploaders(TieringNode node, SegmentClient client, CountedObjects objects) {
+  public Uploaders(
+      TieringNode node, SegmentClient client, CountedObjects objects, SharedStore store) {
     this.node = node;
     stopped = new Signal(node.world());
-    uploader = new SegmentUploader(node, client, objects, stopped);
+    uploader = new SegmentUploader(node, client, objects, store, stopped);
     warnings = new RareLog(node.world().clock(), TimeUnit.MINUTES.toNanos(1), 2);
     monitor = node.world().threads().newMonitor();
   }

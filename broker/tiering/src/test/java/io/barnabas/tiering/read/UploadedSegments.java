@@ -87,4 +87,9 @@ final class UploadedSegments implements SegmentLookup {
   public Optional<RemoteSegment> last(TopicIdPartition id) {
     return above(id, 0).reduce((_, later) -> later);
   }
+
+  @Override
+  public boolean isRestored(RemoteSegment segment) {
+    return false;
+  }
 }

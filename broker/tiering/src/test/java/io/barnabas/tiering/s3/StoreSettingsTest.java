@@ -38,6 +38,7 @@ class StoreSettingsTest {
     "s3.bucket=b s3.region=r, needs remote.storage.s3.credentials",
     "s3.bucket=b s3.credentials=profile, needs remote.storage.s3.region",
     "s3.bucket=b s3.credentials=profile s3.endpoint=http://a_b, endpoint is invalid",
+    "s3.bucket=b--usw2-az1--x-s3 s3.region=r s3.credentials=profile, directory bucket",
     "s3.credentials=default, must be environment",
     "s3.endpoint=127.0.0.1:1, must be a URL",
     "s3.prefix=a/../b, must be a path"

@@ -105,9 +105,12 @@ class SegmentMachineTest {
   }
 
   @Test
-  void onlyADeletionAccountsForOffsetsThatAnUploadHasSkipped() {
+  void anUploadSkipsNoOffsetsAndOnlyADeletionAccountsForThoseThatAClaimHasSkipped() {
     decide(new Claim(KEY, 1, 0, -1));
-    append(1, 10, 20);
+    assertThat(append(1, 10, 20)).isEqualTo(Errors.INVALID_REQUEST);
+    decide(new Claim(KEY, 1, 10, 10));
+    decide(new RaiseStart(KEY, 1, 10));
+    assertThat(append(2, 10, 20)).isEqualTo(Errors.NONE);
     assertThat(logs.get(KEY).head().mayHaveSkipped(9)).isTrue();
     decide(new RaiseStart(KEY, 1, 11));
     assertThat(logs.get(KEY).head().mayHaveSkipped(9)).isFalse();
@@ -116,6 +119,7 @@ class SegmentMachineTest {
   @Test
   void segmentsNeitherOverlapNorLeaveGaps() {
     decide(new Claim(KEY, 1, 0, -1));
+    decide(new RaiseStart(KEY, 1, 3));
     append(1, 3, 10);
     assertThat(append(1, 9, 20)).isEqualTo(Errors.INVALID_REQUEST);
     assertThat(append(1, 11, 20)).isEqualTo(Errors.INVALID_REQUEST);

@@ -13,6 +13,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.InvalidTxnStateException;
@@ -415,5 +416,10 @@ public final class ProducerStates {
   /** Whether {@link #load} would take a snapshot. */
   public static boolean isIntact(ByteBuffer snapshot) {
     return ProducerSnapshot.read(snapshot.slice(), 0, _ -> {});
+  }
+
+  /** The first offsets of a snapshot's open transactions by producer; empty if it is corrupt. */
+  public static Optional<SequencedMap<Long, Long>> openTransactionsOf(ByteBuffer snapshot) {
+    return ProducerSnapshot.openTransactions(snapshot.slice());
   }
 }

@@ -7,8 +7,26 @@ import java.util.Optional;
  * The other clusters in a bucket.
  *
  * @param outcome of this cluster's last restore that has ended
+ * @param origin present if this cluster has been restored
  */
-public record RestoreReport(List<Source> sources, Optional<Outcome> outcome) {
+public record RestoreReport(
+    List<Source> sources, Optional<Outcome> outcome, Optional<Origin> origin) {
+  /**
+   * The cluster from which this one was restored.
+   *
+   * @param missing sentences on what the restore has left out, as many as fit
+   */
+  public record Origin(String source, Adoption adoption, List<String> missing) {}
+
+  /** Whether a restored cluster deletes its source's objects as they expire. */
+  public enum Adoption {
+    NONE,
+    VALID,
+    /** The source has written a backup since it was adopted. */
+    VOID,
+    UNKNOWN
+  }
+
   /**
    * A cluster that can be restored.
    *
@@ -30,6 +48,8 @@ public record RestoreReport(List<Source> sources, Optional<Outcome> outcome) {
    * @param partitions the tiered ones
    * @param emptyTopics those that were not tiered, as many as fit
    * @param notes what was changed or left out
+   * @param isIncomplete whether records, topics or offsets are left out. The first notes name them
+   * @param isLateAdoption whether an earlier restore's source was adopted, and nothing restored
    */
   public record Outcome(
       long id,
@@ -40,7 +60,19 @@ public record RestoreReport(List<Source> sources, Optional<Outcome> outcome) {
       int groups,
       List<Partition> partitions,
       List<String> emptyTopics,
-      List<String> notes) {}
+      List<String> notes,
+      boolean isIncomplete,
+      boolean isLateAdoption) {
+    public static Outcome refused(long id, String source, String reason) {
+      return new Outcome(
+          id, source, Optional.of(reason), 0, 0, 0, List.of(), List.of(), List.of(), false, false);
+    }
+
+    public static Outcome adoptedLater(long id, String source) {
+      return new Outcome(
+          id, source, Optional.empty(), 0, 0, 0, List.of(), List.of(), List.of(), false, true);
+    }
+  }
 
   /**
    * A restored partition.

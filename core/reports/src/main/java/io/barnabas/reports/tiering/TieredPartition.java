@@ -33,4 +33,9 @@ public record TieredPartition(
    * @param reason of the last, which may quote the object store
    */
   public record Failure(long ageMs, String reason) {}
+
+  /** A report with nothing but a failure. */
+  public static TieredPartition failing(String topic, int partition, Failure failure) {
+    return new TieredPartition(topic, partition, -1, -1, -1, 0, 0, 0, 0, 0, Optional.of(failure));
+  }
 }

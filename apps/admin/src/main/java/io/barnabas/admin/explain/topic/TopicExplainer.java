@@ -221,7 +221,7 @@ public final class TopicExplainer {
 
   private static List<String> facts(TopicReport topic) {
     return List.of(
-        "The topic has %s with %s. All replicas together take %s."
+        "The topic has %s with %s. All replicas together take %s on disk."
             .formatted(
                 Amounts.count(topic.partitions().total(), "partition"),
                 Amounts.count(topic.replicationFactor(), "replica"),

@@ -1,0 +1,78 @@
+package io.barnabas.tiering.backup;
+
+import io.barnabas.tiering.backup.SegmentsBackup.Chain;
+import io.barnabas.tiering.format.RemoteSegment;
+import io.barnabas.tiering.format.SegmentId;
+import io.barnabas.tiering.state.LogKey;
+import io.barnabas.tiering.state.TieredLog;
+import io.barnabas.tiering.upload.TotalRetention;
+import io.barnabas.tiering.upload.UploadIds;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Compares the segments that a restore has chained with those that the source is known to have had.
+ *
+ * @param copied the partition's list in the source's last backup
+ */
+record MissingSegments(
+    LogKey key, TieredLog copied, Map<SegmentId, FoundUpload> found, Chain chain) {
+  /** Retention by size also counted records that were not uploaded: about so many segments. */
+  private static final int UNKNOWN_SEGMENTS = 2;
+
+  /** What is missing, for the operator. */
+  List<String> sentences(TopicPartition partition, TotalRetention retention, long nowMs) {
+    List<String> sentences = new ArrayList<>();
+    long start = chain.startOffset();
+    if (chain.isCutOff() || lacksOlder(retention, nowMs)) {
+      sentences.add(
+          "%s is NOT restored below offset %s: objects of the segment before it are missing."
+              .formatted(partition, start));
+    } else if (start > 0 && copied.head().leaderEpoch() < 0) {
+      sentences.add(
+          "%s is NOT restored below offset %s: no backup tells where it began."
+              .formatted(partition, start));
+    }
+    if (listed().anyMatch(it -> it.endOffset() > chain.endOffset())
+        || broken().anyMatch(id -> id.baseOffset() >= chain.endOffset())) {
+      sentences.add(
+          "%s is NOT restored from offset %s on: objects of later segments are missing. New records reuse those offsets."
+              .formatted(partition, chain.endOffset()));
+    }
+    return sentences;
+  }
+
+  /** Retention accounts for a segment that has expired, unless its records are still there. */
+  private boolean lacksOlder(TotalRetention retention, long nowMs) {
+    long largestBytes =
+        Stream.concat(listed(), chain.segments().stream())
+            .mapToLong(RemoteSegment::sizeBytes)
+            .max()
+            .orElse(0);
+    long newerBytes =
+        chain.segments().stream().mapToLong(RemoteSegment::sizeBytes).sum()
+            + UNKNOWN_SEGMENTS * largestBytes;
+    return listed()
+            .filter(it -> it.endOffset() <= chain.startOffset())
+            .anyMatch(
+                it ->
+                    found.getOrDefault(it.id(), FoundUpload.NOTHING).hasLog()
+                        || !retention.hasExpired(it, newerBytes, nowMs))
+        || broken()
+            .map(SegmentId::baseOffset)
+            .anyMatch(base -> base >= copied.range().endOffset() && base < chain.startOffset());
+  }
+
+  private Stream<RemoteSegment> listed() {
+    return copied.segments().stream().filter(it -> UploadIds.mayBelongTo(key, it.id()));
+  }
+
+  private Stream<SegmentId> broken() {
+    return found.entrySet().stream()
+        .filter(each -> each.getValue().isBroken() && UploadIds.mayBelongTo(key, each.getKey()))
+        .map(Map.Entry::getKey);
+  }
+}

@@ -1,0 +1,59 @@
+package io.barnabas.tiering.state;
+
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** What the other brokers have said of this node's object store. For one thread. */
+final class StoreVotes {
+  enum Vote {
+    SAME,
+    OTHER,
+    /** The broker runs an earlier release, or has no store. */
+    ABSTAINS
+  }
+
+  private record Cast(long brokerEpoch, Vote vote) {}
+
+  private final Map<Integer, Cast> byBroker = new TreeMap<>();
+
+  /**
+   * The running brokers whose vote is missing or may have changed. Forgets unregistered ones. The
+   * vote of a broker that is down stands.
+   */
+  List<BrokerImage> toAsk(List<BrokerImage> registered) {
+    byBroker.keySet().retainAll(registered.stream().map(BrokerImage::id).toList());
+    return registered.stream().filter(it -> it.isActive() && !isSettled(it)).toList();
+  }
+
+  /** A store may be mounted, or become consistent, while its broker runs. */
+  private boolean isSettled(BrokerImage broker) {
+    Cast cast = byBroker.get(broker.id());
+    return cast != null && cast.brokerEpoch() == broker.epoch() && cast.vote() != Vote.OTHER;
+  }
+
+  void count(BrokerImage broker, Vote vote) {
+    byBroker.put(broker.id(), new Cast(broker.epoch(), vote));
+  }
+
+  boolean isConfirmed() {
+    return !voters(Vote.SAME).isEmpty();
+  }
+
+  /** Whether this node and those with its store are no majority. */
+  boolean isOutvoted() {
+    return dissenters().size() > voters(Vote.SAME).size();
+  }
+
+  List<Integer> dissenters() {
+    return voters(Vote.OTHER);
+  }
+
+  private List<Integer> voters(Vote vote) {
+    return byBroker.entrySet().stream()
+        .filter(it -> it.getValue().vote() == vote)
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+}

@@ -1,0 +1,64 @@
+package io.barnabas.tiering.upload;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.RemoteSegmentsTopic;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.tiering.format.Chunk;
+import io.barnabas.tiering.format.RemoteSegment;
+import io.barnabas.tiering.format.SegmentId;
+import io.barnabas.tiering.format.SegmentObjects;
+import io.barnabas.tiering.state.TieredLog;
+import io.barnabas.tiering.state.TieredLogs;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.config.ConfigResource;
+
+/**
+ * Recognizes uploads of a time that the cluster has forgotten, as after a reset of all disks to a
+ * snapshot. The metadata and the list agree then, and both lack them.
+ */
+final class UnknownUploads {
+  private UnknownUploads() {}
+
+  /**
+   * For a topic that the metadata lacks. A claim precedes each upload, and a deleted topic's head
+   * outlasts its objects.
+   */
+  static boolean isOfUnknownTopic(SegmentId id, TieredLogs logs) {
+    return !logs.has(id.topicId(), id.partition());
+  }
+
+  /** Whether tiering was switched on for an upload, and the metadata does not know that. */
+  static boolean isOfUnknownGeneration(ClusterImage image, SegmentId id, TopicImage topic) {
+    Map<String, String> settings =
+        image.configsOf(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()));
+    int ended = Integer.parseInt(settings.getOrDefault(RemoteSegmentsTopic.GENERATION, "0"));
+    boolean isTiered = RemoteSegmentsTopic.generation(image, topic.id()).isPresent();
+    return UploadIds.leastGeneration(id) >= (isTiered ? ended + 1 : ended);
+  }
+
+  /**
+   * Whether the listed segments have other records at an upload's offsets. The repetition of an
+   * upload begins at the same offset and has the same bytes, so one chunk is compared.
+   */
+  static boolean hasOtherRecords(SegmentObjects objects, RemoteSegment upload, TieredLog log)
+      throws IOException {
+    List<RemoteSegment> listed =
+        log.above(upload.baseOffset())
+            .takeWhile(each -> each.baseOffset() < upload.endOffset())
+            .toList();
+    if (listed.isEmpty() || listed.getFirst().baseOffset() != upload.baseOffset()) {
+      return upload.baseOffset() > log.range().startOffset();
+    }
+    Chunk last;
+    try {
+      last = objects.index(upload).chunks().getLast();
+    } catch (NoSuchFileException e) {
+      // A sweep has overtaken this upload, and the list has all its offsets.
+      return false;
+    }
+    return !objects.contain(listed, last);
+  }
+}

@@ -1,0 +1,70 @@
+package io.barnabas.tiering.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
+import io.barnabas.tiering.state.StoreVotes.Vote;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class StoreVotesTest {
+  private final StoreVotes votes = new StoreVotes();
+
+  private static BrokerImage broker(int id, long epoch, boolean isFenced) {
+    return new BrokerImage(
+        id,
+        epoch,
+        Uuid.ONE_UUID,
+        Optional.empty(),
+        List.of(),
+        List.of(),
+        List.of(),
+        List.of(),
+        isFenced,
+        false,
+        false,
+        List.of(),
+        List.of());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SAME, SAME, false",
+    "SAME, OTHER, false",
+    "OTHER, OTHER, true",
+    "ABSTAINS, OTHER, true",
+    "ABSTAINS, ABSTAINS, false"
+  })
+  void onlyTheStoreOfAMajorityIsUsed(Vote second, Vote third, boolean isOutvoted) {
+    votes.count(broker(2, 1, false), second);
+    votes.count(broker(3, 2, false), third);
+
+    assertThat(votes.isOutvoted()).isEqualTo(isOutvoted);
+  }
+
+  @Test
+  void aBrokerIsAskedAgainAfterItsRestartAndWhileItDissents() {
+    BrokerImage agreeing = broker(2, 1, false);
+    BrokerImage dissenting = broker(3, 2, false);
+    BrokerImage restarted = broker(2, 3, false);
+    votes.count(agreeing, Vote.SAME);
+    votes.count(dissenting, Vote.OTHER);
+
+    assertThat(votes.toAsk(List.of(agreeing, dissenting))).containsExactly(dissenting);
+    assertThat(votes.toAsk(List.of(restarted, dissenting))).containsExactly(restarted, dissenting);
+  }
+
+  @Test
+  void aVoteStandsUntilItsBrokerIsUnregistered() {
+    votes.count(broker(2, 1, false), Vote.OTHER);
+
+    assertThat(votes.toAsk(List.of(broker(2, 1, true)))).isEmpty();
+    assertThat(votes.isOutvoted()).isTrue();
+    assertThat(votes.toAsk(List.of())).isEmpty();
+    assertThat(votes.isOutvoted()).isFalse();
+  }
+}
