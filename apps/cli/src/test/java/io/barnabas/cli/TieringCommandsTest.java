@@ -3,6 +3,7 @@ package io.barnabas.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -14,6 +15,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What operators see of tiered storage. */
 @Tag("slow")
@@ -94,8 +97,10 @@ class TieringCommandsTest {
     }
   }
 
-  @Test
-  void afterAResetToASnapshotTheNewerObjectsStay(@TempDir Path directory) throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void afterAResetToASnapshotTheNewerObjectsStay(boolean listIsNewer, @TempDir Path directory)
+      throws Exception {
     Path store = Files.createDirectory(directory.resolve("store"));
     Path data = directory.resolve("data");
     Path snapshot = directory.resolve("snapshot");
@@ -104,9 +109,7 @@ class TieringCommandsTest {
       node.terminal().output("topics create plain --config segment.ms=1");
       upload(node, directory, "earlier", 0);
     }
-    for (Path each : files(data, "")) {
-      Files.copy(each, snapshot.resolve(data.relativize(each)));
-    }
+    copy(data, snapshot);
     try (ServedNode node = ServedNode.start(data, settings(store))) {
       node.terminal().output("topics create later" + TIERED);
       node.terminal().output("topics config set plain remote.storage.enable=true");
@@ -117,8 +120,16 @@ class TieringCommandsTest {
     List<Path> segments = files(store, ".log");
     assertThat(segments).hasSize(4);
 
+    if (listIsNewer) {
+      Path list = snapshot.resolve("__remote_segments-0");
+      Files.move(list, directory.resolve("older-list"));
+      copy(data.resolve(list.getFileName()), list);
+    }
+
     try (ServedNode node = ServedNode.start(snapshot, settings(store))) {
-      upload(node, directory, "earlier", 1);
+      if (!listIsNewer) {
+        upload(node, directory, "earlier", 1);
+      }
       // Between the removals of two deleted topics, a sweep has seen all older objects.
       for (String topic : List.of("first", "second")) {
         List<Path> before = files(store, ".log");
@@ -164,6 +175,12 @@ class TieringCommandsTest {
     Path line = Files.writeString(directory.resolve("line"), "remembered\n");
     node.terminal().output("produce %s %s".formatted(topic, line));
     node.terminal().await("explain topic " + topic, it -> it.contains("offsets 0 to " + offset));
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    for (Path each : files(from, "")) {
+      Files.copy(each, to.resolve(from.relativize(each)));
+    }
   }
 
   /** A folder and all below it, as far as their names have an ending. Files may go meanwhile. */

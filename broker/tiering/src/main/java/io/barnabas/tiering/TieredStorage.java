@@ -21,6 +21,7 @@ import io.barnabas.tiering.state.SegmentSettings;
 import io.barnabas.tiering.state.SharedStore;
 import io.barnabas.tiering.state.TieringNode;
 import io.barnabas.tiering.upload.CountedObjects;
+import io.barnabas.tiering.upload.DeletedTopics;
 import io.barnabas.tiering.upload.LedPartitions;
 import io.barnabas.tiering.upload.Sweep;
 import io.barnabas.tiering.upload.UnlistedSegments;
@@ -90,6 +91,10 @@ final class TieredStorage implements TieringStats, AutoCloseable {
     tasks.start("store-check", new Signal(node.world()), shared::pauseNanos, shared::check);
     tasks.start(
         "backup", taskNanos, ifShared(new BackupWriter(node, backups, coordinator)::writeDue));
+    Signal deletionSignal = new Signal(node.world());
+    DeletedTopics deleted = new DeletedTopics(node.world(), coordinator, deletionSignal::wake);
+    node.controller().onImage(deleted::accept);
+    tasks.start("deletions", deletionSignal, () -> taskNanos, deleted::mark);
     tasks.start("restore", taskNanos, restores::advance);
     Sweep sweep = new Sweep(node, coordinator, store, objects, unlisted);
     tasks.start(

@@ -5,11 +5,13 @@ import static io.barnabas.server.simulation.TieringCluster.TOPIC;
 import static io.barnabas.server.simulation.TieringCluster.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.reports.tiering.RestoreQuery;
 import io.barnabas.reports.tiering.RestoreReport;
 import io.barnabas.reports.tiering.TieredPartition.Failure;
 import io.barnabas.reports.tiering.TieringQuery;
 import io.barnabas.world.simulated.SimulatedBucket.Requests;
+import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -91,6 +93,40 @@ class TieringStoreFaultsTest {
 
           cluster.bucket().refuse(Requests.NONE);
           cluster.await("old versions are deleted", () -> versions(cluster, "metadata") == 1);
+        });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "1, true", "3, false"})
+  void aDeletedTopicsObjectsGoAfterAnOutageAndRestarts(int nodes, boolean isSwitchedOff) {
+    script(
+        nodes,
+        Map.of(),
+        cluster -> {
+          cluster.create(List.of(1), Map.of());
+          cluster.write(2);
+          cluster.awaitUploaded();
+          cluster.bucket().refuse((method, _) -> method.equals("delete"));
+          if (isSwitchedOff) {
+            cluster.client().switchOff();
+            cluster.sleep(BACKUP_MS);
+          }
+          if (nodes > 1) {
+            cluster
+                .nodes()
+                .crash(
+                    cluster.leader(RemoteSegmentsTopic.NAME, 0).orElseThrow(),
+                    CrashMode.KEEP_ALL,
+                    3_000);
+          }
+          cluster.client().deleteTopic();
+          cluster.sleep(5_000);
+          cluster.nodes().ids().forEach(id -> cluster.nodes().crash(id, CrashMode.KEEP_ALL));
+          assertThat(cluster.objects()).hasSize(6);
+
+          cluster.bucket().refuse(Requests.NONE);
+
+          cluster.await("the objects are deleted", () -> cluster.objects().isEmpty());
         });
   }
 

@@ -24,6 +24,9 @@ public sealed interface SegmentCommand {
   /** Ends the session of the partition's present generation, and leaves its leader. */
   record Fence(LogKey key) implements SegmentCommand {}
 
+  /** Records that a topic, which the metadata lacks, was seen to be deleted. */
+  record MarkDeleted(LogKey key) implements SegmentCommand {}
+
   /** Writes some of the tombstones for expired segments, or for a key that is not live. */
   record Purge(LogKey key) implements SegmentCommand {}
 }

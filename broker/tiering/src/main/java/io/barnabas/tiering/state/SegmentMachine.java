@@ -13,6 +13,7 @@ import io.barnabas.tiering.format.RemoteSegment;
 import io.barnabas.tiering.state.SegmentCommand.Append;
 import io.barnabas.tiering.state.SegmentCommand.Claim;
 import io.barnabas.tiering.state.SegmentCommand.Fence;
+import io.barnabas.tiering.state.SegmentCommand.MarkDeleted;
 import io.barnabas.tiering.state.SegmentCommand.Purge;
 import io.barnabas.tiering.state.SegmentCommand.RaiseStart;
 import io.barnabas.tiering.state.TieredLog.Head;
@@ -45,6 +46,7 @@ final class SegmentMachine implements StateMachine<TieredLogs, SegmentCommand, O
             case Append append -> append(live(logs, key, image), append);
             case RaiseStart raise -> raiseStart(live(logs, key, image), raise);
             case Fence _ -> fence(key, logs.get(key));
+            case MarkDeleted _ -> markDeleted(key, logs.get(key), image);
             case Purge _ -> purge(key, logs.get(key), key.isLiveIn(image));
           };
       TieredLogs after = logs;
@@ -137,6 +139,13 @@ final class SegmentMachine implements StateMachine<TieredLogs, SegmentCommand, O
         log.equals(TieredLog.EMPTY)
             ? SegmentRecords.tombstone(key)
             : SegmentRecords.of(key, head.inNextSession(head.leaderEpoch())));
+  }
+
+  private static List<CoordinatorRecord> markDeleted(
+      LogKey key, TieredLog log, ClusterImage image) {
+    return image.topicById(key.topicId()).isPresent()
+        ? List.of()
+        : List.of(SegmentRecords.of(key, log.head().asDeleted()));
   }
 
   private static List<CoordinatorRecord> purge(LogKey key, TieredLog log, boolean isLive) {

@@ -25,7 +25,7 @@ public record TieredLog(Head head, PSortedMap<Long, RemoteSegment> stored, long 
    * The leader that may change the log, and the log start offset.
    *
    * @param firstOffset the last local start that a leader had beyond the log's end. Uploads below
-   *     it may be missing from this log
+   *     it may be missing from this log. -1 once the topic is deleted
    * @param session grows with each claim and fence. An upload counts only in the session in which
    *     it began
    */
@@ -36,6 +36,15 @@ public record TieredLog(Head head, PSortedMap<Long, RemoteSegment> stored, long 
 
     Head withFirst(long offset) {
       return new Head(offset, leaderEpoch, session, startOffset);
+    }
+
+    Head asDeleted() {
+      return withFirst(-1);
+    }
+
+    /** Whether a coordinator has seen the topic's deletion. */
+    public boolean isDeleted() {
+      return firstOffset < 0;
     }
 
     /** Whether the log start proves nothing about an offset, because no deletion has passed it. */

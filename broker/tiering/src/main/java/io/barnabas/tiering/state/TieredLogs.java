@@ -27,11 +27,6 @@ public record TieredLogs(PSortedMap<LogKey, TieredLog> byKey, long segmentCount)
     return get(new LogKey(topicId, partition, last == null ? 0 : last.generation()));
   }
 
-  /** Whether a partition has a log, of any generation. */
-  public boolean has(Uuid topicId, int partition) {
-    return !newest(topicId, partition).equals(TieredLog.EMPTY);
-  }
-
   TieredLogs with(LogKey key, TieredLog log) {
     return new TieredLogs(
         log.equals(TieredLog.EMPTY) ? byKey.minus(key) : byKey.plus(key, log),

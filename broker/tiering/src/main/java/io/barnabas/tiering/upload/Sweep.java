@@ -1,6 +1,7 @@
 package io.barnabas.tiering.upload;
 
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.tiering.format.SegmentId;
 import io.barnabas.tiering.state.LogKey;
 import io.barnabas.tiering.state.Outcomes;
@@ -87,17 +88,22 @@ public record Sweep(
     for (TieredLogs logs : coordinator.runtime().loadedStates().values()) {
       for (LogKey key : logs.byKey().keySet()) {
         TieredLog log = logs.get(key);
-        while (log.needsPurge(key.isLiveIn(image())) && !provesDeletion(namespace, key, log)) {
+        while (log.needsPurge(key.isLiveIn(image())) && !isStillNeeded(namespace, key, log)) {
           log = Outcomes.await(coordinator.submit(new SegmentCommand.Purge(key)));
         }
       }
     }
   }
 
-  /** Only its head tells a deleted partition's objects from those of an unknown one. */
-  private boolean provesDeletion(String namespace, LogKey key, TieredLog log) throws IOException {
-    return log.stored().isEmpty()
-        && image().topicById(key.topicId()).isEmpty()
+  /**
+   * While a partition has objects, its head must be there to take or show the mark of a deletion.
+   * The entries of a topic that is only missing stay too, because it may come back.
+   */
+  private boolean isStillNeeded(String namespace, LogKey key, TieredLog log) throws IOException {
+    ClusterImage image = image();
+    boolean isMissing = image.topicById(key.topicId()).isEmpty() && !log.head().isDeleted();
+    return RemoteSegmentsTopic.generation(image, key.topicId()).isEmpty()
+        && (isMissing || log.stored().isEmpty())
         && !store.list(SegmentId.prefix(namespace, key.topicId(), key.partition()), "").isEmpty();
   }
 

@@ -8,7 +8,6 @@ import io.barnabas.tiering.format.RemoteSegment;
 import io.barnabas.tiering.format.SegmentId;
 import io.barnabas.tiering.format.SegmentObjects;
 import io.barnabas.tiering.state.TieredLog;
-import io.barnabas.tiering.state.TieredLogs;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
@@ -17,18 +16,10 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Recognizes uploads of a time that the cluster has forgotten, as after a reset of all disks to a
- * snapshot. The metadata and the list agree then, and both lack them.
+ * snapshot.
  */
 final class UnknownUploads {
   private UnknownUploads() {}
-
-  /**
-   * For a topic that the metadata lacks. A claim precedes each upload, and a deleted topic's head
-   * outlasts its objects.
-   */
-  static boolean isOfUnknownTopic(SegmentId id, TieredLogs logs) {
-    return !logs.has(id.topicId(), id.partition());
-  }
 
   /** Whether tiering was switched on for an upload, and the metadata does not know that. */
   static boolean isOfUnknownGeneration(ClusterImage image, SegmentId id, TopicImage topic) {

@@ -65,7 +65,9 @@ public final class UnlistedSegments {
     Optional<TopicImage> topic = image.topicById(id.topicId());
     if (topic.isEmpty()) {
       return key.isLiveIn(image)
-          || (isOwn && UnknownUploads.isOfUnknownTopic(id, logs) && noteUnknown(id, "its topic"));
+          || (isOwn
+              && !logs.newest(id.topicId(), id.partition()).head().isDeleted()
+              && noteUnknown(id, "its topic"));
     }
     if (isOwn && UnknownUploads.isOfUnknownGeneration(image, id, topic.get())) {
       return noteUnknown(id, "that its topic was tiered");

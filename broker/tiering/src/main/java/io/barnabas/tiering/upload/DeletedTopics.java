@@ -1,0 +1,79 @@
+package io.barnabas.tiering.upload;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.tiering.state.LogKey;
+import io.barnabas.tiering.state.Outcomes;
+import io.barnabas.tiering.state.SegmentCommand;
+import io.barnabas.tiering.state.SegmentCoordinator;
+import io.barnabas.tiering.state.TieredLogs;
+import io.barnabas.world.HeapShare;
+import io.barnabas.world.Monitor;
+import io.barnabas.world.World;
+import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.SequencedSet;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Marks the logs of topics whose deletion this node has seen. Older metadata lacks topics too, so
+ * the sweep needs that mark. Every node takes note, because any may become the coordinator.
+ * Thread-safe.
+ */
+public final class DeletedTopics {
+  private static final int TOPIC_BYTES = 100;
+
+  private final SegmentCoordinator coordinator;
+  private final Runnable wake;
+  private final long maxTopics = HeapShare.TIERING.bytes() / 20 / TOPIC_BYTES;
+  private final Monitor lock;
+
+  // Guarded by the lock.
+  private final SequencedSet<Uuid> seen = new LinkedHashSet<>();
+  private Optional<ClusterImage> last = Optional.empty();
+
+  /**
+   * Has seen no image yet.
+   *
+   * @param wake asks for a call of {@link #mark}
+   */
+  public DeletedTopics(World world, SegmentCoordinator coordinator, Runnable wake) {
+    this.coordinator = coordinator;
+    this.wake = wake;
+    lock = world.threads().newMonitor();
+  }
+
+  public void accept(ClusterImage image) {
+    if (lock.locked(() -> noteDeletions(image))) {
+      wake.run();
+    }
+  }
+
+  private boolean noteDeletions(ClusterImage image) {
+    ClusterImage before = last.orElse(image);
+    last = Optional.of(image);
+    if (before.topicIds() == image.topicIds()) {
+      return false;
+    }
+    boolean hasNew =
+        seen.addAll(
+            before.topics().keySet().stream()
+                .filter(id -> !image.topics().containsKey(id))
+                .toList());
+    while (seen.size() > maxTopics) {
+      seen.removeFirst();
+    }
+    return hasNew;
+  }
+
+  /** Waits for the replication of the marks that are missing. */
+  public void mark() throws IOException {
+    for (TieredLogs logs : coordinator.runtime().loadedStates().values()) {
+      for (LogKey key : logs.byKey().keySet()) {
+        if (!logs.get(key).head().isDeleted() && lock.locked(() -> seen.contains(key.topicId()))) {
+          var _ = Outcomes.await(coordinator.submit(new SegmentCommand.MarkDeleted(key)));
+        }
+      }
+    }
+  }
+}
