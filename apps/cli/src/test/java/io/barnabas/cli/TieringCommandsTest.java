@@ -164,7 +164,8 @@ class TieringCommandsTest {
       assertThat(
               node.post(
                   preview,
-                  "{\"set\":{\"remote.storage.enable\":\"false\",\"remote.log.delete.on.disable\":\"true\"}}"))
+                  "{\"set\":{\"remote.storage.enable\":\"false\""
+                      + ",\"remote.log.delete.on.disable\":\"true\"}}"))
           .contains("only in the object store are deleted: now up to 1 of 1 record");
     }
   }

@@ -85,7 +85,8 @@ final class BucketRestore {
     }
     if (adopt) {
       out.progress(
-          "If %s writes another backup, its adoption is void. Run the command without --execute to check."
+          ("If %s writes another backup, its adoption is void. Run the command without"
+                  + " --execute to check.")
               .formatted(source.name()));
     }
   }

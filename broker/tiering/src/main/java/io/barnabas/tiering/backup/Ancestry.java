@@ -84,7 +84,8 @@ public record Ancestry(
     }
     if (adoptable.isEmpty()) {
       throw refusal(
-          "cannot adopt its source, because records may be missing. Delete the folder %s by hand when all its records have expired"
+          ("cannot adopt its source, because records may be missing. Delete the folder %s by"
+                  + " hand when all its records have expired")
               .formatted(source));
     }
     return adopting(

@@ -39,7 +39,8 @@ record MissingSegments(
     if (listed().anyMatch(it -> it.endOffset() > chain.endOffset())
         || broken().anyMatch(id -> id.baseOffset() >= chain.endOffset())) {
       sentences.add(
-          "%s is NOT restored from offset %s on: objects of later segments are missing. New records reuse those offsets."
+          ("%s is NOT restored from offset %s on: objects of later segments are missing. New"
+                  + " records reuse those offsets.")
               .formatted(partition, chain.endOffset()));
     }
     return sentences;

@@ -1,7 +1,7 @@
 package io.barnabas.tiering.read;
 
-import io.barnabas.log.producer.ProducerStates;
 import io.barnabas.log.segment.AbortedTransaction;
+import io.barnabas.log.tiered.Upload;
 import io.barnabas.tiering.format.RemoteSegment;
 import io.barnabas.tiering.format.SegmentId;
 import io.barnabas.tiering.format.SegmentIndex;
@@ -51,7 +51,7 @@ record CutTransactions(SegmentObjects objects, SegmentLookup lookup) {
 
   /** The first offsets of the open transactions by their producers. */
   private Map<Long, Long> openAfter(RemoteSegment segment) throws IOException {
-    return ProducerStates.openTransactionsOf(objects.manifest(segment.id()).producers())
+    return Upload.openTransactionsOf(objects.manifest(segment.id()).producers())
         .orElseThrow(() -> new IOException(segment.id().manifestKey() + " has corrupt producers"));
   }
 }

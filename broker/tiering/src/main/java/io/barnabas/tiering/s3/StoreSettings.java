@@ -161,7 +161,8 @@ public final class StoreSettings {
   private static S3Options options(Values values) throws SettingsException {
     if (values.get(BUCKET).matches(".*--xa?-s3")) {
       throw new SettingsException(
-          "%s names a directory bucket, which cannot list its objects in order. Use a general purpose bucket."
+          ("%s names a directory bucket, which cannot list its objects in order. Use a"
+                  + " general purpose bucket.")
               .formatted(BUCKET));
     }
     if (values.text(CREDENTIALS).isEmpty()) {

@@ -129,7 +129,8 @@ public final class SharedStore implements AutoCloseable {
     long sinceNanos = refusal.map(Refusal::sinceNanos).orElseGet(node.world().clock()::nanoTime);
     if (votes.isOutvoted()) {
       String reason =
-          "Node %s does not share its object store with node %s, so it writes nothing to %s. Give all nodes the same bucket and prefix, or one shared directory"
+          ("Node %s does not share its object store with node %s, so it writes nothing to"
+                  + " %s. Give all nodes the same bucket and prefix, or one shared directory")
               .formatted(
                   nodeId, votes.dissenters().getFirst(), StoreSettings.describe(node.settings()));
       refusal = Optional.of(new Refusal(reason, true, sinceNanos));
@@ -193,10 +194,12 @@ public final class SharedStore implements AutoCloseable {
               if (!Namespaces.isValid(query.namespace())) {
                 throw new InvalidRequestException("The namespace is invalid.");
               }
-              return CompletableFuture.completedFuture(query)
-                  .thenApplyAsync(
-                      this::look,
-                      task -> node.world().threads().startPlatform("barnabas-tiering-probe", task));
+              CompletableFuture<Void> started = new CompletableFuture<>();
+              CompletableFuture<Sighting> sighting = started.thenApply(_ -> look(query));
+              node.world()
+                  .threads()
+                  .startPlatform("barnabas-tiering-probe", () -> started.complete(null));
+              return sighting;
             })
         .forNodes();
   }

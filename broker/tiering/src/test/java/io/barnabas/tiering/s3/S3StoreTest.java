@@ -145,7 +145,8 @@ class S3StoreTest {
   @Test
   void theFolderObjectOfThePrefixIsNotListed() throws IOException {
     String page =
-        "<ListBucketResult><IsTruncated>false</IsTruncated><Contents><Key>tier/</Key></Contents></ListBucketResult>";
+        "<ListBucketResult><IsTruncated>false</IsTruncated><Contents><Key>tier/</Key>"
+            + "</Contents></ListBucketResult>";
     try (MockServer s3 = new MockServer(respond(200, page));
         S3Store store = s3.client("profile", PATIENT)) {
       assertThat(store.list("", "")).isEmpty();

@@ -1,7 +1,10 @@
 package io.barnabas.log.tiered;
 
+import io.barnabas.log.producer.ProducerStates;
 import io.barnabas.log.segment.LogSlice;
 import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.SequencedMap;
 
 /**
  * The next batches for tiered storage: stable, verified, and all of one closed segment. Keeps their
@@ -20,5 +23,10 @@ public record Upload(
   @Override
   public void close() {
     batches.close();
+  }
+
+  /** The first offsets of the transactions that are open in such producers; empty if corrupt. */
+  public static Optional<SequencedMap<Long, Long>> openTransactionsOf(ByteBuffer producers) {
+    return ProducerStates.openTransactionsOf(producers);
   }
 }
