@@ -1,6 +1,7 @@
 package io.barnabas.tiering.upload;
 
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.tiering.format.SegmentId;
 import io.barnabas.tiering.state.LogKey;
 import io.barnabas.tiering.state.Outcomes;
@@ -38,7 +39,6 @@ public record Sweep(
   }
 
   public void run(String namespace, Predicate<SegmentId> covered) throws IOException {
-    purgeRecords();
     String prefix = namespace + "/";
     for (List<String> page = store.list(prefix, "");
         !page.isEmpty();
@@ -71,7 +71,7 @@ public record Sweep(
       if (logs == null || logs.get(key).segment(id).isPresent() || isRecent(id)) {
         continue;
       }
-      if (!unlisted.mustKeep(image, id, key, logs.get(key))) {
+      if (!unlisted.mustKeep(image, id, key, logs)) {
         found.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(id);
       }
     }
@@ -83,15 +83,28 @@ public record Sweep(
     return Math.abs(ageMs) < node.settings().get(SegmentSettings.SWEEP_INTERVAL_MS);
   }
 
-  private void purgeRecords() throws IOException {
+  /** Removes the entries of expired segments, earlier generations and deleted topics. */
+  public void purgeRecords(String namespace) throws IOException {
     for (TieredLogs logs : coordinator.runtime().loadedStates().values()) {
       for (LogKey key : logs.byKey().keySet()) {
         TieredLog log = logs.get(key);
-        while (log.needsPurge(key.isLiveIn(image()))) {
+        while (log.needsPurge(key.isLiveIn(image())) && !isStillNeeded(namespace, key, log)) {
           log = Outcomes.await(coordinator.submit(new SegmentCommand.Purge(key)));
         }
       }
     }
+  }
+
+  /**
+   * While a partition has objects, its head must be there to take or show the mark of a deletion.
+   * The entries of a topic that is only missing stay too, because it may come back.
+   */
+  private boolean isStillNeeded(String namespace, LogKey key, TieredLog log) throws IOException {
+    ClusterImage image = image();
+    boolean isMissing = image.topicById(key.topicId()).isEmpty() && !log.head().isDeleted();
+    return RemoteSegmentsTopic.generation(image, key.topicId()).isEmpty()
+        && (isMissing || log.stored().isEmpty())
+        && !store.list(SegmentId.prefix(namespace, key.topicId(), key.partition()), "").isEmpty();
   }
 
   private ClusterImage image() {
