@@ -26,6 +26,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Nothing is written in a leader epoch that is over. Otherwise two different records could get the
@@ -98,6 +100,24 @@ class EarlierEpochTest {
           replicas.reconcile(lead(register(before, THIS_START), 1, 1)).join();
           replica.append(Samples.batch("v"), Origin.CLIENT, Acks.LEADER);
           assertThat(replica.log().latestEpoch().value()).isEqualTo(1);
+        });
+  }
+
+  /** An image may skip an epoch, in which another node may have led. */
+  @ParameterizedTest
+  @CsvSource({"1, 1, true", "2, 1, false", "1, 2, false"})
+  void aLeadershipContinuesOnlyInTheNextEpoch(int nextEpoch, int nextLeader, boolean continues) {
+    run(
+        replicas -> {
+          ClusterImage first =
+              register(Samples.topic(ClusterImage.empty("c"), "t", TOPIC, 1), THIS_START);
+          replicas.reconcile(first).join();
+          replicas.reconcile(lead(first, nextLeader, nextEpoch)).join();
+          replicas.reconcile(lead(first, 1, nextEpoch + 1)).join();
+
+          Replica replica = replicas.require(T0);
+          assertThat(replica.leadsSince(nextEpoch + 1)).isTrue();
+          assertThat(replica.leadsSince(0)).isEqualTo(continues);
         });
   }
 

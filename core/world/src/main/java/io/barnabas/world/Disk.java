@@ -14,8 +14,8 @@ import java.util.Optional;
  * directory.
  *
  * <p>Methods that open or create a file throw {@link TooManyFilesException} if a limit on files is
- * the only obstacle. Writes to a {@link DiskFile} throw {@link DiskFullException} if they lack
- * space.
+ * the only obstacle. Writes to a {@link DiskFile} throw {@link DiskFile.DiskFullException} if they
+ * lack space.
  */
 public interface Disk {
   DiskFile openForRead(Path path) throws IOException;

@@ -9,6 +9,17 @@ import java.nio.ByteBuffer;
  * truncate; readers see the older bytes meanwhile.
  */
 public interface DiskFile extends Closeable {
+  /**
+   * A write found no free disk space, or the user's quota is used up. The disk itself is well, and
+   * a part of the bytes may have been written.
+   */
+  final class DiskFullException extends IOException {
+    /** Takes the system's message. */
+    public DiskFullException(String reason) {
+      super(reason);
+    }
+  }
+
   /** The length in bytes, including all appended bytes. */
   long size() throws IOException;
 

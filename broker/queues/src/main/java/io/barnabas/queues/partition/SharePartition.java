@@ -55,10 +55,7 @@ public final class SharePartition {
   private final QueueContext context;
   private final SharePartitionKey key;
   private final Replica replica;
-
-  /** The epoch in which it was loaded. Its writes keep that one, which only a later load fences. */
   private final int leaderEpoch;
-
   private final Supplier<ShareGroupConfig> config;
   private final Consumer<SharePartition> onEnd;
   private final StateWriter writer;

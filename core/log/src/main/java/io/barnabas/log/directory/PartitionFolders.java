@@ -6,7 +6,7 @@ import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.disk.MalformedFileException;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.world.Disk;
-import io.barnabas.world.DiskFullException;
+import io.barnabas.world.DiskFile.DiskFullException;
 import io.barnabas.world.TooManyFilesException;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.barnabas.log.disk;
 
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
-import io.barnabas.world.DiskFullException;
+import io.barnabas.world.DiskFile.DiskFullException;
 import io.barnabas.world.TooManyFilesException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -7,7 +7,7 @@ import io.barnabas.log.disk.HeapBudget;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.disk.WatchedDisk;
 import io.barnabas.world.Disk;
-import io.barnabas.world.DiskFullException;
+import io.barnabas.world.DiskFile.DiskFullException;
 import io.barnabas.world.HeapShare;
 import io.barnabas.world.TooManyFilesException;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.barnabas.world.real;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import io.barnabas.world.DiskFullException;
+import io.barnabas.world.DiskFile.DiskFullException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

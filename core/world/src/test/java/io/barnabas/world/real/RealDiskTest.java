@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
-import io.barnabas.world.DiskFullException;
+import io.barnabas.world.DiskFile.DiskFullException;
 import io.barnabas.world.WriteThroughFile;
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.barnabas.world.simulated;
 
-import io.barnabas.world.DiskFullException;
+import io.barnabas.world.DiskFile.DiskFullException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
