@@ -17,6 +17,7 @@ import java.net.ConnectException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -139,7 +140,8 @@ public final class RaftNode {
         ("%s. If files in %s are corrupt or lost, run \"barnabas restore\" with this node's data"
                 + " directories and start it: it sets these files aside, and gets the metadata"
                 + " from the other controllers")
-            .formatted(cause.getMessage(), group),
+            .formatted(
+                Objects.requireNonNullElse(cause.getMessage(), "The quorum cannot start"), group),
         cause);
   }
 

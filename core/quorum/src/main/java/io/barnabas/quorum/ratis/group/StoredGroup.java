@@ -21,9 +21,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
@@ -48,6 +51,11 @@ public final class StoredGroup implements StoredEntries {
   private LogEnd end = LogEnd.NONE;
   private List<QuorumMember> voters;
   private boolean hasMembers;
+
+  /** The entry in the file of the members, which has no checksum. */
+  private LogEntryProto noted = LogEntryProto.getDefaultInstance();
+
+  private boolean isNoteWrong;
 
   /** A gap or a repetition that loses no entry. Ratis would refuse it, or hang. */
   private Optional<IOException> unfit = Optional.empty();
@@ -119,7 +127,8 @@ public final class StoredGroup implements StoredEntries {
   private void lookThrough(Path configuration) throws IOException {
     if (Files.exists(configuration)) {
       try (InputStream in = new BufferedInputStream(Files.newInputStream(configuration))) {
-        lookAt(LogEntryProto.parseFrom(in));
+        noted = LogEntryProto.parseFrom(in);
+        lookAt(noted);
       } catch (InvalidProtocolBufferException
           | IllegalArgumentException
           | IndexOutOfBoundsException e) {
@@ -157,12 +166,23 @@ public final class StoredGroup implements StoredEntries {
               unfit = Optional.of(broken(segment, last[0] + 1, entry.getIndex()));
             }
             last[0] = entry.getIndex();
+            isNoteWrong |=
+                noted.hasConfigurationEntry()
+                    && entry.hasConfigurationEntry()
+                    && entry.getIndex() == noted.getIndex()
+                    && !voterIds(entry).equals(voterIds(noted));
             if (entry.getIndex() == next[0]) {
               next[0]++;
               reader.accept(entry);
             }
           });
     }
+  }
+
+  private static Set<ByteString> voterIds(LogEntryProto entry) {
+    return entry.getConfigurationEntry().getPeersList().stream()
+        .map(RaftPeerProto::getId)
+        .collect(Collectors.toSet());
   }
 
   private void read(LogSegmentPath segment, Consumer<LogEntryProto> reader) throws IOException {
@@ -198,8 +218,8 @@ public final class StoredGroup implements StoredEntries {
   public void check(Path group) throws IOException {
     VoteFile.check(group.resolve("current").resolve(VoteFile.NAME), end.term());
     boolean hasEntries = snapshot.filter(file -> lastIn(file).getIndex() < end.index()).isPresent();
-    if (hasEntries && !hasMembers) {
-      // The node would count majorities among the voters that it began with.
+    if (isNoteWrong || (hasEntries && !hasMembers)) {
+      // The node would count majorities among the wrong voters.
       throw new IOException(group.resolve("current").resolve(MEMBERS) + " is missing or corrupt");
     }
     if (unfit.isPresent()) {
