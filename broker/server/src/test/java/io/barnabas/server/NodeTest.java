@@ -111,7 +111,9 @@ class NodeTest {
           }
           assertThatThrownBy(() -> start(world, "node.id", "2"))
               .isInstanceOf(StartupException.class)
-              .hasMessage("The setting node.id is 2, but the data in /data is that of node 1.");
+              .hasMessage(
+                  "The setting node.id is 2, but the data in /data is that of node 1, by its"
+                      + " meta.properties.");
           start(world, "log.dirs", "/other").close();
           start(world).close();
         });

@@ -344,7 +344,8 @@ class SeveralDirectoriesTest {
           start(world, "log.dirs", "/d", "node.id", "2").close();
           refused(
               world,
-              "The setting node.id is 1, but the data in /d is that of node 2.",
+              "The setting node.id is 1, but the data in /d is that of node 2, by its"
+                  + " meta.properties.",
               "log.dirs",
               "/a,/d");
           start(world, "log.dirs", "/e").close();

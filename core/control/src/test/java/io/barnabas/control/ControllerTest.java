@@ -457,7 +457,7 @@ class ControllerTest {
               .isInstanceOf(IOException.class)
               .hasMessage(
                   "The metadata here is of cluster cluster,"
-                      + " but this node belongs to cluster other");
+                      + " but this node belongs to cluster other, by its meta.properties");
           onDisk(world, CLUSTER).close();
         });
   }

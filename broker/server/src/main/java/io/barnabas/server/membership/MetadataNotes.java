@@ -34,13 +34,17 @@ public final class MetadataNotes {
     this.directories = directories;
   }
 
-  /** Returns when the notes are durable. A disk that hangs delays only one change. */
+  /**
+   * Returns when the notes are durable. A disk that hangs delays at most one change, and briefly.
+   */
   public void accept(ClusterImage image) {
     SeenMetadata seen = new SeenMetadata(image.version(), highestLeaderEpoch(image));
     List<CompletableFuture<Void>> begun = new ArrayList<>();
     for (LogDirectory directory : directories.all()) {
       CompletableFuture<Void> last = writes.get(directory);
-      if (directory.failure().isEmpty() && (last == null || last.isDone())) {
+      if (directory.failure().isEmpty()
+          && !DiskHealth.isHung(directory.busyNanos())
+          && (last == null || last.isDone())) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         writes.put(directory, done);
         begun.add(done);

@@ -77,7 +77,9 @@ class DirectoryIdentityTest {
     assertThatThrownBy(() -> establish(4, Optional.empty()))
         .rootCause()
         .isInstanceOf(ForeignDirectoryException.class)
-        .hasMessage("The setting node.id is 4, but the data in /data is that of node 3.");
+        .hasMessage(
+            "The setting node.id is 4, but the data in /data is that of node 3, by its"
+                + " meta.properties.");
     assertThatThrownBy(() -> establish(3, Optional.of("wrong")))
         .rootCause()
         .isInstanceOf(ForeignDirectoryException.class)
