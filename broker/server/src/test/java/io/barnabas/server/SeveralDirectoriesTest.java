@@ -351,7 +351,9 @@ class SeveralDirectoriesTest {
           start(world, "log.dirs", "/e").close();
           assertThatThrownBy(() -> start(world, "log.dirs", "/a,/e"))
               .isInstanceOf(StartupException.class)
-              .hasMessageMatching("The data in /e is of cluster .{22}, and that in /a of .{30}\\.");
+              .hasMessageMatching(
+                  "The data in /e is of cluster .{22}, and that in /a of .{30}, by their files"
+                      + " meta.properties\\.");
           DirectoryCopy.of(world.disk(), SECOND).restoreIn(world.disk(), Path.of("/f"));
           refused(
               world,
