@@ -8,7 +8,6 @@ import io.barnabas.control.identity.ForeignDirectoryException;
 import io.barnabas.log.DirectoryInUseException;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
-import io.barnabas.log.directory.PartitionFolders;
 import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
@@ -25,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -250,13 +250,21 @@ final class DataDirectories {
     for (Map.Entry<Path, DirectoryIdentity> each : identities.entrySet()) {
       Uuid id = each.getValue().directoryId();
       Optional<Uuid> right =
-          known.stream().filter(other -> PartitionFolders.isMisspelt(id, other)).findFirst();
+          known.stream()
+              .filter(other -> differInOneLetter(id.toString(), other.toString()))
+              .findFirst();
       if (right.isPresent() && !known.contains(id)) {
         throw new StartupException(
             "%s is corrupt: its directory.id is %s, but was %s. Correct it."
                 .formatted(each.getKey().resolve("meta.properties"), id, right.get()));
       }
     }
+  }
+
+  /** Ids are random, so those of two directories differ in more. */
+  private static boolean differInOneLetter(String one, String other) {
+    return IntStream.range(0, one.length()).filter(i -> one.charAt(i) != other.charAt(i)).count()
+        == 1;
   }
 
   /** Logs whether each directory is new, and whether its last node stopped cleanly. */

@@ -142,7 +142,8 @@ final class OwnDirectories {
       Optional<String> its = each.getValue().clusterId();
       if (cluster.isPresent() && its.isPresent() && !its.equals(cluster)) {
         throw new SettingsException(
-            "The data in %s is of cluster %s, and that in %s of cluster %s, by their files meta.properties."
+            ("The data in %s is of cluster %s, and that in %s of cluster %s,"
+                    + " by their files meta.properties.")
                 .formatted(each.getKey(), its.get(), first.orElseThrow(), cluster.get()));
       }
     }

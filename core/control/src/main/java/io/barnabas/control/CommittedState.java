@@ -101,7 +101,8 @@ final class CommittedState implements CommitListener {
       throw failure.get();
     } else if (!image.clusterId().equals(clusterId)) {
       throw new IOException(
-          "The metadata here is of cluster %s, but this node belongs to cluster %s, by its meta.properties"
+          ("The metadata here is of cluster %s, but this node belongs to cluster %s,"
+                  + " by its meta.properties")
               .formatted(image.clusterId(), clusterId));
     }
   }

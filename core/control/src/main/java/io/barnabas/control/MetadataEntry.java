@@ -111,7 +111,7 @@ record MetadataEntry(
     if (version == 0 && image.version() == 0 && comparable && digest != image.digest()) {
       // The cluster id is all that an empty image has.
       throw new IllegalStateException(
-          "It is not of the cluster %s, which meta.properties names; restore that file from a backup"
+          "It is not of the cluster %s, which meta.properties names; put the right file back"
               .formatted(image.clusterId()));
     }
     if (version != image.version() || (comparable && digest != image.digest())) {

@@ -10,6 +10,7 @@ import io.barnabas.log.directory.DirectoryFiles;
 import io.barnabas.log.directory.DirectoryServices;
 import io.barnabas.log.directory.FailureMarker;
 import io.barnabas.log.directory.PartitionFolders;
+import io.barnabas.log.directory.SeenMetadata;
 import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.log.disk.DiskSpaceGuard;
 import io.barnabas.log.disk.Housekeeper;
@@ -220,12 +221,12 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   /** As {@link BrokerEpochs#seen}. */
-  public Optional<BrokerEpochs.SeenMetadata> seenMetadata() {
+  public Optional<SeenMetadata> seenMetadata() {
     return epochs.seen();
   }
 
   /** As {@link BrokerEpochs#see}; fails as {@link #useWithEpoch}. */
-  public void seeMetadata(BrokerEpochs.SeenMetadata metadata) throws IOException {
+  public void seeMetadata(SeenMetadata metadata) throws IOException {
     note(() -> epochs.see(metadata));
   }
 

@@ -195,6 +195,7 @@ class ArchitectureTest {
           "log.batch.RefusedRecordsException",
           "log.directory.DataDirectory",
           "log.directory.RestoredCopy",
+          "log.directory.SeenMetadata",
           "log.directory.StoredPartition",
           "log.journal.JournalContent",
           "log.journal.JournalMarker",

@@ -6,7 +6,7 @@ import io.barnabas.cli.client.ClientCommand;
 import io.barnabas.cli.client.ClientFactory;
 import io.barnabas.cli.text.Output;
 import io.barnabas.control.membership.RestoreMark;
-import io.barnabas.log.directory.BrokerEpochs;
+import io.barnabas.log.StrayFolders;
 import io.barnabas.world.World;
 import io.barnabas.world.real.RealWorld;
 import java.io.Closeable;
@@ -133,7 +133,8 @@ public final class RestoreCommand extends ClientCommand {
   }
 
   private boolean isOfCluster(Path directory) throws IOException {
-    return has(directory, METADATA_OF_SEVERAL) || BrokerEpochs.areIn(world.disk(), directory);
+    return has(directory, METADATA_OF_SEVERAL)
+        || new StrayFolders(world.disk(), directory).isOfCluster();
   }
 
   private Set<RestoreMark> marksFor(Path directory, boolean isStandalone) throws IOException {
@@ -153,7 +154,7 @@ public final class RestoreCommand extends ClientCommand {
               .formatted(directory));
     }
     Set<RestoreMark> marks = EnumSet.noneOf(RestoreMark.class);
-    if (BrokerEpochs.areIn(world.disk(), directory)) {
+    if (new StrayFolders(world.disk(), directory).isOfCluster()) {
       marks.add(RestoreMark.PARTITIONS);
     }
     if (isStandalone || has(directory, METADATA_OF_SEVERAL)) {

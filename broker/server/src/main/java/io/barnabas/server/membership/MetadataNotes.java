@@ -2,7 +2,7 @@ package io.barnabas.server.membership;
 
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
-import io.barnabas.log.directory.BrokerEpochs.SeenMetadata;
+import io.barnabas.log.directory.SeenMetadata;
 import io.barnabas.log.segment.LeaderEpoch;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.world.Clock;

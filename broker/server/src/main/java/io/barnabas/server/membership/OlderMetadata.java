@@ -8,8 +8,7 @@ import io.barnabas.control.membership.RestoreMark;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.StrayFolders;
-import io.barnabas.log.directory.BrokerEpochs.SeenMetadata;
-import io.barnabas.log.directory.PartitionFolders;
+import io.barnabas.log.directory.SeenMetadata;
 import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.log.segment.LeaderEpoch;
 import io.barnabas.metadata.Cause;
@@ -28,11 +27,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -117,7 +114,13 @@ public final class OlderMetadata {
     for (LogDirectory directory : directories.all()) {
       StrayFolders folders = new StrayFolders(world.disk(), directory.path());
       for (StoredPartition stored : directory.stored()) {
-        logs.merge(stored.id(), folders.lastLeaderEpoch(stored), Math::max);
+        TopicIdPartition id =
+            image
+                .topicByName(stored.id().topic())
+                .filter(topic -> stored.misspells(topic.id()))
+                .map(topic -> new TopicIdPartition(topic.id(), stored.id().topicPartition()))
+                .orElse(stored.id());
+        logs.merge(id, folders.lastLeaderEpoch(stored), Math::max);
       }
     }
   }
@@ -172,12 +175,12 @@ public final class OlderMetadata {
   }
 
   private boolean isNewer(TopicIdPartition id) {
-    Optional<Uuid> named = image.topicByName(id.topic()).map(TopicImage::id);
-    if (named.equals(Optional.of(id.topicId()))) {
-      return image.partition(id.topicId(), id.partition()).isEmpty();
-    }
-    return image.topicById(id.topicId()).isEmpty()
-        && named.filter(known -> PartitionFolders.isMisspelt(id.topicId(), known)).isEmpty();
+    return image.partition(id.topicId(), id.partition()).isEmpty()
+        && image
+            .topicById(id.topicId())
+            .map(TopicImage::name)
+            .orElse(id.topic())
+            .equals(id.topic());
   }
 
   private List<MetadataRecord> records(List<RecoveredTopic> newer) {

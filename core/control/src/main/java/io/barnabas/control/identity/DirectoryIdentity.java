@@ -153,7 +153,8 @@ public record DirectoryIdentity(Optional<String> clusterId, int nodeId, Uuid dir
       throws ForeignDirectoryException {
     if (found.nodeId() != nodeId) {
       throw new ForeignDirectoryException(
-          "The setting node.id is %s, but the data in %s is that of node %s, by its meta.properties."
+          ("The setting node.id is %s, but the data in %s is that of node %s,"
+                  + " by its meta.properties.")
               .formatted(nodeId, directory, found.nodeId()));
     }
     Optional<String> kept = found.clusterId();

@@ -46,13 +46,6 @@ public final class BrokerEpochs {
   /** A broker that dies again and again keeps this many begun registrations, the newest. */
   private static final int MOST_BEGUN = 64;
 
-  /**
-   * How far a standalone node's metadata had come.
-   *
-   * @param leaderEpoch the highest of all partitions, each counted from the start of its era
-   */
-  public record SeenMetadata(long version, int leaderEpoch) {}
-
   private final Disk disk;
   private final Path directory;
   private final OptionalLong left;

@@ -214,7 +214,7 @@ public final class PartitionFolders {
    * Whether two ids differ in one letter, as after a flipped bit. Ids are random, so those of two
    * topics differ in more.
    */
-  public static boolean isMisspelt(Uuid one, Uuid other) {
+  static boolean isMisspelt(Uuid one, Uuid other) {
     return isMisspelt(one.toString(), other.toString());
   }
 

@@ -14,6 +14,7 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -216,7 +217,9 @@ public final class StoredGroup implements StoredEntries {
    * @param group the folder of these files
    */
   public void check(Path group) throws IOException {
-    VoteFile.check(group.resolve("current").resolve(VoteFile.NAME), end.term());
+    Path vote = group.resolve("current").resolve(VoteFile.NAME);
+    String text = Files.exists(vote) ? Files.readString(vote, StandardCharsets.ISO_8859_1) : "";
+    VoteFile.check(vote, text, end.term());
     boolean hasEntries = snapshot.filter(file -> lastIn(file).getIndex() < end.index()).isPresent();
     if (isNoteWrong || (hasEntries && !hasMembers)) {
       // The node would count majorities among the wrong voters.

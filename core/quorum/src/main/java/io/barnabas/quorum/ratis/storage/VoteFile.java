@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
 import java.util.concurrent.locks.ReentrantLock;
@@ -92,13 +91,12 @@ public final class VoteFile implements RaftStorageMetadataFile {
   /**
    * Refuses a file that has lost the node's vote.
    *
+   * @param text the file's content; empty if it is missing
    * @param logTerm the term of the log's last entry, which the node has been in
    */
-  public static void check(Path file, long logTerm) throws IOException {
+  public static void check(Path file, String text, long logTerm) throws IOException {
     Properties properties = new Properties();
-    if (Files.exists(file)) {
-      properties.load(new StringReader(Files.readString(file, StandardCharsets.ISO_8859_1)));
-    }
+    properties.load(new StringReader(text));
     String term = properties.getProperty("term", "");
     if (!term.matches("[0-9]{1,18}") || !properties.containsKey("votedFor")) {
       throw new IOException(file + " is missing or corrupt");
