@@ -344,13 +344,16 @@ class SeveralDirectoriesTest {
           start(world, "log.dirs", "/d", "node.id", "2").close();
           refused(
               world,
-              "The setting node.id is 1, but the data in /d is that of node 2.",
+              "The setting node.id is 1, but the data in /d is that of node 2, by its"
+                  + " meta.properties.",
               "log.dirs",
               "/a,/d");
           start(world, "log.dirs", "/e").close();
           assertThatThrownBy(() -> start(world, "log.dirs", "/a,/e"))
               .isInstanceOf(StartupException.class)
-              .hasMessageMatching("The data in /e is of cluster .{22}, and that in /a of .{30}\\.");
+              .hasMessageMatching(
+                  "The data in /e is of cluster .{22}, and that in /a of .{30}, by their files"
+                      + " meta.properties\\.");
           DirectoryCopy.of(world.disk(), SECOND).restoreIn(world.disk(), Path.of("/f"));
           refused(
               world,
