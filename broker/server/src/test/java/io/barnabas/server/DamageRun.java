@@ -127,9 +127,10 @@ abstract class DamageRun {
     return false;
   }
 
-  /** Checks a sentence for the operator. Of a segment's folder it may name the segment. */
+  /** Checks a sentence for the operator. The names of the metadata's files are not known. */
   void assertNamesTarget(String sentence) {
-    assertThat(sentence).contains(String.valueOf(target.getFileName()));
+    Path named = cell.file() == DataFile.METADATA_FILE ? target.getParent() : target.getFileName();
+    assertThat(sentence).contains(String.valueOf(named));
   }
 
   TestClient client(int node) throws IOException {

@@ -57,12 +57,13 @@ final class RecordHistory {
   private final Uuid topic;
   private final NavigableMap<Long, String> acknowledged = new TreeMap<>();
   private long startOffset;
-  private long timestampMs = 1_000;
+  private long timestampMs;
   private int written;
 
   RecordHistory(DamageRun run, Uuid topic) {
     this.run = run;
     this.topic = topic;
+    timestampMs = run.world.clock().wallTimeMillis();
   }
 
   long endOffset() {

@@ -153,6 +153,10 @@ final class OpenLogs {
           lock.readLock(),
           () -> {
             PartitionLog open = logs.get(id);
+            if (open != null && !open.isUsable() && asked.tail() == Opening.Tail.REFETCH) {
+              close(id);
+              open = null;
+            }
             return open == null
                 ? lookedAfter(open(files.folders().of(id), id, config, asked, false))
                 : open;

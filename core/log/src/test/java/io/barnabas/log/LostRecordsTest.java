@@ -1,7 +1,5 @@
 package io.barnabas.log;
 
-import java.nio.ByteBuffer;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static io.barnabas.log.Samples.DIRECTORY;
 import static io.barnabas.log.Samples.FOLDER;
 import static io.barnabas.log.Samples.ID;
@@ -12,6 +10,7 @@ import static io.barnabas.log.Samples.flushed;
 import static io.barnabas.log.Samples.log;
 import static io.barnabas.log.Samples.openWithoutJournal;
 import static io.barnabas.log.Samples.valuesOf;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,6 +24,7 @@ import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -142,7 +142,9 @@ class LostRecordsTest {
   }
 
   private void opensWith(List<String> values) {
-    run(Stop.CLEAN, (_, logs) -> assertThat(valuesOf(logs.openOrCreate(ID, CONFIG, LAST))).isEqualTo(values));
+    run(
+        Stop.CLEAN,
+        (_, logs) -> assertThat(valuesOf(logs.openOrCreate(ID, CONFIG, LAST))).isEqualTo(values));
   }
 
   @ParameterizedTest
@@ -165,7 +167,9 @@ class LostRecordsTest {
     written(Stop.CLEAN);
     removeFolder();
     TopicIdPartition later = new TopicIdPartition(new Uuid(-5, -6), ID.topicPartition());
-    run(Stop.CLEAN, (_, logs) -> assertThat(valuesOf(logs.openOrCreate(later, CONFIG, LAST))).isEmpty());
+    run(
+        Stop.CLEAN,
+        (_, logs) -> assertThat(valuesOf(logs.openOrCreate(later, CONFIG, LAST))).isEmpty());
   }
 
   @Test
@@ -173,7 +177,8 @@ class LostRecordsTest {
     written(Stop.CLEAN);
     removeFolder();
     remove(DIRECTORY, "recovery-point");
-    try (DiskFile file = disk.openForAppend(DIRECTORY.resolve("recovery-point-offset-checkpoint"))) {
+    try (DiskFile file =
+        disk.openForAppend(DIRECTORY.resolve("recovery-point-offset-checkpoint"))) {
       file.append(UTF_8.encode("0\n1\ntopic 0 10\n"));
     }
     isRefused(FOLDER);

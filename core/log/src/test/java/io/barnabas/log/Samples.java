@@ -1,6 +1,5 @@
 package io.barnabas.log;
 
-import org.apache.kafka.common.record.internal.RecordBatch;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.partition.Appended;
@@ -27,6 +26,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /** A partition, batches for it, and methods that read them back. */

@@ -158,7 +158,8 @@ class DirectoryIdentityTest {
         .rootCause()
         .isInstanceOf(ForeignDirectoryException.class)
         .hasMessage(
-            "The data in /data is of cluster one, but the other nodes are of cluster other. If it is theirs, correct cluster.id in its meta.properties.");
+            "The data in /data is of cluster one, but the other nodes are of cluster other. If it"
+                + " is theirs, correct cluster.id in its meta.properties.");
   }
 
   private static DirectoryIdentity member(SimulatedWorld world, Optional<String> clusterId)

@@ -7,7 +7,7 @@ import io.barnabas.log.segment.Segment;
 import io.barnabas.log.segment.SegmentFiles;
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
-import io.barnabas.world.DiskFullException;
+import io.barnabas.world.DiskFile.DiskFullException;
 import io.barnabas.world.TooManyFilesException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

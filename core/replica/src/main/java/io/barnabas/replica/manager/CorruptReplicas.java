@@ -1,7 +1,5 @@
 package io.barnabas.replica.manager;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.PartitionLog;
@@ -18,7 +16,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -33,9 +33,9 @@ import org.slf4j.LoggerFactory;
  *   <li>The replica is out of service at once, and this node reports the corruption. From then on
  *       the image has the replica as {@linkplain PartitionImage#LOST lost}: out of sync and without
  *       leadership.
- *   <li>As soon as another replica serves as the leader, the corrupt files are set aside. The replica begins again
- *       without files, reports that, and copies all records from the leader. If only its end may be
- *       torn, it keeps the records before that.
+ *   <li>As soon as another replica serves as the leader, the corrupt files are set aside. The
+ *       replica begins again without files, reports that, and copies all records from the leader.
+ *       If only its end may be torn, it keeps the records before that.
  *   <li>If no other replica has all records, the operator must decide: put back good files and
  *       start the node, which checks them all before it reports success; or ask for an unclean
  *       election. If that elects this replica, it goes on with the records that it can read.
