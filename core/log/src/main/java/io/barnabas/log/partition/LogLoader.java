@@ -235,18 +235,19 @@ public final class LogLoader {
   }
 
   private void fillGap(long toOffset) throws IOException {
-    Segment before = segments.getLast();
     LOG.warn(
         "{} has no offsets {} to {}. That is taken for a gap that Kafka's compaction has left",
         folder,
         logEndOffset,
         toOffset - 1);
-    if (before.size() == 0) {
-      unindexed.remove(before);
+    if (goodBytes == 0) {
+      unindexed.remove(segments.getLast());
       segments.removeLast().retire();
+      goodBytes = segments.isEmpty() ? 0 : segments.getLast().size();
     }
+    long timestampMs = segments.isEmpty() ? -1 : segments.getLast().maxTimestamp();
     List<Long> bases =
-        new GapSegments(disk, folder, epochs.epochOf(toOffset - 1), before.maxTimestamp())
+        new GapSegments(disk, folder, epochs.epochOf(toOffset - 1), timestampMs)
             .fill(logEndOffset, toOffset);
     for (int i = 0; i < bases.size(); i++) {
       loadSegment(bases.get(i), i + 1 < bases.size() ? bases.get(i + 1) : toOffset);
