@@ -206,14 +206,33 @@ class InspectionTest {
           }
           Path file = FOLDER.resolve(Segment.name(0, ".txnindex"));
           assertThat(damages(machine)).isEmpty();
-          assertThat(machine.disk().size(file)).isEqualTo(38);
-          for (int at = 0; at < 38; at++) {
+          assertThat(machine.disk().size(file)).isEqualTo(34);
+          for (int at = 0; at < 34; at++) {
             machine.disk().corrupt(file, at, 1 << (at % 8));
             assertThat(damages(machine))
                 .as("byte %s", at)
                 .extracting(Corruption::file)
                 .containsExactly(file);
             machine.disk().corrupt(file, at, 1 << (at % 8));
+          }
+        });
+  }
+
+  @Test
+  void aCleanStopSavesTheNewestAbort() {
+    run(
+        machine -> {
+          for (int aborts = 1; aborts <= 3; aborts++) {
+            try (LogDirectory logs = open(machine)) {
+              PartitionLog log = logs.openOrCreate(ID, Samples.config("retention.ms", "-1"));
+              long nowMs = machine.clock().wallTimeMillis();
+              Samples.appendVerified(
+                  log, Compacted.transactional(aborts, 0, Compacted.keyed(nowMs, "k", "v")));
+              log.endTransaction(new TransactionEnd(aborts, (short) 0, 0, false, 0), 0);
+            }
+            assertThat(machine.disk().content(FOLDER.resolve(Segment.name(0, ".txnindex"))))
+                .hasSize(34 * aborts);
+            assertThat(damages(machine)).isEmpty();
           }
         });
   }
@@ -275,9 +294,8 @@ class InspectionTest {
                       4,
                       7,
                       "is not followed by the next offsets: a file is gone"));
-          // Kafka's compaction leaves such holes.
-          overwrite(
-              machine, DIRECTORY.resolve("cleaner-offset-checkpoint"), "0\n1\ntopic 0 1000\n");
+          // Kafka writes each epoch once, and its compaction leaves such holes.
+          overwrite(machine, FOLDER.resolve("leader-epoch-checkpoint"), "0\n1\n0 0\n");
           assertThat(damages(machine)).isEmpty();
         });
   }

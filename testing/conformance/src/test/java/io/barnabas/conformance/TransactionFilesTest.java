@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,7 +34,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Apache Kafka writes transactions; then Barnabas serves the same files, and must answer those who
- * want committed records only as Kafka did, and write the same transaction indexes.
+ * want committed records only as Kafka did, and write the same transaction indexes. It also serves
+ * a folder that Kafka has compacted.
  */
 class TransactionFilesTest {
   private static final Path TARGET = Path.of("target");
@@ -44,7 +44,6 @@ class TransactionFilesTest {
   private static final int PRODUCERS = 4;
   private static final int STEPS = 700;
   private static final int VALUE_BYTES = 4_000;
-  private static final int CHECKSUM_BYTES = 4;
 
   /** What a fetch is answered, and how many bytes of records came with it. */
   private record Answer(long highWatermark, long stable, int bytes, List<String> aborted) {}
@@ -58,8 +57,11 @@ class TransactionFilesTest {
     Path directory = TARGET.resolve("subjects").resolve("transactions-" + System.nanoTime());
     Path original;
     View expected;
+    CompactedByKafka compacted;
     try (BrokerProcess kafka =
-        BrokerProcess.kafka(classPaths, directory.resolve("kafka"), Subject.KAFKA_JVM, Map.of())) {
+        BrokerProcess.kafka(
+            classPaths, directory.resolve("kafka"), Subject.KAFKA_JVM, CompactedByKafka.SETTINGS)) {
+      compacted = CompactedByKafka.write(kafka);
       createTopic(kafka);
       write(kafka);
       expected = view(kafka);
@@ -73,6 +75,9 @@ class TransactionFilesTest {
             directory.resolve("barnabas"),
             StartCache.options(classPaths.barnabas(), "-Xmx512m"),
             Map.of())) {
+      barnabas.stop();
+      compacted.checkServedBy(barnabas);
+      barnabas.restart();
       createTopic(barnabas);
       barnabas.stop();
       Path copy = barnabas.dataDirectory().resolve(PARTITION.toString());
@@ -239,10 +244,7 @@ class TransactionFilesTest {
     assertThat(expected).hasSizeGreaterThan(1);
     assertThat(files(copy, "txnindex")).extracting(Path::getFileName).isEqualTo(names(expected));
     for (Path file : expected) {
-      byte[] entries = Files.readAllBytes(copy.resolve(file.getFileName()));
-      assertThat(Arrays.copyOf(entries, entries.length - CHECKSUM_BYTES))
-          .as(file.getFileName().toString())
-          .isEqualTo(Files.readAllBytes(file));
+      assertThat(copy.resolve(file.getFileName())).hasSameBinaryContentAs(file);
     }
   }
 

@@ -89,7 +89,7 @@ class ArchitectureTest {
   /** Packages with the other packages of their module that they may use. */
   private static final Map<String, Set<String>> PACKAGES =
       Map.ofEntries(
-          entry("log.inspect", Set.of()),
+          entry("log.inspect", Set.of("log.disk", "log.segment", "log.recovery")),
           entry("log.settings", Set.of()),
           entry("log.batch", Set.of("log.settings")),
           entry("log.disk", Set.of()),
@@ -193,6 +193,7 @@ class ArchitectureTest {
           "log.batch.MirroredBatches",
           "log.batch.Origin",
           "log.batch.RefusedRecordsException",
+          "log.directory.DamagedFolders",
           "log.directory.DataDirectory",
           "log.directory.RestoredCopy",
           "log.directory.StoredPartition",

@@ -1,5 +1,6 @@
 package io.barnabas.log.inspect;
 
+import io.barnabas.log.recovery.OldFormat;
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
 import java.io.Closeable;
@@ -12,6 +13,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.record.internal.Records;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.CloseableIterator;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +78,21 @@ public final class BatchReader implements Closeable {
       notBelow = header.lastOffset() + 1;
       return Optional.of(header.baseOffset() >= expected ? header : disorder(header, expected));
     }
-    return Optional.of(broken(header));
+    return Optional.of(OldFormat.isAt(file, next) ? oldFormat() : broken(header));
+  }
+
+  /** Goes past the messages in Kafka's old formats. Each begins with its last offset and size. */
+  private Corruption oldFormat() throws IOException {
+    long position = next;
+    long first = notBelow;
+    ByteBuffer start = ByteBuffer.allocate(Records.LOG_OVERHEAD);
+    do {
+      file.read(start.clear(), next);
+      notBelow = Math.max(notBelow, start.getLong(Records.OFFSET_OFFSET) + 1);
+      next += Records.LOG_OVERHEAD + (long) start.getInt(Records.SIZE_OFFSET);
+    } while (next < end && OldFormat.isAt(file, next));
+    String what = OldFormat.PROBLEM + ", which Barnabas does not read";
+    return new Corruption(path, position, next - position, first, notBelow - 1, what);
   }
 
   private Corruption disorder(BatchHeader header, long expected) {

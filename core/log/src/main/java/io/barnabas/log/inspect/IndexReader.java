@@ -75,28 +75,34 @@ public final class IndexReader<E extends IndexEntry> implements Closeable {
     }
   }
 
-  /** Checks the checksum that Barnabas writes behind the entries. Kafka writes none. */
+  /** Checks the checksum that earlier versions wrote behind the entries, if there is one. */
   private void checkAborted() throws IOException {
     long bytes = end / ABORTED_BYTES * ABORTED_BYTES;
     if (end - bytes != Integer.BYTES) {
       return;
     }
+    ByteBuffer stored = ByteBuffer.allocate(Integer.BYTES);
+    file.read(stored, bytes);
+    if (stored.hasRemaining() || !beginsWith(bytes / ABORTED_BYTES, stored.getInt(0))) {
+      throw damaged("does not match its checksum");
+    }
+    end = bytes;
+  }
+
+  /** Whether the file has at least so many entries, and these have this CRC-32C. */
+  boolean beginsWith(long entries, int checksum) throws IOException {
+    long bytes = entries * entryBytes;
     CRC32C crc = new CRC32C();
     ByteBuffer part = ByteBuffer.allocate(chunk.capacity());
     for (long at = 0; at < bytes; at += part.limit()) {
       part.clear().limit((int) Math.min(part.capacity(), bytes - at));
       file.read(part, at);
       if (part.hasRemaining()) {
-        throw damaged("cannot be read");
+        return false;
       }
       crc.update(part.flip());
     }
-    ByteBuffer stored = ByteBuffer.allocate(Integer.BYTES);
-    file.read(stored, bytes);
-    if (stored.flip().getInt() != (int) crc.getValue()) {
-      throw damaged("does not match its checksum");
-    }
-    end = bytes;
+    return (int) crc.getValue() == checksum;
   }
 
   private static IndexEntry.@Nullable OfAborted aborted(ByteBuffer in, long at) {

@@ -1,10 +1,16 @@
 package io.barnabas.log.inspect;
 
+import io.barnabas.log.disk.MalformedFileException;
+import io.barnabas.log.segment.EpochCache;
+import io.barnabas.log.segment.TransactionCheckpoint;
+import io.barnabas.log.segment.TransactionIndex;
+import io.barnabas.log.segment.TransactionIndex.Checksum;
 import io.barnabas.world.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -15,8 +21,6 @@ import java.util.function.Consumer;
  * corruption at once. For one thread.
  */
 public final class Inspection {
-  private static final String EPOCHS = "leader-epoch-checkpoint";
-
   private final Disk disk;
   private final Consumer<Corruption> listener;
   private long files;
@@ -27,6 +31,12 @@ public final class Inspection {
 
   /** The offset behind the last good batch of the last segment. */
   private long endOffset;
+
+  /** Of the transaction indexes in the current folder, by their base offsets. */
+  private Map<Long, Checksum> checksums = Map.of();
+
+  /** Whether the current segment's transaction index was reported. Once is enough. */
+  private boolean isIndexReported;
 
   /** Inspects files on a disk, and reports corruption to the listener. */
   public Inspection(Disk disk, Consumer<Corruption> listener) {
@@ -50,6 +60,7 @@ public final class Inspection {
 
   private void found(Corruption damage) {
     damaged++;
+    isIndexReported |= damage.file().toString().endsWith(TransactionIndex.SUFFIX);
     listener.accept(damage);
   }
 
@@ -81,11 +92,13 @@ public final class Inspection {
 
   private void segments(Path folder, NavigableSet<Long> logs, AbortCheck aborts)
       throws IOException {
+    boolean isKafkas = isKafkas(folder);
+    checksums = checksumsIn(folder);
     int lastEpoch = -1;
     for (long base : logs) {
       Long next = logs.higher(base);
       lastEpoch = segment(folder, base, next == null ? Long.MAX_VALUE : next, lastEpoch, aborts);
-      if (next != null && endOffset < next && !isCompactedByKafka(folder, endOffset)) {
+      if (next != null && endOffset < next && !isKafkas) {
         Path log = path(folder, base, ".log");
         String what = "is not followed by the next offsets: a file is gone";
         found(new Corruption(log, disk.size(log), -1, endOffset, next - 1, what));
@@ -116,18 +129,21 @@ public final class Inspection {
     return new AbortCheck(disk, this::found, start, newestSnapshot);
   }
 
-  /** Barnabas leaves no offsets missing between two files, and its checkpoints have checksums. */
-  private boolean isCompactedByKafka(Path folder, long offset) throws IOException {
-    Path file = folder.toAbsolutePath().resolveSibling("cleaner-offset-checkpoint");
+  /** As recovery decides it. Kafka's compaction leaves gaps between segments. */
+  private boolean isKafkas(Path folder) throws IOException {
     try {
-      return disk.exists(file)
-          && !SmallFiles.hasChecksum(disk, file)
-          && SmallFiles.offsets(disk, file).stream()
-              .filter(noted -> folder.endsWith(noted.partition().toString()))
-              .anyMatch(noted -> noted.offset() > offset);
-    } catch (CorruptFileException e) {
+      return EpochCache.load(disk, folder.resolve(EpochCache.FILE))
+          .filter(EpochCache::isKafkas)
+          .isPresent();
+    } catch (MalformedFileException e) {
+      // That is reported when the file is inspected.
       return false;
     }
+  }
+
+  /** Kafka does not update the checksums when it changes a folder. */
+  private Map<Long, Checksum> checksumsIn(Path folder) throws IOException {
+    return isKafkas(folder) ? Map.of() : TransactionCheckpoint.read(disk, folder).checksums();
   }
 
   private void withoutLog(Path file) {
@@ -152,6 +168,7 @@ public final class Inspection {
     if (folder == null || !disk.exists(path(inFolder, base, ".log"))) {
       withoutLog(file);
     } else {
+      checksums = checksumsIn(inFolder);
       // Without the segments before it, the markers do not tell which transactions have records.
       try (AbortCheck none = new AbortCheck(disk, this::found, 0, 0)) {
         segment(inFolder, base, Long.MAX_VALUE, -1, none);
@@ -216,9 +233,11 @@ public final class Inspection {
     Path offsets = path(folder, base, ".index");
     Path times = path(folder, base, ".timeindex");
     Path aborted = path(folder, base, ".txnindex");
+    isIndexReported = false;
     aborts.segment(aborted);
     try (BatchReader reader = BatchReader.open(disk, log);
-        SegmentChecks checks = new SegmentChecks(epochs(folder.resolve(EPOCHS)), epochBefore)) {
+        SegmentChecks checks =
+            new SegmentChecks(epochs(folder.resolve(EpochCache.FILE)), epochBefore)) {
       files++;
       bytes += reader.sizeBytes();
       if (disk.exists(offsets)) {
@@ -236,7 +255,9 @@ public final class Inspection {
     }
     if (disk.exists(aborted)) {
       files++;
-      aborted(aborted, base, nextBase);
+      if (!isIndexReported) {
+        aborted(aborted, base, nextBase);
+      }
     }
     return lastEpoch;
   }
@@ -307,6 +328,15 @@ public final class Inspection {
           return;
         }
         last = aborted.lastOffset();
+      }
+      Checksum noted = checksums.getOrDefault(base, Checksum.NONE);
+      if (!reader.beginsWith(noted.entries(), noted.crc())) {
+        found(
+            Corruption.of(
+                file,
+                0,
+                "does not match its checksum in %s (a restart rebuilds the file)"
+                    .formatted(TransactionCheckpoint.FILE)));
       }
     } catch (CorruptFileException e) {
       found(e.damage());

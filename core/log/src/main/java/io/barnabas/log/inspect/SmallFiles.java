@@ -154,12 +154,6 @@ public final class SmallFiles {
     return offsets;
   }
 
-  /** Whether an offset checkpoint has a checksum, as Barnabas writes it. */
-  static boolean hasChecksum(Disk disk, Path path) throws IOException {
-    return entries(disk, path, 3).stream()
-        .anyMatch(line -> line.fields.getFirst().equals(CHECKSUM));
-  }
-
   private static long checksum(Disk disk, Path path, long bytes) throws IOException {
     CRC32C crc = new CRC32C();
     crc.update(read(disk, path).limit((int) bytes));

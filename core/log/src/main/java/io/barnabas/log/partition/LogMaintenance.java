@@ -222,7 +222,8 @@ public final class LogMaintenance {
       }
       // Fsyncs the batches that were appended since the flush.
       boolean durable = clean && flushes.fsyncAlone();
-      boolean write = durable && unrecoverableBytes() >= REREAD_BYTES;
+      // Kafka takes the transaction indexes of a cleanly closed log for complete.
+      boolean write = durable && (unrecoverableBytes() >= REREAD_BYTES || transactions.isUnsaved());
       lifecycle.markClosed();
       segments.releaseHeap();
       flushes.journal().close();

@@ -36,7 +36,12 @@ public final class LogTransactions {
 
   /** After the indexes were loaded, rebuilt or truncated. */
   void noteChanges() {
-    isOutdated |= segments.state().segments().stream().anyMatch(s -> s.transactions().isUnsaved());
+    isOutdated |= isUnsaved();
+  }
+
+  /** Whether the file of an index differs from its entries. */
+  boolean isUnsaved() {
+    return segments.state().segments().stream().anyMatch(s -> s.transactions().isUnsaved());
   }
 
   /** Whether the next restart would have to rebuild an index that is right. */

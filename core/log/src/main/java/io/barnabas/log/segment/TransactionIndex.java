@@ -23,9 +23,10 @@ import org.slf4j.LoggerFactory;
  * newest few are in memory; readers find the others in the file. Thread-safe, and readers take no
  * lock.
  *
- * <p>The file has Kafka's format, with a checksum behind the entries that Kafka's readers ignore. A
- * segment without aborted transactions has no file. The file is appended to in place, so a restart
- * trusts only the part that the {@link TransactionCheckpoint} describes.
+ * <p>The file has Kafka's format. A segment without aborted transactions has no file. The file is
+ * appended to in place, so a restart trusts only the part that the {@link TransactionCheckpoint}
+ * describes. The next save removes anything behind that part, such as the checksum that earlier
+ * versions wrote there.
  */
 public final class TransactionIndex {
   public static final String SUFFIX = ".txnindex";
@@ -233,7 +234,7 @@ public final class TransactionIndex {
           entries = entries.withStored(next);
         }
       }
-      unsaved |= entries.stored < expected.entries || !file.endsWith(expected.crc);
+      unsaved |= entries.stored == 0 || (long) entries.stored * ENTRY_BYTES != bytes;
       lost =
           expected.entries < 0
               || expected.crc != (int) all.getValue()
@@ -298,8 +299,7 @@ public final class TransactionIndex {
         all = all.withStored(one);
       }
       entries = all;
-      file.overwrite(ByteBuffer.allocate(Integer.BYTES).putInt(0, (int) crc.getValue()), at);
-      file.truncate(at + Integer.BYTES);
+      file.truncate(at);
     } catch (DiskFullException | TooManyFilesException e) {
       throw new NotWrittenException(path, e);
     }

@@ -79,13 +79,6 @@ final class TransactionIndexReader implements Closeable {
     return chunk.slice(chunk.position() - ENTRY_BYTES, ENTRY_BYTES);
   }
 
-  /** Whether this checksum is all that follows the entries that were read. */
-  boolean endsWith(int crc) throws IOException {
-    ByteBuffer rest = ByteBuffer.allocate(Integer.BYTES + 1);
-    file.read(rest, (long) next * ENTRY_BYTES);
-    return rest.position() == Integer.BYTES && rest.getInt(0) == crc;
-  }
-
   private ByteBuffer read(int first, int entries) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(entries * ENTRY_BYTES);
     file.read(bytes, (long) first * ENTRY_BYTES);

@@ -45,6 +45,20 @@ class TransactionIndexTest {
     assertThat(load(checkpointed).isLost()).isTrue();
   }
 
+  @Test
+  void aChecksumBehindTheEntriesIsAcceptedAndRemoved() throws IOException {
+    Checksum checkpointed = save(empty(), 3);
+    try (DiskFile file = disk.openForAppend(FILE)) {
+      file.truncate(TransactionIndexReader.ENTRY_BYTES);
+      file.append(ByteBuffer.allocate(Integer.BYTES).putInt(0, checkpointed.crc()));
+    }
+    TransactionIndex loaded = load(checkpointed);
+    assertThat(loaded.isLost()).isFalse();
+    assertThat(loaded.save()).isEqualTo(checkpointed);
+    assertThat(disk.content(FILE)).hasSize(TransactionIndexReader.ENTRY_BYTES);
+    assertThat(load(checkpointed).isUnsaved()).isFalse();
+  }
+
   private TransactionIndex empty() {
     return new TransactionIndex(disk, FOLDER, 0, TransactionIndex.SUFFIX);
   }
