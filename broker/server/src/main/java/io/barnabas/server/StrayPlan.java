@@ -60,13 +60,17 @@ final class StrayPlan {
 
   private StrayPlan(ClusterImage image, List<Folder> all) {
     this.image = image;
-    folders = all.stream().collect(Collectors.groupingBy(folder -> folder.partition().id()));
+    folders =
+        all.stream()
+            .collect(
+                Collectors.groupingBy(folder -> folder.partition().id(), HashMap::new, toList()));
   }
 
   /** Plans for a node that goes on with this metadata. */
-  static StrayPlan forNode(ClusterImage image, List<Folder> all) {
+  static StrayPlan forNode(ClusterImage image, List<Folder> all) throws IOException {
     StrayPlan plan = new StrayPlan(image, all);
     Set<String> ambiguous = plan.namesOfSeveral();
+    plan.leaveOldFormats(all);
     plan.folders.forEach((id, its) -> plan.decide(id, its, ambiguous));
     return plan;
   }
@@ -84,10 +88,35 @@ final class StrayPlan {
   }
 
   /** Plans for a node of a cluster, which had this metadata last. */
-  static StrayPlan forMember(ClusterImage image, int nodeId, List<Folder> all) {
+  static StrayPlan forMember(ClusterImage image, int nodeId, List<Folder> all) throws IOException {
     StrayPlan plan = new StrayPlan(image, all);
+    plan.leaveOldFormats(all.stream().filter(Folder::isSetAside).toList());
     plan.folders.forEach((id, its) -> plan.decideReplica(id, its, nodeId));
     return plan;
+  }
+
+  /**
+   * Takes the partitions that no node can serve out of the plan. Of a topic that the metadata lacks
+   * it takes all, because a topic cannot come back without some of its partitions.
+   */
+  private void leaveOldFormats(List<Folder> candidates) throws IOException {
+    Set<TopicIdPartition> old = new HashSet<>();
+    for (Folder folder : candidates) {
+      if (folder.in().hasOldFormat(folder.partition())) {
+        old.add(folder.partition().id());
+      }
+    }
+    Set<Uuid> newTopics =
+        old.stream()
+            .map(TopicIdPartition::topicId)
+            .filter(topic -> image.topicById(topic).isEmpty())
+            .collect(Collectors.toSet());
+    for (TopicIdPartition id : List.copyOf(folders.keySet())) {
+      if (old.contains(id) || newTopics.contains(id.topicId())) {
+        folders.remove(id);
+        count(id, StrayRecovery.Outcome.HAS_OLD_FORMAT);
+      }
+    }
   }
 
   private void decideReplica(TopicIdPartition id, List<Folder> its, int nodeId) {

@@ -62,7 +62,9 @@ public final class StrayRecovery implements AutoCloseable {
     /** The folder stays as it is, because the cluster has no such replica on this node. */
     IS_NO_REPLICA,
     /** The folder stays as it is, because the partition has gone on with other replicas. */
-    HAS_GONE_ON
+    HAS_GONE_ON,
+    /** The folder stays as it is, because its topic has records in Kafka's format v0 or v1. */
+    HAS_OLD_FORMAT
   }
 
   /** The partitions of a topic with the same outcome. */

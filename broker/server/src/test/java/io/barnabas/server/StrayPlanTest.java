@@ -9,6 +9,7 @@ import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.server.StrayRecovery.Outcome;
 import io.barnabas.world.simulated.SimulatedDisk;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,9 +24,12 @@ class StrayPlanTest {
   private static final Uuid TOPIC = new Uuid(5, 5);
   private static final Path DATA = Path.of("/data");
 
-  private static StrayPlan.Folder folder(boolean isSetAside, boolean hasRecords) {
+  private static StrayPlan.Folder folder(boolean isSetAside, boolean hasRecords)
+      throws IOException {
+    SimulatedDisk disk = new SimulatedDisk(1 << 20);
+    disk.createDirectories(DATA.resolve("t-0"));
     return new StrayPlan.Folder(
-        new StrayFolders(new SimulatedDisk(1 << 20), DATA),
+        new StrayFolders(disk, DATA),
         new StoredPartition(new TopicIdPartition(TOPIC, 0, "t"), DATA.resolve("t-0")),
         isSetAside,
         hasRecords,
@@ -42,7 +46,7 @@ class StrayPlanTest {
     "2, 3, none, IS_NO_REPLICA"
   })
   void aStrayComesBackOnlyIfNoOtherReplicaWouldCutIt(
-      int firstBroker, int lastBroker, String folderInPlace, Outcome outcome) {
+      int firstBroker, int lastBroker, String folderInPlace, Outcome outcome) throws IOException {
     List<Integer> replicas = IntStream.rangeClosed(firstBroker, lastBroker).boxed().toList();
     ClusterImage image =
         ClusterImage.empty("cluster")

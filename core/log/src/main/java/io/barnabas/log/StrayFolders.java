@@ -1,5 +1,6 @@
 package io.barnabas.log;
 
+import io.barnabas.log.batch.BatchCursor;
 import io.barnabas.log.directory.BrokerEpochs;
 import io.barnabas.log.directory.CleanerCheckpoint;
 import io.barnabas.log.directory.HighWatermarkCheckpoint;
@@ -7,8 +8,10 @@ import io.barnabas.log.directory.OffsetCheckpoints;
 import io.barnabas.log.directory.PartitionFolders;
 import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.log.disk.MalformedFileException;
+import io.barnabas.log.recovery.OldFormat;
 import io.barnabas.log.segment.EpochCache;
 import io.barnabas.world.Disk;
+import io.barnabas.world.DiskFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -79,12 +82,15 @@ public final class StrayFolders {
 
   /** The newest leader epoch of a partition's records; -1 if it is unknown. */
   public int lastLeaderEpoch(StoredPartition stored) throws IOException {
-    Path file = stored.folder().resolve(EpochCache.FILE);
+    return epochs(stored).map(EpochCache::latest).orElse(-1);
+  }
+
+  private Optional<EpochCache> epochs(StoredPartition stored) throws IOException {
     try {
-      return EpochCache.load(disk, file).map(EpochCache::latest).orElse(-1);
+      return EpochCache.load(disk, stored.folder().resolve(EpochCache.FILE));
     } catch (MalformedFileException e) {
-      LOG.warn("{}; its last leader epoch is not known", e.getMessage());
-      return -1;
+      LOG.warn("{}; its leader epochs are not known", e.getMessage());
+      return Optional.empty();
     }
   }
 
@@ -98,6 +104,33 @@ public final class StrayFolders {
       }
     }
     return false;
+  }
+
+  /**
+   * Whether a partition has records in Kafka's format v0 or v1, so that no node can serve it. Reads
+   * the headers of all batches, unless a node has written the folder's leader epochs.
+   */
+  public boolean hasOldFormat(StoredPartition stored) throws IOException {
+    if (epochs(stored).filter(epochs -> !epochs.isKafkas() && epochs.latest() >= 0).isPresent()) {
+      return false;
+    }
+    for (Path name : disk.list(stored.folder())) {
+      if (name.toString().endsWith(".log") && hasOldFormat(stored.folder().resolve(name))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean hasOldFormat(Path segment) throws IOException {
+    try (DiskFile file = disk.openForRead(segment)) {
+      BatchCursor batch = new BatchCursor(file, 0, (int) Math.min(file.size(), Integer.MAX_VALUE));
+      long position = 0;
+      while (batch.advance() && batch.isPlausible(0)) {
+        position += batch.size();
+      }
+      return OldFormat.isAt(file, position);
+    }
   }
 
   /**

@@ -75,6 +75,9 @@ public final class StraysCommand implements Callable<Integer> {
       case IS_NO_REPLICA -> "stays away: the cluster has no such replica on this node";
       case HAS_GONE_ON ->
           "stays away: other replicas would overrule it. Make this node its only one first";
+      case HAS_OLD_FORMAT ->
+          "stays away: only Kafka reads its records of format v0 or v1. Serve it from Kafka, and"
+              + " copy it with 'barnabas mirror'";
     };
   }
 }
