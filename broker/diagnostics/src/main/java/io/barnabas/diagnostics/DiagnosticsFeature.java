@@ -4,6 +4,7 @@ import io.barnabas.api.Feature;
 import io.barnabas.api.Reporter;
 import io.barnabas.api.Route;
 import io.barnabas.control.Controller;
+import io.barnabas.log.directory.DamagedFolders.Damaged;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
@@ -19,6 +20,8 @@ import io.barnabas.reports.node.SamplesQuery;
 import io.barnabas.reports.node.SamplesReport;
 import io.barnabas.reports.replicas.PartitionsQuery;
 import io.barnabas.reports.replicas.RetentionQuery;
+import io.barnabas.reports.replicas.SetAsideQuery;
+import io.barnabas.reports.replicas.SetAsideReport;
 import io.barnabas.reports.replicas.TopicsQuery;
 import io.barnabas.settings.LiveSettings;
 import io.barnabas.world.Signal;
@@ -75,6 +78,7 @@ public final class DiagnosticsFeature implements Feature {
         Reporter.of(TopicsQuery.class, topics::topics),
         Reporter.of(PartitionsQuery.class, topics::partitions),
         Reporter.of(RetentionQuery.class, topics::retention),
+        Reporter.of(SetAsideQuery.class, this::setAside),
         Reporter.of(NodeQuery.class, (_, call) -> node(call.access())),
         Reporter.of(SamplesQuery.class, this::samples));
   }
@@ -110,6 +114,12 @@ public final class DiagnosticsFeature implements Feature {
     int intervalMs = LastHour.INTERVAL_MS;
     int leftMs = intervalMs - Math.floorMod(world.clock().wallTimeMillis(), intervalMs);
     return TimeUnit.MILLISECONDS.toNanos(leftMs < intervalMs / 2 ? leftMs + intervalMs : leftMs);
+  }
+
+  private SetAsideReport setAside(SetAsideQuery query, Call call) {
+    List<Damaged> all =
+        storage.directories().all().stream().flatMap(each -> each.damaged().stream()).toList();
+    return new SetAsideReports(controller.image(), all).report(query, call.access());
   }
 
   private SamplesReport samples(SamplesQuery query, Call call) {

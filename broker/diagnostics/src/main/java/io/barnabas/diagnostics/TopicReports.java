@@ -181,6 +181,7 @@ record TopicReports(
         partition.replicas(),
         partition.isr(),
         partition.elr(),
+        partition.replicas().stream().filter(partition::isLost).toList(),
         partition.addingReplicas(),
         partition.removingReplicas(),
         replica(topic, selected.number()).map(replica -> report(replica, reason)),

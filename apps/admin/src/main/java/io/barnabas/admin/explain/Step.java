@@ -19,4 +19,9 @@ public record Step(
   public static Step of(String text, ShellCommand command) {
     return new Step(text, Optional.of(command.toString()), Optional.of(command));
   }
+
+  /** A step with a command that reads a node's files, and so takes no connection options. */
+  public static Step onNode(String text, ShellCommand command) {
+    return new Step(text, Optional.of(command.toString()), Optional.empty());
+  }
 }

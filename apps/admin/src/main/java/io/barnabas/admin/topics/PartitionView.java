@@ -52,6 +52,7 @@ public record PartitionView(
       boolean isInSync,
       boolean isAdding,
       boolean isRemoving,
+      boolean isCorrupt,
       Source source,
       Optional<Long> logStartOffset,
       Optional<Long> lastStableOffset,
@@ -127,6 +128,7 @@ public record PartitionView(
         isInSync,
         partition.adding().contains(node),
         partition.removing().contains(node),
+        partition.corrupt().contains(node),
         own.isPresent() ? Source.OWN : logEnd.isPresent() ? Source.LEADER : Source.NONE,
         own.map(ReplicaReport::logStartOffset)
             .or(() -> seen.flatMap(it -> boxed(it.logStartOffset()))),

@@ -64,7 +64,9 @@ final class ElectionCommands {
       name = "elect-unclean",
       description = {
         "Run an unclean election: a replica outside the ISR leads an offline partition.",
-        "Acknowledged records that this replica lacks are lost."
+        "If only corrupt replicas run, one of them leads with the records that it can read, and"
+            + " sets the corrupt bytes aside.",
+        "Acknowledged records that the new leader lacks or cannot read are lost."
       })
   static final class Unclean extends ClientCommand.WithAdmin {
     @Parameters(
@@ -83,7 +85,8 @@ final class ElectionCommands {
                   each,
                   each.id()
                       + (each.isElected()
-                          ? " has a leader now. Records that this replica lacked are lost."
+                          ? " has a leader now. Records that this replica lacks or cannot read are"
+                              + " lost."
                           : " has a leader already.")));
     }
   }

@@ -86,7 +86,11 @@ public final class ExplanationText {
                         .formatted(Amounts.second(sinceMs), Amounts.duration(nowMs - sinceMs))));
     for (Step step : finding.steps()) {
       lines.add("  To do: " + step.text());
-      step.words().map(connected).ifPresent(command -> lines.add(INDENT + "$ " + command));
+      step.words()
+          .map(connected)
+          .map(ShellCommand::toString)
+          .or(step::command)
+          .ifPresent(command -> lines.add(INDENT + "$ " + command));
     }
     return lines;
   }

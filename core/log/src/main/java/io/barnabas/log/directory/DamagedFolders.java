@@ -50,7 +50,12 @@ public final class DamagedFolders {
    * @param reason sentences for the operator
    */
   public record Damaged(
-      Path folder, Optional<TopicPartition> partition, long timeMs, long bytes, String reason) {}
+      Path folder, Optional<TopicPartition> partition, long timeMs, long bytes, String reason) {
+    /** Whether the topic's name may lack its end. */
+    public boolean isNameCut() {
+      return PartitionFolders.isCut(folder);
+    }
+  }
 
   private final World world;
   private final Disk disk;

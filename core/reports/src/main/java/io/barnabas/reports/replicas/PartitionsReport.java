@@ -22,6 +22,7 @@ public record PartitionsReport(
    *
    * @param minIsr the in-sync replicas that acks=all needs
    * @param elr the eligible leader replicas (KIP-966)
+   * @param corrupt the replicas that were found corrupt, and are not repaired yet
    * @param adding the replicas that a reassignment adds
    * @param log this node's replica, if it is open
    * @param offlineReason why this node cannot open its replica
@@ -35,6 +36,7 @@ public record PartitionsReport(
       List<Integer> replicas,
       List<Integer> isr,
       List<Integer> elr,
+      List<Integer> corrupt,
       List<Integer> adding,
       List<Integer> removing,
       Optional<ReplicaReport> log,

@@ -24,6 +24,7 @@ import io.barnabas.admin.explain.topic.BrokerStates;
 import io.barnabas.admin.explain.topic.ClientFindings;
 import io.barnabas.admin.explain.topic.ReplicaFindings;
 import io.barnabas.admin.explain.topic.ReplicaFindings.AtNode;
+import io.barnabas.admin.explain.topic.SetAsideFindings;
 import io.barnabas.admin.explain.topic.TieringFindings;
 import io.barnabas.admin.explain.topic.TopicCause;
 import io.barnabas.admin.topics.PartitionPage;
@@ -38,6 +39,7 @@ import io.barnabas.reports.node.DiskState;
 import io.barnabas.reports.node.NodeQuery;
 import io.barnabas.reports.node.NodeReport;
 import io.barnabas.reports.replicas.PartitionsQuery;
+import io.barnabas.reports.replicas.SetAsideQuery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -132,6 +134,8 @@ public final class ClusterExplainer {
       notes.addAll(
           ClientFindings.refusedWrites(reports.askAll(ClientsQuery.all().refused()), _ -> true));
       notes.addAll(GroupExplainer.rebalancing(reports, Optional.empty()));
+      SetAsideFindings.of(reports.ask(nodes.byNode().keySet(), SetAsideQuery.ALL))
+          .ifPresent(notes::add);
     }
     // Kafka's admin client would wait for a silent broker.
     if (view.members().stream().noneMatch(member -> member.state() == Member.State.SILENT)) {
@@ -237,6 +241,7 @@ public final class ClusterExplainer {
         out.finding(UsageFindings.disk(id, disk));
       }
     }
+    SetAsideFindings.of(reports.ask(id, SetAsideQuery.ALL)).ifPresent(out::finding);
     Answers<ClientsReport> clients = reports.ask(id, ClientsQuery.top(UsageFindings.MAX_NAMED));
     UsageFindings.load(id, report, clients.first().map(ClientsReport::clients).orElse(List.of()))
         .ifPresent(out::finding);

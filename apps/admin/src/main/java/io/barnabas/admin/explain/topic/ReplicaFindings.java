@@ -188,7 +188,6 @@ public final class ReplicaFindings {
   }
 
   private static Finding withEvidence(Finding finding, Case first) {
-    PartitionView partition = first.partition();
     if (first.key().symptom() != Symptom.OFFLINE) {
       // The cause at that time may differ from the present one, as after a restart.
       return finding.details(
@@ -203,11 +202,27 @@ public final class ReplicaFindings {
                           .formatted(first.id(), event.reason()))
               .toList());
     }
+    return withLastResort(finding, first);
+  }
+
+  /** An unclean election takes a corrupt replica only if no other one runs. */
+  private static Finding withLastResort(Finding finding, Case first) {
+    PartitionView partition = first.partition();
+    ShellCommand elect =
+        ShellCommand.of("cluster elect-unclean", partition.topic() + ":" + partition.partition());
     List<Integer> running =
         partition.replicas().stream()
             .filter(each -> each.source() == PartitionView.Source.OWN && !mayLead(partition, each))
             .map(ReplicaPosition::node)
             .toList();
+    if (running.isEmpty()
+        && partition.replicas().stream()
+            .anyMatch(each -> each.isCorrupt() && each.offlineReason().isPresent())) {
+      return finding.step(
+          "As a last resort, elect the corrupt replica. It keeps the records that can be read;"
+              + " the others are lost.",
+          elect);
+    }
     return running.isEmpty()
         ? finding
         : finding
@@ -217,7 +232,6 @@ public final class ReplicaFindings {
                         .formatted(first.id(), Amounts.nodes(running))))
             .step(
                 "As a last resort, elect such a replica. The records that it lacks are lost.",
-                ShellCommand.of(
-                    "cluster elect-unclean", partition.topic() + ":" + partition.partition()));
+                elect);
   }
 }

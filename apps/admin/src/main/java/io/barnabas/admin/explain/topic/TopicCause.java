@@ -43,6 +43,9 @@ public enum TopicCause implements Cause {
   /** For another reason than those above. */
   LEADER_CHANGED(NOTE),
 
+  /** Recovery or a truncation has kept files that a log gave up. */
+  FILES_SET_ASIDE(NOTE),
+
   RETENTION_NEXT_CHECK(NOTE),
   RETENTION_ACTIVE_SEGMENT(NOTE),
   RETENTION_WHOLE_SEGMENT(NOTE),

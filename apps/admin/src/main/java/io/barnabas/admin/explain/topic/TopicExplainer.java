@@ -25,6 +25,7 @@ import io.barnabas.reports.events.EventsQuery;
 import io.barnabas.reports.replicas.PartitionsQuery;
 import io.barnabas.reports.replicas.RetentionQuery;
 import io.barnabas.reports.replicas.RetentionReport;
+import io.barnabas.reports.replicas.SetAsideQuery;
 import io.barnabas.reports.replicas.TopicReport;
 import io.barnabas.reports.tiering.TieredPartition;
 import io.barnabas.reports.tiering.TieringQuery;
@@ -113,6 +114,8 @@ public final class TopicExplainer {
     addTransactions(out, page, brokers);
     out.findings(GroupExplainer.rebalancing(reports, Optional.of(topic)));
     out.findings(LeaderFindings.of(page.partitions()));
+    SetAsideFindings.of(reports.askAll(new SetAsideQuery(Optional.of(topic), partition)))
+        .ifPresent(out::finding);
     Answers<TieringReport> tiering = reports.askAll(new TieringQuery(Optional.of(topic)));
     List<Finding> mirrored =
         MirrorFindings.read(admin, reports, tiering.byNode().keySet(), Optional.of(topic));

@@ -78,6 +78,23 @@ class ReplicaFindingsTest {
         .contains("barnabas cluster elect-unclean t:7");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "'node':1,'corrupt':true,'offlineReason':'hidden' | true",
+        "'node':1,'offlineReason':'no space' | false",
+        "'node':3,'corrupt':true | false"
+      })
+  void aCorruptReplicaOnARunningNodeIsTheLastResort(String replica, boolean canBeElected) {
+    PartitionView partition = partition(7, "'isr':[1,3]", "{'source':'NONE'," + replica + "}");
+    assertThat(findings(List.of(), partition).getFirst().steps())
+        .filteredOn(
+            step -> step.command().equals(Optional.of("barnabas cluster elect-unclean t:7")))
+        .hasSize(canBeElected ? 1 : 0);
+  }
+
   @Test
   void aLeaderWithAFullDiskIsAnErrorAndASilentOneAWarning() {
     String full = LEADER.replace("}", ",'disk':'FULL'}");

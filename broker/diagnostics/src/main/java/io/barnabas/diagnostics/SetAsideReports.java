@@ -1,0 +1,73 @@
+package io.barnabas.diagnostics;
+
+import io.barnabas.log.directory.DamagedFolders.Damaged;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.net.Access;
+import io.barnabas.reports.replicas.SetAsideQuery;
+import io.barnabas.reports.replicas.SetAsideReport;
+import io.barnabas.world.Printable;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+
+/**
+ * Answers a query about the folders that are set aside.
+ *
+ * @param folders of all data directories
+ */
+record SetAsideReports(ClusterImage image, List<Damaged> folders) {
+  private static final int MAX_REASON_LENGTH = 500;
+
+  SetAsideReport report(SetAsideQuery query, Access access) {
+    query
+        .topic()
+        .ifPresentOrElse(
+            topic -> Permissions.requireTopic(access, AclOperation.DESCRIBE, topic),
+            () -> Permissions.requireCluster(access));
+    List<Damaged> selected =
+        folders.stream()
+            .filter(each -> isSelected(each, query, access))
+            .sorted(Comparator.comparingLong(Damaged::timeMs).reversed())
+            .toList();
+    boolean showsFiles = Permissions.showsCluster(access);
+    return new SetAsideReport(
+        selected.size(),
+        selected.stream().mapToLong(Damaged::bytes).sum(),
+        selected.stream()
+            .limit(SetAsideReport.MAX_FOLDERS)
+            .map(each -> folder(each, showsFiles))
+            .toList());
+  }
+
+  private boolean isSelected(Damaged folder, SetAsideQuery query, Access access) {
+    if (folder.partition().isEmpty()) {
+      return query.topic().isEmpty();
+    }
+    TopicPartition partition = folder.partition().get();
+    List<String> topics = possibleTopics(folder, partition.topic());
+    return query.topic().stream().allMatch(topics::contains)
+        && query.partition().stream().allMatch(number -> number == partition.partition())
+        && topics.stream().allMatch(topic -> Permissions.showsTopic(access, topic));
+  }
+
+  /** A folder's name has no space for the end of a very long topic's name. */
+  private List<String> possibleTopics(Damaged folder, String name) {
+    List<String> longer =
+        folder.isNameCut()
+            ? image.topicIds().keySet().stream().filter(topic -> topic.startsWith(name)).toList()
+            : List.of();
+    return longer.isEmpty() ? List.of(name) : longer;
+  }
+
+  private static SetAsideReport.Folder folder(Damaged folder, boolean showsFiles) {
+    Optional<Damaged> shown = showsFiles ? Optional.of(folder) : Optional.empty();
+    return new SetAsideReport.Folder(
+        folder.partition().map(TopicPartition::toString),
+        folder.timeMs(),
+        folder.bytes(),
+        shown.map(it -> it.folder().toAbsolutePath().toString()),
+        shown.map(it -> Printable.line(it.reason(), MAX_REASON_LENGTH)));
+  }
+}

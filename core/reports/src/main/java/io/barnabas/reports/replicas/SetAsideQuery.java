@@ -1,0 +1,20 @@
+package io.barnabas.reports.replicas;
+
+import io.barnabas.reports.Query;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * Asks for the folders with files that recovery or a truncation has set aside.
+ *
+ * @param topic needs Describe on it. Empty for all folders, which needs Describe on the cluster
+ */
+public record SetAsideQuery(Optional<String> topic, OptionalInt partition)
+    implements Query<SetAsideReport> {
+  public static final SetAsideQuery ALL = new SetAsideQuery(Optional.empty(), OptionalInt.empty());
+
+  @Override
+  public Class<SetAsideReport> reportType() {
+    return SetAsideReport.class;
+  }
+}
