@@ -415,6 +415,11 @@ public final class LogDirectory implements DataDirectory, Closeable {
     return logs.acceptLoss(id, config, leaderEpoch, leastEndOffset);
   }
 
+  /** Notes that the metadata had a log here before this start, and no folder of it was found. */
+  public void expect(TopicIdPartition id) {
+    files.bounds().claim(id);
+  }
+
   long knownEndOffset(TopicIdPartition id) {
     return logs.knownEndOffset(id);
   }

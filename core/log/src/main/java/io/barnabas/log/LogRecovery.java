@@ -61,7 +61,7 @@ final class LogRecovery {
     if (files.folders().isMarked(folder) || files.folders().hasSegments(folder)) {
       checkOwner(folder, id);
       directory.journal().settle(journalled(id, folder));
-    } else if (opening.isReliedOn() && files.bounds().had(id)) {
+    } else if (opening.isReliedOn() && files.bounds().has(id)) {
       throw gone(folder, id);
     } else {
       create(folder, id);

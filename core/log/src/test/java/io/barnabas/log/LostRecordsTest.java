@@ -181,6 +181,7 @@ class LostRecordsTest {
         disk.openForAppend(DIRECTORY.resolve("recovery-point-offset-checkpoint"))) {
       file.append(UTF_8.encode("0\n1\ntopic 0 10\n"));
     }
+    run(Stop.CLEAN, (_, logs) -> logs.expect(ID));
     isRefused(FOLDER);
   }
 

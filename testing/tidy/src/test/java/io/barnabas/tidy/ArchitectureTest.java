@@ -95,8 +95,11 @@ class ArchitectureTest {
           entry("log.disk", Set.of()),
           entry("log.segment", Set.of("log.batch", "log.disk")),
           entry("log.producer", Set.of("log.batch", "log.disk", "log.segment")),
-          entry("log.journal", Set.of("log.settings", "log.disk", "log.segment")),
-          entry("log.directory", Set.of("log.settings", "log.disk", "log.segment", "log.journal")),
+          entry("log.recovery", Set.of("log.batch", "log.disk", "log.segment")),
+          entry("log.journal", Set.of("log.settings", "log.disk", "log.segment", "log.recovery")),
+          entry(
+              "log.directory",
+              Set.of("log.settings", "log.disk", "log.segment", "log.recovery", "log.journal")),
           entry(
               "log.partition",
               Set.of(
@@ -105,6 +108,7 @@ class ArchitectureTest {
                   "log.disk",
                   "log.segment",
                   "log.producer",
+                  "log.recovery",
                   "log.directory",
                   "log.journal")),
           entry(
@@ -120,6 +124,7 @@ class ArchitectureTest {
           entry(
               "log",
               Set.of(
+                  "log.recovery",
                   "log.settings",
                   "log.batch",
                   "log.disk",
@@ -201,6 +206,7 @@ class ArchitectureTest {
           "log.journal.JournalContent",
           "log.journal.JournalMarker",
           "log.partition.AppendContext",
+          "log.recovery.Opening",
           "log.partition.Appended",
           "log.partition.OffsetAndTimestamp",
           "log.partition.OffsetWaiters",

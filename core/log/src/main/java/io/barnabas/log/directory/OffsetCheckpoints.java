@@ -178,15 +178,15 @@ public final class OffsetCheckpoints {
   }
 
   /**
-   * As {@link #has}, but files without ids are believed by the name, and note the id from now on.
+   * Takes an entry that files without ids have under a log's name for that log's. Only for a log
+   * from before this start: a new one may have the name of a stray.
    */
-  public boolean had(TopicIdPartition id) {
+  public void claim(TopicIdPartition id) {
     lock.lock();
     try {
       if (withoutIds.remove(id.topicPartition())) {
         startsById.putIfAbsent(byId(id), starts.getOrDefault(id.topicPartition(), 0L));
       }
-      return has(id);
     } finally {
       lock.unlock();
     }

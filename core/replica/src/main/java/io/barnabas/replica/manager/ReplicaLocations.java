@@ -73,7 +73,10 @@ final class ReplicaLocations {
 
   private void search(TopicIdPartition id, PartitionImage known, boolean isMember) {
     try {
-      locations.put(id, directories.home(id, known.directoryOf(nodeId), mayBeNew(known, isMember)));
+      LogDirectory home =
+          directories.home(id, known.directoryOf(nodeId), mayBeNew(known, isMember));
+      home.expect(id);
+      locations.put(id, home);
     } catch (OfflineDirectoryException e) {
       if (!(e instanceof MissingDirectoryException)) {
         missing.add(id);
