@@ -145,6 +145,37 @@ class AcceptedLossTest {
         });
   }
 
+  /** The former leader's high watermark is no sign that the present one has lost anything. */
+  @Test
+  void aLeaderThatWasElectedUncleanlyDoesNotGiveWayToAnEligibleReplicaThatIsDown() {
+    SimulatedCluster.run(
+        1,
+        9,
+        cluster -> {
+          Pair it =
+              new Pair(
+                  cluster,
+                  cluster.createTopic(Requests.topicOn("t", List.of(1, 2, 3, 4), Map.of())));
+          it.write(2);
+          List.of(1, 2).forEach(cluster::stop);
+          it.write(2);
+          it.settle();
+          cluster.stop(3);
+          cluster.stop(4);
+          it.start(2);
+          assertThat(it.partition().leader()).isEqualTo(PartitionImage.NO_LEADER);
+          assertThat(it.electUncleanly()).isEqualTo(Errors.NONE);
+          it.start(1);
+          it.awaitBothInSync();
+          cluster.stop(1);
+
+          it.start(3);
+
+          it.awaitBothInSync();
+          assertThat(it.partition().leader()).isEqualTo(2);
+        });
+  }
+
   @Test
   void aFolderThatWasMovedByHandTakesItsCheckpointsAlong() {
     SimulatedCluster.run(

@@ -3,6 +3,7 @@ package io.barnabas.server;
 import static io.barnabas.server.DataFile.DATA;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.server.Requests.Fetched;
 import java.io.ByteArrayOutputStream;
@@ -10,9 +11,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +24,9 @@ import org.apache.kafka.common.protocol.Errors;
 final class ClusterDamageRun extends DamageRun {
   private static final List<Integer> NODES = List.of(1, 2, 3);
 
-  private final Map<Integer, List<SortedMap<Path, byte[]>>> copies = new HashMap<>();
+  /** Of the nodes in their order: first as they were stopped, then as they ran. */
+  private final List<SortedMap<Path, byte[]>> copies = new ArrayList<>();
+
   private final SimulatedCluster cluster;
 
   ClusterDamageRun(Cell cell, long seed) {
@@ -51,7 +52,7 @@ final class ClusterDamageRun extends DamageRun {
       stop(late);
       stop(victim);
     }
-    if (!damage(disk(victim), copies.get(victim))) {
+    if (!damage(disk(victim), List.of(copies.get(victim - 1), copies.get(victim + 2)))) {
       return false;
     }
     CompletableFuture<Node> started = cluster.begin(victim);
@@ -73,7 +74,7 @@ final class ClusterDamageRun extends DamageRun {
     writeSegment(history);
     for (int node : NODES) {
       cluster.stop(node);
-      copies.put(node, new ArrayList<>(List.of(FileDamage.read(disk(node), DATA))));
+      copies.add(FileDamage.read(disk(node), DATA));
       cluster.begin(node).join();
       awaitInSync();
     }
@@ -81,7 +82,7 @@ final class ClusterDamageRun extends DamageRun {
     writeSegment(history);
     sleepMs(CHECKPOINT_MS);
     for (int node : NODES) {
-      copies.get(node).add(FileDamage.read(disk(node), DATA));
+      copies.add(FileDamage.read(disk(node), DATA));
     }
     try (TestClient leader = client(partition("t").leader())) {
       history.write(leader);
@@ -193,6 +194,7 @@ final class ClusterDamageRun extends DamageRun {
   }
 
   private PartitionImage partition(String topic) {
-    return cluster.newest().topicByName(topic).orElseThrow().partitions().get(0);
+    ClusterImage image = cluster.newest();
+    return image.partition(image.topicByName(topic).orElseThrow().id(), 0).orElseThrow();
   }
 }

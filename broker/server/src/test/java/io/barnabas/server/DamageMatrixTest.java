@@ -34,7 +34,7 @@ class DamageMatrixTest {
     for (long seed : Seeds.scaled(CELLS_PER_ROW)) {
       Cell cell = cell(file, seed);
       try {
-        boolean applies = isDetectable(cell) && DamageRun.run(cell, 31 * seed + file.ordinal());
+        boolean applies = isDetectable(cell) && DamageRun.run(cell, 31 * seed + row(file));
         LOG.info("{}: {}", cell, applies ? "holds" : "cannot occur");
       } catch (RuntimeException | AssertionError e) {
         LOG.error("{}: fails", cell, e);
@@ -46,12 +46,21 @@ class DamageMatrixTest {
 
   /** Rows begin at different cells, so that a few seeds already cover all columns. */
   private static Cell cell(DataFile file, long seed) {
-    int number = (int) ((seed + 7L * file.ordinal()) % CELLS_PER_ROW);
+    int number = (int) ((seed + 7L * row(file)) % CELLS_PER_ROW);
     return new Cell(
         file,
-        FileDamage.values()[number % FileDamage.values().length],
-        Stop.values()[number % Stop.values().length],
-        Place.values()[number % Place.values().length]);
+        pick(FileDamage.values(), number),
+        pick(Stop.values(), number),
+        pick(Place.values(), number));
+  }
+
+  private static int row(DataFile file) {
+    return List.of(DataFile.values()).indexOf(file);
+  }
+
+  /** The three lengths have no common divisor, so the numbers of a row give all combinations. */
+  private static <T> T pick(T[] choices, int number) {
+    return choices[number % choices.length];
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.barnabas.server;
 
+import static java.util.Objects.requireNonNull;
+
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
 import java.io.IOException;
@@ -57,7 +59,8 @@ enum FileDamage {
       RandomGenerator random)
       throws IOException {
     List<Path> files = now.keySet().stream().filter(each -> each.startsWith(target)).toList();
-    List<Path> filled = files.stream().filter(each -> now.get(each).length > 0).toList();
+    List<Path> filled =
+        files.stream().filter(each -> requireNonNull(now.get(each)).length > 0).toList();
     if (filled.isEmpty() && this != MISSING) {
       return false;
     }
@@ -77,13 +80,13 @@ enum FileDamage {
             remove(disk, file);
           }
         } else {
-          byte[] content = now.get(target);
+          byte[] content = requireNonNull(now.get(target));
           write(disk, target, Arrays.copyOf(content, random.nextInt(usedBytes(content))));
         }
       }
       case ONE_BIT_OFF -> {
         Path file = filled.get(random.nextInt(filled.size()));
-        write(disk, file, flipped(file, now.get(file), random));
+        write(disk, file, flipped(file, requireNonNull(now.get(file)), random));
       }
       case OLDER_COPY -> {
         return putBack(disk, target, now, earlier);

@@ -386,7 +386,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
   public PartitionLog openOrCreate(TopicIdPartition id, LogConfig config, Opening opening)
       throws IOException {
     return logs.openOrCreate(
-        id, config, epochs.isRestoredCopy() ? opening.with(Opening.Tail.REFETCH) : opening);
+        id, config, epochs.isRestoredCopy() ? opening.withoutDoubts() : opening);
   }
 
   /**
@@ -440,6 +440,11 @@ public final class LogDirectory implements DataDirectory, Closeable {
     from.logs.forget(id);
   }
 
+  /** Removes what was set aside of a topic that is deleted. A replica that moves away leaves it. */
+  public void deleteDamaged(String topic) {
+    services.later(0, () -> services.damaged().removeAllOf(topic));
+  }
+
   /** The folders with files that were set aside, the newest first. Never waits. */
   public List<DamagedFolders.Damaged> damaged() {
     return services.damaged().all();
@@ -485,10 +490,6 @@ public final class LogDirectory implements DataDirectory, Closeable {
 
   private void writeWatermarks() throws IOException {
     if (failure().isEmpty()) {
-      // Recovery judges a log's beginning by its high watermark and its start together.
-      if (files.bounds().isOutdated()) {
-        services.checkpoint();
-      }
       files.watermarks().write(logs.checkpointed());
     }
   }

@@ -67,16 +67,15 @@ final class LogRecovery {
       create(folder, id);
     }
     // A topic that is not fsynced may lose much in a crash, and the cluster does not rely on it.
-    boolean isDurable = config.flushMessages() == 1 && !files.unforced().lists(id.topicId());
+    boolean isDurable =
+        config.flushMessages() == 1 && !files.unforced().mayBeDeferred(id.topicId());
     boolean isFuture = directory.isFuture(id, folder);
     Evidence evidence =
         files.bounds().of(id, isDurable && !isFuture ? files.watermarks().of(id) : 0);
-    boolean mayLack =
-        opening.tail() == Opening.Tail.REFUSE && files.unforced().mayLack(id.topicId());
     LogLoader.Known known =
         new LogLoader.Known(
             evidence,
-            mayLack ? opening.with(Opening.Tail.TRUNCATE) : opening,
+            files.unforced().mayLack(id.topicId()) ? opening.withoutDoubts() : opening,
             readAll,
             files.failure().isFound(),
             Objects.requireNonNullElse(replayed.remove(folder), List.of()));
@@ -89,7 +88,7 @@ final class LogRecovery {
       log.close(false);
       throw e;
     }
-    if (opening.isReliedOn() && !wasCleanlyClosed) {
+    if (opening.mayHaveMore() && !wasCleanlyClosed) {
       log.parts().truncation().presumeAcknowledged();
     }
     return log;

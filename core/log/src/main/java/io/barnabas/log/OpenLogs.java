@@ -258,7 +258,7 @@ final class OpenLogs {
           if (!files.folders().mayBeOf(folder, id.topicId())) {
             throw recovery.gone(folder, id);
           }
-          Opening strict = new Opening(Opening.Tail.REFUSE, leaderEpoch, true);
+          Opening strict = new Opening(Opening.Tail.REFUSE, leaderEpoch, true, true);
           return lookedAfter(open(folder, id, config, strict, true));
         });
   }
@@ -299,7 +299,7 @@ final class OpenLogs {
     checkUsable();
     PartitionLog log = recovery.load(folder, id, config, asked, readAll);
     logs.put(id, log);
-    if (!files.bounds().has(id)) {
+    if (!files.bounds().has(id) || log.startOnDisk() < log.view().logStartOffset()) {
       directory.checkpointNewLogs(Math.min(NEW_LOG_MS + logs.size(), MOST_NEW_LOG_MS));
     }
     return log;
@@ -319,9 +319,6 @@ final class OpenLogs {
   /** Returns false if the deletion has to be tried again. The caller does not ask twice. */
   private boolean deleteClosed(TopicIdPartition id, long delayMs) throws IOException {
     try {
-      for (Path damaged : directory.damaged().of(id)) {
-        directory.later(delayMs, () -> directory.damaged().remove(damaged));
-      }
       Path gone = files.folders().renamed(files.folders().of(id), unique() + DELETED);
       if (takeAway(id, gone)) {
         directory.later(delayMs, () -> files.folders().remove(gone));

@@ -42,7 +42,7 @@ class GapTest {
   /** A batch of a value like "value-7". */
   private static final int BATCH_BYTES = 75;
 
-  private static final Opening COPIED = new Opening(Opening.Tail.REFUSE, 0, false);
+  private static final Opening COPIED = new Opening(Opening.Tail.REFUSE, 0, false, false);
 
   private final SimulatedDisk disk = new SimulatedDisk(1L << 30);
   private long seed;

@@ -14,6 +14,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.log.directory.DeferredFsyncTopics;
 import io.barnabas.log.recovery.Opening;
 import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.settings.LogConfig;
@@ -44,7 +45,7 @@ class LostRecordsTest {
   private static final LogConfig CONFIG = config("segment.bytes", "310", "retention.ms", "-1");
 
   /** For the only in-sync replica of a partition in leader epoch 1. */
-  private static final Opening LAST = new Opening(Opening.Tail.TRUNCATE, 1, true);
+  private static final Opening LAST = new Opening(Opening.Tail.TRUNCATE, 1, true, true);
 
   private enum Stop {
     CLEAN,
@@ -347,6 +348,40 @@ class LostRecordsTest {
     opensWith(expected(0, fully ? 0 : offset));
   }
 
+  /** Retention has checkpointed one start, and a mirror raises it further before the removal. */
+  @Test
+  void segmentsGoOnlyBelowTheCheckpointedStart() throws IOException {
+    written(Stop.CLEAN);
+    run(
+        Stop.SUDDEN,
+        (_, logs) -> {
+          PartitionLog log = logs.openOrCreate(ID, CONFIG);
+          log.deleteRecordsBefore(4);
+          log.raiseStart(8);
+          log.removeBelowStart();
+          disk.forceDirectory(FOLDER);
+        });
+    opensWith(expected(4, 10));
+  }
+
+  @Test
+  void theHighWatermarkIsNoEvidenceIfTooManyTopicsWereNotFsyncedToNameThem() throws IOException {
+    written(Stop.CRASH);
+    remove(FOLDER, log(8).getFileName().toString());
+    try (DiskFile file = disk.openForAppend(DIRECTORY.resolve("unforced-topics"))) {
+      file.append(UTF_8.encode("0\n1\n*\n"));
+    }
+    opensWith(expected(0, 8));
+  }
+
+  @Test
+  void aCorruptJournalLeavesTheHighWatermarkAsEvidence() throws IOException {
+    written(Stop.CRASH);
+    remove(FOLDER, log(8).getFileName().toString());
+    new DeferredFsyncTopics(disk, DIRECTORY).noteAll();
+    isRefused(log(8));
+  }
+
   @Test
   void afterACrashAnEligibleReplicaSetsAsideWhatIsAboveItsOldHighWatermark() throws IOException {
     written(Stop.SUDDEN);
@@ -355,7 +390,7 @@ class LostRecordsTest {
   }
 
   @Test
-  void theOldestFoldersGoWhenAllTakeATenthOfTheDisk() {
+  void theOldestFoldersGoWhenAllTakeTooMuchOfTheDisk() {
     run(
         Stop.CLEAN,
         (world, logs) -> {
@@ -369,7 +404,8 @@ class LostRecordsTest {
             world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
           }
           for (int kept : List.of(2, 1)) {
-            disk.resize(kept == 2 ? 25 << 20 : 8 << 20);
+            disk.resize(7 << 20);
+            world.jumpWallClock(kept == 2 ? 0 : TimeUnit.DAYS.toMillis(7));
             world.threads().sleep(TimeUnit.SECONDS.toNanos(6));
             assertThat(logs.damaged()).map(it -> it.folder()).isEqualTo(folders.subList(0, kept));
             assertThat(disk.exists(folders.get(kept))).isFalse();

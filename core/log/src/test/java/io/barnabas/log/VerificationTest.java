@@ -206,7 +206,7 @@ class VerificationTest {
   }
 
   @Test
-  void eachDamagedCopyIsKeptUntilThePartitionIsDeleted() {
+  void eachDamagedCopyIsKeptUntilTheTopicIsDeleted() {
     run(
         machine -> {
           try (LogDirectory logs = open(machine)) {
@@ -224,6 +224,9 @@ class VerificationTest {
             fill(logs.openOrCreate(ID, CONFIG), 1);
             logs.delete(ID);
             machine.threads().sleep(TimeUnit.MINUTES.toNanos(2));
+            assertThat(machine.disk().exists(aside)).isTrue();
+            logs.deleteDamaged(ID.topic());
+            machine.threads().sleep(TimeUnit.SECONDS.toNanos(1));
             assertThat(machine.disk().exists(aside)).isFalse();
             assertThat(machine.disk().exists(second)).isFalse();
             assertThat(machine.disk().exists(FOLDER)).isFalse();

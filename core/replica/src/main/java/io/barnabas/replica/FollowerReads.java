@@ -4,6 +4,7 @@ import io.barnabas.log.PartitionLog;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.partition.Elections;
+import io.barnabas.metadata.partition.PartitionChange;
 import io.barnabas.replica.isr.LogBounds;
 import io.barnabas.replica.isr.Role;
 import io.barnabas.replica.throttle.MoveThrottle;
@@ -59,7 +60,7 @@ record FollowerReads(
    * may not show that: all of them may be an older copy. It gives way as long as that loses
    * nothing, and an eligible replica can take over. Otherwise the follower sets its records aside.
    */
-  void checkAgainst(int follower, long divergesAt, long itsHighWatermark) {
+  void checkAgainst(int follower, int itsLastEpoch, long divergesAt, long itsHighWatermark) {
     ClusterImage image = context.image().get();
     Optional<TopicImage> topic = image.topicById(log.id().topicId());
     boolean mayGiveWay =
@@ -67,6 +68,8 @@ record FollowerReads(
             .partition(log.id().topicId(), log.id().partition())
             .filter(known -> known.isr().equals(List.of(context.nodeId())))
             .filter(known -> !known.elr().isEmpty())
+            // An operator's unclean election and a restore skip epochs.
+            .filter(known -> known.leaderEpoch() - itsLastEpoch < PartitionChange.SKIPPED_EPOCHS)
             .isPresent();
     if (mayGiveWay
         && replication.highWatermark() <= divergesAt

@@ -331,8 +331,9 @@ public final class Replica {
    *
    * @throws ApiException KAFKA_STORAGE_ERROR if this replica must give way to another
    */
-  public void checkAgainstFollower(int follower, long divergesAt, long itsHighWatermark) {
-    followerReads.checkAgainst(follower, divergesAt, itsHighWatermark);
+  public void checkAgainstFollower(
+      int follower, int itsLastEpoch, long divergesAt, long itsHighWatermark) {
+    followerReads.checkAgainst(follower, itsLastEpoch, divergesAt, itsHighWatermark);
   }
 
   /** Counts the bytes of records in a response to a follower. */

@@ -91,7 +91,7 @@ final class FetchedPartition {
   /** Has the leader check its log, which diverges from the follower's at an offset. */
   void reportHighWatermark(Replica leader, int follower, long divergesAt) {
     if (knownHighWatermark != Long.MAX_VALUE && knownHighWatermark > divergesAt) {
-      leader.checkAgainstFollower(follower, divergesAt, knownHighWatermark);
+      leader.checkAgainstFollower(follower, lastFetchedEpoch, divergesAt, knownHighWatermark);
     }
   }
 

@@ -134,7 +134,8 @@ public record DirectoryIdentity(Optional<String> clusterId, int nodeId, Uuid dir
     if (clusterId.isPresent()) {
       if (!clusterId.get().equals(cluster)) {
         throw new ForeignDirectoryException(
-            "The data in %s is of cluster %s, but the other nodes are of cluster %s. If it is theirs, correct cluster.id in its meta.properties."
+            ("The data in %s is of cluster %s, but the other nodes are of cluster %s. If it is"
+                    + " theirs, correct cluster.id in its meta.properties.")
                 .formatted(directory, clusterId.get(), cluster));
       }
       return this;

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -30,12 +30,18 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The folders of a data directory with files that recovery or a truncation has set aside. They stay
- * until the operator removes them or their partition is deleted. If they take more than a tenth of
- * the disk, the oldest go first, but never the newest. Thread-safe.
+ * until the operator removes them or their topic is deleted. If they take more than a tenth of the
+ * disk, or a third in their first week, the oldest go first, but never the newest. Only the
+ * housekeeper's thread may tidy and remove; the rest is thread-safe.
  */
 public final class DamagedFolders {
   private static final Logger LOG = LoggerFactory.getLogger(DamagedFolders.class);
   private static final int DISK_PARTS = 10;
+
+  /** One event may set much aside at once, and the operator needs time to look at it. */
+  private static final int YOUNG_DISK_PARTS = 3;
+
+  private static final long YOUNG_MS = TimeUnit.DAYS.toMillis(7);
 
   /** With their reasons, so many take less than 16 MiB of heap. */
   private static final int MOST_FOLDERS = 10_000;
@@ -64,10 +70,7 @@ public final class DamagedFolders {
   private final ReservedSpace reserve;
   private final Map<Path, Damaged> known = new ConcurrentHashMap<>();
 
-  /** Held while the disk is searched, or folders are removed. */
-  private final ReentrantLock lock = new ReentrantLock();
-
-  private volatile boolean isSearched;
+  private boolean isSearched;
 
   /** Reads nothing yet. */
   public DamagedFolders(World world, Disk disk, Path directory, ReservedSpace reserve) {
@@ -148,27 +151,25 @@ public final class DamagedFolders {
     }
   }
 
-  /** The folders of a partition. */
-  public List<Path> of(TopicIdPartition id) throws IOException {
-    if (!isSearched) {
-      tidy();
+  /** Removes the folders of a topic's partitions. */
+  public void removeAllOf(String topic) throws IOException {
+    for (Damaged each : known.values()) {
+      Optional<TopicIdPartition> id =
+          each.partition()
+              .map(named -> new TopicIdPartition(Uuid.ZERO_UUID, named.partition(), topic));
+      // By the name that the topic's folder would have, because a long one is cut.
+      if (id.isPresent()
+          && each.partition()
+              .equals(
+                  PartitionFolders.partitionOfDamaged(folders.damaged(id.get(), Uuid.ZERO_UUID)))) {
+        remove(each.folder());
+      }
     }
-    var named = PartitionFolders.partitionOfDamaged(folders.damaged(id, id.topicId()));
-    return known.values().stream()
-        .filter(each -> each.partition().equals(named))
-        .map(Damaged::folder)
-        .sorted()
-        .toList();
   }
 
-  public void remove(Path folder) throws IOException {
-    lock.lock();
-    try {
-      folders.remove(folder);
-      known.remove(folder);
-    } finally {
-      lock.unlock();
-    }
+  private void remove(Path folder) throws IOException {
+    folders.remove(folder);
+    known.remove(folder);
   }
 
   /** Forgets the folders that the operator has removed, and keeps the others within their bound. */
@@ -176,34 +177,33 @@ public final class DamagedFolders {
     if (isSearched && known.isEmpty()) {
       return;
     }
-    lock.lock();
-    try {
-      Set<Path> gone = new HashSet<>(known.keySet());
-      for (Path folder : folders.damaged()) {
-        if (!gone.remove(folder) && !isSearched) {
-          note(folder);
-        }
+    Set<Path> gone = new HashSet<>(known.keySet());
+    for (Path folder : folders.damaged()) {
+      if (!gone.remove(folder) && !isSearched) {
+        note(folder);
       }
-      known.keySet().removeAll(gone);
-      isSearched = true;
-      limit();
-    } finally {
-      lock.unlock();
     }
+    known.keySet().removeAll(gone);
+    isSearched = true;
+    limit();
   }
 
   private void limit() throws IOException {
     List<Damaged> all = all();
     long bytes = all.stream().mapToLong(Damaged::bytes).sum();
     for (int count = all.size(); count > 1; count--) {
-      if (count <= MOST_FOLDERS && bytes <= disk.totalBytes(directory) / DISK_PARTS) {
+      Damaged oldest = all.get(count - 1);
+      boolean isYoung = world.clock().wallTimeMillis() - oldest.timeMs() < YOUNG_MS;
+      long mostBytes = disk.totalBytes(directory) / (isYoung ? YOUNG_DISK_PARTS : DISK_PARTS);
+      if (count <= MOST_FOLDERS && bytes <= mostBytes) {
         return;
       }
-      Damaged oldest = all.get(count - 1);
       LOG.warn(
-          "{} is removed: folders that were set aside may take a tenth of the disk, and number {}",
+          "{} is removed: the folders that were set aside are more than {}, or take more than {}"
+              + " bytes",
           oldest.folder(),
-          MOST_FOLDERS);
+          MOST_FOLDERS,
+          mostBytes);
       remove(oldest.folder());
       bytes -= oldest.bytes();
     }

@@ -7,7 +7,9 @@ import io.barnabas.log.settings.LogConfig;
 import io.barnabas.world.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -29,6 +31,12 @@ public final class DeferredFsyncTopics {
   private static final String FILE = "unforced-topics";
   private static final String ALL = "*";
 
+  /**
+   * Follows {@link #ALL} if only a corrupt journal is the reason for that, so that the other
+   * entries are still complete. Earlier versions take it for a topic.
+   */
+  private static final Uuid COMPLETE = Uuid.ZERO_UUID;
+
   private final Disk disk;
   private final Path file;
   private final ReentrantLock lock = new ReentrantLock();
@@ -36,6 +44,9 @@ public final class DeferredFsyncTopics {
   // Under the lock.
   private Set<Uuid> topics = new HashSet<>();
   private boolean all;
+
+  /** Whether {@link #topics} has every topic with deferred fsync, although all may lack records. */
+  private boolean isComplete;
 
   public DeferredFsyncTopics(Disk disk, Path directory) throws IOException {
     this.disk = disk;
@@ -48,6 +59,7 @@ public final class DeferredFsyncTopics {
       } catch (MalformedFileException | IllegalArgumentException e) {
         LOG.warn("After a crash every topic may lack records here: {}", e.getMessage());
         all = true;
+        isComplete = false;
       }
     }
   }
@@ -55,6 +67,8 @@ public final class DeferredFsyncTopics {
   private void take(String entry) {
     if (entry.equals(ALL)) {
       all = true;
+    } else if (Uuid.fromString(entry).equals(COMPLETE)) {
+      isComplete = true;
     } else {
       topics.add(Uuid.fromString(entry));
     }
@@ -70,11 +84,11 @@ public final class DeferredFsyncTopics {
     }
   }
 
-  /** Whether a topic is named itself, and not only among all. */
-  public boolean lists(Uuid topic) {
+  /** As {@link #mayLack}, but not for a corrupt journal alone. */
+  public boolean mayBeDeferred(Uuid topic) {
     lock.lock();
     try {
-      return topics.contains(topic);
+      return (all && !isComplete) || topics.contains(topic);
     } finally {
       lock.unlock();
     }
@@ -102,15 +116,12 @@ public final class DeferredFsyncTopics {
     }
     lock.lock();
     try {
-      if (all || topics.contains(topic)) {
+      if (mayBeDeferred(topic)) {
         return;
       }
       Set<Uuid> more = new HashSet<>(topics);
       more.add(topic);
-      boolean any = more.size() > MOST;
-      write(more, any);
-      topics = more;
-      all = any;
+      write(more, all);
     } finally {
       lock.unlock();
     }
@@ -120,8 +131,9 @@ public final class DeferredFsyncTopics {
   public void noteAll() throws IOException {
     lock.lock();
     try {
-      write(topics, true);
-      all = true;
+      if (!all) {
+        write(topics, true);
+      }
     } finally {
       lock.unlock();
     }
@@ -139,11 +151,8 @@ public final class DeferredFsyncTopics {
       if (!all) {
         fewer.retainAll(topics);
       }
-      boolean any = fewer.size() > MOST;
-      if (any != all || fewer.size() < topics.size()) {
-        write(fewer, any);
-        topics = fewer;
-        all = any;
+      if ((all && (isComplete || fewer.size() <= MOST)) || fewer.size() < topics.size()) {
+        write(fewer, false);
       }
     } finally {
       lock.unlock();
@@ -167,13 +176,23 @@ public final class DeferredFsyncTopics {
     }
   }
 
-  private void write(Set<Uuid> some, boolean any) throws IOException {
-    StringBuilder text = new StringBuilder("0\n").append(any ? 1 : some.size()).append('\n');
-    if (any) {
-      text.append(ALL).append('\n');
-    } else {
-      new TreeSet<>(some).forEach(topic -> text.append(topic).append('\n'));
+  private void write(Set<Uuid> some, boolean hasCorruptJournal) throws IOException {
+    boolean fits = some.size() <= MOST;
+    List<Object> entries = new ArrayList<>();
+    if (!fits || hasCorruptJournal) {
+      entries.add(ALL);
     }
+    if (fits && hasCorruptJournal) {
+      entries.add(COMPLETE);
+    }
+    if (fits) {
+      entries.addAll(new TreeSet<>(some));
+    }
+    StringBuilder text = new StringBuilder("0\n").append(entries.size()).append('\n');
+    entries.forEach(entry -> text.append(entry).append('\n'));
     AtomicFiles.replace(disk, file, text.toString());
+    topics = some;
+    all = !fits || hasCorruptJournal;
+    isComplete = fits && hasCorruptJournal;
   }
 }

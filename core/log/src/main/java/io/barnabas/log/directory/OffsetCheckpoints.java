@@ -272,16 +272,6 @@ public final class OffsetCheckpoints {
     }
   }
 
-  /** Whether a change, or a write that has failed, waits for the next write. */
-  public boolean isOutdated() {
-    lock.lock();
-    try {
-      return outdated;
-    } finally {
-      lock.unlock();
-    }
-  }
-
   /**
    * Writes the bounds of all logs.
    *

@@ -81,7 +81,6 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
     this.durableEnd = durableEnd;
     recoveryPoint = durableEnd;
     unjournalledEnd = segments.state().endOffset();
-    checkpointedStart = segments.state().startOffset();
     acknowledgedEnd = Math.max(durableEnd, promised(segments.state().endOffset()));
     journal = new LogJournal(log, segments, this);
   }
@@ -135,8 +134,10 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
   public OptionalLong highWatermark() {
     OptionalLong watermark = segments.highWatermark();
     long durable = acknowledgedEnd;
-    // The checkpoint has been lowered for the truncation, and must stay so.
-    return watermark.isEmpty() || isBeingTruncated
+    // The checkpoint has been lowered for a truncation, and must stay so until it is complete. Else
+    // recovery would take the records that it removes for lost ones.
+    boolean isStartOnDisk = checkpointedStart >= segments.state().segments().getFirst().baseOffset;
+    return watermark.isEmpty() || isBeingTruncated || !isStartOnDisk
         ? OptionalLong.empty()
         : OptionalLong.of(Math.min(watermark.getAsLong(), durable));
   }

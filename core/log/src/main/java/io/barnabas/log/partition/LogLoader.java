@@ -229,6 +229,7 @@ public final class LogLoader {
   private boolean mayBeCompactedUpTo(long base) {
     boolean wasServed =
         evidence.source() == Evidence.Source.EARLIER_CHECKPOINT
+            && log.config().compacted()
             && base <= recoveryPoint
             && known.opening().tail() != Opening.Tail.REFUSE;
     return (isKafkas || wasServed) && goodBytes == segments.getLast().size();

@@ -70,6 +70,7 @@ public record LogParts(
     // Not raised to the start: the files may not be on disk yet.
     long durable = dirty ? Math.min(recoveryPoint, end) : end;
     LogParts parts = of(log, segments, epochs, producers, durable);
+    parts.flushes.startCheckpointed(known.evidence().startOffset());
     if (loaded.activeIndexed() && found.snapshot() == end) {
       parts.maintenance.markRecoverable(segments.state());
     }

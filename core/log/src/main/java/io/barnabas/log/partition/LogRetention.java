@@ -202,7 +202,10 @@ public final class LogRetention {
       // A segment with no fsynced record may have no name on disk yet. A replay makes it again only
       // if it finds an earlier one.
       long durable = flushes.durableEnd();
-      long below = Math.min(now.startOffset(), now.endOffset() > durable ? durable - 1 : durable);
+      // The start may have been raised again since its checkpoint, and recovery would miss the
+      // files.
+      long below =
+          Math.min(flushes.startOnDisk(), now.endOffset() > durable ? durable - 1 : durable);
       return segments.takeBelow(below);
     } finally {
       log.lock.unlock();

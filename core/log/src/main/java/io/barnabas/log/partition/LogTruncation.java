@@ -59,8 +59,8 @@ public final class LogTruncation {
   }
 
   /**
-   * Has the next truncation set aside any of the present records. After a crash the high watermark
-   * is seconds old, and the records above it may have been acknowledged.
+   * Has truncations set aside any of the present records. After a crash the high watermark is
+   * seconds old, and the records above it may have been acknowledged.
    */
   public void presumeAcknowledged() {
     presumedEnd = segments.state().endOffset();
@@ -103,7 +103,7 @@ public final class LogTruncation {
       lifecycle.checkUsable();
       epochs.checkEpoch(leaderEpoch);
       truncation.run();
-      presumedEnd = 0;
+      presumedEnd = Math.min(presumedEnd, segments.state().endOffset());
       segments.limitHeap();
       waitInVain = flushes.takeAbove(segments.state().endOffset());
     } catch (NotWrittenException e) {

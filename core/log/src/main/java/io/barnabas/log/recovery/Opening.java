@@ -5,10 +5,12 @@ package io.barnabas.log.recovery;
  *
  * @param leaderEpoch of the partition
  * @param isReliedOn whether the replica is in the ISR or the ELR, so that it may be elected
+ * @param mayHaveMore whether it may have acknowledged records that the leader has lost unnoticed:
+ *     it is relied on, or no second replica has confirmed the leader's log
  */
-public record Opening(Tail tail, int leaderEpoch, boolean isReliedOn) {
+public record Opening(Tail tail, int leaderEpoch, boolean isReliedOn, boolean mayHaveMore) {
   /** For a log that no metadata describes. */
-  public static final Opening ALONE = new Opening(Tail.TRUNCATE, Integer.MAX_VALUE, false);
+  public static final Opening ALONE = new Opening(Tail.TRUNCATE, Integer.MAX_VALUE, false, false);
 
   /** The treatment of unreadable batches above the recovery point. */
   public enum Tail {
@@ -23,6 +25,11 @@ public record Opening(Tail tail, int leaderEpoch, boolean isReliedOn) {
   }
 
   public Opening with(Tail other) {
-    return new Opening(other, leaderEpoch, isReliedOn);
+    return new Opening(other, leaderEpoch, isReliedOn, mayHaveMore);
+  }
+
+  /** For a log whose tail no other replica need have. */
+  public Opening withoutDoubts() {
+    return tail == Tail.REFUSE ? with(Tail.TRUNCATE) : this;
   }
 }

@@ -71,6 +71,10 @@ public final class SetAsideFiles {
   public void beginWithEnd(Segment segment, int position, long offset) throws IOException {
     write(
         () -> {
+          // A copy that fills the disk would make the appends of other logs fail.
+          if (segment.size() - position > disk.usableBytes(folder)) {
+            throw new DiskFullException("No space left on device");
+          }
           if (position < segment.size()) {
             try (DiskFile file = disk.openForAppend(folder.resolve(Segment.name(offset, ".log")))) {
               copy(segment, position, segment.size(), file);

@@ -66,7 +66,7 @@ public final class PartitionChange {
    * since the newest copy was made. A log with such epochs may still come back, and must not pass
    * for one that agrees with the new records.
    */
-  static final int SKIPPED_EPOCHS = 1_000;
+  public static final int SKIPPED_EPOCHS = 1_000;
 
   private final Elections elections;
   private final TopicImage topic;

@@ -245,7 +245,9 @@ final class CorruptReplicas {
   }
 
   private Opening opening(PartitionImage known, Tail tail) {
-    return new Opening(tail, known.leaderEpoch(), ReplicaLocations.isReliedOn(known, nodeId));
+    boolean isReliedOn = ReplicaLocations.isReliedOn(known, nodeId);
+    return new Opening(
+        tail, known.leaderEpoch(), isReliedOn, isReliedOn || known.isr().size() == 1);
   }
 
   /**

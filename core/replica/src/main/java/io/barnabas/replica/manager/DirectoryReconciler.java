@@ -243,6 +243,9 @@ final class DirectoryReconciler {
     // Only partitions of the last image can be here.
     for (TopicImage before : begun.topics().values()) {
       TopicImage now = wanted.topics().get(before.id());
+      if (now == null && !wanted.topicIds().containsKey(before.name())) {
+        directory.deleteDamaged(before.name());
+      }
       if (!before.equals(now)) {
         for (int number : before.partitions().keySet()) {
           if (TopicChanges.isOn(node.self().nodeId(), before, number)

@@ -99,7 +99,7 @@ class TornTailsTest {
                             logs.openOrCreate(
                                 ID,
                                 LogConfig.of(Map.of()),
-                                new Opening(Opening.Tail.REFUSE, 0, true))));
+                                new Opening(Opening.Tail.REFUSE, 0, true, true))));
               }
             });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
