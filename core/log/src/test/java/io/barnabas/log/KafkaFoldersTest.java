@@ -53,7 +53,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class KafkaFoldersTest {
   private static final LogConfig KEEPS_ALL = config("retention.ms", "-1");
   private static final int EPOCH = 2;
-  private static final Opening RELIED_ON = new Opening(Opening.Tail.REFUSE, EPOCH + 1, true);
+  private static final Opening RELIED_ON = new Opening(Opening.Tail.REFUSE, EPOCH + 1, true, true);
   private static final AppendContext LEADER = new AppendContext(EPOCH + 1, Origin.CLIENT);
 
   private final SimulatedDisk disk = new SimulatedDisk(1L << 30);
