@@ -178,6 +178,17 @@ public final class StoredGroup implements StoredEntries {
             }
           });
     }
+    if (last[0] >= 0 && last[0] + 1 < next[0] && isOpenWith(segments.getLast(), last[0])) {
+      unfit =
+          Optional.of(new IOException(segments.getLast().getPath() + " ends before the snapshot"));
+    }
+  }
+
+  /** Ratis would go on in such a segment, wherever the snapshot ends. */
+  private static boolean isOpenWith(LogSegmentPath segment, long index) {
+    String name = String.valueOf(segment.getPath().getFileName());
+    return name.startsWith("log_inprogress_")
+        && Long.parseLong(name.replaceAll("[^0-9]", "")) <= index;
   }
 
   private static Set<ByteString> voterIds(LogEntryProto entry) {
