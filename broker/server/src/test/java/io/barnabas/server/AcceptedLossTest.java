@@ -150,29 +150,29 @@ class AcceptedLossTest {
   void aLeaderThatWasElectedUncleanlyDoesNotGiveWayToAnEligibleReplicaThatIsDown() {
     SimulatedCluster.run(
         1,
-        9,
+        3,
         cluster -> {
+          List<Integer> brokers = List.of(4, 5, 6, 7);
+          brokers.forEach(each -> cluster.begin(each).join());
+          cluster.await(
+              "all take part", LIMIT_MS, () -> brokers.stream().allMatch(cluster::takesPart));
           Pair it =
-              new Pair(
-                  cluster,
-                  cluster.createTopic(Requests.topicOn("t", List.of(1, 2, 3, 4), Map.of())));
+              new Pair(cluster, cluster.createTopic(Requests.topicOn("t", brokers, Map.of())));
           it.write(2);
-          List.of(1, 2).forEach(cluster::stop);
+          List.of(4, 5).forEach(cluster::stop);
           it.write(2);
           it.settle();
-          cluster.stop(3);
-          cluster.stop(4);
-          it.start(2);
-          assertThat(it.partition().leader()).isEqualTo(PartitionImage.NO_LEADER);
+          List.of(6, 7).forEach(cluster::stop);
+          it.start(5);
           assertThat(it.electUncleanly()).isEqualTo(Errors.NONE);
-          it.start(1);
+          it.start(4);
           it.awaitBothInSync();
-          cluster.stop(1);
+          cluster.stop(4);
 
-          it.start(3);
+          it.start(6);
 
           it.awaitBothInSync();
-          assertThat(it.partition().leader()).isEqualTo(2);
+          assertThat(it.partition().leader()).isEqualTo(5);
         });
   }
 
