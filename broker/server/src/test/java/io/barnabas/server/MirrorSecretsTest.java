@@ -82,6 +82,19 @@ class MirrorSecretsTest {
   }
 
   @Test
+  void aUserNameIsNoReferenceBecauseBothClustersLogIt() throws Exception {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    Sources sources = new Sources(world, NodeCatalog.SETTINGS.parse(node));
+    String reference = "${file:%s/mirror/secrets:password}".formatted(directory);
+
+    assertThatThrownBy(
+            () -> sources.resolved(new MirrorSource(SOURCE, Map.of("sasl.username", reference))))
+        .isInstanceOf(InvalidConfigurationException.class)
+        .hasMessageContaining("sasl.username cannot refer")
+        .hasMessageNotContaining(SECRET);
+  }
+
+  @Test
   void onlyTheReferenceIsStoredAndAChangedFileIsReadAgain() {
     Path file = directory.resolve("mirror/secrets");
     Map<String, String> settings = Map.of("sasl.password", "${file:%s:password}".formatted(file));

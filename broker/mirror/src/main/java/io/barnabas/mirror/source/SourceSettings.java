@@ -25,7 +25,7 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
 final class SourceSettings {
   private static final String PROTOCOL = "security.protocol";
   private static final String MECHANISM = "sasl.mechanism";
-  private static final String USERNAME = "sasl.username";
+  static final String USERNAME = "sasl.username";
   private static final String PASSWORD = "sasl.password";
   private static final String CLIENT_ID = "client.id";
   private static final String TIMEOUT = "request.timeout.ms";

@@ -94,6 +94,11 @@ public final class Sources {
 
   /** A request chooses the reference and the address, so the operator must have allowed both. */
   private void checkAllowed(MirrorSource stored, String name, String provider) {
+    if (name.equals(SourceSettings.USERNAME)) {
+      throw new InvalidConfigurationException(
+          name
+              + " cannot refer to a provider, because both clusters log it. Give the name itself.");
+    }
     if (!node.get(MirrorSettings.PROVIDERS).contains(provider)) {
       throw new InvalidConfigurationException(
           "%s refers to a provider that is not in %s of node %s."
