@@ -20,10 +20,13 @@ final class StoreVotes {
 
   /**
    * The running brokers whose vote is missing or may have changed. Forgets unregistered ones. The
-   * vote of a broker that is down stands.
+   * confirmation of a broker that is down stands, but not its dissent: stopping it is a remedy.
    */
   List<BrokerImage> toAsk(List<BrokerImage> registered) {
     byBroker.keySet().retainAll(registered.stream().map(BrokerImage::id).toList());
+    List<Integer> running =
+        registered.stream().filter(BrokerImage::isActive).map(BrokerImage::id).toList();
+    dissenters().stream().filter(id -> !running.contains(id)).forEach(byBroker::remove);
     return registered.stream().filter(it -> it.isActive() && !isSettled(it)).toList();
   }
 

@@ -59,12 +59,22 @@ class StoreVotesTest {
   }
 
   @Test
-  void aVoteStandsUntilItsBrokerIsUnregistered() {
-    votes.count(broker(2, 1, false), Vote.OTHER);
+  void aDissentEndsWhenItsBrokerIsFenced() {
+    BrokerImage running = broker(2, 1, false);
+    votes.count(running, Vote.OTHER);
 
     assertThat(votes.toAsk(List.of(broker(2, 1, true)))).isEmpty();
-    assertThat(votes.isOutvoted()).isTrue();
-    assertThat(votes.toAsk(List.of())).isEmpty();
     assertThat(votes.isOutvoted()).isFalse();
+    assertThat(votes.toAsk(List.of(running))).containsExactly(running);
+  }
+
+  @Test
+  void aConfirmationStandsUntilItsBrokerIsUnregistered() {
+    votes.count(broker(2, 1, false), Vote.SAME);
+
+    assertThat(votes.toAsk(List.of(broker(2, 1, true)))).isEmpty();
+    assertThat(votes.isConfirmed()).isTrue();
+    assertThat(votes.toAsk(List.of())).isEmpty();
+    assertThat(votes.isConfirmed()).isFalse();
   }
 }
