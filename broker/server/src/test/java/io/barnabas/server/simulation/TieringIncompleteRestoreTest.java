@@ -146,12 +146,47 @@ class TieringIncompleteRestoreTest {
           assertThat(cluster.objects()).containsAll(restored);
           assertThat(adoption(cluster)).isEqualTo(adoptsAtFirst ? Adoption.VOID : Adoption.NONE);
 
+          List<String> ancestry = ancestryKeys(cluster);
+
           assertThat(cluster.client().restore(source, true).refusal()).isEmpty();
 
+          assertThat(ancestryKeys(cluster)).as("what earlier releases read").isEqualTo(ancestry);
           assertThat(adoption(cluster)).isEqualTo(Adoption.VALID);
           cluster.sleep(5 * BACKUP_MS);
           assertThat(cluster.objects()).isNotEmpty().isEqualTo(later);
         });
+  }
+
+  @Test
+  void aLateAdoptionIsInheritedByTheNextRestore() {
+    script(
+        1,
+        Map.of(),
+        old -> {
+          String first = fill(old, Map.of());
+          TieringCluster second = replace(old);
+          assertThat(second.client().restore(first, false).refusal()).isEmpty();
+          assertThat(second.client().restore(first, true).isLateAdoption()).isTrue();
+          second.sleep(2 * BACKUP_MS);
+          String next = Namespaces.of(second.nodes().newest()).orElseThrow();
+          second.destroy();
+          TieringCluster third = new TieringCluster(old, 1, Map.of("log.dirs", "/empty"));
+          third.runAll();
+
+          assertThat(third.client().restore(next, true).notes()).isEmpty();
+
+          String own = Namespaces.of(third.nodes().newest()).orElseThrow();
+          assertThat(old.bucket().objects().keySet())
+              .anyMatch(key -> key.startsWith(own + "/_meta/late-ancestry/"));
+          third.client().deleteTopic();
+          third.await("the first cluster's objects are deleted", () -> old.objects().isEmpty());
+        });
+  }
+
+  private static List<String> ancestryKeys(TieringCluster cluster) {
+    return cluster.bucket().objects().keySet().stream()
+        .filter(key -> key.contains("/_meta/ancestry/"))
+        .toList();
   }
 
   private static Adoption adoption(TieringCluster cluster) {

@@ -125,6 +125,36 @@ class TieringRestoreTest {
         });
   }
 
+  @Test
+  void anIncompleteRestoreThatIsInterruptedAtItsEndAdoptsOnlyAtANewRequest() {
+    script(
+        1,
+        Map.of(),
+        old -> {
+          String source = fill(old);
+          commit(old, "billing", 2);
+          old.sleep(2 * BACKUP_MS);
+          old.destroy();
+          TieringCluster cluster = old.startOther(1, Map.of("offset.metadata.max.bytes", "0"));
+          old.bucket().refuse((method, key) -> method.equals("put") && key.contains("/outcome/"));
+          cluster.client().beginRestore(source, true);
+          cluster.await(
+              "the ancestry is stored",
+              () ->
+                  old.bucket().objects().keySet().stream()
+                      .anyMatch(it -> it.contains("/ancestry/")));
+          cluster.nodes().crash(11, CrashMode.LOSE_UNFORCED, 500);
+          old.bucket().refuse((_, _) -> false);
+
+          assertThat(cluster.client().awaitRestore().refusal())
+              .hasValueSatisfying(it -> assertThat(it).contains("billing are NOT restored"));
+          assertThat(cluster.client().query(11, new RestoreQuery()).origin())
+              .map(RestoreReport.Origin::adoption)
+              .contains(RestoreReport.Adoption.NONE);
+          assertThat(cluster.client().restore(source, true).isLateAdoption()).isTrue();
+        });
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aLivingClustersObjectsAreNeitherExpiredNorSwept(boolean adopts) {
@@ -212,7 +242,11 @@ class TieringRestoreTest {
     var topic =
         new OffsetCommitRequestTopic()
             .setTopicId(cluster.nodes().newest().topicByName(TOPIC).orElseThrow().id())
-            .setPartitions(List.of(new OffsetCommitRequestPartition().setCommittedOffset(offset)));
+            .setPartitions(
+                List.of(
+                    new OffsetCommitRequestPartition()
+                        .setCommittedOffset(offset)
+                        .setCommittedMetadata("note")));
     var request = new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(topic));
     cluster.await(
         "the offset is committed",

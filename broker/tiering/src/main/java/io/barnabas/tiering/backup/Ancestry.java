@@ -55,15 +55,26 @@ public record Ancestry(
   }
 
   static Optional<Ancestry> of(Backups backups, String namespace) throws IOException {
-    return backups.readJson(namespace, Backups.ANCESTRY, Ancestry.class);
+    Optional<Ancestry> late = backups.readJson(namespace, Backups.LATE_ANCESTRY, Ancestry.class);
+    return late.isPresent() ? late : backups.readJson(namespace, Backups.ANCESTRY, Ancestry.class);
   }
 
   private static List<Adopted> adoptedBy(Backups backups, String namespace) throws IOException {
     return of(backups, namespace).map(Ancestry::adopted).orElse(List.of());
   }
 
+  /** Stores it at the end of a restore. A late adoption that it inherits stays a late one. */
   void store(Backups backups, String namespace) throws IOException {
-    backups.write(namespace, Backups.ANCESTRY, 0, Json.bytesOf(this));
+    boolean isLate = backups.newest(source, Backups.LATE_ANCESTRY).isPresent();
+    Ancestry forAll = isLate ? new Ancestry(source, List.of(), adoptable, missing) : this;
+    backups.write(namespace, Backups.ANCESTRY, 0, Json.bytesOf(forAll));
+    if (!equals(forAll)) {
+      storeLate(backups, namespace);
+    }
+  }
+
+  void storeLate(Backups backups, String namespace) throws IOException {
+    backups.write(namespace, Backups.LATE_ANCESTRY, 0, Json.bytesOf(this));
   }
 
   /** Adopts the source as of one of its backups, and all that the source had adopted. */

@@ -40,6 +40,12 @@ public final class Backups {
   static final String ANCESTRY = "ancestry";
   static final String OUTCOME = "outcome";
 
+  /** An ancestry with a late adoption. Earlier releases would delete beyond its end offsets. */
+  static final String LATE_ANCESTRY = "late-ancestry";
+
+  /** Exists once the request that has restored the cluster has ended. */
+  static final String RESTORED = "restored";
+
   private static final int MAX_NAMESPACES = 1_000;
   private static final int MAX_FAILED_DELETIONS = 8;
   private static final int TIME_DIGITS = 16;

@@ -66,6 +66,9 @@ public final class Restores implements AutoCloseable {
                 : List.of());
     running = Optional.empty();
     log(outcome);
+    if (backups.newest(own, Backups.ANCESTRY).isPresent()) {
+      backups.write(own, Backups.RESTORED, 0, Json.bytesOf(source));
+    }
   }
 
   private Outcome carryOut(String source, String own) throws IOException {
@@ -80,10 +83,16 @@ public final class Restores implements AutoCloseable {
   }
 
   private Outcome adoptLater(Ancestry ancestry, String source, String own) throws IOException {
+    if (!ancestry.missing().isEmpty() && backups.newest(own, Backups.RESTORED).isEmpty()) {
+      // This may still be the request for the restore, whose operator has not seen what is missing.
+      throw new InvalidRequestException(
+          "This cluster has already been restored, but not completely, and has adopted nothing. "
+              + String.join(" ", ancestry.missing()));
+    }
     if (!SegmentSettings.restoreAdopts(node.image()) || !ancestry.source().equals(source)) {
       throw new InvalidRequestException("This cluster has already been restored.");
     }
-    ancestry.adoptingLater(backups).store(backups, own);
+    ancestry.adoptingLater(backups).storeLate(backups, own);
     return Outcome.adoptedLater(node.world().randomness().nextLong(), source);
   }
 
