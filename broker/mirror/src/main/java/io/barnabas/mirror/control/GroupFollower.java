@@ -60,6 +60,7 @@ final class GroupFollower {
     Map<String, Integer> listed = list(metadata, notes);
     Set<String> groups = new TreeSet<>(known);
     groups.addAll(listed.keySet());
+    own.prune(groups, topic -> target.readOnly(topic).isPresent());
     Optional<IOException> failure = Optional.empty();
     for (String group : groups) {
       Integer coordinator = listed.get(group);

@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +31,7 @@ final class OwnCommits {
   enum Origin {
     MIRROR,
     CLIENT,
-    /** The offset is older than this term, or there was no memory for it. */
+    /** The offset is older than this term. */
     UNKNOWN
   }
 
@@ -55,7 +56,8 @@ final class OwnCommits {
   Origin originOf(String group, TopicPartition id, long offset) {
     Offsets own = known.get(new Key(group, id));
     if (own == null) {
-      return hasSeenAll && bytes < MAX_BYTES ? Origin.CLIENT : Origin.UNKNOWN;
+      // Without memory, a group is rather named in vain than its commit replaced.
+      return hasSeenAll || bytes >= MAX_BYTES ? Origin.CLIENT : Origin.UNKNOWN;
     }
     return offset == own.before() || offset == own.sent() ? own.origin() : Origin.CLIENT;
   }
@@ -80,8 +82,27 @@ final class OwnCommits {
   private void put(String group, TopicPartition id, Offsets offsets) {
     Key key = new Key(group, id);
     if ((bytes < MAX_BYTES || known.containsKey(key)) && known.put(key, offsets) == null) {
-      bytes += ENTRY_BYTES + HeapShare.bytesOf(group) + HeapShare.bytesOf(id.topic());
+      bytes += bytesOf(key);
     }
+  }
+
+  private static long bytesOf(Key key) {
+    return ENTRY_BYTES + HeapShare.bytesOf(key.group()) + HeapShare.bytesOf(key.id().topic());
+  }
+
+  /**
+   * Forgets the topics that are no longer copied. Groups that the source lacks go only when memory
+   * runs out, because one that returns would count as used here.
+   */
+  void prune(Set<String> groupsAtSource, Predicate<String> isCopied) {
+    boolean isFull = bytes >= MAX_BYTES;
+    known
+        .keySet()
+        .removeIf(
+            key ->
+                !isCopied.test(key.id().topic())
+                    || (isFull && !groupsAtSource.contains(key.group())));
+    bytes = known.keySet().stream().mapToLong(OwnCommits::bytesOf).sum();
   }
 
   /** Notes that a round has seen all groups' offsets, so that any other is a client's. */
