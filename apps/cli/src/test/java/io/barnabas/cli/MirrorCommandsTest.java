@@ -3,6 +3,7 @@ package io.barnabas.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.mirror.MirrorStop;
+import io.barnabas.metadata.mirror.MirrorTopic;
 import io.barnabas.metadata.mirroring.StopPartitions;
 import io.barnabas.world.simulated.fixtures.Certificates;
 import java.io.IOException;
@@ -136,6 +137,19 @@ class MirrorCommandsTest {
       }
       assertThat(here.errors(1, "mirror promote old --execute --timeout 0.1s"))
           .contains("not writable yet", "--cancel");
+      here.errors(1, "mirror promote old --ignore-missed-tombstones --execute --timeout 0.1s");
+      assertThat(
+              target
+                  .watch()
+                  .parts()
+                  .orElseThrow()
+                  .controller()
+                  .image()
+                  .mirrors()
+                  .topicsOf("old")
+                  .values())
+          .singleElement()
+          .matches(MirrorTopic::ignoresMissedTombstones);
       assertThat(here.output("mirror promote old --cancel")).contains("1 topic is read-only");
       here.await("explain cluster --json", it -> it.contains("MIRROR_SOURCE_FAILS"));
       assertThat(here.run("mirror status old").exitCode()).isEqualTo(3);
@@ -156,6 +170,7 @@ class MirrorCommandsTest {
         ServedNode target = start("target", Map.of())) {
       Terminal here = target.terminal();
       source.terminal().output(produce("orders"));
+      source.terminal().output(produce("payments"));
       here.output("mirror create old --from " + source.address());
       awaitCopy(here);
       assertThat(here.output("mirror promote old --force"))
@@ -169,7 +184,11 @@ class MirrorCommandsTest {
               new MirrorStop(MirrorStop.Reason.MARKER_MISSED, 3, 0));
       assertThat(controller.submit(new StopPartitions(List.of(stop))).get()).hasSize(1);
 
-      assertThat(here.errors(1, "mirror promote old --force --execute --json"))
+      Terminal.Result partial = here.run("mirror promote old --force --execute --json");
+      assertThat(partial.exitCode()).isEqualTo(1);
+      assertThat(partial.output()).contains("\"topics\":[\"payments\"]");
+      here.output(produce("payments"));
+      assertThat(here.errors(1, "mirror promote old --force --execute"))
           .contains("orders-0 may be committed");
       assertThat(here.errors(1, produce("orders"))).contains("mirror");
       assertThat(here.output("mirror promote old --force --abort-unresolved --execute"))

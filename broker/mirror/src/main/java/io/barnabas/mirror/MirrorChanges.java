@@ -68,9 +68,11 @@ record MirrorChanges(Auditor others) implements Auditor {
       case MirrorRequest.Pause _ -> Stream.of(": pause");
       case MirrorRequest.Resume _ -> Stream.of(": resume");
       case MirrorRequest.Delete _ -> Stream.of("");
-      case MirrorRequest.Promote(_, List<String> topics, boolean isForced) ->
-          topics.stream()
-              .map(topic -> ": promote " + Change.shortened(topic) + (isForced ? " by force" : ""));
+      case MirrorRequest.Promote(_, List<String> topics, boolean isForced, boolean ignores) -> {
+        String how =
+            (isForced ? " by force" : "") + (ignores ? ", ignoring missed tombstones" : "");
+        yield topics.stream().map(topic -> ": promote " + Change.shortened(topic) + how);
+      }
       case MirrorRequest.CancelPromotion _ -> Stream.of(": cancel the promotion");
     };
   }

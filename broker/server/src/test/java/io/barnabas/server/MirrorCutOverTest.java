@@ -188,8 +188,9 @@ class MirrorCutOverTest {
     }
   }
 
-  @Test
-  void aPlannedPromotionWaitsAfterMissedTombstonesUntilTheTopicIsCopiedAnew() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPlannedPromotionWaitsAfterMissedTombstonesForANewCopyOrAWaiver(boolean waives) {
     MirroredPair.run(
         7,
         3,
@@ -212,14 +213,21 @@ class MirrorCutOverTest {
           }
           pair.direct(new MirrorRequest.Resume(MIRROR));
           pair.promote(false);
-          pair.awaitNote(Kind.PROMOTION, "may keep keys");
+          pair.awaitNote(Kind.PROMOTION, "--ignore-missed-tombstones");
 
           pair.target().kill(pair.target().controller());
           passSeconds(pair, 40);
           assertThat(pair.topic().orElseThrow().isReadOnly()).isTrue();
 
-          apply(pair.target(), new MetadataRecord.TopicDeleted(MirroredPair.id(pair.target())));
-          pair.await("the note goes", () -> pair.notes(Kind.TOPIC).isEmpty());
+          if (waives) {
+            pair.direct(new MirrorRequest.Promote(MIRROR, List.of(TOPIC), false, true));
+            writeKey(pair, "other", "last");
+            pair.awaitNote(Kind.PROMOTION, "must have stopped");
+            pair.awaitPhase(Phase.PROMOTED);
+          } else {
+            apply(pair.target(), new MetadataRecord.TopicDeleted(MirroredPair.id(pair.target())));
+            pair.await("the note goes", () -> pair.notes(Kind.TOPIC).isEmpty());
+          }
         });
   }
 

@@ -104,11 +104,31 @@ public record Promotion(
         isForced,
         false,
         topics.stream().map(MirrorView.Topic::name).toList(),
-        behind.stream().mapToLong(it -> it.lagRecords().orElse(0L)).sum(),
+        lagRecords(behind),
         behind,
         completeUntilMs(askedMs, topics, reported),
         unresolved(view, topics, reported),
         view.leftOut());
+  }
+
+  /** Leaves out the topics of the {@link #unresolved} partitions. */
+  public Promotion withoutUnresolved() {
+    Set<String> held = Set.copyOf(unresolved.stream().map(TopicPartition::topic).toList());
+    List<Behind> others = behind.stream().filter(it -> !held.contains(it.id().topic())).toList();
+    return new Promotion(
+        mirror,
+        isForced,
+        isExecuted,
+        topics.stream().filter(it -> !held.contains(it)).toList(),
+        lagRecords(others),
+        others,
+        completeUntilMs,
+        unresolved,
+        leftOut);
+  }
+
+  private static long lagRecords(List<Behind> behind) {
+    return behind.stream().mapToLong(it -> it.lagRecords().orElse(0L)).sum();
   }
 
   private static Stream<TopicPartition> ids(MirrorView.Topic topic) {
@@ -191,10 +211,12 @@ public record Promotion(
    * @param progress takes each new sentence on what the promotion waits for
    * @throws AdminException if the time runs out, which does not end the promotion
    */
-  public Promotion execute(Reports reports, Duration limit, Consumer<String> progress) {
+  public Promotion execute(
+      Reports reports, boolean ignoresMissedTombstones, Duration limit, Consumer<String> progress) {
     long beganNanos = System.nanoTime();
     for (int from = 0; from < topics.size(); from += TOPICS_PER_REQUEST) {
-      begin(reports, topics.subList(from, Math.min(topics.size(), from + TOPICS_PER_REQUEST)));
+      List<String> some = topics.subList(from, Math.min(topics.size(), from + TOPICS_PER_REQUEST));
+      begin(reports, new MirrorRequest.Promote(mirror, some, isForced, ignoresMissedTombstones));
     }
     String said = "";
     for (Optional<String> wait = waitsFor(reports); wait.isPresent(); wait = waitsFor(reports)) {
@@ -226,12 +248,12 @@ public record Promotion(
         Mirrors.named(reports, mirror).leftOut());
   }
 
-  private void begin(Reports reports, List<String> some) {
-    Set<String> names = Set.copyOf(some);
+  private void begin(Reports reports, MirrorRequest.Promote request) {
+    Set<String> names = Set.copyOf(request.topics());
     MirrorView _ =
         new MirrorControl(reports)
             .change(
-                new MirrorRequest.Promote(mirror, some, isForced),
+                request,
                 view ->
                     view.topics().stream()
                         .allMatch(it -> it.isPromoting() || !names.contains(it.name())));

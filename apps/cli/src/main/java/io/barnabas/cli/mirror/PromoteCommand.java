@@ -39,6 +39,11 @@ final class PromoteCommand extends MirrorCommand.Named {
       description = "With --force: also abort transactions whose markers the mirror has missed.")
   private boolean abortsUnresolved;
 
+  @Option(
+      names = "--ignore-missed-tombstones",
+      description = "After a clean verify: do not wait for topics that may keep deleted keys.")
+  private boolean ignoresMissedTombstones;
+
   @Option(names = "--execute", description = "Do it, and wait until the topics are writable.")
   private boolean executes;
 
@@ -63,16 +68,28 @@ final class PromoteCommand extends MirrorCommand.Named {
                 () -> new InvalidArgumentException("The option --timeout is like 90s or 10m."));
     MirrorView view = Mirrors.named(reports, mirror);
     Promotion plan = Promotion.plan(reports, view, topics, isForced);
+    if (!executes || !isForced || abortsUnresolved || plan.unresolved().isEmpty()) {
+      carryOut(plan, limit, reports, out);
+      return;
+    }
+    Promotion others = plan.withoutUnresolved();
+    if (!others.topics().isEmpty()) {
+      carryOut(others, limit, reports, out);
+    }
+    throw new AdminException(
+        "%s still read-only. %s"
+            .formatted(
+                Amounts.countIs(plan.topics().size() - others.topics().size(), "topic"),
+                unresolved(plan)));
+  }
+
+  private void carryOut(Promotion plan, Duration limit, Reports reports, Output out) {
     if (!out.isJson() && !plan.topics().isEmpty()) {
       print(plan, out);
       MirrorText.printLeftOut(plan.leftOut(), out);
     }
-    if (executes && isForced && !abortsUnresolved && !plan.unresolved().isEmpty()) {
-      throw new AdminException(
-          "%s Delete the topics here to copy them anew, or add --abort-unresolved."
-              .formatted(unresolved(plan)));
-    }
-    Promotion result = executes ? plan.execute(reports, limit, out::progress) : plan;
+    Promotion result =
+        executes ? plan.execute(reports, ignoresMissedTombstones, limit, out::progress) : plan;
     if (!out.isJson()) {
       // The last copy of offsets and settings may have found more.
       MirrorText.printLeftOut(
@@ -105,7 +122,8 @@ final class PromoteCommand extends MirrorCommand.Named {
   }
 
   private static String unresolved(Promotion plan) {
-    return "A transaction in %s may be committed at the source. Aborting it hides its records."
+    return ("A transaction in %s may be committed at the source. Aborting it hides its records."
+            + " Delete such a topic here to copy it anew, or promote it with --abort-unresolved.")
         .formatted(Amounts.some(plan.unresolved().stream().map(String::valueOf).toList()));
   }
 

@@ -17,8 +17,9 @@ import org.apache.kafka.common.Uuid;
 final class CopyFindings {
   private static final String TOMBSTONES =
       MirrorStatus.MAY_KEEP_DELETED_KEYS
-          + ": it was behind for longer than delete.retention.ms. Run 'mirror verify'. Then delete"
-          + " it here to copy it anew, or promote it with --force.";
+          + ": it was behind for longer than delete.retention.ms. Run 'mirror verify'. If it finds"
+          + " no difference, promote with --ignore-missed-tombstones. Otherwise delete the topic"
+          + " here to copy it anew.";
 
   private final Target target;
 

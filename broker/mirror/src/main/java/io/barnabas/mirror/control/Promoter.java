@@ -46,7 +46,7 @@ final class Promoter {
    * What a round has found out.
    *
    * @param isComplete whether offsets and settings were copied after the leaders' reports
-   * @param doubts on topics whose records may differ from the source's
+   * @param doubts on topics that may have missed tombstones
    * @param settings why a topic's settings forbid its promotion; current if the round is complete
    */
   record Round(
@@ -54,12 +54,12 @@ final class Promoter {
       boolean isComplete,
       List<Note> doubts,
       Function<String, Optional<String>> settings) {
-    Optional<String> obstacle(String topic) {
+    Optional<String> obstacle(MirrorTopic topic) {
       return doubts.stream()
-          .filter(note -> note.subject().equals(topic))
+          .filter(note -> note.subject().equals(topic.name()) && !topic.ignoresMissedTombstones())
           .map(Note::sentence)
           .findFirst()
-          .or(() -> isComplete ? settings.apply(topic) : Optional.empty());
+          .or(() -> isComplete ? settings.apply(topic.name()) : Optional.empty());
     }
   }
 
@@ -123,7 +123,7 @@ final class Promoter {
             late.put(id, topic.in(Phase.COPYING, Promotion.PLANNED));
           }
           obstacle(leaders, id, topic)
-              .or(() -> round.obstacle(topic.name()))
+              .or(() -> round.obstacle(topic))
               .ifPresent(why -> obstacles.add(waiting(topic.name(), why)));
         });
     obstacles.forEach(waits);

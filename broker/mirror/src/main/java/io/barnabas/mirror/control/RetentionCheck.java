@@ -22,8 +22,9 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
 final class RetentionCheck {
   private static final String NOT_READ = "The source has not told its settings.";
   private static final String NOT_GRANTED =
-      "Its retention cannot be compared with the source's. Grant DescribeConfigs there, or set"
-          + " cleanup.policy=delete, retention.ms=-1 and retention.bytes=-1 here.";
+      "Its retention cannot be compared with the source's. Grant the mirror's user DescribeConfigs"
+          + " on the topic there, or set cleanup.policy=delete, retention.ms=-1 and"
+          + " retention.bytes=-1 here.";
 
   /** For each topic that was compared, why it must not be promoted. */
   private final Map<String, Optional<String>> obstacles = new TreeMap<>();

@@ -1,5 +1,6 @@
 package io.barnabas.metadata.mirror;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +16,8 @@ import org.apache.kafka.common.Uuid;
  *     same, unless an earlier copy had it
  * @param stopped the partitions that are no longer copied
  * @param endOffsets of each partition when the topic became writable. Until then, 0 marks a
- *     partition that was empty at the source, and -1 or no entry any other
+ *     partition that was empty at the source, and a negative number or no entry any other. A -2 at
+ *     the end lets a planned promotion ignore missed tombstones
  */
 public record MirrorTopic(
     String mirror,
@@ -25,6 +27,8 @@ public record MirrorTopic(
     Promotion promotion,
     Map<Integer, MirrorStop> stopped,
     List<Long> endOffsets) {
+  private static final long IGNORES_TOMBSTONES = -2;
+
   /** The ordinals are stored. */
   public enum Phase {
     /** The leaders append the source's batches, and refuse producers. */
@@ -88,6 +92,24 @@ public record MirrorTopic(
         IntStream.range(0, count)
             .mapToObj(each -> partitions.contains(each) || beginsAtZero(each) ? 0L : -1L)
             .toList();
+    return withMarks(marks, ignoresMissedTombstones());
+  }
+
+  /** Whether the operator has waived this one doubt for the planned promotion that is waiting. */
+  public boolean ignoresMissedTombstones() {
+    return promotion == Promotion.PLANNED && endOffsets.contains(IGNORES_TOMBSTONES);
+  }
+
+  public MirrorTopic ignoringMissedTombstones(boolean ignores) {
+    return withMarks(endOffsets, ignores);
+  }
+
+  private MirrorTopic withMarks(List<Long> ofPartitions, boolean ignoresTombstones) {
+    List<Long> marks = new ArrayList<>(ofPartitions);
+    marks.removeIf(mark -> mark == IGNORES_TOMBSTONES);
+    if (ignoresTombstones) {
+      marks.add(IGNORES_TOMBSTONES);
+    }
     return new MirrorTopic(mirror, name, sourceId, phase, promotion, stopped, marks);
   }
 

@@ -144,6 +144,7 @@ public record DirectMirror(MirrorRequest request) implements Command<Boolean> {
   private List<MetadataRecord> promote(ClusterImage image, MirrorRequest.Promote promote) {
     Map<Uuid, MirrorTopic> topics = topics(image);
     List<MetadataRecord> records = new ArrayList<>();
+    boolean ignores = promote.ignoresMissedTombstones();
     for (String name : new TreeSet<>(promote.topics())) {
       require(Topic.isValid(name), "The request has an invalid topic name.");
       Uuid id = image.topicIds().getOrDefault(name, Uuid.ZERO_UUID);
@@ -158,7 +159,13 @@ public record DirectMirror(MirrorRequest request) implements Command<Boolean> {
         require(
             topic.stopped().isEmpty(),
             "The topic %s has stopped partitions, so only --force promotes it.".formatted(name));
-        records.add(MirrorChange.of(id, topic.in(Phase.COPYING, Promotion.PLANNED)).record());
+        MirrorTopic planned = topic.in(Phase.COPYING, Promotion.PLANNED);
+        records.add(MirrorChange.of(id, planned.ignoringMissedTombstones(ignores)).record());
+      } else if (ignores
+          && topic.isReadOnly()
+          && !topic.isForced()
+          && !topic.ignoresMissedTombstones()) {
+        records.add(MirrorChange.of(id, topic.ignoringMissedTombstones(true)).record());
       }
     }
     return records;

@@ -59,10 +59,20 @@ public sealed interface MirrorRequest {
   /** Refused while the mirror has topics that are not promoted. */
   record Delete(String name) implements MirrorRequest {}
 
-  /** Begins the promotion of topics, all or none. Safe to repeat. */
-  record Promote(String name, List<String> topics, boolean isForced) implements MirrorRequest {
+  /**
+   * Begins the promotion of topics, all or none. Safe to repeat.
+   *
+   * @param ignoresMissedTombstones also changes a planned promotion that is waiting
+   */
+  record Promote(
+      String name, List<String> topics, boolean isForced, boolean ignoresMissedTombstones)
+      implements MirrorRequest {
     public Promote {
       topics = List.copyOf(topics);
+    }
+
+    public Promote(String name, List<String> topics, boolean isForced) {
+      this(name, topics, isForced, false);
     }
   }
 
@@ -92,7 +102,8 @@ public sealed interface MirrorRequest {
       case Resume _ -> out.count(3);
       case Delete _ -> out.count(4);
       case Promote promote -> {
-        out.count(5);
+        // Earlier releases cannot read type 7, which a forced promotion does not need.
+        out.count(promote.ignoresMissedTombstones() && !promote.isForced() ? 7 : 5);
         out.list(promote.topics(), RecordOutput::string);
         out.bool(promote.isForced());
       }
@@ -141,7 +152,7 @@ public sealed interface MirrorRequest {
       case 2 -> new Pause(name);
       case 3 -> new Resume(name);
       case 4 -> new Delete(name);
-      case 5 -> new Promote(name, in.list(RecordInput::string), in.bool());
+      case 5, 7 -> new Promote(name, in.list(RecordInput::string), in.bool(), type == 7);
       case 6 -> new CancelPromotion(name);
       default -> throw new IllegalArgumentException("A request of type " + type);
     };

@@ -27,6 +27,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -170,6 +171,21 @@ class MirrorCommandsTest {
     direct(new MirrorRequest.CancelPromotion("m"));
     assertThat(decide(completion)).isFalse();
     assertThat(topic().phase()).isEqualTo(Phase.COPYING);
+  }
+
+  @Test
+  void aWaiverOfMissedTombstonesLastsUntilItsPromotionIsCancelled() {
+    var plain = new MirrorRequest.Promote("m", List.of("t"), false);
+    direct(new MirrorRequest.Promote("m", List.of("t"), false, true));
+    direct(plain);
+    decide(new BeginAtZero(Map.of(ID, Set.of(0))));
+    assertThat(topic().ignoresMissedTombstones()).isTrue();
+    assertThat(topic().beginsAtZero(0)).isTrue();
+
+    direct(new MirrorRequest.CancelPromotion("m"));
+    direct(plain);
+    assertThat(topic().ignoresMissedTombstones()).isFalse();
+    assertThat(topic().beginsAtZero(0)).isTrue();
   }
 
   @Test
