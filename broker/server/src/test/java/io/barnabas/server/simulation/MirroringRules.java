@@ -24,7 +24,10 @@ final class MirroringRules {
 
   static List<SafetyRule> all() {
     return List.of(
-        rule("A mirror appends every batch of a response", "record skipped", appends("lastBatch")),
+        rule(
+            "A mirror appends every batch of a response",
+            "record skipped|acknowledged write lost",
+            appends("lastBatch")),
         rule(
             "A mirror leaves the source's timestamps unchanged",
             "not the source's record",

@@ -213,7 +213,8 @@ class TieringLostListTest {
   }
 
   private static void truncate(Disk disk, long keptBytes) throws IOException {
-    // With this file, the node would notice the loss and keep the list offline.
+    // With these files, the node would notice the loss and keep the list offline.
+    disk.delete(Path.of(Nodes.DATA, "replication-offset-checkpoint"));
     disk.delete(Path.of(Nodes.DATA, "recovery-point-offset-checkpoint"));
     for (Path name : disk.list(LIST)) {
       if (name.toString().endsWith(".log")) {
