@@ -315,6 +315,24 @@ class LostRecordsTest {
   }
 
   @Test
+  void anAcceptedLossNamesTheLostOffsetsAndSetsOnlyTheirBytesAside() throws IOException {
+    written(Stop.CLEAN);
+    disk.corrupt(log(0), BATCH_BYTES + IN_THE_VALUE, 1);
+    remove(FOLDER, log(4).getFileName().toString());
+    run(
+        Stop.CLEAN,
+        (_, logs) -> {
+          logs.acceptLoss(ID, CONFIG, 1, 0);
+          assertThat(logs.damaged())
+              .map(it -> it.reason())
+              .containsExactlyInAnyOrder(
+                  "An unclean election gave up the unreadable offsets 1 to 1.",
+                  "An unclean election gave up the missing offsets 4 to 7.");
+        });
+    assertThat(bytesSetAside()).isEqualTo(BATCH_BYTES);
+  }
+
+  @Test
   void anAcceptedLossOfTheFolderGoesOnAtItsEnd() throws IOException {
     written(Stop.CRASH);
     removeFolder();

@@ -1,5 +1,6 @@
 package io.barnabas.log.recovery;
 
+import io.barnabas.log.recovery.SetAsideFiles.Range;
 import io.barnabas.log.batch.BatchCursor;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.disk.WatchedDisk;
@@ -26,8 +27,8 @@ import org.slf4j.LoggerFactory;
 public final class LogSalvage {
   private static final Logger LOG = LoggerFactory.getLogger(LogSalvage.class);
 
-  /** Positions in a segment's file. */
-  private record Range(int from, int to) {}
+  /** A reason names so many ranges of lost offsets. */
+  private static final int MOST_NAMED = 8;
 
   private final WatchedDisk disk;
   private final Path folder;
@@ -111,7 +112,10 @@ public final class LogSalvage {
 
   private void skipTo(long offset) throws IOException {
     if (offset > endOffset) {
-      LOG.warn("{} has lost the offsets {} to {}", folder, endOffset, offset - 1);
+      // Without a byte to keep, the folder still tells the operator which offsets are lost.
+      SetAsideFiles aside = keeper.forReason(reason("missing", List.of(endOffset + " to " + (offset - 1))));
+      aside.begin();
+      aside.finish();
       new GapSegments(disk, folder, Math.max(0, epoch), timestampMs).fill(endOffset, offset);
       endOffset = offset;
     }
@@ -121,29 +125,44 @@ public final class LogSalvage {
     Segment segment = new Segment(disk, folder, base, nowMs);
     try {
       List<Range> good = new ArrayList<>();
-      int firstBad = takeGood(segment, 0, nextBase, good);
+      List<Range> unreadable = new ArrayList<>();
+      List<String> lost = new ArrayList<>();
+      int bad = takeGood(segment, 0, nextBase, good);
       long firstLost = endOffset;
-      for (int bad = firstBad; bad < segment.size(); ) {
-        long lost = endOffset;
-        int from = ValidBatchSearch.behind(segment, bad, Math.max(1, lost)).orElse(segment.size());
-        bad = takeGood(segment, from, nextBase, good);
-        if (bad > from) {
-          LOG.warn("{} skips unreadable batches from offset {} on", segment.path(".log"), lost);
+      while (bad < segment.size()) {
+        long offset = endOffset;
+        int next = ValidBatchSearch.behind(segment, bad, Math.max(1, offset)).orElse(segment.size());
+        unreadable.add(new Range(bad, next));
+        bad = takeGood(segment, next, nextBase, good);
+        BatchCursor kept = segment.cursor(next, bad);
+        if (kept.advance() && kept.baseOffset() > offset) {
+          lost.add(offset + " to " + (kept.baseOffset() - 1));
+        } else if (next == segment.size()) {
+          lost.add("from %s to the end of the segment".formatted(offset));
         }
       }
-      if (firstBad == segment.size()) {
+      if (unreadable.isEmpty()) {
         segment.fsync();
         return;
       }
-      SetAsideFiles aside =
-          keeper.forReason(
-              "An unclean election gave up the unreadable batches of %s, the first at offset %s."
-                  .formatted(Segment.name(base, ".log"), firstLost));
-      aside.beginWithEnd(segment, firstBad, firstLost);
+      SetAsideFiles aside = keeper.forReason(reason("unreadable", lost));
+      aside.beginWith(segment, unreadable, firstLost);
       replace(segment, good, aside);
     } finally {
       segment.retire();
     }
+  }
+
+  /** Also logs the sentence. */
+  private String reason(String state, List<String> offsets) {
+    String named = String.join(", ", offsets.subList(0, Math.min(MOST_NAMED, offsets.size())));
+    String reason =
+        offsets.isEmpty()
+            ? "An unclean election gave up bytes between two batches. No offset is lost there."
+            : "An unclean election gave up the %s offsets %s%s."
+                .formatted(state, named, offsets.size() > MOST_NAMED ? ", and more" : "");
+    LOG.warn("{}: {}", folder, reason);
+    return reason;
   }
 
   /** Adds the good batches from a position on to the ranges; returns where they end. */
@@ -185,11 +204,8 @@ public final class LogSalvage {
 
   private void replace(Segment segment, List<Range> good, SetAsideFiles aside) throws IOException {
     Path rewritten = segment.path(".log.tmp");
-    try (DiskFile file = disk.openForAppend(rewritten)) {
-      for (Range range : good) {
-        SetAsideFiles.copy(segment, range.from(), range.to(), file);
-      }
-      file.force();
+    try {
+      SetAsideFiles.copy(disk, segment, good, rewritten);
     } catch (DiskFullException | TooManyFilesException e) {
       disk.delete(rewritten);
       aside.cancel();

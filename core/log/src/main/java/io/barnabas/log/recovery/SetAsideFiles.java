@@ -1,5 +1,6 @@
 package io.barnabas.log.recovery;
 
+import java.util.List;
 import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.disk.ReservedSpace;
@@ -24,6 +25,9 @@ public final class SetAsideFiles {
   public interface Keeper {
     SetAsideFiles forReason(String reason) throws IOException;
   }
+
+  /** Positions in a segment's file. */
+  record Range(int from, int to) {}
 
   /** Hears of a folder when it is complete. */
   public interface Listener {
@@ -69,26 +73,35 @@ public final class SetAsideFiles {
    * @param offset at which that end begins
    */
   public void beginWithEnd(Segment segment, int position, long offset) throws IOException {
+    beginWith(segment, List.of(new Range(position, segment.size())), offset);
+  }
+
+  /** The same with some parts of a segment, one after the other. */
+  void beginWith(Segment segment, List<Range> parts, long offset) throws IOException {
+    long bytes = parts.stream().mapToLong(part -> part.to - part.from).sum();
     write(
         () -> {
           // A copy that fills the disk would make the appends of other logs fail.
-          if (segment.size() - position > disk.usableBytes(folder)) {
+          if (bytes > disk.usableBytes(folder)) {
             throw new DiskFullException("No space left on device");
           }
-          if (position < segment.size()) {
-            try (DiskFile file = disk.openForAppend(folder.resolve(Segment.name(offset, ".log")))) {
-              copy(segment, position, segment.size(), file);
-              file.force();
-            }
+          if (bytes > 0) {
+            copy(disk, segment, parts, folder.resolve(Segment.name(offset, ".log")));
           }
         });
   }
 
-  static void copy(Segment segment, int from, int to, DiskFile target) throws IOException {
-    ByteBuffer chunk = ByteBuffer.allocate(Math.min(CHUNK_BYTES, to - from));
-    for (long at = from; at < to; at += CHUNK_BYTES) {
-      segment.file.read(chunk.clear().limit((int) Math.min(CHUNK_BYTES, to - at)), at);
-      target.append(chunk.flip());
+  /** Writes some parts of a segment to a new file, and fsyncs that. */
+  static void copy(Disk disk, Segment segment, List<Range> parts, Path target) throws IOException {
+    ByteBuffer chunk = ByteBuffer.allocate(Math.min(CHUNK_BYTES, segment.size()));
+    try (DiskFile file = disk.openForAppend(target)) {
+      for (Range part : parts) {
+        for (long at = part.from; at < part.to; at += CHUNK_BYTES) {
+          segment.file.read(chunk.clear().limit((int) Math.min(CHUNK_BYTES, part.to - at)), at);
+          file.append(chunk.flip());
+        }
+      }
+      file.force();
     }
   }
 
