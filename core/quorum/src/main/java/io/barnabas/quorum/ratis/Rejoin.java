@@ -69,6 +69,7 @@ final class Rejoin {
       StoredGroup read = StoredGroup.read(own, options.directory(), options.tuning());
       if (own.begun() && !own.restored()) {
         read.check(group);
+        read.purgeOvertakenSegment();
       }
       stored = Optional.of(read);
     } catch (FileSystemException e) {

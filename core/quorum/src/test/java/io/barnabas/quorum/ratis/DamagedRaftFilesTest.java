@@ -1,5 +1,6 @@
 package io.barnabas.quorum.ratis;
 
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.quorum.ratis.config.RatisTuning;
@@ -66,13 +67,55 @@ class DamagedRaftFilesTest {
   private final List<String> entries = new ArrayList<>();
 
   @Test
+  @Tag("soak")
   void aVoterLosesNothingAndTakesPartAgain() throws Exception {
-    int cells = 0;
+    run(List.of(Kind.values()), List.of(Damage.values()));
+  }
+
+  @Test
+  void aVoterWithAShorterFileLosesNothingAndTakesPartAgain() throws Exception {
+    run(List.of(Kind.VOTE, Kind.OPEN_SEGMENT, Kind.SNAPSHOT), List.of(Damage.SHORTER));
+  }
+
+  /** Ratis stores the leader's snapshot first, and ends the open segment afterwards. */
+  @Test
+  void aVoterThatDiedWhileItInstalledASnapshotStartsByItself() throws Exception {
     try (TestNodes nodes = new TestNodes(root, TUNING, 3, 0)) {
       nodes.start(1, 2, 3);
-      for (Kind kind : Kind.values()) {
-        for (Damage damage : Damage.values()) {
-          cells++;
+      commit(nodes);
+      nodes.stop(VICTIM);
+      Path current = files(nodes, Kind.VOTE).getFirst().resolveSibling("");
+      assertThat(files(nodes, Kind.OPEN_SEGMENT)).isNotEmpty();
+      for (int i = 0; i < 2 * TUNING.snapshotAfterEntries(); i++) {
+        entries.add("later " + i);
+        nodes.commit(entries.getLast());
+      }
+      nodes.stop(1);
+      Path from = nodes.directory(1);
+      Path group = ClusterFile.read(from).orElseThrow().raftDirectory(from);
+      try (Stream<Path> snapshots = Files.list(group.resolve("sm"))) {
+        for (Path file : snapshots.toList()) {
+          Files.copy(file, current.resolveSibling("sm").resolve(file.getFileName()));
+        }
+      }
+      Files.copy(
+          group.resolve("current/raft-meta"), current.resolve("raft-meta"), REPLACE_EXISTING);
+      assertThat(files(nodes, Kind.SNAPSHOT)).isNotEmpty();
+      nodes.start(1);
+
+      assertThat(start(nodes)).isEmpty();
+      commit(nodes);
+      nodes.stop(VICTIM);
+      assertThat(start(nodes)).isEmpty();
+      commit(nodes);
+    }
+  }
+
+  private void run(List<Kind> kinds, List<Damage> damages) throws Exception {
+    try (TestNodes nodes = new TestNodes(root, TUNING, 3, 0)) {
+      nodes.start(1, 2, 3);
+      for (Kind kind : kinds) {
+        for (Damage damage : damages) {
           try {
             damage(nodes, kind, damage);
             restart(nodes, kind, damage);
@@ -86,7 +129,7 @@ class DamagedRaftFilesTest {
         nodes.get(node).witness().await(seen -> seen.entries().equals(entries));
       }
     }
-    IO.println("Damaged Raft files: %s cells".formatted(cells));
+    IO.println("Damaged Raft files: %s cells".formatted(kinds.size() * damages.size()));
   }
 
   /** Commits an entry, and waits until the victim has all entries and its vote. */

@@ -61,6 +61,9 @@ public final class StoredGroup implements StoredEntries {
   /** A gap or a repetition that loses no entry. Ratis would refuse it, or hang. */
   private Optional<IOException> unfit = Optional.empty();
 
+  /** An open segment that ends before the snapshot. Ratis would go on in it, and leave a gap. */
+  private Optional<Path> overtaken = Optional.empty();
+
   private StoredGroup(
       Optional<Path> snapshot,
       List<LogSegmentPath> segments,
@@ -179,12 +182,10 @@ public final class StoredGroup implements StoredEntries {
           });
     }
     if (last[0] >= 0 && last[0] + 1 < next[0] && isOpenWith(segments.getLast(), last[0])) {
-      unfit =
-          Optional.of(new IOException(segments.getLast().getPath() + " ends before the snapshot"));
+      overtaken = Optional.of(segments.getLast().getPath());
     }
   }
 
-  /** Ratis would go on in such a segment, wherever the snapshot ends. */
   private static boolean isOpenWith(LogSegmentPath segment, long index) {
     String name = String.valueOf(segment.getPath().getFileName());
     return name.startsWith("log_inprogress_")
@@ -238,6 +239,18 @@ public final class StoredGroup implements StoredEntries {
     }
     if (unfit.isPresent()) {
       throw unfit.get();
+    }
+  }
+
+  /**
+   * Removes an open segment of which the snapshot has every entry, and more. A node that dies while
+   * it installs its leader's snapshot leaves one. Ratis purges the closed ones itself.
+   */
+  public void purgeOvertakenSegment() throws IOException {
+    if (overtaken.isPresent()) {
+      // Only a snapshot that can be loaded stands for the entries.
+      var _ = SnapshotFiles.read(snapshot.orElseThrow());
+      Files.delete(overtaken.get());
     }
   }
 
