@@ -123,9 +123,9 @@ class RestoreCommandTest {
 
   @Test
   void marksEachDirectoryOfAStandaloneNodeAndKeepsItsNote() throws IOException {
-    String note = "{\"version\":0,\"brokerEpoch\":-1,\"metadataVersion\":9,\"leaderEpoch\":2}";
+    String note = "{\"version\":0,\"metadataVersion\":9,\"leaderEpoch\":2}";
     make("meta.properties", "metadata/", "metadata/meta.properties", "metadata/quorum/");
-    Files.writeString(data.resolve("broker.epoch"), note);
+    Files.writeString(data.resolve("seen-metadata"), note);
     Path metadata = data.resolve("metadata");
 
     assertThat(restore()).isZero();
@@ -133,7 +133,7 @@ class RestoreCommandTest {
 
     assertThat(files()).contains("restored-metadata").doesNotContain("restored-partitions");
     assertThat(metadata.resolve("restored-metadata")).exists();
-    assertThat(data.resolve("broker.epoch")).hasContent(note);
+    assertThat(data.resolve("seen-metadata")).hasContent(note);
     assertThat(out.toString(StandardCharsets.UTF_8))
         .contains("it skips the leader epochs and producer IDs", "If other nodes have joined");
   }

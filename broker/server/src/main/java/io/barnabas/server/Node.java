@@ -123,6 +123,9 @@ public final class Node implements AutoCloseable {
     CodecLibraries.place(world.disk(), directories.all().stream().map(LogDirectory::path).toList());
     missingVoters =
         lifecycle.add("The search for voters", new MissingVoters(world, settings, LOG::warn));
+    // Closed after the controller, so that it has the last change.
+    MetadataNotes notes =
+        lifecycle.add("The notes of the metadata", new MetadataNotes(world, directories));
     controller = lifecycle.add("The controller", control.start(opened, directories, this::fail));
     controller.onLeadership(missingVoters::heard);
     security.follow(controller::image);
@@ -150,7 +153,7 @@ public final class Node implements AutoCloseable {
             world, live, controller, new Storage(replicas, directories, DiskHealth.HUNG_NANOS));
     Started features = startFeatures(server);
     reconciler.release();
-    membership = join(self);
+    membership = join(self, notes);
     // Must follow the registration: until then the image describes the previous start.
     ready = reconciler.carriedOut();
 
@@ -190,12 +193,14 @@ public final class Node implements AutoCloseable {
   }
 
   /** Joins the cluster. Empty if this node is the whole cluster. */
-  private Optional<ClusterMembership> join(NodeIdentity self) throws IOException, StartupException {
+  private Optional<ClusterMembership> join(NodeIdentity self, MetadataNotes notes)
+      throws IOException, StartupException {
     DirectoryStatus news = DirectoryStatus.of(controller, replicas, live, directories);
     if (sessions.isEmpty()) {
       new LoneBroker(self, controller, directories, news).join();
-      controller.onImage(new MetadataNotes(world, directories)::accept);
+      // In this order: a mark beside a new note would make a backup's folders pass for newer ones.
       OlderMetadata.removeMarks(world.disk(), settings, directories);
+      controller.onImage(notes::accept);
       return Optional.empty();
     }
     ClusterMembership member =

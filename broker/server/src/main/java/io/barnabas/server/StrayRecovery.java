@@ -5,6 +5,7 @@ import io.barnabas.control.StoredMetadata;
 import io.barnabas.control.identity.DirectoryIdentity;
 import io.barnabas.control.identity.NewIds;
 import io.barnabas.log.StrayFolders;
+import io.barnabas.log.directory.SeenMetadata;
 import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.RemoteSegmentsTopic;
@@ -43,6 +44,7 @@ public final class StrayRecovery implements AutoCloseable {
       List.of(
           ".kafka_cleanshutdown",
           "reserve",
+          SeenMetadata.FILE,
           "unforced-topics",
           "recovery-point-offset-checkpoint",
           "log-start-offset-checkpoint",

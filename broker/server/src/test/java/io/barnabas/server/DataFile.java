@@ -35,7 +35,8 @@ enum DataFile {
   METADATA_FILE("quorum/.+"),
   METADATA_FOLDER("quorum"),
   PARTITION_FOLDER("t-0"),
-  DATA_DIRECTORY("");
+  DATA_DIRECTORY(""),
+  SEEN_METADATA("seen-metadata");
 
   static final Path DATA = Path.of("/data");
 

@@ -12,12 +12,14 @@ import io.barnabas.api.StartupException;
 import io.barnabas.control.membership.RestoreMark;
 import io.barnabas.server.StandaloneLife.End;
 import io.barnabas.world.DiskFile;
+import io.barnabas.world.simulated.DelayRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsResponseData;
@@ -31,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A standalone node starts on metadata that lacks entries, or on a damaged file beside it. */
 class OlderMetadataTest {
   private static final Path ENTRIES = METADATA.resolve("quorum/entries-00000000000000000001");
-  private static final Path NOTE = DATA.resolve("broker.epoch");
+  private static final Path NOTE = DATA.resolve("seen-metadata");
 
   /** Returns a backup of the metadata that is two starts old. */
   private static DirectoryCopy backUpAndGoOn(StandaloneLife life, End end) throws Exception {
@@ -152,6 +154,124 @@ class OlderMetadataTest {
                 assertThat(Requests.newProducerId(client)).isEqualTo(1_000);
               });
         });
+  }
+
+  /** Deletes "gone", creates "again" anew, and puts a marked backup of the data in place. */
+  private static Uuid restoreOnlyTheData(StandaloneLife life) throws Exception {
+    life.live(
+        STOP,
+        (node, client) -> {
+          life.create(node, client, "gone");
+          life.create(node, client, "again");
+        });
+    DirectoryCopy backup = DirectoryCopy.of(life.disk, DATA);
+    Uuid[] current = new Uuid[1];
+    life.live(
+        STOP,
+        (_, client) -> {
+          Requests.deleteTopic(client, "gone");
+          Requests.deleteTopic(client, "again");
+          current[0] = Requests.createTopic(client, "again", 1, Map.of());
+        });
+    backup.restore(life.disk);
+    RestoreMark.METADATA.put(life.world, DATA);
+    return current[0];
+  }
+
+  @Test
+  void aBackupOfADataDirectoryChangesNoTopicOfCurrentMetadata() {
+    StandaloneLife.run(
+        life -> {
+          Uuid current = restoreOnlyTheData(life);
+
+          for (End end : List.of(KILL, STOP)) {
+            life.live(
+                end, (node, _) -> assertThat(node.image().topics()).containsOnlyKeys(current));
+          }
+        });
+  }
+
+  @Test
+  void aFolderBesideNoNoteReplacesNoTopic() {
+    StandaloneLife.run(
+        life -> {
+          Uuid current = restoreOnlyTheData(life);
+          life.disk.delete(NOTE);
+
+          life.live(STOP, (node, _) -> assertThat(node.image().topics()).containsKey(current));
+        });
+  }
+
+  @Test
+  void aStandaloneNodeLeavesNoMarkOfACluster() {
+    StandaloneLife.run(
+        life -> {
+          life.live(STOP, (node, client) -> life.create(node, client, "orders"));
+
+          assertThat(life.disk.exists(DATA.resolve("broker.epoch"))).isFalse();
+        });
+  }
+
+  @Test
+  void aNoteWithAFlippedBitIsNoEvidence() {
+    StandaloneLife.run(
+        life -> {
+          life.live(STOP, (node, client) -> life.create(node, client, "orders"));
+          String note = new String(life.disk.content(NOTE), StandardCharsets.US_ASCII);
+          life.disk.corrupt(NOTE, note.indexOf("Version\":") + "Version\":".length(), 2);
+
+          life.live(
+              STOP, (_, client) -> assertThat(Requests.newProducerId(client)).isEqualTo(1_000));
+        });
+  }
+
+  private static void slowDownNotes(StandaloneLife life, long millis) {
+    long nanos = TimeUnit.MILLISECONDS.toNanos(millis);
+    life.disk.hang(
+        new DelayRange(nanos, nanos), path -> path.toString().startsWith(NOTE.toString()));
+  }
+
+  private static long notedVersion(StandaloneLife life) throws IOException {
+    String note = new String(life.disk.content(NOTE), StandardCharsets.US_ASCII);
+    return Long.parseLong(note.replaceAll("(?s).*Version\":([0-9]+).*", "$1"));
+  }
+
+  @Test
+  void theStartWaitsForNoNoteButAProducerIdDoes() {
+    StandaloneLife.run(
+        life -> {
+          life.live(STOP, (node, client) -> life.create(node, client, "orders"));
+          long before = notedVersion(life);
+          slowDownNotes(life, 100);
+
+          life.live(
+              STOP,
+              (node, client) -> {
+                assertThat(notedVersion(life)).isEqualTo(before);
+                var _ = Requests.newProducerId(client);
+                assertThat(notedVersion(life)).isEqualTo(node.image().version());
+              });
+        });
+  }
+
+  @Test
+  void changesDuringAHungWriteAreNotedAfterIt() {
+    StandaloneLife.run(
+        life ->
+            life.live(
+                STOP,
+                (node, client) -> {
+                  life.create(node, client, "orders");
+                  slowDownNotes(life, 5_000);
+                  Requests.deleteTopic(client, "orders");
+                  Requests.createTopic(client, "later", 1, Map.of());
+                  assertThat(notedVersion(life)).isLessThan(node.image().version());
+
+                  life.disk.heal();
+                  life.world.threads().sleep(TimeUnit.SECONDS.toNanos(6));
+
+                  assertThat(notedVersion(life)).isEqualTo(node.image().version());
+                }));
   }
 
   @Test

@@ -61,6 +61,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
   private final Closeable held;
   private final DirectoryFiles files;
   private final BrokerEpochs epochs;
+  private final Optional<SeenMetadata> seen;
   private final DirectoryFailure failure;
   private final DirectoryServices services;
   private final OpenLogs logs;
@@ -97,6 +98,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
               .forJournal("The journal was corrupt. Recovery has replayed what it could read."));
     }
     JournalReplay.remove(disk, path);
+    seen = SeenMetadata.read(disk, path);
     epochs = new BrokerEpochs(disk, path);
     failure = new DirectoryFailure(world, path, this::afterFailure);
     journal = new Journal(world, disk, path, options.journal(), mark, failure::fail);
@@ -231,14 +233,14 @@ public final class LogDirectory implements DataDirectory, Closeable {
     note(() -> epochs.use(epoch));
   }
 
-  /** As {@link BrokerEpochs#seen}. */
+  /** What a standalone node had noted before this start. */
   public Optional<SeenMetadata> seenMetadata() {
-    return epochs.seen();
+    return seen;
   }
 
-  /** As {@link BrokerEpochs#see}; fails as {@link #useWithEpoch}. */
+  /** As {@link SeenMetadata#write}; fails as {@link #useWithEpoch}. */
   public void seeMetadata(SeenMetadata metadata) throws IOException {
-    note(() -> epochs.see(metadata));
+    note(() -> metadata.write(disk, path));
   }
 
   private void note(ReservedSpace.Writing writing) throws IOException {

@@ -7,6 +7,7 @@ import io.barnabas.cli.client.ClientFactory;
 import io.barnabas.cli.text.Output;
 import io.barnabas.control.membership.RestoreMark;
 import io.barnabas.log.StrayFolders;
+import io.barnabas.log.directory.SeenMetadata;
 import io.barnabas.world.World;
 import io.barnabas.world.real.RealWorld;
 import java.io.Closeable;
@@ -48,9 +49,6 @@ import picocli.CommandLine.Spec;
 public final class RestoreCommand extends ClientCommand {
   private static final String IDENTITY = "meta.properties";
   private static final String LOCK = ".lock";
-
-  /** A node writes this file once it is registered. */
-  private static final String USED_BY_BROKER = "broker.epoch";
 
   private static final String METADATA_OF_SEVERAL = "raft";
   private static final String METADATA_OF_ONE = "quorum";
@@ -129,7 +127,7 @@ public final class RestoreCommand extends ClientCommand {
   private boolean isOfStandalone(Path directory) throws IOException {
     return has(directory, METADATA_OF_ONE)
         ? !has(directory, METADATA_OF_SEVERAL)
-        : has(directory, USED_BY_BROKER) && !isOfCluster(directory);
+        : has(directory, SeenMetadata.FILE) && !isOfCluster(directory);
   }
 
   private boolean isOfCluster(Path directory) throws IOException {

@@ -5,78 +5,133 @@ import io.barnabas.log.LogDirectory;
 import io.barnabas.log.directory.SeenMetadata;
 import io.barnabas.log.segment.LeaderEpoch;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.TopicImage;
 import io.barnabas.world.Clock;
 import io.barnabas.world.World;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notes in a standalone node's data directories how far its metadata has come, before clients get
- * the response to a change. {@link OlderMetadata} reads the notes at the next start. For one thread
- * at a time.
+ * Notes in a standalone node's data directories how far its metadata has come. {@link
+ * OlderMetadata} reads the notes at the next start. For one thread at a time.
  */
-public final class MetadataNotes {
+public final class MetadataNotes implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataNotes.class);
 
   private final World world;
-  private final LogDirectories directories;
-  private final Map<LogDirectory, CompletableFuture<Void>> writes = new HashMap<>();
+  private final List<Writer> writers;
+  private Optional<ClusterImage> previous = Optional.empty();
 
   public MetadataNotes(World world, LogDirectories directories) {
     this.world = world;
-    this.directories = directories;
+    writers = directories.all().stream().map(Writer::new).toList();
   }
 
   /**
-   * Returns when the notes are durable. A disk that hangs delays at most one change, and briefly.
+   * Only a change of producer IDs or of partitions waits until its notes are durable. The first
+   * image does not: it gives out no ID, and a log that takes records in its epochs shows them.
    */
   public void accept(ClusterImage image) {
-    SeenMetadata seen = new SeenMetadata(image.version(), highestLeaderEpoch(image));
-    List<CompletableFuture<Void>> begun = new ArrayList<>();
-    for (LogDirectory directory : directories.all()) {
-      CompletableFuture<Void> last = writes.get(directory);
-      if (directory.failure().isEmpty()
-          && !DiskHealth.isHung(directory.busyNanos())
-          && (last == null || last.isDone())) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        writes.put(directory, done);
-        begun.add(done);
-        world.threads().startPlatform("barnabas-metadata-note", () -> write(directory, seen, done));
+    writers.forEach(writer -> writer.note(image));
+    if (previous.filter(before -> givesOutNumbers(before, image)).isPresent()) {
+      awaitWrites();
+    }
+    previous = Optional.of(image);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
+  private static boolean givesOutNumbers(ClusterImage before, ClusterImage image) {
+    return before.nextProducerId() != image.nextProducerId() || before.topics() != image.topics();
+  }
+
+  /** A disk that hangs is waited for only once, and briefly. */
+  private void awaitWrites() {
+    List<CompletableFuture<Void>> pending = new ArrayList<>();
+    for (Writer writer : writers) {
+      if (writer.awaited.isDone() && !DiskHealth.isHung(writer.directory.busyNanos())) {
+        writer.awaited = writer.last;
+        pending.add(writer.last);
       }
     }
-    CompletableFuture<Void> all = CompletableFuture.allOf(begun.toArray(CompletableFuture[]::new));
-    Clock.Timer limit = world.clock().schedule(DiskHealth.HUNG_NANOS, () -> all.complete(null));
-    all.join();
-    limit.cancel();
+    var all = CompletableFuture.allOf(pending.toArray(CompletableFuture[]::new));
+    if (!all.isDone()) {
+      Clock.Timer limit = world.clock().schedule(DiskHealth.HUNG_NANOS, () -> all.complete(null));
+      all.join();
+      limit.cancel();
+    }
   }
 
-  private static int highestLeaderEpoch(ClusterImage image) {
-    return image.topics().values().stream()
-        .flatMap(topic -> topic.partitions().values().stream())
-        .mapToInt(state -> state.leaderEpoch() - LeaderEpoch.firstOfEra(state.leaderEpoch()))
-        .max()
-        .orElse(0);
+  @Override
+  public void close() {
+    awaitWrites();
   }
 
-  private static void write(
-      LogDirectory directory, SeenMetadata seen, CompletableFuture<Void> done) {
-    try {
-      directory.seeMetadata(seen);
-    } catch (IOException | KafkaStorageException e) {
-      LOG.warn(
-          "If the metadata loses entry {}, {} cannot reveal that: {}",
-          seen.version(),
-          directory.path(),
-          e.getMessage());
-    } finally {
-      done.complete(null);
+  /** Writes one directory's notes in turn. Of the images that wait, only the newest is written. */
+  private final class Writer {
+    private final LogDirectory directory;
+    private final AtomicReference<ClusterImage> due = new AtomicReference<>();
+    private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
+    private CompletableFuture<Void> awaited = last;
+
+    // Of the thread that writes.
+    private Map<Uuid, TopicImage> scanned = Map.of();
+    private int highestEpoch;
+
+    Writer(LogDirectory directory) {
+      this.directory = directory;
+    }
+
+    void note(ClusterImage image) {
+      if (directory.failure().isEmpty() && due.getAndSet(image) == null) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        var _ =
+            last.thenRun(
+                () -> world.threads().startPlatform("barnabas-metadata-note", () -> write(done)));
+        last = done;
+      }
+    }
+
+    private void write(CompletableFuture<Void> done) {
+      ClusterImage image = Objects.requireNonNull(due.getAndSet(null));
+      try {
+        scan(image.topics());
+        directory.seeMetadata(new SeenMetadata(image.version(), highestEpoch));
+      } catch (IOException | KafkaStorageException e) {
+        LOG.warn(
+            "If the metadata loses entry {}, {} cannot reveal that: {}",
+            image.version(),
+            directory.path(),
+            e.getMessage());
+      } finally {
+        done.complete(null);
+      }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
+    private void scan(Map<Uuid, TopicImage> topics) {
+      if (topics == scanned) {
+        return;
+      }
+      for (TopicImage topic : topics.values()) {
+        if (topic != scanned.get(topic.id())) {
+          for (PartitionImage state : topic.partitions().values()) {
+            int epoch = state.leaderEpoch();
+            highestEpoch = Math.max(highestEpoch, epoch - LeaderEpoch.firstOfEra(epoch));
+          }
+        }
+      }
+      scanned = topics;
     }
   }
 }

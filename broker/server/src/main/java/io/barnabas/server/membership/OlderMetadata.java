@@ -25,8 +25,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicIdPartition;
 import org.slf4j.Logger;
@@ -49,6 +51,9 @@ public final class OlderMetadata {
 
   /** The partitions on disk with the last epochs of their logs, once they are read. */
   private final Map<TopicIdPartition, Integer> logs = new LinkedHashMap<>();
+
+  /** Those that may be newer than the metadata. An older directory has deleted topics instead. */
+  private final Set<TopicIdPartition> recoverable = new LinkedHashSet<>();
 
   public OlderMetadata(
       World world, NodeSettings settings, LogDirectories directories, ClusterImage replayed) {
@@ -117,6 +122,8 @@ public final class OlderMetadata {
   private void readLogs() throws IOException {
     for (LogDirectory directory : directories.all()) {
       StrayFolders folders = new StrayFolders(world.disk(), directory.path());
+      boolean isOlder =
+          directory.seenMetadata().filter(note -> note.version() < image.version()).isPresent();
       for (StoredPartition stored : directory.stored()) {
         TopicIdPartition id =
             image
@@ -125,6 +132,9 @@ public final class OlderMetadata {
                 .map(topic -> new TopicIdPartition(topic.id(), stored.id().topicPartition()))
                 .orElse(stored.id());
         logs.merge(id, folders.lastLeaderEpoch(stored), Math::max);
+        if (!isOlder) {
+          recoverable.add(id);
+        }
       }
     }
   }
@@ -145,10 +155,10 @@ public final class OlderMetadata {
     }
     if (!isMarked && settings.get(StoreSettings.ENABLED)) {
       throw new IOException(
-          ("%s is an older copy, or has lost entries. With it, the node would delete the remote"
-                  + " segments of topics that were tiered since. Put it back as it was last, or run"
-                  + " 'barnabas restore --from-bucket' on a new node. To go on with this copy, run"
-                  + " 'barnabas restore %s'")
+          ("%s is an older copy, or has lost entries. With it, the remote segments of topics that"
+               + " were tiered since would stay in the bucket, but could not be read. Put it back"
+               + " as it was last, or run 'barnabas restore --from-bucket' on a new node. To go on"
+               + " with this copy, run 'barnabas restore %s'")
               .formatted(quorum, settings.metadataLogDir()));
     }
   }
@@ -162,12 +172,13 @@ public final class OlderMetadata {
 
   /** Folders of several topics with one name are left out, and become strays. */
   private List<RecoveredTopic> newerTopics() {
-    return logs.keySet().stream()
+    return recoverable.stream()
         .collect(groupingBy(TopicIdPartition::topic, TreeMap::new, toList()))
         .values()
         .stream()
         .filter(all -> all.stream().map(TopicIdPartition::topicId).distinct().count() == 1)
         .filter(all -> all.stream().anyMatch(this::isNewer))
+        .filter(all -> mayTakeName(all.getFirst()))
         .map(
             all ->
                 new RecoveredTopic(
@@ -176,6 +187,16 @@ public final class OlderMetadata {
                     all.stream()
                         .collect(toMap(TopicIdPartition::partition, id -> usedEpoch(id, -1)))))
         .toList();
+  }
+
+  /**
+   * Another topic of this name counts as deleted only if every directory is ahead of the metadata.
+   * None of them then has a folder of it, or this topic would have been left out.
+   */
+  private boolean mayTakeName(TopicIdPartition id) {
+    return image.topicByName(id.topic()).filter(other -> !other.id().equals(id.topicId())).isEmpty()
+        || notes.stream().filter(note -> note.version() > image.version()).count()
+            == directories.all().size();
   }
 
   private boolean isNewer(TopicIdPartition id) {

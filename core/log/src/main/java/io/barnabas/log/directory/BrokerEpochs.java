@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -22,7 +21,6 @@ import org.slf4j.LoggerFactory;
  * Kafka's file exists only after a clean stop and has the epoch of that stop. The epochs reveal a
  * copy from before the broker's newest registration, but no later copy. A broker can die before it
  * hears that the cluster has registered it, so the begun registrations are in the first file, too.
- * A standalone node notes no registration there, but how far its metadata has come.
  */
 public final class BrokerEpochs {
   static final long NONE = -1;
@@ -40,9 +38,6 @@ public final class BrokerEpochs {
 
   private static final Pattern BEGUN = Pattern.compile("\"begun:([A-Za-z0-9_-]{22})\"");
 
-  private static final Pattern SEEN =
-      Pattern.compile("\"metadataVersion\":([0-9]{1,18}),\"leaderEpoch\":([0-9]{1,8})}");
-
   /** A broker that dies again and again keeps this many begun registrations, the newest. */
   private static final int MOST_BEGUN = 64;
 
@@ -50,7 +45,6 @@ public final class BrokerEpochs {
   private final Path directory;
   private final OptionalLong left;
   private final boolean restoredCopy;
-  private final Optional<SeenMetadata> seen;
   private volatile long used;
   private volatile List<Uuid> begun;
 
@@ -66,7 +60,6 @@ public final class BrokerEpochs {
     used = read(USED).orElse(NONE);
     restoredCopy = disk.exists(directory.resolve(RestoredCopy.MARK));
     begun = readBegun();
-    seen = readSeen(disk, directory);
     if (left.isPresent()) {
       disk.delete(directory.resolve(LEFT));
       disk.forceDirectory(directory);
@@ -80,20 +73,7 @@ public final class BrokerEpochs {
 
   /** Whether a broker has registered with these files. A node alone notes no registration. */
   public static boolean areIn(Disk disk, Path directory) throws IOException {
-    return disk.exists(directory.resolve(USED)) && readSeen(disk, directory).isEmpty();
-  }
-
-  private static Optional<SeenMetadata> readSeen(Disk disk, Path directory) throws IOException {
-    Path file = directory.resolve(USED);
-    return disk.exists(file)
-        ? SEEN.matcher(String.join("\n", AtomicFiles.readLines(disk, file)))
-            .results()
-            .map(
-                found ->
-                    new SeenMetadata(
-                        Long.parseLong(found.group(1)), Integer.parseInt(found.group(2))))
-            .findFirst()
-        : Optional.empty();
+    return disk.exists(directory.resolve(USED));
   }
 
   /** The epoch in a file; empty if there is no file, {@link #NONE} if the file names none. */
@@ -178,21 +158,6 @@ public final class BrokerEpochs {
       begun = List.of();
     }
     leaving = epoch;
-  }
-
-  /** What a standalone node had noted before this start; empty if there is no valid note. */
-  public Optional<SeenMetadata> seen() {
-    return seen;
-  }
-
-  /** Notes durably how far the metadata has come. Earlier releases read this as no epoch. */
-  public void see(SeenMetadata metadata) throws IOException {
-    AtomicFiles.replace(
-        disk,
-        directory.resolve(USED),
-        "{\"version\":0,\"brokerEpoch\":%s,\"metadataVersion\":%s,\"leaderEpoch\":%s}"
-            .formatted(NONE, metadata.version(), metadata.leaderEpoch()));
-    used = NONE;
   }
 
   /**
