@@ -201,7 +201,7 @@ final class Rejoin {
                 .count()
             + (votes && !restored ? 1 : 0);
     if (2 * sound > voters.size() || answers.stream().anyMatch(Answer::leads)) {
-      boolean isUnusable = restored || stored.isEmpty();
+      boolean isUnusable = restored || stored.map(StoredGroup::lacksMembers).orElse(true);
       return isUnusable ? joinAnew(own, own.generation(), answers) : goOn(own);
     }
     List<Voter> silent =

@@ -111,6 +111,29 @@ class DamagedRaftFilesTest {
     }
   }
 
+  /** Without the file, the voter knows only the founding's voters, which had its former disk. */
+  @Test
+  void theRemedyForAMissingFileOfMembersLasts() throws Exception {
+    try (TestNodes nodes = new TestNodes(root, TUNING, 3, 0)) {
+      nodes.start(1, 2, 3);
+      commit(nodes);
+      nodes.stop(VICTIM);
+      nodes.loseDisk(VICTIM);
+      nodes.start(VICTIM);
+      for (int i = 0; i < TUNING.snapshotAfterEntries(); i++) {
+        commit(nodes);
+      }
+      damage(nodes, Kind.MEMBERS, Damage.MISSING);
+      RatisQuorum.declareRestored(nodes.directory(VICTIM));
+      assertThat(start(nodes)).isEmpty();
+      commit(nodes);
+
+      nodes.stop(VICTIM);
+      assertThat(files(nodes, Kind.MEMBERS)).isNotEmpty();
+      assertThat(start(nodes)).isEmpty();
+    }
+  }
+
   private void run(List<Kind> kinds, List<Damage> damages) throws Exception {
     try (TestNodes nodes = new TestNodes(root, TUNING, 3, 0)) {
       nodes.start(1, 2, 3);
@@ -120,7 +143,7 @@ class DamagedRaftFilesTest {
             damage(nodes, kind, damage);
             restart(nodes, kind, damage);
             commit(nodes);
-          } catch (AssertionError e) {
+          } catch (AssertionError | IOException | RuntimeException e) {
             throw new AssertionError(kind + " " + damage, e);
           }
         }
@@ -191,16 +214,37 @@ class DamagedRaftFilesTest {
     return file.toString().contains("inprogress") ? Arrays.copyOf(bytes, end) : bytes;
   }
 
-  private void damage(TestNodes nodes, Kind kind, Damage damage) throws IOException {
-    while (files(nodes, kind).isEmpty()) {
-      if (kind == Kind.MEMBERS) {
-        beginTerm(nodes);
+  /**
+   * Stops the victim when its files of a kind have content. Ratis takes snapshots and rolls
+   * segments in its own time, and does not write a file again that an earlier cell has harmlessly
+   * emptied.
+   */
+  private void stopWithContent(TestNodes nodes, Kind kind) throws Exception {
+    nodes.stop(VICTIM);
+    while (!hasContent(files(nodes, kind))) {
+      // A file that an earlier cell has removed may be missed only now.
+      restart(nodes, kind, Damage.MISSING);
+      beginTerm(nodes);
+      for (int i = 0; i < 3; i++) {
+        commit(nodes);
       }
-      commit(nodes);
+      nodes.stop(VICTIM);
     }
+  }
+
+  private static boolean hasContent(List<Path> files) throws IOException {
+    for (Path file : files) {
+      if (content(file).length == 0) {
+        return false;
+      }
+    }
+    return !files.isEmpty();
+  }
+
+  private void damage(TestNodes nodes, Kind kind, Damage damage) throws Exception {
     Map<Path, byte[]> older = new HashMap<>();
     if (damage == Damage.OLDER) {
-      nodes.stop(VICTIM);
+      stopWithContent(nodes, kind);
       for (Path file : files(nodes, kind)) {
         older.put(file, Files.readAllBytes(file));
       }
@@ -209,7 +253,7 @@ class DamagedRaftFilesTest {
     }
     commit(nodes);
     commit(nodes);
-    nodes.stop(VICTIM);
+    stopWithContent(nodes, kind);
     for (Path file : files(nodes, kind)) {
       byte[] bytes = content(file);
       switch (damage) {

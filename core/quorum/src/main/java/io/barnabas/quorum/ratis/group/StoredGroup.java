@@ -232,14 +232,19 @@ public final class StoredGroup implements StoredEntries {
     Path vote = group.resolve("current").resolve(VoteFile.NAME);
     String text = Files.exists(vote) ? Files.readString(vote, StandardCharsets.ISO_8859_1) : "";
     VoteFile.check(vote, text, end.term());
-    boolean hasEntries = snapshot.filter(file -> lastIn(file).getIndex() < end.index()).isPresent();
-    if (isNoteWrong || (hasEntries && !hasMembers)) {
+    if (lacksMembers()) {
       // The node would count majorities among the wrong voters.
       throw new IOException(group.resolve("current").resolve(MEMBERS) + " is missing or corrupt");
     }
     if (unfit.isPresent()) {
       throw unfit.get();
     }
+  }
+
+  /** Whether the file of the members is missing or wrong, and the log does not make up for it. */
+  public boolean lacksMembers() {
+    boolean hasEntries = snapshot.filter(file -> lastIn(file).getIndex() < end.index()).isPresent();
+    return isNoteWrong || (hasEntries && !hasMembers);
   }
 
   /**
