@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.api.StartupException;
 import io.barnabas.control.membership.RestoreMark;
+import io.barnabas.log.StrayFolders;
 import io.barnabas.server.StandaloneLife.End;
 import io.barnabas.world.DiskFile;
 import io.barnabas.world.simulated.DelayRange;
@@ -188,6 +189,9 @@ class OlderMetadataTest {
             life.live(
                 end, (node, _) -> assertThat(node.image().topics()).containsOnlyKeys(current));
           }
+          assertThat(new StrayFolders(life.disk, DATA).setAside())
+              .extracting(stored -> stored.id().topic())
+              .contains("gone", "again");
         });
   }
 
