@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -80,7 +79,8 @@ public final class MetadataNotes implements AutoCloseable {
   /** Writes one directory's notes in turn. Of the images that wait, only the newest is written. */
   private final class Writer {
     private final LogDirectory directory;
-    private final AtomicReference<ClusterImage> due = new AtomicReference<>();
+    private final AtomicReference<Optional<ClusterImage>> due =
+        new AtomicReference<>(Optional.empty());
     private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
     private CompletableFuture<Void> awaited = last;
 
@@ -93,7 +93,7 @@ public final class MetadataNotes implements AutoCloseable {
     }
 
     void note(ClusterImage image) {
-      if (directory.failure().isEmpty() && due.getAndSet(image) == null) {
+      if (directory.failure().isEmpty() && due.getAndSet(Optional.of(image)).isEmpty()) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         var _ =
             last.thenRun(
@@ -103,7 +103,7 @@ public final class MetadataNotes implements AutoCloseable {
     }
 
     private void write(CompletableFuture<Void> done) {
-      ClusterImage image = Objects.requireNonNull(due.getAndSet(null));
+      ClusterImage image = due.getAndSet(Optional.empty()).orElseThrow();
       try {
         scan(image.topics());
         directory.seeMetadata(new SeenMetadata(image.version(), highestEpoch));
