@@ -123,9 +123,7 @@ public final class Node implements AutoCloseable {
     CodecLibraries.place(world.disk(), directories.all().stream().map(LogDirectory::path).toList());
     missingVoters =
         lifecycle.add("The search for voters", new MissingVoters(world, settings, LOG::warn));
-    // Closed after the controller, so that it has the last change.
-    MetadataNotes notes =
-        lifecycle.add("The notes of the metadata", new MetadataNotes(world, directories));
+    var notes = lifecycle.add("The metadata notes", new MetadataNotes(world, directories));
     controller = lifecycle.add("The controller", control.start(opened, directories, this::fail));
     controller.onLeadership(missingVoters::heard);
     security.follow(controller::image);
@@ -156,7 +154,6 @@ public final class Node implements AutoCloseable {
     membership = join(self, notes);
     // Must follow the registration: until then the image describes the previous start.
     ready = reconciler.carriedOut();
-
     // Must follow it too: clients would see no broker, or the addresses of the previous start.
     serve(server, features);
     membership.ifPresent(each -> each.onDisk(health -> standAside(health, server)));

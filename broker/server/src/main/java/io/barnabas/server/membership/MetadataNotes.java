@@ -71,6 +71,7 @@ public final class MetadataNotes implements AutoCloseable {
     }
   }
 
+  /** Must follow the close of the controller, so that no write begins later. */
   @Override
   public void close() {
     awaitWrites();
