@@ -123,6 +123,7 @@ public final class Node implements AutoCloseable {
     CodecLibraries.place(world.disk(), directories.all().stream().map(LogDirectory::path).toList());
     missingVoters =
         lifecycle.add("The search for voters", new MissingVoters(world, settings, LOG::warn));
+    var notes = lifecycle.add("The metadata notes", new MetadataNotes(world, directories));
     controller = lifecycle.add("The controller", control.start(opened, directories, this::fail));
     controller.onLeadership(missingVoters::heard);
     security.follow(controller::image);
@@ -150,10 +151,9 @@ public final class Node implements AutoCloseable {
             world, live, controller, new Storage(replicas, directories, DiskHealth.HUNG_NANOS));
     Started features = startFeatures(server);
     reconciler.release();
-    membership = join(self);
+    membership = join(self, notes);
     // Must follow the registration: until then the image describes the previous start.
     ready = reconciler.carriedOut();
-
     // Must follow it too: clients would see no broker, or the addresses of the previous start.
     serve(server, features);
     membership.ifPresent(each -> each.onDisk(health -> standAside(health, server)));
@@ -190,12 +190,14 @@ public final class Node implements AutoCloseable {
   }
 
   /** Joins the cluster. Empty if this node is the whole cluster. */
-  private Optional<ClusterMembership> join(NodeIdentity self) throws IOException, StartupException {
+  private Optional<ClusterMembership> join(NodeIdentity self, MetadataNotes notes)
+      throws IOException, StartupException {
     DirectoryStatus news = DirectoryStatus.of(controller, replicas, live, directories);
     if (sessions.isEmpty()) {
       new LoneBroker(self, controller, directories, news).join();
-      controller.onImage(new MetadataNotes(world, directories)::accept);
+      // In this order: a mark beside a new note would make a backup's folders pass for newer ones.
       OlderMetadata.removeMarks(world.disk(), settings, directories);
+      controller.onImage(notes::accept);
       return Optional.empty();
     }
     ClusterMembership member =

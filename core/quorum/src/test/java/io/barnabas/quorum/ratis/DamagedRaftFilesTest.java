@@ -1,5 +1,6 @@
 package io.barnabas.quorum.ratis;
 
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.quorum.ratis.config.RatisTuning;
@@ -66,18 +67,83 @@ class DamagedRaftFilesTest {
   private final List<String> entries = new ArrayList<>();
 
   @Test
+  @Tag("soak")
   void aVoterLosesNothingAndTakesPartAgain() throws Exception {
-    int cells = 0;
+    run(List.of(Kind.values()), List.of(Damage.values()));
+  }
+
+  @Test
+  void aVoterWithAShorterFileLosesNothingAndTakesPartAgain() throws Exception {
+    run(List.of(Kind.VOTE, Kind.OPEN_SEGMENT, Kind.SNAPSHOT), List.of(Damage.SHORTER));
+  }
+
+  /** Ratis stores the leader's snapshot first, and ends the open segment afterwards. */
+  @Test
+  void aVoterThatDiedWhileItInstalledASnapshotStartsByItself() throws Exception {
     try (TestNodes nodes = new TestNodes(root, TUNING, 3, 0)) {
       nodes.start(1, 2, 3);
-      for (Kind kind : Kind.values()) {
-        for (Damage damage : Damage.values()) {
-          cells++;
+      commit(nodes);
+      nodes.stop(VICTIM);
+      Path current = files(nodes, Kind.VOTE).getFirst().resolveSibling("");
+      assertThat(files(nodes, Kind.OPEN_SEGMENT)).isNotEmpty();
+      for (int i = 0; i < 2 * TUNING.snapshotAfterEntries(); i++) {
+        entries.add("later " + i);
+        nodes.commit(entries.getLast());
+      }
+      nodes.stop(1);
+      Path from = nodes.directory(1);
+      Path group = ClusterFile.read(from).orElseThrow().raftDirectory(from);
+      try (Stream<Path> snapshots = Files.list(group.resolve("sm"))) {
+        for (Path file : snapshots.toList()) {
+          Files.copy(file, current.resolveSibling("sm").resolve(file.getFileName()));
+        }
+      }
+      Files.copy(
+          group.resolve("current/raft-meta"), current.resolve("raft-meta"), REPLACE_EXISTING);
+      assertThat(files(nodes, Kind.SNAPSHOT)).isNotEmpty();
+      nodes.start(1);
+
+      assertThat(start(nodes)).isEmpty();
+      commit(nodes);
+      nodes.stop(VICTIM);
+      assertThat(start(nodes)).isEmpty();
+      commit(nodes);
+    }
+  }
+
+  /** Without the file, the voter knows only the founding's voters, which had its former disk. */
+  @Test
+  void theRemedyForAMissingFileOfMembersLasts() throws Exception {
+    try (TestNodes nodes = new TestNodes(root, TUNING, 3, 0)) {
+      nodes.start(1, 2, 3);
+      commit(nodes);
+      nodes.stop(VICTIM);
+      nodes.loseDisk(VICTIM);
+      nodes.start(VICTIM);
+      for (int i = 0; i < TUNING.snapshotAfterEntries(); i++) {
+        commit(nodes);
+      }
+      damage(nodes, Kind.MEMBERS, Damage.MISSING);
+      RatisQuorum.declareRestored(nodes.directory(VICTIM));
+      assertThat(start(nodes)).isEmpty();
+      commit(nodes);
+
+      nodes.stop(VICTIM);
+      assertThat(files(nodes, Kind.MEMBERS)).isNotEmpty();
+      assertThat(start(nodes)).isEmpty();
+    }
+  }
+
+  private void run(List<Kind> kinds, List<Damage> damages) throws Exception {
+    try (TestNodes nodes = new TestNodes(root, TUNING, 3, 0)) {
+      nodes.start(1, 2, 3);
+      for (Kind kind : kinds) {
+        for (Damage damage : damages) {
           try {
             damage(nodes, kind, damage);
             restart(nodes, kind, damage);
             commit(nodes);
-          } catch (AssertionError e) {
+          } catch (AssertionError | IOException | RuntimeException e) {
             throw new AssertionError(kind + " " + damage, e);
           }
         }
@@ -86,7 +152,7 @@ class DamagedRaftFilesTest {
         nodes.get(node).witness().await(seen -> seen.entries().equals(entries));
       }
     }
-    IO.println("Damaged Raft files: %s cells".formatted(cells));
+    IO.println("Damaged Raft files: %s cells".formatted(kinds.size() * damages.size()));
   }
 
   /** Commits an entry, and waits until the victim has all entries and its vote. */
@@ -148,16 +214,37 @@ class DamagedRaftFilesTest {
     return file.toString().contains("inprogress") ? Arrays.copyOf(bytes, end) : bytes;
   }
 
-  private void damage(TestNodes nodes, Kind kind, Damage damage) throws IOException {
-    while (files(nodes, kind).isEmpty()) {
-      if (kind == Kind.MEMBERS) {
-        beginTerm(nodes);
+  /**
+   * Stops the victim when its files of a kind have content. Ratis takes snapshots and rolls
+   * segments in its own time, and does not write a file again that an earlier cell has harmlessly
+   * emptied.
+   */
+  private void stopWithContent(TestNodes nodes, Kind kind) throws Exception {
+    nodes.stop(VICTIM);
+    while (!hasContent(files(nodes, kind))) {
+      // A file that an earlier cell has removed may be missed only now.
+      restart(nodes, kind, Damage.MISSING);
+      beginTerm(nodes);
+      for (int i = 0; i < 3; i++) {
+        commit(nodes);
       }
-      commit(nodes);
+      nodes.stop(VICTIM);
     }
+  }
+
+  private static boolean hasContent(List<Path> files) throws IOException {
+    for (Path file : files) {
+      if (content(file).length == 0) {
+        return false;
+      }
+    }
+    return !files.isEmpty();
+  }
+
+  private void damage(TestNodes nodes, Kind kind, Damage damage) throws Exception {
     Map<Path, byte[]> older = new HashMap<>();
     if (damage == Damage.OLDER) {
-      nodes.stop(VICTIM);
+      stopWithContent(nodes, kind);
       for (Path file : files(nodes, kind)) {
         older.put(file, Files.readAllBytes(file));
       }
@@ -166,7 +253,7 @@ class DamagedRaftFilesTest {
     }
     commit(nodes);
     commit(nodes);
-    nodes.stop(VICTIM);
+    stopWithContent(nodes, kind);
     for (Path file : files(nodes, kind)) {
       byte[] bytes = content(file);
       switch (damage) {
