@@ -1,14 +1,13 @@
 package io.barnabas.log.recovery;
 
-import io.barnabas.log.recovery.SetAsideFiles.Range;
 import io.barnabas.log.batch.BatchCursor;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.disk.WatchedDisk;
+import io.barnabas.log.recovery.SetAsideFiles.Range;
 import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.EpochCache;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.log.segment.SegmentFiles;
-import io.barnabas.world.DiskFile;
 import io.barnabas.world.DiskFile.DiskFullException;
 import io.barnabas.world.TooManyFilesException;
 import java.io.IOException;
@@ -113,7 +112,8 @@ public final class LogSalvage {
   private void skipTo(long offset) throws IOException {
     if (offset > endOffset) {
       // Without a byte to keep, the folder still tells the operator which offsets are lost.
-      SetAsideFiles aside = keeper.forReason(reason("missing", List.of(endOffset + " to " + (offset - 1))));
+      SetAsideFiles aside =
+          keeper.forReason(reason("missing", List.of(endOffset + " to " + (offset - 1))));
       aside.begin();
       aside.finish();
       new GapSegments(disk, folder, Math.max(0, epoch), timestampMs).fill(endOffset, offset);
@@ -131,7 +131,8 @@ public final class LogSalvage {
       long firstLost = endOffset;
       while (bad < segment.size()) {
         long offset = endOffset;
-        int next = ValidBatchSearch.behind(segment, bad, Math.max(1, offset)).orElse(segment.size());
+        int next =
+            ValidBatchSearch.behind(segment, bad, Math.max(1, offset)).orElse(segment.size());
         unreadable.add(new Range(bad, next));
         bad = takeGood(segment, next, nextBase, good);
         BatchCursor kept = segment.cursor(next, bad);

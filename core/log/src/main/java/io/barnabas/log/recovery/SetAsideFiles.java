@@ -1,6 +1,5 @@
 package io.barnabas.log.recovery;
 
-import java.util.List;
 import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.disk.ReservedSpace;
@@ -13,6 +12,7 @@ import io.barnabas.world.TooManyFilesException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Fills a folder with what a log gives up at one time. For one thread. */
 public final class SetAsideFiles {

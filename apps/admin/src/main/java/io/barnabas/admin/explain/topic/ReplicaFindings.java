@@ -218,10 +218,12 @@ public final class ReplicaFindings {
     if (running.isEmpty()
         && partition.replicas().stream()
             .anyMatch(each -> each.isCorrupt() && each.offlineReason().isPresent())) {
-      return finding.step("If you have a copy of the files, stop the node, put them back, and start it.").step(
-          "As a last resort, elect the corrupt replica. It keeps the records that can be read;"
-              + " the others are lost.",
-          elect);
+      return finding
+          .step("If you have a copy of the files, stop the node, put them back, and start it.")
+          .step(
+              "As a last resort, elect the corrupt replica. It keeps the records that can be read;"
+                  + " the others are lost.",
+              elect);
     }
     return running.isEmpty()
         ? finding
