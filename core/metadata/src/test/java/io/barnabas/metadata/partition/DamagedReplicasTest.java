@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.Partitions;
 import io.barnabas.metadata.cluster.FenceBrokers;
@@ -140,12 +141,21 @@ class DamagedReplicasTest {
   }
 
   @Test
-  void whereThereIsNoOtherNoElectionHelps() {
+  void whereThereIsNoOtherOnlyAnUncleanElectionHelps() {
     ClusterImage lost = say(cluster("aaaa", "1 isr 1 led by 1", 1), 1, PartitionImage.LOST);
-    var election =
+    var preferred =
+        new ElectLeaders(ElectionType.PREFERRED, Optional.empty(), Optional.empty())
+            .decide(lost, 0);
+    assertThat(preferred.records()).isEmpty();
+
+    var unclean =
         new ElectLeaders(ElectionType.UNCLEAN, Optional.empty(), Optional.empty()).decide(lost, 0);
-    assertThat(election.records()).isEmpty();
-    assertThat(election.answer().getFirst().error())
-        .isEqualTo(Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE);
+
+    assertThat(unclean.answer().getFirst().error()).isEqualTo(Errors.NONE);
+    assertThat(UncleanElections.among(unclean.records(), lost)).isOne();
+    PartitionImage elected =
+        ((MetadataRecord.PartitionChanged) unclean.records().getFirst()).state();
+    assertThat(elected.leader()).isOne();
+    assertThat(elected.directoryOf(1)).isEqualTo(PartitionImage.UNASSIGNED);
   }
 }
