@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.log.LogModel.Batch;
 import io.barnabas.log.LogModel.Producer;
-import io.barnabas.log.batch.BatchFormat;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.partition.Appended;
@@ -16,9 +15,7 @@ import io.barnabas.world.Randomness;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
@@ -124,24 +121,11 @@ final class EngineAppends {
    */
   void asFollower(int leaderEpoch, int oldestEpoch) throws IOException {
     List<Batch> fetched = fetched(leaderEpoch, oldestEpoch);
-    Map<EngineBounds.Identity, Batch> given = new HashMap<>();
-    List<ByteBuffer> all = new ArrayList<>();
-    for (Batch batch : fetched) {
-      ByteBuffer bytes = batches.bytes(batch, true);
-      long checksum = Integer.toUnsignedLong(bytes.getInt(BatchFormat.CRC));
-      given.put(
-          new EngineBounds.Identity(batch.baseOffset(), batch.leaderEpoch(), checksum), batch);
-      all.add(bytes);
-    }
+    List<ByteBuffer> all = fetched.stream().map(batch -> batches.bytes(batch, true)).toList();
     ByteBuffer answer = ByteBuffer.allocate(all.stream().mapToInt(ByteBuffer::remaining).sum());
     all.forEach(answer::put);
     answer.flip();
-    try {
-      append(fetched, () -> log.append(answer, new AppendContext(leaderEpoch, Origin.FOLLOWER)));
-    } catch (ApiException e) {
-      bounds.refused(given);
-      throw e;
-    }
+    append(fetched, () -> log.append(answer, new AppendContext(leaderEpoch, Origin.FOLLOWER)));
   }
 
   private List<Batch> fetched(int leaderEpoch, int oldestEpoch) {

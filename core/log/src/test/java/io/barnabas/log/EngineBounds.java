@@ -3,12 +3,11 @@ package io.barnabas.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.log.LogModel.Batch;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.world.Randomness;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -62,15 +61,6 @@ final class EngineBounds {
    * offset because of later ones that are truncated now.
    */
   private long producersFrom;
-
-  /** The identity of a batch in the log. */
-  record Identity(long baseOffset, int leaderEpoch, long checksum) {}
-
-  /**
-   * Batches of appends that a full disk took only in part. The log cut them off again and may have
-   * written others in their place. A power loss can undo that.
-   */
-  private final Map<Identity, Batch> refused = new HashMap<>();
 
   /**
    * The batches that were being truncated when the machine crashed. The next crash can bring them
@@ -169,6 +159,16 @@ final class EngineBounds {
     return journal != JournalState.WHOLE;
   }
 
+  /** A log may report a loss only of replicated records that a damaged journal alone had. */
+  void checkLoss(CorruptLogException loss) {
+    script.add("lost: %s", loss.getMessage());
+    assertThat(hasDamagedJournal()).as("whether the journal is to blame for " + loss).isTrue();
+    assertThat(loss.firstOffset())
+        .as("first lost")
+        .isGreaterThanOrEqualTo(Math.min(safeEnd, forcedEnd));
+    assertThat(loss.lastOffset()).as("last lost").isLessThan(highWatermark);
+  }
+
   /** Records that only a damaged journal had may be gone, if the directory admits the damage. */
   private void allowForJournal(PartitionLog log) {
     boolean isAdmitted = Samples.directory(log).unforcedTopics().isEmpty();
@@ -179,9 +179,8 @@ final class EngineBounds {
   }
 
   private void takeBack(PartitionLog log) throws IOException {
-    boolean canBeOther = !refused.isEmpty() || !cutAway.isEmpty();
     long next = safeEnd;
-    for (RecordBatch batch : canBeOther ? Compacted.batches(log) : List.<RecordBatch>of()) {
+    for (RecordBatch batch : cutAway.isEmpty() ? List.<RecordBatch>of() : Compacted.batches(log)) {
       Optional<Batch> written = batch.baseOffset() < safeEnd ? Optional.empty() : gone(batch);
       if (written.isPresent() && !isKnown(batch, written.get())) {
         script.add("%s is there after all", written.get());
@@ -191,7 +190,6 @@ final class EngineBounds {
       }
       next = Math.max(next, batch.lastOffset() + 1);
     }
-    refused.clear();
   }
 
   /** Two markers can be the same but for what the model calls their records. */
@@ -207,20 +205,10 @@ final class EngineBounds {
   }
 
   private Optional<Batch> gone(RecordBatch batch) {
-    Identity identity =
-        new Identity(batch.baseOffset(), batch.partitionLeaderEpoch(), batch.checksum());
-    return Optional.ofNullable(refused.get(identity))
-        .or(
-            () ->
-                cutAway.stream()
-                    .filter(each -> each.baseOffset() == batch.baseOffset())
-                    .filter(each -> LogCheck.isHeaderOf(batch, each))
-                    .findFirst());
-  }
-
-  /** A full disk may have taken some of these. */
-  void refused(Map<Identity, Batch> batches) {
-    refused.putAll(batches);
+    return cutAway.stream()
+        .filter(each -> each.baseOffset() == batch.baseOffset())
+        .filter(each -> LogCheck.isHeaderOf(batch, each))
+        .findFirst();
   }
 
   /** Takes the offset below which the log reports all records as forced. */

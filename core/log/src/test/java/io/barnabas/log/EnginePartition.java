@@ -2,6 +2,7 @@ package io.barnabas.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.world.Randomness;
 import java.io.IOException;
@@ -85,6 +86,11 @@ final class EnginePartition {
   /** As {@link EngineBounds#journalDamaged}. */
   void journalDamaged(boolean looksTorn) {
     bounds.journalDamaged(looksTorn);
+  }
+
+  /** As {@link EngineBounds#checkLoss}. */
+  void checkLoss(CorruptLogException loss) {
+    bounds.checkLoss(loss);
   }
 
   /** Whether the log was not opened since its journal was damaged. */

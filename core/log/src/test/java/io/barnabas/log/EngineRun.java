@@ -9,6 +9,8 @@ import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.log.disk.Housekeeper;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.partition.CleaningAbortedException;
+import io.barnabas.log.recovery.Opening;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.settings.CleanerOptions;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.log.settings.LogDirectoryOptions;
@@ -241,8 +243,19 @@ final class EngineRun {
     LogDirectories directories = new LogDirectories(byId, List.of());
     LogDirectory at = directories.home(partition.id(), home, true);
     setOthersAside(at);
-    partition.opened(at.openOrCreate(partition.id(), partition.config()));
+    partition.opened(openLog(at));
     return directories;
+  }
+
+  /** A log that reports a loss is opened as a follower's, which fetches the records again. */
+  private PartitionLog openLog(LogDirectory at) throws IOException {
+    try {
+      return at.openOrCreate(partition.id(), partition.config());
+    } catch (CorruptLogException e) {
+      partition.checkLoss(e);
+      Opening asFollower = Opening.ALONE.with(Opening.Tail.REFETCH);
+      return at.openOrCreate(partition.id(), partition.config(), asFollower);
+    }
   }
 
   /** Does what a node does before it opens logs. */

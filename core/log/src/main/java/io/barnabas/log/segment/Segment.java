@@ -210,6 +210,11 @@ public final class Segment {
     } catch (DiskFullException e) {
       // A part that was written must not stay in front of the next batches.
       file.truncate(start);
+      if (end - from > BatchFormat.size(batches, from)) {
+        // The part may have whole batches. A power loss must not put them back in the place of
+        // later ones, where the next segment could fit them. Only followers append several.
+        file.force();
+      }
       throw new NotWrittenException(path(".log"), e);
     } finally {
       release();
