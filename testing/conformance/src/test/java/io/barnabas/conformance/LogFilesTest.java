@@ -48,11 +48,12 @@ class LogFilesTest {
 
   private static final long STEP_MS = 200;
 
-  /** A record as Apache Kafka's tool shows it. */
+  /** A record as Apache Kafka's tool shows it. Binary values can hold Unicode's line ends. */
   private static final Pattern KAFKAS =
       Pattern.compile(
           "\\| offset: (\\d+) \\w+: (-?\\d+) keySize: -?\\d+ valueSize: -?\\d+ sequence: (-?\\d+)"
-              + " headerKeys: \\[.*?]( endTxnMarker: (\\w+) .*?)?( key: (.*?))?( payload: (.*))?");
+              + " headerKeys: \\[.*?]( endTxnMarker: (\\w+) .*?)?( key: (.*?))?( payload: (.*))?",
+          Pattern.DOTALL);
 
   private static final Pattern OURS =
       Pattern.compile(
