@@ -6,6 +6,7 @@ import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,14 +35,21 @@ enum FileDamage {
       if (disk.isDirectory(path)) {
         files.putAll(read(disk, path));
       } else {
-        try (DiskFile file = disk.openForRead(path)) {
-          ByteBuffer content = ByteBuffer.allocate((int) file.size());
-          file.read(content, 0);
-          files.put(path, content.array());
-        }
+        contentOf(disk, path).ifPresent(content -> files.put(path, content));
       }
     }
     return files;
+  }
+
+  /** Empty if a running node has renamed or deleted the file since its folder was listed. */
+  private static Optional<byte[]> contentOf(Disk disk, Path path) throws IOException {
+    try (DiskFile file = disk.openForRead(path)) {
+      ByteBuffer content = ByteBuffer.allocate((int) file.size());
+      file.read(content, 0);
+      return Optional.of(content.array());
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    }
   }
 
   /**
