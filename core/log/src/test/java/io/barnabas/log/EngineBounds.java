@@ -161,7 +161,7 @@ final class EngineBounds {
 
   /** A log may report a loss only of replicated records that a damaged journal alone had. */
   void checkLoss(CorruptLogException loss) {
-    script.add("lost: %s", loss.getMessage());
+    script.add("lost: %s", loss);
     assertThat(hasDamagedJournal()).as("whether the journal is to blame for " + loss).isTrue();
     assertThat(loss.firstOffset())
         .as("first lost")
