@@ -11,7 +11,7 @@ import java.util.List;
  *
  * @param subject such as {@code Partition orders-3} or {@code The cluster}
  * @param timeMs when the explanation was made
- * @param isHealthy whether no finding is an error or a warning
+ * @param isHealthy whether the verdict is {@link Verdict#WELL}
  * @param findings worst first
  * @param facts a few sentences on the subject's state, also when all is well
  * @param events the subject's latest events, oldest first
@@ -21,6 +21,7 @@ public record Explanation(
     String subject,
     long timeMs,
     boolean isHealthy,
+    Verdict verdict,
     List<Finding> findings,
     List<String> facts,
     List<Event> events,
@@ -50,6 +51,7 @@ public record Explanation(
     private final List<String> facts = new ArrayList<>();
     private final List<Event> events = new ArrayList<>();
     private final List<Unknown> unknowns = new ArrayList<>();
+    private boolean mayHideProblem;
 
     private Builder(String subject, long timeMs) {
       this.subject = subject;
@@ -86,11 +88,30 @@ public record Explanation(
       return this;
     }
 
+    /** Adds gaps that could hide a problem, so that the subject does not pass for well. */
+    public Builder cannotTell(Collection<Unknown> gaps) {
+      mayHideProblem |= !gaps.isEmpty();
+      return unknowns(gaps);
+    }
+
+    public Builder cannotTell(Unknown.Reason reason, String sentence) {
+      return cannotTell(List.of(new Unknown(reason, sentence)));
+    }
+
+    private Verdict verdict() {
+      if (findings.stream().anyMatch(Finding::isProblem)) {
+        return Verdict.NOT_WELL;
+      }
+      return mayHideProblem ? Verdict.CANNOT_TELL : Verdict.WELL;
+    }
+
     public Explanation build() {
+      Verdict verdict = verdict();
       return new Explanation(
           subject,
           timeMs,
-          findings.stream().noneMatch(Finding::isProblem),
+          verdict == Verdict.WELL,
+          verdict,
           findings.stream().distinct().sorted(Comparator.comparing(Finding::severity)).toList(),
           facts,
           events.stream()

@@ -4,6 +4,7 @@ import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.cluster.NodeProbe;
 import io.barnabas.admin.explain.Explanation;
+import io.barnabas.admin.explain.Verdict;
 import io.barnabas.admin.explain.client.ClientExplainer;
 import io.barnabas.admin.explain.cluster.ClusterExplainer;
 import io.barnabas.admin.explain.group.GroupExplainer;
@@ -21,7 +22,8 @@ import picocli.CommandLine.Parameters;
     name = "explain",
     description = {
       "Say what is wrong, since when, why, and what to do.",
-      "The exit code is 0 if no problem is found, 3 if one is, and 1 if the command fails."
+      "The exit code is 0 if all is well, 3 if a problem is found, 4 if too much is unknown to"
+          + " tell, and 1 if the command fails."
     },
     subcommands = {
       ExplainCommand.OfCluster.class,
@@ -33,10 +35,11 @@ import picocli.CommandLine.Parameters;
     })
 public final class ExplainCommand extends CommandGroup {
   private static final int UNHEALTHY = 3;
+  private static final int CANNOT_TELL = 4;
 
   /** Prints the explanation of one subject. */
   abstract static class Subject extends ClientCommand {
-    private boolean isHealthy;
+    private Verdict verdict = Verdict.CANNOT_TELL;
 
     abstract Explanation explain(ClientFactory cluster, Reports reports);
 
@@ -44,7 +47,7 @@ public final class ExplainCommand extends CommandGroup {
     protected final void run(ClientFactory cluster, Output out) {
       try (Reports reports = cluster.reports()) {
         Explanation explanation = explain(cluster, reports);
-        isHealthy = explanation.isHealthy();
+        verdict = explanation.verdict();
         out.show(
             explanation,
             () -> ExplanationText.lines(explanation, cluster::withOptions).forEach(out::line));
@@ -53,7 +56,11 @@ public final class ExplainCommand extends CommandGroup {
 
     @Override
     protected final int exitCode() {
-      return isHealthy ? 0 : UNHEALTHY;
+      return switch (verdict) {
+        case WELL -> 0;
+        case NOT_WELL -> UNHEALTHY;
+        case CANNOT_TELL -> CANNOT_TELL;
+      };
     }
   }
 

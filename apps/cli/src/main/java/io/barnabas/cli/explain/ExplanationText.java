@@ -53,10 +53,13 @@ public final class ExplanationText {
 
   private static String headline(Explanation explanation) {
     long problems = explanation.findings().stream().filter(Finding::isProblem).count();
-    return "%s: %s."
-        .formatted(
-            explanation.subject(),
-            problems == 0 ? "no problem found" : Amounts.count(problems, "problem"));
+    String verdict =
+        switch (explanation.verdict()) {
+          case WELL -> "no problem found";
+          case NOT_WELL -> Amounts.count(problems, "problem");
+          case CANNOT_TELL -> "cannot tell whether all is well";
+        };
+    return "%s: %s.".formatted(explanation.subject(), verdict);
   }
 
   private static void paragraph(List<String> lines, List<String> more) {

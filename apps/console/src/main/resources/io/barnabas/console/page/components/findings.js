@@ -29,7 +29,7 @@ export function Explain({ subject, params, state, folded }) {
 }
 
 /** The findings of an Explanation record, worst first. The first problem is unfolded, unless `folded`. */
-export function Explanation({ explanation: { healthy, findings, facts, unknowns }, folded }) {
+export function Explanation({ explanation: { healthy, verdict, findings, facts, unknowns }, folded }) {
   const [showsAll, setShowsAll] = useState(false);
   const shown = showsAll ? findings : findings.slice(0, FIRST_FINDINGS);
   const keyOf = (finding, index) =>
@@ -40,6 +40,13 @@ export function Explanation({ explanation: { healthy, findings, facts, unknowns 
       html`<div class="finding-line ok">
         <${Icon} name="ok" />
         <p><b>No problems found.</b> <span class="muted">${facts[0]}</span></p>
+      </div>`
+    }
+    ${
+      verdict === 'CANNOT_TELL' &&
+      html`<div class="finding-line warn">
+        <${Icon} name="warn" />
+        <p><b>Cannot tell whether all is well.</b> <span class="muted">${facts[0]}</span></p>
       </div>`
     }
     ${shown.map(
