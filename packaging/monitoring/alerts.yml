@@ -57,6 +57,12 @@ groups:
         annotations:
           summary: "{{ $value }} brokers are fenced."
           do: Restart them. 'barnabas cluster status' says when the balancer replaces their replicas. 'barnabas cluster remove-broker' removes a broker that is permanently lost.
+      - alert: BarnabasBrokerFlaps
+        expr: barnabas_broker_recent_failures{job="barnabas"} >= 3
+        labels: {severity: warning}
+        annotations:
+          summary: Broker {{ $labels.broker }} has failed {{ $value }} times in ten minutes.
+          do: Run 'barnabas explain cluster', which gives the causes. Check the load, the memory and the disks of its machine.
       - alert: BarnabasHealingStalled
         expr: |
           barnabas_balancer_stalled{job="barnabas"} == 1
@@ -87,6 +93,30 @@ groups:
         annotations:
           summary: The disk of {{ $labels.directory }} at {{ $labels.instance }} is nearly full, or will be within a day.
           do: Run 'barnabas cluster disks --topics'. Lower retention.ms of the largest topics, or add a disk.
+      - alert: BarnabasStrayFolders
+        expr: barnabas_log_directory_stray_folders{job="barnabas"} > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.directory }} at {{ $labels.instance }} has {{ $value }} folders of replicas that the node no longer has."
+          do: Run 'barnabas explain cluster'. Delete the folders if their topics were deleted or moved on purpose.
+      - alert: BarnabasBackgroundTaskFails
+        expr: barnabas_task_failing{job="barnabas"} == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: The task {{ $labels.task }} fails at {{ $labels.instance }}.
+          do: Run 'barnabas explain cluster', which gives the reason, the consequence and the remedy.
+      - alert: BarnabasBackupIsOld
+        expr: |
+          min(barnabas_task_success_age_seconds{job="barnabas", task="BACKUPS"}) > 1800
+            or (sum(kafka_server_brokertopicmetrics_remotelogmetadatacount{job="barnabas"}) > 0
+              unless count(barnabas_task_success_age_seconds{job="barnabas", task="BACKUPS"}))
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: No node has written a recent backup to the object store.
+          do: Run 'barnabas cluster status'. Until a backup is written, a restore from the bucket lacks recent records.
       - alert: BarnabasGroupFallsBehind
         expr: |
           sum by (consumergroup, topic) (kafka_consumergroup_lag{job="barnabas"}) > 10000
@@ -111,6 +141,13 @@ groups:
         annotations:
           summary: The mirror {{ $labels.mirror }} has stopped partitions, or its source got records after the promotion.
           do: Run 'barnabas mirror status NAME', which gives the cause and the way out.
+      - alert: BarnabasMirrorDiffers
+        expr: barnabas_mirror_differing_topics{job="barnabas"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The mirror {{ $labels.mirror }} has no copy of {{ $value }} selected topics, or one that keeps other records.
+          do: Run 'barnabas mirror status NAME', which names the topics and the obstacles.
       - alert: BarnabasMirrorFallsBehind
         expr: |
           max by (mirror) (barnabas_mirror_lag_seconds{job="barnabas"} > 300

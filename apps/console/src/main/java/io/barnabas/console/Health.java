@@ -44,6 +44,15 @@ final class Health {
         .map(_ -> "The active controller has fenced this broker.");
   }
 
+  /** What to say if there is no obstacle. */
+  String readiness() {
+    boolean isLeaderless =
+        watch.parts().filter(it -> it.controller().leadership().leaderId().isEmpty()).isPresent();
+    return isLeaderless
+        ? "The node serves clients, but knows no active controller: nothing fails over."
+        : "The node serves clients.";
+  }
+
   Map<String, Object> status() {
     NodeWatch.State state = watch.state();
     Optional<String> obstacle = obstacle();

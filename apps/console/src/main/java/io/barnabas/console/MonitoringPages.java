@@ -75,7 +75,7 @@ final class MonitoringPages implements HttpServer.Pages {
         Optional<String> obstacle = health.obstacle();
         reply.text(
             obstacle.isPresent() ? Reply.UNAVAILABLE : Reply.OK,
-            obstacle.orElse("The node serves clients.") + "\n");
+            obstacle.orElseGet(health::readiness) + "\n");
       }
       case "/status" ->
           reply.whole(Reply.OK, Reply.JSON, (Json.of(health.status()) + "\n").getBytes(UTF_8));

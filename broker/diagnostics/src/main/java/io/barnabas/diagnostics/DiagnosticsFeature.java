@@ -3,6 +3,7 @@ package io.barnabas.diagnostics;
 import io.barnabas.api.Feature;
 import io.barnabas.api.Reporter;
 import io.barnabas.api.Route;
+import io.barnabas.api.TaskReports;
 import io.barnabas.control.Controller;
 import io.barnabas.log.directory.DamagedFolders.Damaged;
 import io.barnabas.metadata.ClusterImage;
@@ -18,6 +19,8 @@ import io.barnabas.reports.node.PartitionCounts;
 import io.barnabas.reports.node.Rates;
 import io.barnabas.reports.node.SamplesQuery;
 import io.barnabas.reports.node.SamplesReport;
+import io.barnabas.reports.node.TasksQuery;
+import io.barnabas.reports.node.TasksReport;
 import io.barnabas.reports.replicas.PartitionsQuery;
 import io.barnabas.reports.replicas.RetentionQuery;
 import io.barnabas.reports.replicas.SetAsideQuery;
@@ -80,6 +83,7 @@ public final class DiagnosticsFeature implements Feature {
         Reporter.of(RetentionQuery.class, topics::retention),
         Reporter.of(SetAsideQuery.class, this::setAside),
         Reporter.of(NodeQuery.class, (_, call) -> node(call.access())),
+        Reporter.of(TasksQuery.class, (_, call) -> tasks(call.access())),
         Reporter.of(SamplesQuery.class, this::samples));
   }
 
@@ -120,6 +124,11 @@ public final class DiagnosticsFeature implements Feature {
     List<Damaged> all =
         storage.directories().all().stream().flatMap(each -> each.damaged().stream()).toList();
     return new SetAsideReports(controller.image(), all).report(query, call.access());
+  }
+
+  private TasksReport tasks(Access access) {
+    Permissions.requireCluster(access);
+    return TaskReports.of(world.tasks());
   }
 
   private SamplesReport samples(SamplesQuery query, Call call) {

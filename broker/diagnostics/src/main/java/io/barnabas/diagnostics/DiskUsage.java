@@ -2,6 +2,7 @@ package io.barnabas.diagnostics;
 
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.directory.DataDirectory;
+import io.barnabas.log.directory.StrayCount;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.replica.Replica;
 import io.barnabas.reports.node.DiskReport;
@@ -9,6 +10,7 @@ import io.barnabas.reports.node.DiskReport.TopicUsage;
 import io.barnabas.reports.node.DiskState;
 import io.barnabas.settings.LiveSettings;
 import io.barnabas.world.Disk;
+import io.barnabas.world.Printable;
 import io.barnabas.world.World;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -108,10 +110,18 @@ final class DiskUsage {
                   ? OptionalLong.of(Math.round(usableBytes.getAsLong() * 1e3 / growth))
                   : OptionalLong.empty(),
               top(topics, TopicUsage::bytes),
-              top(topics, TopicUsage::growthBytesPerSecond)));
+              top(topics, TopicUsage::growthBytesPerSecond),
+              strays(directory.strays())));
     }
     storage.directories().missing().forEach(path -> disks.add(missing(path)));
     return disks;
+  }
+
+  private static Optional<DiskReport.Strays> strays(StrayCount.Strays found) {
+    List<String> names =
+        found.some().stream().map(it -> Printable.line(it.getFileName().toString())).toList();
+    return Optional.of(new DiskReport.Strays(found.folders(), found.bytes(), names))
+        .filter(it -> it.folders() > 0);
   }
 
   private static Stream<TopicUsage> usage(
@@ -169,7 +179,8 @@ final class DiskUsage {
         0,
         OptionalLong.empty(),
         List.of(),
-        List.of());
+        List.of(),
+        Optional.empty());
   }
 
   private static String name(Path path) {

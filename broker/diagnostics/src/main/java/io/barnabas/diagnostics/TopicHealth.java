@@ -19,10 +19,17 @@ final class TopicHealth {
   }
 
   int minInsyncReplicas(TopicImage topic) {
-    String name = "min.insync.replicas";
+    return Integer.parseInt(setting(topic, "min.insync.replicas", "1").trim());
+  }
+
+  boolean isCompacted(TopicImage topic) {
+    return setting(topic, "cleanup.policy", "delete").contains("compact");
+  }
+
+  private String setting(TopicImage topic, String name, String byDefault) {
     Map<String, String> own =
         image.configsOf(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()));
-    return Integer.parseInt(own.getOrDefault(name, defaults.getOrDefault(name, "1")).trim());
+    return own.getOrDefault(name, defaults.getOrDefault(name, byDefault));
   }
 
   static int minIsr(PartitionImage partition, int minInsyncReplicas) {

@@ -6,6 +6,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.mirror.MirrorTopic;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
 import io.barnabas.replica.Replica;
@@ -76,7 +77,7 @@ record TopicReports(
             .toList();
     Map<String, Rates> rates = traffic.byTopic();
     List<TopicReport> topics =
-        selected.stream().limit(MAX_TOPICS).map(topic -> sum(topic, health, rates)).toList();
+        selected.stream().limit(MAX_TOPICS).map(topic -> sum(image, topic, health, rates)).toList();
     return new TopicsReport(image.version(), topics, selected.size() - topics.size());
   }
 
@@ -86,10 +87,13 @@ record TopicReports(
         .sorted(Comparator.comparing(TopicImage::name));
   }
 
-  private TopicReport sum(TopicImage topic, TopicHealth health, Map<String, Rates> rates) {
+  private TopicReport sum(
+      ClusterImage image, TopicImage topic, TopicHealth health, Map<String, Rates> rates) {
     long bytes = 0;
     long offsets = 0;
+    boolean failsCompaction = false;
     for (Replica replica : replicasOf(topic)) {
+      failsCompaction |= storage.directories().of(replica.log()).isUncleanable(replica.log());
       bytes += replica.log().sizeBytes();
       if (leads(replica)) {
         offsets += Math.max(0, replica.highWatermark() - replica.view().logStartOffset());
@@ -105,7 +109,11 @@ record TopicReports(
         health.count(topic),
         bytes,
         offsets,
-        rates.getOrDefault(topic.name(), Rates.NONE));
+        rates.getOrDefault(topic.name(), Rates.NONE),
+        health.isCompacted(topic),
+        RemoteSegmentsTopic.generation(image, topic.id()).isPresent(),
+        image.mirrors().topic(topic.id()).filter(MirrorTopic::isReadOnly).isPresent(),
+        failsCompaction);
   }
 
   private List<Replica> replicasOf(TopicImage topic) {
@@ -157,7 +165,7 @@ record TopicReports(
         clock.wallTimeMillis(),
         image.version(),
         total,
-        named.map(topic -> sum(topic, health, traffic.byTopic())),
+        named.map(topic -> sum(image, topic, health, traffic.byTopic())),
         Json.fitting(
             page.stream().map(each -> partition(each, health, offline, reason)).toList(),
             MAX_LIST_BYTES));

@@ -60,7 +60,7 @@ public final class GroupsFeature implements Feature {
     this.client = client;
     this.verifier = verifier;
     this.shareStates = shareStates;
-    ShareStateTasks tasks = new ShareStateTasks(world.clock(), shareStates);
+    ShareStateTasks tasks = new ShareStateTasks(world, shareStates);
     groups = new Groups(GroupCoordination.of(world, settings, replicas, tasks));
     lags =
         new LagSampler(

@@ -67,7 +67,7 @@ class ShareGroupHandlersTest {
               .parse(Map.of("log.dirs", "/data", "node.id", "1"));
       coordinator =
           GroupCoordination.of(
-              node.world, settings, node.replicas, new ShareStateTasks(node.world.clock(), store));
+              node.world, settings, node.replicas, new ShareStateTasks(node.world, store));
       routes =
           new ShareGroups(coordinator, node::image, _ -> new GroupCommand.Client("c", "/127.0.0.1"))
               .routes(store, node.replicas);

@@ -4,6 +4,7 @@ import io.barnabas.net.ConnectionRateLimits;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
+import io.barnabas.world.tasks.BackgroundTask;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -157,8 +158,10 @@ final class NamedHosts implements AutoCloseable {
     try {
       List<String> addresses = new ArrayList<>();
       world.network().addresses(name).forEach(each -> addresses.add(each.getHostAddress()));
+      world.tasks().of(BackgroundTask.HOST_LOOKUPS).succeeded(name);
       return addresses;
     } catch (UnknownHostException e) {
+      world.tasks().of(BackgroundTask.HOST_LOOKUPS).failed(name, "The host has no known address.");
       LOG.warn(
           "The host {} in max.connections.per.ip.overrides has no known address. Until it has one,"
               + " max.connections.per.ip holds for it.",

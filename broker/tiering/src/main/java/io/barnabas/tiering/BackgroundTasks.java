@@ -5,6 +5,8 @@ import io.barnabas.world.RareLog;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
+import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +21,27 @@ final class BackgroundTasks {
   private static final long LOG_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(5);
   private static final int MAX_LOGGED = 16;
 
+  /** Each request to the store has a limit, but a folder on a network disk may hang for ever. */
+  private static final long HUNG_NANOS = TimeUnit.MINUTES.toNanos(15);
+
+  /** A sweep lists the whole bucket. */
+  private static final long HUNG_SWEEP_NANOS = TimeUnit.HOURS.toNanos(12);
+
   interface Task {
+    /** Returns false if nothing was due. */
+    boolean run() throws IOException;
+  }
+
+  /** A task that does not tell whether something was due. */
+  interface Step {
     void run() throws IOException;
+  }
+
+  static Task always(Step step) {
+    return () -> {
+      step.run();
+      return true;
+    };
   }
 
   private final World world;
@@ -33,36 +54,43 @@ final class BackgroundTasks {
     failures = new RareLog(world.clock(), LOG_PAUSE_NANOS, MAX_LOGGED);
   }
 
-  void start(String name, long pauseNanos, Task task) {
-    start(name, new Signal(world), () -> pauseNanos, task);
+  void start(String name, BackgroundTask kind, long pauseNanos, Task task) {
+    start(name, kind, new Signal(world), () -> pauseNanos, task);
   }
 
   /** Runs a task after each pause, which the signal may cut short. */
-  void start(String name, Signal signal, LongSupplier pauseNanos, Task task) {
+  void start(String name, BackgroundTask kind, Signal signal, LongSupplier pauseNanos, Task task) {
     signals.add(signal);
-    threads.add(
-        world
-            .threads()
-            .startPlatform(
-                "barnabas-tiering-" + name, () -> repeat(name, signal, pauseNanos, task)));
+    Runnable repeat =
+        () -> {
+          signal.pause(pauseNanos.getAsLong());
+          while (!signal.isClosed()) {
+            attempt(name, kind, signal, task);
+            signal.pause(pauseNanos.getAsLong());
+          }
+        };
+    threads.add(world.threads().startPlatform("barnabas-tiering-" + name, repeat));
   }
 
-  private void repeat(String name, Signal signal, LongSupplier pauseNanos, Task task) {
-    signal.pause(pauseNanos.getAsLong());
-    while (!signal.isClosed()) {
-      try {
-        task.run();
-      } catch (IOException e) {
-        if (!signal.isClosed() && failures.isDue(name)) {
-          LOG.warn(
-              "Tiered storage's {} task failed, and is repeated: {}", name, Outcomes.reason(e));
-        }
-      } catch (RuntimeException e) {
-        if (failures.isDue(name + e.getClass())) {
-          LOG.error("A defect in tiered storage's {} task, which is repeated", name, e);
-        }
+  private void attempt(String name, BackgroundTask kind, Signal signal, Task task) {
+    TaskStatus status = world.tasks().of(kind);
+    status.began(name, kind == BackgroundTask.SWEEP ? HUNG_SWEEP_NANOS : HUNG_NANOS);
+    try {
+      if (task.run()) {
+        status.succeeded(name);
+      } else {
+        status.isNotDue(name);
       }
-      signal.pause(pauseNanos.getAsLong());
+    } catch (IOException e) {
+      status.failed(name, Outcomes.reason(e));
+      if (!signal.isClosed() && failures.isDue(name)) {
+        LOG.warn("Tiered storage's {} task failed, and is repeated: {}", name, Outcomes.reason(e));
+      }
+    } catch (RuntimeException e) {
+      status.failed(name, e.toString());
+      if (failures.isDue(name + e.getClass())) {
+        LOG.error("A defect in tiered storage's {} task, which is repeated", name, e);
+      }
     }
   }
 

@@ -1,5 +1,12 @@
 package io.barnabas.tiering;
 
+import static io.barnabas.tiering.BackgroundTasks.always;
+import static io.barnabas.world.tasks.BackgroundTask.BACKUPS;
+import static io.barnabas.world.tasks.BackgroundTask.REMOTE_SEGMENT_LISTS;
+import static io.barnabas.world.tasks.BackgroundTask.RESTORE;
+import static io.barnabas.world.tasks.BackgroundTask.STORE_CHECK;
+import static io.barnabas.world.tasks.BackgroundTask.SWEEP;
+
 import io.barnabas.api.Reporter;
 import io.barnabas.reports.tiering.RestoreReport;
 import io.barnabas.reports.tiering.TieredPartition;
@@ -23,6 +30,7 @@ import io.barnabas.tiering.state.TieringNode;
 import io.barnabas.tiering.upload.CountedObjects;
 import io.barnabas.tiering.upload.DeletedTopics;
 import io.barnabas.tiering.upload.LedPartitions;
+import io.barnabas.tiering.upload.MissingObjects;
 import io.barnabas.tiering.upload.Sweep;
 import io.barnabas.tiering.upload.UnlistedSegments;
 import io.barnabas.tiering.upload.Uploaders;
@@ -49,6 +57,7 @@ final class TieredStorage implements TieringStats, AutoCloseable {
   private final StoreReader reader;
   private final CountedObjects objects;
   private final UnlistedSegments unlisted;
+  private final MissingObjects missing;
   private final Backups backups;
   private final RestoreReports reports;
   private final Restores restores;
@@ -71,9 +80,10 @@ final class TieredStorage implements TieringStats, AutoCloseable {
             new SegmentObjects(store),
             new CommittedSegments(searches, node::image),
             node::settings);
-    objects = new CountedObjects(new SegmentObjects(store), world.clock());
+    objects = new CountedObjects(new SegmentObjects(store), world);
     unlisted = new UnlistedSegments(node, new SegmentObjects(store));
-    backups = new Backups(store, world.clock());
+    backups = new Backups(store, world);
+    missing = new MissingObjects(world.clock(), coordinator, store);
     reports = new RestoreReports(node, backups);
     restores = new Restores(node, backups, commands, shared);
     tasks = new BackgroundTasks(world);
@@ -86,40 +96,54 @@ final class TieredStorage implements TieringStats, AutoCloseable {
     node.controller().onImage(coordinator.runtime()::accept);
     node.replicas().useRemoteLog(led);
 
-    tasks.start("leaders", electionSignal, led::pauseNanos, led::look);
-    long taskNanos = node.nanosOf(SegmentSettings.TASK_INTERVAL_MS);
-    tasks.start("store-check", new Signal(node.world()), shared::pauseNanos, shared::check);
     tasks.start(
-        "backup", taskNanos, ifShared(new BackupWriter(node, backups, coordinator)::writeDue));
+        "leaders", REMOTE_SEGMENT_LISTS, electionSignal, led::pauseNanos, always(led::look));
+    long taskNanos = node.nanosOf(SegmentSettings.TASK_INTERVAL_MS);
+    tasks.start(
+        "store-check",
+        STORE_CHECK,
+        new Signal(node.world()),
+        shared::pauseNanos,
+        always(shared::check));
+    tasks.start(
+        "backup",
+        BACKUPS,
+        taskNanos,
+        ifShared(new BackupWriter(node, backups, coordinator)::writeDue));
     Signal deletionSignal = new Signal(node.world());
     DeletedTopics deleted = new DeletedTopics(node.world(), coordinator, deletionSignal::wake);
     node.controller().onImage(deleted::accept);
-    tasks.start("deletions", deletionSignal, () -> taskNanos, deleted::mark);
-    tasks.start("restore", taskNanos, restores::advance);
+    tasks.start(
+        "deletions", REMOTE_SEGMENT_LISTS, deletionSignal, () -> taskNanos, always(deleted::mark));
+    tasks.start("restore", RESTORE, taskNanos, always(restores::advance));
     Sweep sweep = new Sweep(node, coordinator, store, objects, unlisted);
     tasks.start(
-        "sweep", node.nanosOf(SegmentSettings.SWEEP_INTERVAL_MS), ifShared(() -> sweep(sweep)));
+        "sweep",
+        SWEEP,
+        node.nanosOf(SegmentSettings.SWEEP_INTERVAL_MS),
+        ifShared(() -> sweep(sweep)));
   }
 
   private BackgroundTasks.Task ifShared(BackgroundTasks.Task task) {
-    return () -> {
-      if (shared.isShared()) {
-        task.run();
-      }
-    };
+    return () -> shared.isShared() && task.run();
   }
 
-  private void sweep(Sweep sweep) throws IOException {
-    Optional<String> own = Namespaces.of(node.image());
-    if (own.isPresent() && sweep.hasWork()) {
+  private boolean sweep(Sweep sweep) throws IOException {
+    Optional<String> own = Namespaces.of(node.image()).filter(_ -> sweep.hasWork());
+    Traffic deletionsBefore = objects.deletions();
+    if (own.isPresent()) {
       sweep.purgeRecords(own.get());
-      sweep.run(own.get(), _ -> true);
+      MissingObjects.Census census = missing.beginCensus();
+      sweep.run(own.get(), _ -> true, census);
       long intervalMs = node.settings().get(SegmentSettings.BACKUP_INTERVAL_MS);
       for (Ancestry.Adopted adopted : Ancestry.sweepable(backups, own.get(), intervalMs)) {
-        sweep.run(adopted.namespace(), adopted::covers);
+        sweep.run(adopted.namespace(), adopted::covers, census);
       }
+      census.end();
     }
     unlisted.sweepEnded();
+    objects.sweepEnded(deletionsBefore);
+    return own.isPresent();
   }
 
   /** What serves the other nodes. */
@@ -133,7 +157,8 @@ final class TieredStorage implements TieringStats, AutoCloseable {
 
   @Override
   public List<TieredPartition> partitions() {
-    return Stream.of(led.reports().stream(), unlisted.reports(), shared.report().stream())
+    return Stream.of(
+            led.reports().stream(), unlisted.reports(), missing.reports(), shared.report().stream())
         .flatMap(each -> each)
         .toList();
   }

@@ -8,6 +8,8 @@ import io.barnabas.replica.Replica;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.Clock;
 import io.barnabas.world.World;
+import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.TaskStatus;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -110,15 +112,19 @@ public final class HangingTransactions implements AutoCloseable {
   }
 
   private void run() {
+    TaskStatus status = world.tasks().of(BackgroundTask.HANGING_TRANSACTIONS);
     try {
       look();
+      status.succeeded();
     } catch (CompletionException e) {
+      status.failed("Not all coordinators respond: " + e.getCause());
       LOG.warn(
           "Idle transactions stay open, because not all coordinators respond: {}",
           String.valueOf(e.getCause()));
       forget();
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
       LOG.error("A defect: hanging transactions are not found now", e);
+      status.failed(e.toString());
       forget();
     } finally {
       schedule();

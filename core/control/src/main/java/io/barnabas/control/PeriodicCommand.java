@@ -3,6 +3,8 @@ package io.barnabas.control;
 import io.barnabas.metadata.Command;
 import io.barnabas.world.Clock;
 import io.barnabas.world.World;
+import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.TaskStatus;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
@@ -22,7 +24,11 @@ public final class PeriodicCommand<A> implements AutoCloseable {
    * @param answered takes a response, and gives the pause until the next time
    * @param failed takes a failure, unless that only says that another node decides
    */
-  record Task<A>(Command<A> command, Function<A, Duration> answered, Consumer<Throwable> failed) {}
+  record Task<A>(
+      BackgroundTask kind,
+      Command<A> command,
+      Function<A, Duration> answered,
+      Consumer<Throwable> failed) {}
 
   private final World world;
   private final Controller controller;
@@ -69,6 +75,7 @@ public final class PeriodicCommand<A> implements AutoCloseable {
             .whenComplete(
                 (answer, failure) -> {
                   if (failure == null) {
+                    world.tasks().of(task.kind()).succeeded();
                     schedule(task.answered().apply(answer));
                   } else {
                     tell(FutureFailures.cause(failure));
@@ -78,7 +85,11 @@ public final class PeriodicCommand<A> implements AutoCloseable {
   }
 
   private void tell(Throwable cause) {
-    if (!(cause instanceof NotControllerException)) {
+    TaskStatus status = world.tasks().of(task.kind());
+    if (cause instanceof NotControllerException) {
+      status.isNotDue("");
+    } else {
+      status.failed(String.valueOf(cause.getMessage()));
       task.failed().accept(cause);
     }
   }

@@ -2,6 +2,7 @@ package io.barnabas.control;
 
 import io.barnabas.metadata.partition.RestorePreferredLeaders;
 import io.barnabas.world.World;
+import io.barnabas.world.tasks.BackgroundTask;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +27,7 @@ public final class PreferredLeaders {
         controller,
         interval,
         new PeriodicCommand.Task<>(
+            BackgroundTask.PREFERRED_LEADERS,
             new RestorePreferredLeaders(MOST_AT_ONCE),
             restored -> {
               tell(restored);

@@ -2,6 +2,7 @@ package io.barnabas.control;
 
 import io.barnabas.metadata.security.RemoveExpiredTokens;
 import io.barnabas.world.World;
+import io.barnabas.world.tasks.BackgroundTask;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +20,7 @@ public final class TokenExpiry {
         controller,
         interval,
         new PeriodicCommand.Task<>(
+            BackgroundTask.TOKEN_EXPIRY,
             new RemoveExpiredTokens(),
             removed -> {
               if (removed > 0) {

@@ -8,6 +8,8 @@ import io.barnabas.metadata.cluster.UpgradeObstacle;
 import io.barnabas.metadata.cluster.UpgradeProgress;
 import io.barnabas.world.Clock;
 import io.barnabas.world.World;
+import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.TaskStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -121,9 +123,12 @@ public final class UpgradeClock {
             .handle(
                 (result, failure) -> {
                   raising = false;
+                  TaskStatus status = world.tasks().of(BackgroundTask.FINALIZATION);
                   if (failure != null) {
+                    status.failed(String.valueOf(failure.getMessage()));
                     LOG.warn("{} could not be raised: {}", Features.RELEASE, failure.getMessage());
                   } else if (result.error() == Errors.NONE) {
+                    status.succeeded();
                     LOG.info(
                         "{} is {} now, as all nodes run its release; older nodes cannot join",
                         Features.RELEASE,

@@ -1,5 +1,8 @@
 package io.barnabas.log;
 
+import static io.barnabas.world.tasks.BackgroundTask.CHECKPOINTS;
+import static io.barnabas.world.tasks.BackgroundTask.RETENTION;
+
 import io.barnabas.log.compaction.Cleaner;
 import io.barnabas.log.directory.BrokerEpochs;
 import io.barnabas.log.directory.CheckpointedLog;
@@ -13,6 +16,7 @@ import io.barnabas.log.directory.FailureMarker;
 import io.barnabas.log.directory.PartitionFolders;
 import io.barnabas.log.directory.SeenMetadata;
 import io.barnabas.log.directory.StoredPartition;
+import io.barnabas.log.directory.StrayCount;
 import io.barnabas.log.disk.DiskSpaceGuard;
 import io.barnabas.log.disk.Housekeeper;
 import io.barnabas.log.disk.NotWrittenException;
@@ -61,6 +65,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
   private final Closeable held;
   private final DirectoryFiles files;
   private final BrokerEpochs epochs;
+  private final StrayCount strays;
   private final Optional<SeenMetadata> seen;
   private final DirectoryFailure failure;
   private final DirectoryServices services;
@@ -100,6 +105,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
     JournalReplay.remove(disk, path);
     seen = SeenMetadata.read(disk, path);
     epochs = new BrokerEpochs(disk, path);
+    strays = new StrayCount(disk, path);
     failure = new DirectoryFailure(world, path, this::afterFailure);
     journal = new Journal(world, disk, path, options.journal(), mark, failure::fail);
     services =
@@ -112,7 +118,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
             new LogRecovery(services, wasClean, replay.forced()));
     cleaner =
         options.cleaner().enabled()
-            ? Optional.of(new Cleaner(world, options.cleaner(), logs.parts()))
+            ? Optional.of(new Cleaner(world, options.cleaner(), path, logs.parts()))
             : Optional.empty();
     retentionCheckedNanos = world.clock().nanoTime();
   }
@@ -166,12 +172,14 @@ public final class LogDirectory implements DataDirectory, Closeable {
       throw e;
     }
     Housekeeper housekeeper = opened.services.housekeeper();
-    housekeeper.every(options.retentionCheckIntervalMs(), opened::clean);
-    housekeeper.every(options.checkpointIntervalMs(), opened::makeRecoverable);
-    housekeeper.every(options.watermarkIntervalMs(), opened::writeWatermarks);
-    housekeeper.every(IDLE_FILE_MS, opened::freeResources);
+    housekeeper.every(options.retentionCheckIntervalMs(), RETENTION, "segments", opened::clean);
+    housekeeper.every(
+        options.checkpointIntervalMs(), CHECKPOINTS, "recovery points", opened::makeRecoverable);
+    housekeeper.every(
+        options.watermarkIntervalMs(), CHECKPOINTS, "high watermarks", opened::writeWatermarks);
+    housekeeper.every(IDLE_FILE_MS, RETENTION, "idle files", opened::freeResources);
     housekeeper.later(0, opened.logs::removeDeletedFolders);
-    housekeeper.later(0, opened.services.damaged()::tidy);
+    housekeeper.later(0, opened::tidy);
     housekeeper.later(RESERVE_DELAY_MS, opened::replenishReserve);
     return opened;
   }
@@ -470,6 +478,17 @@ public final class LogDirectory implements DataDirectory, Closeable {
   /** Takes a partition that is not open out of the way; its files stay, for people to decide. */
   public void setAside(StoredPartition stored) throws IOException {
     logs.setAside(stored);
+    strays.added();
+  }
+
+  /** The folders of partitions that the cluster does not have on this node. Never waits. */
+  public StrayCount.Strays strays() {
+    return strays.last();
+  }
+
+  private void tidy() throws IOException {
+    services.damaged().tidy();
+    strays.count();
   }
 
   private void makeRecoverable() throws IOException {
@@ -502,7 +521,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
    */
   private void freeResources() throws IOException {
     services.openFiles().closeIdle();
-    services.damaged().tidy();
+    tidy();
     if (services.room().isFull()) {
       applyRetention(
           logs.all().stream()
@@ -522,6 +541,11 @@ public final class LogDirectory implements DataDirectory, Closeable {
         });
     applyRetention(due, /* rollsForUpload= */ false);
     onEach(tiered, log -> log.parts().retention().rollIfIdle(retentionCheckIntervalMs));
+  }
+
+  /** Whether the cleaner has given up on one of its logs. Never waits. */
+  public boolean isUncleanable(PartitionLog log) {
+    return log.config().compacted() && cleaner.filter(it -> it.isAside(log.parts())).isPresent();
   }
 
   /** What keeps the oldest records of one of its logs. Never waits. */

@@ -3,6 +3,7 @@ package io.barnabas.quorum;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
+import io.barnabas.world.tasks.BackgroundTask;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -268,7 +269,9 @@ public final class SingleNodeQuorum implements Quorum {
     try {
       directory.snapshot(state);
       snapshotAtBytes = Math.max(options.snapshotAfterBytes(), state.length);
+      world.tasks().of(BackgroundTask.METADATA_SNAPSHOTS).succeeded();
     } catch (NotAppendedException e) {
+      world.tasks().of(BackgroundTask.METADATA_SNAPSHOTS).failed(String.valueOf(e.getMessage()));
       LOG.warn("The metadata log goes on without a snapshot for now: {}", e.getMessage());
       snapshotAtBytes = directory.logBytes() + options.snapshotAfterBytes();
     }

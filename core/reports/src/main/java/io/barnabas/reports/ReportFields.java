@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
@@ -18,7 +19,19 @@ public final class ReportFields {
 
   private static final int QUERY_TAG = 10_001;
 
+  /** A node that is only a controller serves no queries, but it describes the quorum. */
+  private static final int QUORUM_TAG = 10_030;
+
   private ReportFields() {}
+
+  /** Adds a report that was not asked for. Must follow the fields with lower tags. */
+  public static void addUnasked(DescribeQuorumResponseData response, Record report) {
+    add(response, QUORUM_TAG, Json.bytesOf(report));
+  }
+
+  public static <R> Optional<R> unasked(DescribeQuorumResponseData response, Class<R> type) {
+    return find(response, QUORUM_TAG).map(json -> Json.read(json, type));
+  }
 
   public static void addQuery(DescribeClusterRequestData request, Query<?> query) {
     add(request, FIRST_TAG, nameOf(query.getClass()).getBytes(StandardCharsets.UTF_8));

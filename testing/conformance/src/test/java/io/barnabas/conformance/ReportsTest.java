@@ -83,7 +83,7 @@ class ReportsTest {
   }
 
   private static TopicList topics(Reports reports, TopicList.Order order) {
-    return TopicList.read(reports, new TopicList.Selection("", false, order, 0, 10));
+    return TopicList.read(reports, new TopicList.Selection("", false, order, 0, 10), _ -> false);
   }
 
   private static List<ReplicaPosition> replicas(Reports reports) {

@@ -24,46 +24,55 @@ final class ClusterAdvice {
 
   /** Advice on the controllers. */
   static List<String> of(QuorumView quorum) {
-    List<Controller> silent = quorum.silent();
-    String needed =
-        "%s of the %s controllers must run."
-            .formatted(quorum.voters().size() / 2 + 1, quorum.voters().size());
+    return of(quorum, ids(quorum));
+  }
+
+  /** The same, if these voters do not respond. */
+  private static List<String> of(QuorumView quorum, List<Integer> silent) {
+    int voters = quorum.voters().size();
+    String needed = "%s of the %s controllers must run.".formatted(voters / 2 + 1, voters);
+    String wait = "Wait a moment. If it stays so, see the log output of the controllers: " + needed;
     return switch (quorum.state()) {
       case LED, UNTOLD -> List.of();
       case UNKNOWN -> List.of("Ask again in a moment, or ask another node.");
       case NO_CLUSTER ->
           silent.isEmpty()
-              ? List.of("Wait a moment. If it stays so, see the log output of the controllers.")
+              ? List.of(wait)
               : List.of(
                   "Start %s, with the same controller.quorum.voters in the settings of all."
-                      .formatted(controllers(silent)));
+                      .formatted(Amounts.nodes(silent)));
       case LEADERLESS, STARTING ->
-          quorum.hasMajority()
-              ? List.of("Wait a moment. If it stays so, see the log output of the controllers.")
+          voters - silent.size() > voters / 2
+              ? List.of(wait)
               : List.of(
-                  "Start %s again: %s".formatted(controllers(silent), needed),
+                  "Start %s again: %s".formatted(Amounts.nodes(silent), needed),
                   "If their disks are lost for good, 'barnabas cluster recover --help' says how to"
                       + " recover without them.");
     };
   }
 
   static List<Advice> on(QuorumView quorum) {
-    List<Integer> silent = quorum.silent().stream().map(Controller::id).toList();
-    return of(quorum).stream()
+    return on(quorum, ids(quorum));
+  }
+
+  private static List<Advice> on(QuorumView quorum, List<Integer> silent) {
+    return of(quorum, silent).stream()
         .map(sentence -> new Advice(Problem.NO_ACTIVE_CONTROLLER, silent, sentence))
         .toList();
   }
 
   static List<String> of(ClusterView view) {
-    return Stream.concat(
+    return Stream.of(
             on(view).stream().map(Advice::sentence),
-            view.tiering().flatMap(TieringView::failure).map(_ -> TieringView.REMEDY).stream())
+            view.tiering().flatMap(TieringView::failure).map(_ -> TieringView.REMEDY).stream(),
+            view.tasks().failing().stream().map(each -> each.task().remedy()).distinct())
+        .flatMap(sentences -> sentences)
         .toList();
   }
 
   /** Advice on the controllers, the brokers and the topics. */
   static List<Advice> on(ClusterView view) {
-    List<Advice> advice = new ArrayList<>(on(view.quorum()));
+    List<Advice> advice = new ArrayList<>(on(view.quorum(), view.silentVoters()));
     if (view.activeController().isEmpty()) {
       advice.addAll(aboutFrozen(view));
       return advice;
@@ -253,6 +262,10 @@ final class ClusterAdvice {
 
   private static List<Integer> ids(List<Member> members) {
     return members.stream().map(Member::id).toList();
+  }
+
+  private static List<Integer> ids(QuorumView quorum) {
+    return quorum.silent().stream().map(Controller::id).toList();
   }
 
   private static String controllers(List<Controller> controllers) {

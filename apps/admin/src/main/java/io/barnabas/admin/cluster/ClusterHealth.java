@@ -13,6 +13,7 @@ import java.util.OptionalLong;
  * only its quorum.
  *
  * @param view the details; empty if the node is starting
+ * @param backupAgeMs the time since a running node last wrote a backup to the object store
  */
 public record ClusterHealth(
     @Json.Ignore QuorumView quorumView,
@@ -32,7 +33,9 @@ public record ClusterHealth(
     List<Voter> controllers,
     List<String> toDo,
     Optional<BalancerView> balancer,
-    @Json.OmitEmpty Optional<TieringView> tiering) {
+    @Json.OmitEmpty Optional<TieringView> tiering,
+    List<ClusterTasks.OnNode> failingTasks,
+    OptionalLong backupAgeMs) {
   /** A broker or a voter; see {@link ClusterView.Member}. */
   record NodeHealth(
       int node,
@@ -68,6 +71,7 @@ public record ClusterHealth(
     QuorumView quorum = node.quorum();
     Optional<ClusterView> view =
         quorum.isStarting() ? Optional.empty() : Optional.of(ClusterView.read(node, quorum));
+    ClusterTasks tasks = view.map(ClusterView::tasks).orElse(ClusterTasks.NONE);
     return new ClusterHealth(
         quorum,
         view,
@@ -88,6 +92,8 @@ public record ClusterHealth(
             .toList(),
         view.map(ClusterAdvice::of).orElseGet(() -> ClusterAdvice.of(quorum)),
         view.flatMap(ClusterView::balancer),
-        view.flatMap(ClusterView::tiering));
+        view.flatMap(ClusterView::tiering),
+        tasks.failing(),
+        tasks.backupAgeMs());
   }
 }

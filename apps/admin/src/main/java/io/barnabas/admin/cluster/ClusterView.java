@@ -37,7 +37,8 @@ public record ClusterView(
     List<Member> members,
     long copying,
     Optional<BalancerView> balancer,
-    Optional<TieringView> tiering) {
+    Optional<TieringView> tiering,
+    ClusterTasks tasks) {
   public ClusterView {
     topics = List.copyOf(topics);
     members = List.copyOf(members);
@@ -131,7 +132,8 @@ public record ClusterView(
         members(brokers, quorum, active, topics, disks),
         copying(topics, adding.orElse(Map.of())),
         active.isPresent() ? node.balancer(responding) : Optional.empty(),
-        active.isPresent() ? node.tiering(responding) : Optional.empty());
+        active.isPresent() ? node.tiering(responding) : Optional.empty(),
+        node.tasks(responding, quorum));
   }
 
   private static long copying(List<Topic> topics, Map<TopicPartition, List<Integer>> adding) {
@@ -250,13 +252,22 @@ public record ClusterView(
         .sum();
   }
 
+  /** A frozen voter still takes connections, so the asked node does not miss it. */
+  public List<Integer> silentVoters() {
+    List<Integer> silentHere = members(Member.State.SILENT).stream().map(Member::id).toList();
+    return quorum.voters().stream()
+        .filter(voter -> voter.isSilent() || silentHere.contains(voter.id()))
+        .map(QuorumView.Controller::id)
+        .toList();
+  }
+
   List<Member> members(Member.State state) {
     return members.stream().filter(member -> member.state() == state).toList();
   }
 
   /**
    * Whether a controller is active, no broker is fenced, no disk is full or failed, tiered storage
-   * works, and no voter, leader or replica is missing.
+   * and the background tasks work, and no voter, leader or replica is missing.
    */
   boolean isHealthy() {
     return withoutLeader() == 0
@@ -267,6 +278,7 @@ public record ClusterView(
             .allMatch(BrokerDisks::areUsable)
         && activeController.isPresent()
         && tiering.flatMap(TieringView::failure).isEmpty()
+        && tasks.failing().isEmpty()
         && quorum.isComplete();
   }
 }

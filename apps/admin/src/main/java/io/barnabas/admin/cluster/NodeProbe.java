@@ -11,6 +11,8 @@ import io.barnabas.admin.topics.TieringView;
 import io.barnabas.reports.Query;
 import io.barnabas.reports.ReportFields;
 import io.barnabas.reports.balancer.BalancerQuery;
+import io.barnabas.reports.node.TasksQuery;
+import io.barnabas.reports.node.TasksReport;
 import io.barnabas.reports.tiering.TieringReport;
 import java.io.Closeable;
 import java.io.IOException;
@@ -227,17 +229,36 @@ public final class NodeProbe implements Closeable {
         .filter(it -> it.partitions() > 0);
   }
 
+  ClusterTasks tasks(Collection<Node> brokers, QuorumView quorum) {
+    Map<Integer, Optional<TasksReport>> responses = responses(brokers, new TasksQuery());
+    return ClusterTasks.of(
+        present(responses),
+        quorum,
+        brokers.stream().map(Node::id).filter(id -> !responses.containsKey(id)).sorted().toList());
+  }
+
   private <R> Map<Integer, R> reports(Collection<Node> nodes, Query<R> query) {
+    return present(responses(nodes, query));
+  }
+
+  private static <R> Map<Integer, R> present(Map<Integer, Optional<R>> responses) {
+    Map<Integer, R> reports = new HashMap<>();
+    responses.forEach((id, report) -> report.ifPresent(it -> reports.put(id, it)));
+    return reports;
+  }
+
+  /** Leaves out the nodes that are silent until the deadline. */
+  private <R> Map<Integer, Optional<R>> responses(Collection<Node> nodes, Query<R> query) {
     DescribeClusterRequestData request = new DescribeClusterRequestData();
     ReportFields.addQuery(request, query);
-    Map<Integer, R> reports = new HashMap<>();
+    Map<Integer, Optional<R>> responses = new HashMap<>();
     client
         .askAll(nodes, () -> new DescribeClusterRequest.Builder(request), deadline.beginWait())
         .forEach(
             (id, response) ->
-                ReportFields.report(((DescribeClusterResponse) response).data(), query)
-                    .ifPresent(report -> reports.put(id, report)));
-    return reports;
+                responses.put(
+                    id, ReportFields.report(((DescribeClusterResponse) response).data(), query)));
+    return responses;
   }
 
   /** The disks of each broker; leaves out brokers that are silent until the deadline. */

@@ -3,6 +3,8 @@ package io.barnabas.admin.cluster;
 import io.barnabas.admin.AdminException;
 import io.barnabas.metadata.cluster.IntendedVoters;
 import io.barnabas.metadata.cluster.UpgradeProgress;
+import io.barnabas.reports.ReportFields;
+import io.barnabas.reports.node.TasksReport;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,6 +29,7 @@ import org.apache.kafka.common.requests.DescribeQuorumRequest;
  * @param epoch -1 if there is none
  * @param intended the voters that the nodes' files ask for
  * @param upgrade the progress of an upgrade, if the node reports it
+ * @param tasks those of the active controller, if one of them fails
  */
 public record QuorumView(
     State state,
@@ -36,7 +39,8 @@ public record QuorumView(
     List<Controller> voters,
     List<Controller> observers,
     Optional<UpgradeProgress> upgrade,
-    IntendedVoters intended) {
+    IntendedVoters intended,
+    Optional<TasksReport> tasks) {
   /** A voter counts as silent if the active controller has not heard from it for this long. */
   private static final long SILENT_MS = 10_000;
 
@@ -74,7 +78,8 @@ public record QuorumView(
         List.of(),
         List.of(),
         Optional.empty(),
-        IntendedVoters.UNKNOWN);
+        IntendedVoters.UNKNOWN,
+        Optional.empty());
   }
 
   public QuorumView {
@@ -120,7 +125,8 @@ public record QuorumView(
         controllers(partition.currentVoters(), addresses, isLed),
         controllers(partition.observers(), addresses, isLed),
         UpgradeProgress.in(answer),
-        IntendedVoters.in(answer));
+        IntendedVoters.in(answer),
+        ReportFields.unasked(answer, TasksReport.class));
   }
 
   private static State state(Errors error, PartitionData partition) {

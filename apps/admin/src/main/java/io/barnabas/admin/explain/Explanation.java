@@ -98,6 +98,12 @@ public record Explanation(
       return cannotTell(List.of(new Unknown(reason, sentence)));
     }
 
+    /** Adds gaps. A node that does not respond could hide a problem; a missing ACL is intended. */
+    public Builder gaps(Collection<Unknown> gaps) {
+      mayHideProblem |= gaps.stream().anyMatch(gap -> gap.reason() == Unknown.Reason.NO_RESPONSE);
+      return unknowns(gaps);
+    }
+
     private Verdict verdict() {
       if (findings.stream().anyMatch(Finding::isProblem)) {
         return Verdict.NOT_WELL;

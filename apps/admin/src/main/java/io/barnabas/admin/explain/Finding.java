@@ -2,6 +2,7 @@ package io.barnabas.admin.explain;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
  * @param why the reason; empty if {@code what} says it all
  * @param details a few lines of evidence, such as the largest topics
  * @param steps what to do, best first
+ * @param node the node that has the problem, in an explanation of the cluster
  */
 public record Finding(
     String cause,
@@ -22,7 +24,8 @@ public record Finding(
     OptionalLong sinceMs,
     Optional<String> why,
     List<String> details,
-    List<Step> steps) {
+    List<Step> steps,
+    OptionalInt node) {
   public Finding {
     details = List.copyOf(details);
     steps = List.copyOf(steps);
@@ -36,7 +39,8 @@ public record Finding(
         OptionalLong.empty(),
         Optional.empty(),
         List.of(),
-        List.of());
+        List.of(),
+        OptionalInt.empty());
   }
 
   public boolean is(Cause other) {
@@ -49,7 +53,11 @@ public record Finding(
   }
 
   public Finding as(Severity other) {
-    return new Finding(cause, other, what, sinceMs, why, details, steps);
+    return new Finding(cause, other, what, sinceMs, why, details, steps, node);
+  }
+
+  public Finding at(OptionalInt id) {
+    return new Finding(cause, severity, what, sinceMs, why, details, steps, id);
   }
 
   public Finding since(long timeMs) {
@@ -57,16 +65,16 @@ public record Finding(
   }
 
   public Finding since(OptionalLong timeMs) {
-    return new Finding(cause, severity, what, timeMs, why, details, steps);
+    return new Finding(cause, severity, what, timeMs, why, details, steps, node);
   }
 
   public Finding because(String sentence) {
-    return new Finding(cause, severity, what, sinceMs, Optional.of(sentence), details, steps);
+    return new Finding(cause, severity, what, sinceMs, Optional.of(sentence), details, steps, node);
   }
 
   public Finding details(List<String> lines) {
     List<String> all = Stream.concat(details.stream(), lines.stream()).toList();
-    return new Finding(cause, severity, what, sinceMs, why, all, steps);
+    return new Finding(cause, severity, what, sinceMs, why, all, steps, node);
   }
 
   public Finding step(String text) {
@@ -79,6 +87,6 @@ public record Finding(
 
   public Finding steps(List<Step> more) {
     List<Step> all = Stream.concat(steps.stream(), more.stream()).toList();
-    return new Finding(cause, severity, what, sinceMs, why, details, all);
+    return new Finding(cause, severity, what, sinceMs, why, details, all, node);
   }
 }

@@ -1,6 +1,7 @@
 package io.barnabas.admin.mirror;
 
 import io.barnabas.admin.units.Amounts;
+import io.barnabas.metadata.mirror.MirrorStatus;
 import io.barnabas.reports.json.Json;
 import io.barnabas.reports.mirror.MirrorsReport;
 import io.barnabas.reports.mirror.MirrorsReport.Kind;
@@ -20,7 +21,7 @@ import java.util.Set;
  *
  * @param selection the regular expression for its topics
  * @param bytesPerSecond the rate limit of each node; 0 for none
- * @param isCaughtUp whether it has topics, and all their partitions are copied without lag
+ * @param isCaughtUp whether it has all selected topics, and their partitions are copied without lag
  * @param topics those that are not promoted
  * @param notes about the source and about promotions
  */
@@ -142,6 +143,7 @@ public record MirrorView(
         mirror.bytesPerSecond(),
         mirror.isPaused(),
         !mirror.isPaused()
+            && mirror.notes().stream().noneMatch(MirrorView::isNotCopied)
             && lag.lagRecords().equals(Optional.of(0L))
             && topics.stream().allMatch(it -> it.failing() == 0),
         lag,
@@ -152,8 +154,34 @@ public record MirrorView(
         mirror.notes().stream().filter(it -> !NOT_LEFT_OUT.contains(it.kind())).toList());
   }
 
+  /** As if this were the mirror's only topic. */
+  public MirrorView with(Topic only) {
+    return new MirrorView(
+        name,
+        source,
+        selection,
+        bytesPerSecond,
+        isPaused,
+        isCaughtUp,
+        only.lag(),
+        List.of(only),
+        List.of(),
+        stopped.stream().filter(it -> it.topic().equals(only.name())).toList(),
+        notes,
+        leftOut);
+  }
+
   public List<Note> notesOf(Kind kind) {
     return notes.stream().filter(it -> it.kind() == kind).toList();
+  }
+
+  /** The notes on selected topics of which there is no copy. */
+  public List<Note> notCopied() {
+    return leftOut.stream().filter(MirrorView::isNotCopied).toList();
+  }
+
+  private static boolean isNotCopied(Note note) {
+    return note.kind() == Kind.TOPIC && note.sentence().startsWith(MirrorStatus.NOT_COPIED);
   }
 
   /** A note as one line. */

@@ -72,7 +72,8 @@ public record Promotion(
   /**
    * Changes nothing.
    *
-   * @throws AdminException if the expression selects none of the mirror's topics
+   * @throws AdminException if the expression selects none of the mirror's topics, or if a planned
+   *     promotion would leave a selected one without a copy
    */
   public static Promotion plan(Reports reports, MirrorView view, String regex, boolean isForced) {
     Predicate<String> isWanted = Mirrors.selection(regex);
@@ -81,6 +82,15 @@ public record Promotion(
     if (topics.isEmpty() && view.promoted().stream().noneMatch(it -> isWanted.test(it.name()))) {
       throw new AdminException(
           "The mirror %s has no topic that matches '%s'.".formatted(view.name(), regex));
+    }
+    List<String> notCopied =
+        view.notCopied().stream().map(MirrorsReport.Note::subject).filter(isWanted).toList();
+    if (!isForced && !topics.isEmpty() && !notCopied.isEmpty()) {
+      throw new AdminException(
+          ("The mirror has no copy of %s, so clients would miss those records here. 'barnabas"
+                  + " mirror status' says why. To promote only the other topics, name them with"
+                  + " --topics.")
+              .formatted(Amounts.some(notCopied)));
     }
     long askedMs = Times.nowMs();
     Map<TopicPartition, MirrorPartition> reported = partitions(reports, view.name());

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * A page of topics, with the sums of all brokers that respond.
@@ -57,9 +58,11 @@ public record TopicList(
   /**
    * Asks all brokers.
    *
+   * @param hasOtherProblem than those of partitions, for the order
    * @throws RuntimeException as {@link Answers#orThrow}, if none reports
    */
-  public static TopicList read(Reports reports, Selection selection) {
+  public static TopicList read(
+      Reports reports, Selection selection, Predicate<TopicReport> hasOtherProblem) {
     List<TopicReport> all = new ArrayList<>();
     Map<Integer, MissingNode> missing = new TreeMap<>();
     Answers<TopicsReport> answers = reports.askAll(new TopicsQuery(selection.contains(), ""));
@@ -69,7 +72,7 @@ public record TopicList(
       all.addAll(sums(answers, newest.getKey(), newest.getValue()));
       int omitted = newest.getValue().omitted();
       if (omitted == 0 || all.size() >= MAX_TOPICS) {
-        return page(all, selection, omitted, List.copyOf(missing.values()));
+        return page(all, selection, hasOtherProblem, omitted, List.copyOf(missing.values()));
       }
       answers =
           reports.ask(
@@ -97,11 +100,18 @@ public record TopicList(
   }
 
   private static TopicList page(
-      List<TopicReport> all, Selection selection, int omitted, List<MissingNode> missing) {
+      List<TopicReport> all,
+      Selection selection,
+      Predicate<TopicReport> hasOtherProblem,
+      int omitted,
+      List<MissingNode> missing) {
     List<TopicReport> selected =
         all.stream()
             .filter(each -> selection.includesInternal() || !each.isInternal())
-            .sorted(ascending(selection.order()).reversed().thenComparing(TopicReport::topic))
+            .sorted(
+                ascending(selection.order(), hasOtherProblem)
+                    .reversed()
+                    .thenComparing(TopicReport::topic))
             .toList();
     return new TopicList(
         selected.size(),
@@ -110,15 +120,17 @@ public record TopicList(
         missing);
   }
 
-  private static Comparator<TopicReport> ascending(Order order) {
+  private static Comparator<TopicReport> ascending(
+      Order order, Predicate<TopicReport> hasOtherProblem) {
     return switch (order) {
       case NAME -> (_, _) -> 0;
       case PROBLEMS ->
           Comparator.comparing(
-              TopicReport::partitions,
-              Comparator.comparingInt(PartitionCounts::offline)
-                  .thenComparingInt(PartitionCounts::underMinIsr)
-                  .thenComparingInt(PartitionCounts::underReplicated));
+                  TopicReport::partitions,
+                  Comparator.comparingInt(PartitionCounts::offline)
+                      .thenComparingInt(PartitionCounts::underMinIsr)
+                      .thenComparingInt(PartitionCounts::underReplicated))
+              .thenComparing(hasOtherProblem::test);
       case PARTITIONS -> Comparator.comparingInt(each -> each.partitions().total());
       case BYTES -> Comparator.comparingLong(TopicReport::bytes);
       case TRAFFIC ->

@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Test;
 
 class ClusterAdviceTest {
   private static final String WAIT =
-      "Wait a moment. If it stays so, see the log output of the controllers.";
+      "Wait a moment. If it stays so, see the log output of the controllers: 2 of the 3 controllers"
+          + " must run.";
 
   /** Three controllers, of which these cannot be reached. */
   private static QuorumView quorum(State state, Integer... silent) {
@@ -39,7 +40,15 @@ class ClusterAdviceTest {
             .toList();
     OptionalInt leader = state == State.LED ? OptionalInt.of(1) : OptionalInt.empty();
     return new QuorumView(
-        state, "", leader, 1, voters, List.of(), Optional.empty(), IntendedVoters.UNKNOWN);
+        state,
+        "",
+        leader,
+        1,
+        voters,
+        List.of(),
+        Optional.empty(),
+        IntendedVoters.UNKNOWN,
+        Optional.empty());
   }
 
   private static Member member(int id, Member.State state) {
@@ -69,7 +78,8 @@ class ClusterAdviceTest {
         List.of(members),
         0,
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        ClusterTasks.NONE);
   }
 
   @Test
@@ -144,7 +154,8 @@ class ClusterAdviceTest {
         List.of(member),
         0,
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        ClusterTasks.NONE);
   }
 
   @Test
@@ -198,7 +209,15 @@ class ClusterAdviceTest {
   private static QuorumView intending(IntendedVoters intended) {
     List<Controller> voters = quorum(State.LED).voters();
     return new QuorumView(
-        State.LED, "", OptionalInt.of(1), 1, voters, List.of(), Optional.empty(), intended);
+        State.LED,
+        "",
+        OptionalInt.of(1),
+        1,
+        voters,
+        List.of(),
+        Optional.empty(),
+        intended,
+        Optional.empty());
   }
 
   private static DescribeLogDirsResult disk(String path, long usableBytes, long totalBytes) {
@@ -230,7 +249,9 @@ class ClusterAdviceTest {
     };
     assertThat(ClusterAdvice.of(view(quorum(State.LEADERLESS, 3), topic("t", 2), members)))
         .containsExactly(
-            WAIT,
+            "Start nodes 2 and 3 again: 2 of the 3 controllers must run.",
+            "If their disks are lost for good, 'barnabas cluster recover --help' says how to"
+                + " recover without them.",
             "This machine gets no response from node 2. See the log output there, and restart a"
                 + " node that hangs.");
   }

@@ -53,7 +53,8 @@ class StopCheckTest {
             voters,
             List.of(),
             Optional.empty(),
-            IntendedVoters.UNKNOWN);
+            IntendedVoters.UNKNOWN,
+            Optional.empty());
     ClusterView.Topic topic =
         new ClusterView.Topic(
             "t", false, List.of(new TopicPartitionInfo(0, isr.getFirst(), replicas, isr)));
@@ -66,7 +67,8 @@ class StopCheckTest {
         List.of(members),
         0,
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        ClusterTasks.NONE);
   }
 
   private static ClusterView three(List<Node> replicas, List<Node> isr, Member.State third) {

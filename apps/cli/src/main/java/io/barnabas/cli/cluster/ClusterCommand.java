@@ -11,6 +11,7 @@ import picocli.CommandLine.Command;
         "Show the cluster; change its settings and features; move replicas; add and remove nodes.",
     subcommands = {
       ClusterStatus.class,
+      TasksCommand.class,
       ClusterBalance.class,
       BalancerCommands.Maintenance.class,
       ElectionCommands.Preferred.class,

@@ -24,8 +24,8 @@ import picocli.CommandLine.Command;
     description = {
       "Show the cluster as one node sees it: brokers, the quorum, and partition health.",
       "The exit code is 0 if all brokers and voters are up, no disk is full or failed, tiered"
-          + " storage works, and no partition is offline or under-replicated; 3 if not;"
-          + " 1 if no node responds."
+          + " storage and the background tasks work, and no partition is offline or"
+          + " under-replicated; 3 if not; 1 if no node responds."
     })
 final class ClusterStatus extends ClientCommand {
   private static final int UNHEALTHY = 3;
@@ -83,6 +83,8 @@ final class ClusterStatus extends ClientCommand {
     }
     view.balancer().map(BalancerText::lines).orElse(List.of()).forEach(out::line);
     view.tiering().ifPresent(tiering -> print(out, tiering));
+    view.tasks().backupSentence().ifPresent(out::line);
+    view.tasks().failing().forEach(it -> out.line(it.what() + " " + it.why().orElseThrow()));
     out.line(controller(view));
     view.quorum().upgrade().map(UpgradeStatus::sentence).ifPresent(out::line);
     out.line(nodes(view));

@@ -11,6 +11,10 @@ import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.client.ClientCommand;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
+import io.barnabas.reports.json.Json;
+import io.barnabas.reports.node.DiskReport;
+import io.barnabas.reports.node.NodeQuery;
+import io.barnabas.reports.node.NodeReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,14 +31,43 @@ final class DiskCommands {
   private DiskCommands() {}
 
   @Command(name = "disks", description = "Show the data directories and how full they are.")
-  static final class Show extends ClientCommand.WithAdmin {
+  static final class Show extends ClientCommand.WithReports {
+    private record Row(@Json.Inline LogDirView view, Optional<DiskReport.Strays> strays) {}
+
     @Option(names = "--topics", description = "Show each topic in each directory, largest first.")
     private boolean byTopic;
 
     @Override
-    protected void run(Admin admin, Output out) {
-      List<LogDirView> rows = LogDirView.list(admin);
-      out.show(rows, () -> out.line(byTopic ? topics(rows) : directories(rows)));
+    protected void run(Admin admin, Reports reports, Output out) {
+      List<LogDirView> views = LogDirView.list(admin);
+      Map<Integer, NodeReport> nodes =
+          reports.ask(views.stream().map(LogDirView::node).toList(), new NodeQuery()).byNode();
+      List<Row> rows = views.stream().map(view -> new Row(view, strays(view, nodes))).toList();
+      out.show(
+          rows,
+          () -> {
+            out.line(byTopic ? topics(views) : directories(views));
+            rows.forEach(row -> row.strays().ifPresent(it -> out.line(line(row.view(), it))));
+          });
+    }
+
+    private static Optional<DiskReport.Strays> strays(
+        LogDirView view, Map<Integer, NodeReport> nodes) {
+      return Optional.ofNullable(nodes.get(view.node())).stream()
+          .flatMap(node -> node.disks().stream())
+          .filter(disk -> disk.directory().equals(view.directory()))
+          .findFirst()
+          .flatMap(DiskReport::strays);
+    }
+
+    private static String line(LogDirView view, DiskReport.Strays strays) {
+      return "%s on node %s also has %s with %s: see 'barnabas explain node %s'."
+          .formatted(
+              view.directory(),
+              view.node(),
+              Amounts.count(strays.folders(), "stray folder"),
+              Amounts.bytes(strays.bytes()),
+              view.node());
     }
 
     private static Table directories(List<LogDirView> rows) {

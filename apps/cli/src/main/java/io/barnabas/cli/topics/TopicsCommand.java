@@ -7,7 +7,9 @@ import io.barnabas.admin.PerName;
 import io.barnabas.admin.balance.MoveExecutor;
 import io.barnabas.admin.balance.ReplicationChange;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.topic.LeaderChanges;
+import io.barnabas.admin.explain.topic.TopicRows;
 import io.barnabas.admin.topics.LogPosition;
 import io.barnabas.admin.topics.OffsetTarget;
 import io.barnabas.admin.topics.ReplicaProbe;
@@ -24,8 +26,10 @@ import io.barnabas.cli.options.CommandGroup;
 import io.barnabas.cli.options.ThrottleOption;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
+import io.barnabas.reports.json.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
@@ -54,22 +58,35 @@ import picocli.CommandLine.Parameters;
 public final class TopicsCommand extends CommandGroup {
 
   @Command(name = "list", description = "List the topics.")
-  static final class Show extends ClientCommand.WithAdmin {
+  static final class Show extends ClientCommand.WithReports {
+    private record Row(@Json.Inline TopicSummary summary, Optional<Finding> problem) {}
+
     @Option(names = "--internal", description = "Also list the cluster's internal topics.")
     private boolean internal;
 
     @Override
-    protected void run(Admin admin, Output out) {
+    protected void run(Admin admin, Reports reports, Output out) {
       List<TopicSummary> topics = TopicSummary.list(admin, internal);
+      Map<String, Finding> problems = TopicRows.problems(reports);
+      List<Row> rows =
+          topics.stream()
+              .map(it -> new Row(it, Optional.ofNullable(problems.get(it.topic()))))
+              .toList();
       Table table = new Table("TOPIC", ">PARTITIONS", ">REPLICAS", "HEALTH");
-      topics.forEach(
-          each -> table.add(each.topic(), each.partitions(), each.replicas(), health(each)));
-      out.show(topics, table, "There are no topics.");
+      for (Row row : rows) {
+        TopicSummary topic = row.summary();
+        table.add(
+            topic.topic(), topic.partitions(), topic.replicas(), health(topic, row.problem()));
+      }
+      out.show(rows, table, "There are no topics.");
     }
 
-    private static String health(TopicSummary topic) {
+    private static String health(TopicSummary topic, Optional<Finding> problem) {
       if (topic.withoutLeader() > 0) {
         return topic.withoutLeader() + " without leader";
+      }
+      if (problem.isPresent()) {
+        return problem.get().cause().toLowerCase(Locale.ROOT).replace('_', ' ');
       }
       return topic.underReplicated() > 0 ? topic.underReplicated() + " under-replicated" : "ok";
     }

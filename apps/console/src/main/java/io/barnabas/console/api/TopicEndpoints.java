@@ -1,6 +1,7 @@
 package io.barnabas.console.api;
 
 import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.explain.topic.TopicRows;
 import io.barnabas.admin.topics.PartitionPage;
 import io.barnabas.admin.topics.RetentionView;
 import io.barnabas.admin.topics.TopicList;
@@ -38,9 +39,9 @@ final class TopicEndpoints {
             "/topics",
             "A page of topics with their health, size and rates.",
             TopicsInput.class,
-            TopicList.class,
+            TopicRows.class,
             (caller, input) ->
-                TopicList.read(
+                TopicRows.read(
                     caller.reports(),
                     new TopicList.Selection(
                         input.contains().orElse(""),

@@ -5,6 +5,10 @@ import io.barnabas.console.process.ProcessFiles;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
+import io.barnabas.metadata.history.ClusterEvent;
+import io.barnabas.metadata.history.ClusterHistory;
+import io.barnabas.metadata.history.Flapping;
+import io.barnabas.metadata.history.StoredEvent;
 import io.barnabas.replica.TrafficCounters;
 import io.barnabas.replica.fetcher.FetcherStats;
 import io.barnabas.server.NodeParts;
@@ -16,11 +20,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 
 /**
  * The page of metrics. It is written piece by piece, so its length costs no memory. Thread-safe.
@@ -65,6 +72,7 @@ public final class Metrics {
   public void write(Reply.Target target) throws IOException {
     MetricText text = new MetricText(target);
     node(text);
+    TaskMetrics.write(world.tasks(), text);
     new ProcessMetrics(files).write(text);
     Optional<NodeParts> parts = watch.parts();
     if (parts.isPresent()) {
@@ -88,6 +96,7 @@ public final class Metrics {
     disks(parts, text);
     if (cluster.isActive()) {
       cluster(cluster, text);
+      failures(parts.controller().history(), text);
     }
     BalancerMetrics.write(parts, settings.nodeId(), world.clock().wallTimeMillis(), text);
     GroupMetrics.write(parts, text);
@@ -185,6 +194,13 @@ public final class Metrics {
     for (LogDirectory each : parts.directories().all()) {
       text.sample(labels(each), each.busyNanos() / SECOND_NANOS);
     }
+    text.begin(
+        "barnabas_log_directory_stray_folders",
+        MetricType.GAUGE,
+        "Folders of partitions that the cluster does not have on this node.");
+    for (LogDirectory each : parts.directories().all()) {
+      text.sample(labels(each), each.strays().folders());
+    }
     if (!parts.isDiskHung()) {
       text.begin(
           "barnabas_log_directory_free_bytes",
@@ -237,6 +253,26 @@ public final class Metrics {
         "1 for each partition without a leader.",
         cluster.offline(),
         0);
+  }
+
+  private void failures(ClusterHistory history, MetricText text) throws IOException {
+    long sinceMs = world.clock().wallTimeMillis() - Flapping.WINDOW_MS;
+    Map<Integer, List<ClusterEvent>> recent =
+        history
+            .ofNodes()
+            .map(StoredEvent::event)
+            .filter(it -> it.timeMs() >= sinceMs)
+            .collect(Collectors.groupingBy(ClusterEvent::node));
+    text.begin(
+        "barnabas_broker_recent_failures",
+        MetricType.GAUGE,
+        "Crashes or unplanned fencings of a broker in the last ten minutes.");
+    for (Map.Entry<Integer, List<ClusterEvent>> node : new TreeMap<>(recent).entrySet()) {
+      text.sample(
+          Labels.of("broker", String.valueOf(node.getKey())),
+          Flapping.failures(node.getValue(), it -> it.kind().name(), it -> it.cause().type().name())
+              .size());
+    }
   }
 
   private static String address(BrokerImage broker) {

@@ -1,9 +1,11 @@
 package io.barnabas.console.metrics;
 
+import io.barnabas.metadata.mirror.MirrorStatus;
 import io.barnabas.reports.mirror.MirrorsReport;
 import io.barnabas.reports.mirror.MirrorsReport.Kind;
 import io.barnabas.reports.mirror.MirrorsReport.Led;
 import io.barnabas.reports.mirror.MirrorsReport.MirrorState;
+import io.barnabas.reports.mirror.MirrorsReport.Note;
 import io.barnabas.reports.mirror.MirrorsReport.TopicState;
 import java.io.IOException;
 import java.util.List;
@@ -12,6 +14,12 @@ import java.util.function.ToDoubleFunction;
 /** The metrics of mirrors. Leaders report the lag, and the active controller the state. */
 final class MirrorMetrics {
   private static final String PREFIX = "barnabas_mirror_";
+
+  private static final List<String> DIFFERENCES =
+      List.of(
+          MirrorStatus.NOT_COPIED,
+          MirrorStatus.KEEPS_OTHER_RECORDS,
+          MirrorStatus.MAY_KEEP_DELETED_KEYS);
 
   private record Gauge<T>(String name, String meaning, ToDoubleFunction<T> value) {}
 
@@ -59,6 +67,10 @@ final class MirrorMetrics {
             "1 if the source has records that a promoted topic lacks.",
             it -> has(it, Kind.LATE_WRITE)),
         new Gauge<>(
+            "differing_topics",
+            "Selected topics without a copy, or whose copy keeps other records than the source.",
+            MirrorMetrics::differing),
+        new Gauge<>(
             "stopped_partitions",
             "Partitions that are no longer copied.",
             it -> stopped(it, topics)));
@@ -66,6 +78,15 @@ final class MirrorMetrics {
 
   private static int has(MirrorState mirror, Kind kind) {
     return mirror.notes().stream().anyMatch(note -> note.kind() == kind) ? 1 : 0;
+  }
+
+  private static int differing(MirrorState mirror) {
+    return (int)
+        mirror.notes().stream()
+            .filter(note -> DIFFERENCES.stream().anyMatch(note.sentence()::startsWith))
+            .map(Note::subject)
+            .distinct()
+            .count();
   }
 
   private static int stopped(MirrorState mirror, List<TopicState> topics) {

@@ -1,14 +1,18 @@
 package io.barnabas.cluster.quorum;
 
 import io.barnabas.api.Handler;
+import io.barnabas.api.TaskReports;
 import io.barnabas.control.Controller;
 import io.barnabas.metadata.cluster.IntendedVoters;
 import io.barnabas.net.Call;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.QuorumStatus;
+import io.barnabas.reports.ReportFields;
 import io.barnabas.settings.ClusterSettings;
 import io.barnabas.settings.ClusterSettings.Voter;
 import io.barnabas.settings.NodeSettings;
+import io.barnabas.world.tasks.TaskBoard;
+import io.barnabas.world.tasks.TaskStatus;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
@@ -38,12 +42,14 @@ final class DescribeQuorumHandler extends Handler<DescribeQuorumRequestData> {
 
   private final Controller controller;
   private final NodeSettings settings;
+  private final TaskBoard tasks;
 
   /** Asks the controller's quorum. */
-  DescribeQuorumHandler(Controller controller, NodeSettings settings) {
+  DescribeQuorumHandler(Controller controller, NodeSettings settings, TaskBoard tasks) {
     super(ApiKeys.DESCRIBE_QUORUM, 0, 2);
     this.controller = controller;
     this.settings = settings;
+    this.tasks = tasks;
   }
 
   @Override
@@ -62,6 +68,9 @@ final class DescribeQuorumHandler extends Handler<DescribeQuorumRequestData> {
     ClusterSettings cluster = settings.cluster();
     List<Integer> named = cluster.voters().stream().map(Voter::nodeId).toList();
     IntendedVoters.of(controller.image(), named, cluster.bootstrapServers().size()).addTo(answer);
+    if (tasks.outcomes().stream().anyMatch(TaskStatus.Outcomes::isFailing)) {
+      ReportFields.addUnasked(answer, TaskReports.of(tasks));
+    }
     call.answer(answer);
   }
 

@@ -47,7 +47,7 @@ public record QuorumFeature(
     List<Route<?>> routes =
         new ArrayList<>(
             List.of(
-                Route.forwarded(new DescribeQuorumHandler(controller, settings))
+                Route.forwarded(new DescribeQuorumHandler(controller, settings, world.tasks()))
                     .onArrival(this::fromAnyNode),
                 Route.of(
                     new DescribeControllersHandler(controller, settings),

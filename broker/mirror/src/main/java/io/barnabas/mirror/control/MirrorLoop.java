@@ -3,6 +3,8 @@ package io.barnabas.mirror.control;
 import io.barnabas.metadata.mirror.MirrorStatus.Kind;
 import io.barnabas.metadata.mirror.MirrorStatus.Note;
 import io.barnabas.mirror.source.SourceMetadata;
+import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -59,16 +61,20 @@ final class MirrorLoop {
 
   void run() {
     String name = target.mirror().name();
+    TaskStatus status = target.node().world().tasks().of(BackgroundTask.MIRRORS);
     while (target.signal().goesOnAfter(LEAST_PAUSE_NANOS)) {
       try {
         round();
         notes.store();
+        status.succeeded(name);
       } catch (IOException e) {
         if (!target.signal().isClosed()) {
+          status.failed(name, "Its status cannot be stored: " + e.getMessage());
           LOG.warn("Mirror {} could not store its status: {}", name, e.getMessage());
         }
       } catch (RuntimeException e) {
         LOG.error("A defect in the loop of mirror {}; it goes on in 30 s", name, e);
+        status.failed(name, e.toString());
         boolean _ = target.signal().goesOnAfter(FULL_ROUND_NANOS);
       }
       target.signal().pause(promoter.hasWork() ? PROMOTING_ROUND_NANOS : ROUND_NANOS);

@@ -1,10 +1,13 @@
 package io.barnabas.mirror.control;
 
+import io.barnabas.metadata.mirror.MirrorStatus;
 import io.barnabas.metadata.mirror.MirrorStatus.Kind;
 import io.barnabas.metadata.mirror.MirrorStatus.Note;
 import io.barnabas.metadata.mirroring.ChangeStatus;
 import io.barnabas.world.Printable;
 import io.barnabas.world.RareLog;
+import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -37,12 +40,14 @@ final class Notes {
 
   private final Target target;
   private final RareLog warnings;
+  private final TaskStatus status;
   private final Set<Kind> failing = EnumSet.noneOf(Kind.class);
   private final Map<Kind, List<Note>> byKind = new EnumMap<>(Kind.class);
   private final Map<Kind, List<Note>> lasting = new EnumMap<>(Kind.class);
 
   Notes(Target target) {
     this.target = target;
+    status = target.node().world().tasks().of(BackgroundTask.MIRRORS);
     warnings = new RareLog(target.node().world().clock(), LOG_PAUSE_NANOS, Kind.values().length);
     byKind.putAll(target.storedNotes().stream().collect(Collectors.groupingBy(Note::kind)));
   }
@@ -65,19 +70,33 @@ final class Notes {
             }
           });
     } catch (IOException | ApiException e) {
-      Note failure = printable(new Note(kind, "", String.valueOf(e.getMessage())));
-      notes.add(failure);
+      notes.add(failed(kind, String.valueOf(e.getMessage())));
       hasSucceeded = false;
-      // One failure is normal while a leader or a coordinator moves.
-      if (!failing.add(kind) && !target.signal().isClosed() && warnings.isDue(kind.name())) {
-        LOG.warn("Mirror {} will try again: {}", target.mirror().name(), failure.sentence());
-      }
     }
-    if (hasSucceeded) {
-      failing.remove(kind);
+    if (hasSucceeded && failing.remove(kind)) {
+      status.succeeded(subject(kind));
     }
     byKind.put(kind, List.copyOf(notes));
     return hasSucceeded;
+  }
+
+  private Note failed(Kind kind, String reason) {
+    // One failure is normal while a leader or a coordinator moves.
+    boolean isRepeated = !failing.add(kind) && !target.signal().isClosed();
+    if (isRepeated && warnings.isDue(kind.name())) {
+      LOG.warn("Mirror {} will try again: {}", target.mirror().name(), Printable.line(reason));
+    }
+    // These two kinds are shown by themselves.
+    if (kind == Kind.SOURCE || kind == Kind.PROMOTION) {
+      return printable(new Note(kind, "", reason));
+    }
+    status.failed(subject(kind), reason);
+    return printable(
+        new Note(kind, "", isRepeated ? MirrorStatus.STEP_FAILS + ": " + reason : reason));
+  }
+
+  private String subject(Kind kind) {
+    return "%s, step %s".formatted(target.mirror().name(), kind);
   }
 
   /** Replaces the notes that neither a failed step nor its many other notes may displace. */
@@ -109,7 +128,7 @@ final class Notes {
                     .thenComparing(Note::sentence))
             .toList();
     if (!target.signal().isClosed()) {
-      target.decide(new ChangeStatus(target.mirror().name(), status -> status.withNotes(all)));
+      target.decide(new ChangeStatus(target.mirror().name(), old -> old.withNotes(all)));
     }
   }
 }

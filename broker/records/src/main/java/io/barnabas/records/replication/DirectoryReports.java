@@ -13,6 +13,8 @@ import io.barnabas.replica.link.DirectoryReporter;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
+import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.TaskStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -57,6 +59,7 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
   private final NodeIdentity self;
   private final ActiveController activeController;
   private final Signal signal;
+  private final TaskStatus status;
   private final WorldThread thread;
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -76,6 +79,7 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
   /** Compares each new image with the replicas' directories. */
   DirectoryReports(
       World world, NodeIdentity self, Controller controller, ActiveController activeController) {
+    status = world.tasks().of(BackgroundTask.DIRECTORY_REPORTS);
     this.self = self;
     this.activeController = activeController;
     signal = new Signal(world);
@@ -112,6 +116,7 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
     while (!signal.isClosed()) {
       look();
       if (!hasToTell()) {
+        status.isNotDue("");
         signal.pause();
       } else {
         List<Assignment> batch = elsewhere.stream().limit(MAX_BATCH).toList();
@@ -127,6 +132,7 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
                         "The active controller has not received the directories of some replicas."
                             + " Trying again: {}",
                         why));
+        outcome.problem().ifPresentOrElse(status::failed, status::succeeded);
         setAside(outcome.refused());
         failures = outcome.problem().isPresent() ? Math.min(failures + 1, MOST_DOUBLINGS) : 0;
         boolean _ = signal.goesOnAfter(FIRST_PAUSE_NANOS << failures);

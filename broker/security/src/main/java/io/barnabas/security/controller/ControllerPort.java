@@ -219,7 +219,7 @@ public final class ControllerPort implements AutoCloseable {
   /** Reads the keys and certificates again if they have changed. For one thread at a time. */
   public void renewCertificates() {
     tls.ifPresent(TlsNetwork::renew);
-    certificates.ifPresent(QuorumTls::renew);
+    certificates.ifPresent(each -> each.renew(world.tasks()));
   }
 
   /** Must follow the quorum's end. */

@@ -10,6 +10,7 @@ import io.barnabas.security.settings.ControllerSecurity;
 import io.barnabas.security.settings.SecuritySettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
+import io.barnabas.world.tasks.TaskBoard;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateException;
@@ -101,8 +102,8 @@ final class QuorumTls {
   }
 
   /** Reads the files again if they have changed. For one thread at a time; waits for the disk. */
-  void renew() {
-    files.renew(stores -> newest = managers(stores));
+  void renew(TaskBoard tasks) {
+    files.renew(tasks, stores -> newest = managers(stores));
   }
 
   private Loaded managers(TlsEngines stores) throws TlsException {

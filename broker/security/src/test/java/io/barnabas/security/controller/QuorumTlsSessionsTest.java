@@ -10,6 +10,7 @@ import io.barnabas.quorum.ratis.transport.RatisTls;
 import io.barnabas.world.real.RealWorld;
 import io.barnabas.world.simulated.fixtures.Certificates;
 import io.barnabas.world.simulated.fixtures.FreePorts;
+import io.barnabas.world.tasks.TaskBoard;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -113,7 +114,7 @@ class QuorumTlsSessionsTest {
     QuorumTlsTest.replace(
         Path.of(Objects.requireNonNull(ofNode.get(TRUSTED))),
         Files.readString(Path.of(Objects.requireNonNull(ofPeer.get(TRUSTED)))));
-    tls.renew();
+    tls.renew(new TaskBoard(() -> 0));
   }
 
   /** Whether the node begins HTTP/2 after the handshake. Closes the connection. */

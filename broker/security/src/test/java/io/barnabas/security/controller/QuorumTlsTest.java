@@ -7,6 +7,7 @@ import io.barnabas.security.settings.SecuritySettings;
 import io.barnabas.settings.SettingCatalog;
 import io.barnabas.world.real.RealWorld;
 import io.barnabas.world.simulated.fixtures.Certificates;
+import io.barnabas.world.tasks.TaskBoard;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,13 +36,13 @@ class QuorumTlsTest {
     RatisTls.Managers managers = (RatisTls.Managers) tls.forRatis();
 
     replace(file(settings, KEYS), "no key");
-    tls.renew();
+    tls.renew(new TaskBoard(() -> 0));
     assertShowsAndTrusts(managers, "CN=old");
 
     Map<String, String> renewed = certificates.inPemFiles("renewed", "renewed");
     copy(renewed, settings, KEYS);
     copy(renewed, settings, TRUSTED);
-    tls.renew();
+    tls.renew(new TaskBoard(() -> 0));
     assertShowsAndTrusts(managers, "CN=renewed");
   }
 

@@ -12,6 +12,8 @@ import io.barnabas.net.peers.PeerLimits;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
+import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.TaskStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -127,6 +129,17 @@ final class AuditTopic implements AutoCloseable {
   }
 
   private Errors tryToWrite(List<Line> lines) {
+    Errors error = produce(lines);
+    TaskStatus status = world.tasks().of(BackgroundTask.AUDIT_TOPIC);
+    if (error == Errors.NONE) {
+      status.succeeded();
+    } else {
+      status.failed("%s: %s".formatted(name, error.message()));
+    }
+    return error;
+  }
+
+  private Errors produce(List<Line> lines) {
     Optional<TopicImage> topic = images.get().topicByName(name);
     try {
       if (topic.isEmpty()) {

@@ -9,6 +9,8 @@ import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.world.Clock;
 import io.barnabas.world.World;
+import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,10 +107,13 @@ public final class MetadataNotes implements AutoCloseable {
 
     private void write(CompletableFuture<Void> done) {
       ClusterImage image = due.getAndSet(Optional.empty()).orElseThrow();
+      TaskStatus status = world.tasks().of(BackgroundTask.METADATA_NOTES);
       try {
         scan(image.topics());
         directory.seeMetadata(new SeenMetadata(image.version(), highestEpoch));
+        status.succeeded(directory.path().toString());
       } catch (IOException | KafkaStorageException e) {
+        status.failed(directory.path().toString(), String.valueOf(e.getMessage()));
         LOG.warn(
             "If the metadata loses entry {}, {} cannot reveal that: {}",
             image.version(),

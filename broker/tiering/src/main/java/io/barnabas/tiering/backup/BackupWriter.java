@@ -42,17 +42,18 @@ public final class BackupWriter {
     this.segments = segments;
   }
 
-  /** Tries all values that are due, and then fails if one has. */
-  public void writeDue() throws IOException {
+  /** Tries all values that are due, and then fails if one has. False if none was due. */
+  public boolean writeDue() throws IOException {
     // Taken before the states, so that no state is written under a later epoch than its own.
     ClusterImage image = node.image();
     Optional<String> namespace = Namespaces.of(image);
     if (namespace.isEmpty() || SegmentSettings.restoreSource(image).isPresent()) {
-      return;
+      return false;
     }
     Map<String, Value> values = values(image);
     written.keySet().retainAll(values.keySet());
     Optional<IOException> failure = Optional.empty();
+    boolean hasWritten = false;
     for (Map.Entry<String, Value> entry : values.entrySet()) {
       Value value = entry.getValue();
       Optional<PartitionImage> led =
@@ -65,6 +66,7 @@ public final class BackupWriter {
           backups.write(
               namespace.get(), entry.getKey(), led.get().leaderEpoch(), value.bytes().get());
           written.put(entry.getKey(), new Written(value.state(), backups.clock().nanoTime()));
+          hasWritten = true;
         } catch (IOException e) {
           failure = Optional.of(e);
         }
@@ -73,6 +75,7 @@ public final class BackupWriter {
     if (failure.isPresent()) {
       throw failure.get();
     }
+    return hasWritten;
   }
 
   /** The metadata is last, because it makes the cluster a source for restores. */

@@ -8,6 +8,9 @@ import io.barnabas.world.Clock;
 import io.barnabas.world.HeapShare;
 import io.barnabas.world.ObjectStore;
 import io.barnabas.world.RareLog;
+import io.barnabas.world.World;
+import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -46,6 +49,7 @@ public final class Backups {
   /** Exists once the request that has restored the cluster has ended. */
   static final String RESTORED = "restored";
 
+  private static final String OLD_BACKUPS = "old backups";
   private static final int MAX_NAMESPACES = 1_000;
   private static final int MAX_FAILED_DELETIONS = 8;
   private static final int TIME_DIGITS = 16;
@@ -55,10 +59,12 @@ public final class Backups {
   private final ObjectStore store;
   private final Clock clock;
   private final RareLog warnings;
+  private final TaskStatus deletions;
 
-  public Backups(ObjectStore store, Clock clock) {
+  public Backups(ObjectStore store, World world) {
     this.store = store;
-    this.clock = clock;
+    clock = world.clock();
+    deletions = world.tasks().of(BackgroundTask.REMOTE_DELETIONS);
     warnings = new RareLog(clock, TimeUnit.MINUTES.toNanos(5), 1);
   }
 
@@ -96,8 +102,10 @@ public final class Backups {
     for (int i = 0; i < versions.size() && failures < MAX_FAILED_DELETIONS; i++) {
       try {
         store.delete(versions.get(i));
+        deletions.succeeded(OLD_BACKUPS);
       } catch (IOException e) {
         failures++;
+        deletions.failed(OLD_BACKUPS, Outcomes.reason(e));
         if (warnings.isDue("")) {
           LOG.warn("An old backup stays in the bucket for now: {}", Outcomes.reason(e));
         }

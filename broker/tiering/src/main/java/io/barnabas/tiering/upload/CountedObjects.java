@@ -6,8 +6,10 @@ import io.barnabas.tiering.format.RemoteSegment;
 import io.barnabas.tiering.format.SegmentId;
 import io.barnabas.tiering.format.SegmentObjects;
 import io.barnabas.tiering.state.Outcomes;
-import io.barnabas.world.Clock;
 import io.barnabas.world.RareLog;
+import io.barnabas.world.World;
+import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -17,6 +19,8 @@ import org.slf4j.LoggerFactory;
 /** Writes and deletes segments, and counts that for the metrics. Thread-safe. */
 public final class CountedObjects {
   private static final Logger LOG = LoggerFactory.getLogger(CountedObjects.class);
+
+  private static final String SEGMENTS = "remote segments";
 
   private record Counts(LongAdder requests, LongAdder bytes, LongAdder errors) {
     Counts() {
@@ -30,11 +34,13 @@ public final class CountedObjects {
 
   private final SegmentObjects objects;
   private final RareLog warnings;
+  private final TaskStatus status;
   private final Counts copies = new Counts();
   private final Counts deletions = new Counts();
 
-  public CountedObjects(SegmentObjects objects, Clock clock) {
-    warnings = new RareLog(clock, TimeUnit.MINUTES.toNanos(5), 1);
+  public CountedObjects(SegmentObjects objects, World world) {
+    status = world.tasks().of(BackgroundTask.REMOTE_DELETIONS);
+    warnings = new RareLog(world.clock(), TimeUnit.MINUTES.toNanos(5), 1);
     this.objects = objects;
   }
 
@@ -56,12 +62,25 @@ public final class CountedObjects {
     try {
       objects.delete(id);
       deletions.bytes().add(sizeBytes);
+      status.succeeded(SEGMENTS);
     } catch (IOException e) {
       deletions.errors().increment();
+      status.failed(SEGMENTS, Outcomes.reason(e));
       if (warnings.isDue("")) {
         LOG.warn(
             "A remote segment cannot be deleted; the sweep tries again: {}", Outcomes.reason(e));
       }
+    }
+  }
+
+  /**
+   * Ends the report of failed deletions if a sweep, which repeats them, had none.
+   *
+   * @param before the deletions when it began
+   */
+  public void sweepEnded(Traffic before) {
+    if (deletions().errors() == before.errors()) {
+      status.isNotDue(SEGMENTS);
     }
   }
 

@@ -38,11 +38,14 @@ public record Sweep(
         && SegmentSettings.restoreSource(image()).isEmpty();
   }
 
-  public void run(String namespace, Predicate<SegmentId> covered) throws IOException {
+  /** Also shows each page of the listing to the census. */
+  public void run(String namespace, Predicate<SegmentId> covered, MissingObjects.Census census)
+      throws IOException {
     String prefix = namespace + "/";
     for (List<String> page = store.list(prefix, "");
         !page.isEmpty();
         page = store.list(prefix, page.getLast())) {
+      census.see(page);
       for (Map.Entry<LogKey, Set<SegmentId>> entry : uncommitted(page, covered).entrySet()) {
         TieredLog fenced =
             Outcomes.await(coordinator.submit(new SegmentCommand.Fence(entry.getKey())));

@@ -24,8 +24,7 @@ class BackupsTest {
                   assertThat(requests.incrementAndGet()).isLessThan(10);
                   return List.of("folder/object");
                 });
-    Backups backups =
-        new Backups(store, new SimulatedWorld(1, SimulationOptions.defaults()).clock());
+    Backups backups = new Backups(store, new SimulatedWorld(1, SimulationOptions.defaults()));
 
     assertThatIOException().isThrownBy(backups::namespaces).withMessageContaining("StartAfter");
   }

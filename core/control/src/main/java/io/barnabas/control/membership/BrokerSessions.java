@@ -10,6 +10,7 @@ import io.barnabas.quorum.Leadership;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
+import io.barnabas.world.tasks.BackgroundTask;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -322,7 +323,9 @@ public final class BrokerSessions implements AutoCloseable {
             .submit(new FenceBrokers(brokers))
             .whenComplete(
                 (_, failure) -> {
-                  if (failure != null) {
+                  if (failure == null) {
+                    world.tasks().of(BackgroundTask.FENCING).succeeded();
+                  } else {
                     retryLater(ended, failure);
                   }
                 });
@@ -333,6 +336,7 @@ public final class BrokerSessions implements AutoCloseable {
     monitor.lock();
     try {
       if (active) {
+        world.tasks().of(BackgroundTask.FENCING).failed(String.valueOf(failure.getMessage()));
         ended.forEach(
             (broker, session) -> {
               if (session.endAgain(next)) {

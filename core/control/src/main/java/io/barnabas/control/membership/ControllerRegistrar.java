@@ -6,6 +6,8 @@ import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
+import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.TaskStatus;
 import java.util.Optional;
 import org.apache.kafka.common.message.ControllerRegistrationRequestData;
 import org.apache.kafka.common.message.ControllerRegistrationRequestData.Feature;
@@ -35,6 +37,7 @@ public final class ControllerRegistrar implements AutoCloseable {
   private final Controller controller;
   private final ActiveController activeController;
   private final Signal signal;
+  private final TaskStatus status;
   private final WorldThread thread;
 
   /** Begins to compare the cluster metadata with this node's registration. */
@@ -44,6 +47,7 @@ public final class ControllerRegistrar implements AutoCloseable {
     this.controller = controller;
     this.activeController = activeController;
     signal = new Signal(world);
+    status = world.tasks().of(BackgroundTask.CONTROLLER_REGISTRATION);
     controller.onImage(image -> signal.wake());
     controller.onLeadership(leadership -> signal.abandon());
     thread = world.threads().startVirtual("controller-registrar", this::run);
@@ -52,6 +56,7 @@ public final class ControllerRegistrar implements AutoCloseable {
   private void run() {
     while (!signal.isClosed()) {
       if (self.equals(controller.image().controllers().get(self.id()))) {
+        status.succeeded();
         signal.pause();
       } else {
         register();
@@ -74,6 +79,7 @@ public final class ControllerRegistrar implements AutoCloseable {
         LOG.warn(
             "The active controller refuses to register this node as a controller: {}",
             told.errorMessage());
+        status.failed(String.valueOf(told.errorMessage()));
         signal.pause(REFUSED_NANOS);
         return;
       }

@@ -11,6 +11,7 @@ import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.World;
+import io.barnabas.world.tasks.BackgroundTask;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -203,6 +204,7 @@ final class CommandProcessor<S, C, T> {
           timer,
           TimeUnit.NANOSECONDS.toSeconds(DEFECT_RETRY_NANOS),
           e);
+      world.tasks().of(BackgroundTask.COORDINATOR_TIMERS).failed(e.toString());
       timers.set(timer, world.clock().nanoTime(), DEFECT_RETRY_NANOS);
       return;
     }

@@ -7,6 +7,8 @@ import io.barnabas.replica.Replica;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.World;
+import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -176,6 +178,7 @@ final class PartitionCoordinator<S, C> {
       world.clock().schedule(RETRY_NANOS, () -> start(threads));
     } catch (IOException e) {
       // A disk may answer the next time. A corrupt log gets another leader, or is mended here.
+      loads().failed(partition.toString(), String.valueOf(e.getMessage()));
       if (failures.isDue(e.toString())) {
         LOG.error("{} cannot be loaded. The node keeps trying", partition, e);
       }
@@ -188,6 +191,7 @@ final class PartitionCoordinator<S, C> {
   /** Costs this partition alone. Another node would fail at the same record. */
   private void notLoaded(LoadThreads threads, Throwable defect) {
     broken = true;
+    loads().failed(partition.toString(), defect.toString());
     if (failures.isDue(defect.toString())) {
       LOG.error(
           "A defect: {} cannot be loaded. The node tries again every {} s",
@@ -196,6 +200,10 @@ final class PartitionCoordinator<S, C> {
           defect);
     }
     world.clock().schedule(MAX_PAUSE_NANOS, () -> start(threads));
+  }
+
+  private TaskStatus loads() {
+    return world.tasks().of(BackgroundTask.COORDINATOR_LOADS);
   }
 
   /** A newer epoch counts, too: the next image reports it. */
@@ -262,6 +270,10 @@ final class PartitionCoordinator<S, C> {
       notLoaded(threads, defect);
       return;
     }
+    world
+        .tasks()
+        .of(BackgroundTask.COORDINATOR_TIMERS)
+        .failed(partition.toString(), defect.toString());
     boolean wasSound = world.clock().nanoTime() - served.sinceNanos() >= MAX_PAUSE_NANOS;
     long pauseNanos = wasSound ? MIN_PAUSE_NANOS : backoffNanos;
     backoffNanos = Math.min(2 * pauseNanos, MAX_PAUSE_NANOS);
@@ -311,6 +323,7 @@ final class PartitionCoordinator<S, C> {
       if (serving == null) {
         serving = new Serving<>(replica, processor, takenNanos);
         broken = false;
+        loads().succeeded(partition.toString());
       }
       processor.goOn();
       processor.serve(taken, work.image());

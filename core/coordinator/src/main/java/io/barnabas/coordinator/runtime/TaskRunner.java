@@ -2,6 +2,7 @@ package io.barnabas.coordinator.runtime;
 
 import io.barnabas.coordinator.RemoteTasks;
 import io.barnabas.world.World;
+import io.barnabas.world.tasks.BackgroundTask;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -65,6 +66,7 @@ final class TaskRunner<S, C, T> {
       now = tasks.due(replicated);
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
       LOG.error("A defect: the new tasks could not be found. The earlier tasks go on", e);
+      world.tasks().of(BackgroundTask.COORDINATOR_TIMERS).failed(e.toString());
       return;
     }
     lock.lock();
@@ -116,6 +118,7 @@ final class TaskRunner<S, C, T> {
           task,
           TimeUnit.NANOSECONDS.toSeconds(DEFECT_RETRY_NANOS),
           e);
+      world.tasks().of(BackgroundTask.COORDINATOR_TIMERS).failed(e.toString());
       over(task, DEFECT_RETRY_NANOS);
     }
   }

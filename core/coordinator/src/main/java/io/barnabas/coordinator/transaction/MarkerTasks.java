@@ -5,6 +5,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.World;
+import io.barnabas.world.tasks.BackgroundTask;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -170,6 +171,12 @@ public final class MarkerTasks
 
   private void remind(PendingMarkers ending, Map<TopicPartition, Errors> answers) {
     long sinceMs = world.clock().wallTimeMillis() - ending.decidedMs();
+    if (sinceMs >= LONG_MS) {
+      world
+          .tasks()
+          .of(BackgroundTask.TRANSACTION_MARKERS)
+          .failed(ending.id(), "%s have no marker.".formatted(ending.partitions().list()));
+    }
     if (sinceMs >= LONG_MS && reminders.isDue(ending.id())) {
       LOG.warn(
           "The transaction of {} ended {} s ago, and {} have no marker yet. Consumers"

@@ -9,9 +9,13 @@ import io.barnabas.log.settings.CleanerOptions;
 import io.barnabas.world.TooManyFilesException;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
+import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -35,6 +39,7 @@ public final class Cleaner {
   private record Candidate(LogParts log, Cleanable cleanable) {}
 
   private final World world;
+  private final Path directory;
   private final Iterable<LogParts> logs;
   private volatile CleanerOptions options;
   private final CleanerThrottle pace;
@@ -49,8 +54,12 @@ public final class Cleaner {
 
   private long roundBeganNanos;
 
-  public Cleaner(World world, CleanerOptions options, Iterable<LogParts> logs) {
+  /** Why the last attempt at a log has failed. */
+  private final Map<LogParts, String> failures = new LinkedHashMap<>();
+
+  public Cleaner(World world, CleanerOptions options, Path directory, Iterable<LogParts> logs) {
     this.world = world;
+    this.directory = directory;
     this.logs = logs;
     this.options = options;
     pace = new CleanerThrottle(world, options.ioMaxBytesPerSecond());
@@ -67,7 +76,34 @@ public final class Cleaner {
         next = dirtiest();
       }
       aside.keySet().removeIf(log -> !log.lifecycle().isUsable());
+      report();
     }
+  }
+
+  /** A log that is still due was tried again in this round, unless it is set aside. */
+  private void report() {
+    failures.keySet().removeIf(log -> !tried.contains(log) && !isAside(log));
+    failures.keySet().removeIf(log -> !isCompacted(log));
+    TaskStatus status = world.tasks().of(BackgroundTask.COMPACTION);
+    if (failures.isEmpty()) {
+      status.succeeded(directory.toString());
+      return;
+    }
+    Map.Entry<LogParts, String> first = failures.entrySet().iterator().next();
+    String more = failures.size() > 1 ? " and %s more".formatted(failures.size() - 1) : "";
+    status.failed(
+        directory.toString(),
+        "%s%s: %s".formatted(first.getKey().context().id.topicPartition(), more, first.getValue()));
+  }
+
+  private static boolean isCompacted(LogParts log) {
+    return log.context().config().compacted() && log.lifecycle().isUsable();
+  }
+
+  private void postpone(LogParts log, Throwable reason) {
+    LOG.warn("{} is compacted later: {}", log.context().id, reason.getMessage());
+    tried.add(log);
+    failures.put(log, String.valueOf(reason.getMessage()));
   }
 
   private void beginRound() {
@@ -105,11 +141,7 @@ public final class Cleaner {
       Comparator.comparingDouble(candidate -> candidate.cleanable.dirtyRatio());
 
   private Optional<Candidate> candidate(LogParts log) {
-    if (!log.context().config().compacted()
-        || !log.lifecycle().isUsable()
-        || log.compaction().isMoving()
-        || isAside(log)
-        || tried.contains(log)) {
+    if (!isCompacted(log) || log.compaction().isMoving() || isAside(log) || tried.contains(log)) {
       return Optional.empty();
     }
     try {
@@ -118,7 +150,7 @@ public final class Cleaner {
           ? Optional.of(new Candidate(log, cleanable))
           : Optional.empty();
     } catch (TooManyFilesException e) {
-      LOG.warn("{} is compacted later: {}", log.context().id, e.getMessage());
+      postpone(log, e);
       return Optional.empty();
     } catch (IOException e) {
       failed(log, e);
@@ -137,30 +169,32 @@ public final class Cleaner {
 
   private void clean(LogParts log) {
     CleanerOptions now = options;
+    failures.remove(log);
     try {
       if (CleaningPass.run(log, now, pace)) {
         // More may be left if not all keys had space.
         tried.remove(log);
         // A busy log may never let the cleaner pause. The others must get their turn anyway.
         if (world.clock().nanoTime() - roundBeganNanos >= pauseNanos()) {
+          report();
           beginRound();
         }
       }
     } catch (CleaningAbortedException e) {
       LOG.debug("{} is not compacted now: {}", log.context().id, e.getMessage());
     } catch (NotWrittenException | TooManyFilesException e) {
-      LOG.warn("{} is compacted later: {}", log.context().id, e.getMessage());
+      postpone(log, e);
     } catch (UncleanableException e) {
       setAside(log, now, e);
     } catch (CorruptLogException e) {
       LOG.error("{} is not compacted, as it is corrupt: {}", log.context().id, e.getMessage());
     } catch (KafkaStorageException e) {
-      LOG.warn("{} is not compacted: {}", log.context().id, e.getMessage());
+      postpone(log, e);
     } catch (IOException e) {
       failed(log, e);
     } catch (OutOfMemoryError e) {
       // This is memory outside the heap: the JVM ends if its heap is full.
-      LOG.warn("{} is compacted later: {}", log.context().id, e.getMessage());
+      postpone(log, e);
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
       // The records of a log may provoke such an error on every replica.
       setAside(log, now, e);
@@ -174,6 +208,7 @@ public final class Cleaner {
         log.context().id,
         reason);
     aside.put(log, now);
+    failures.put(log, String.valueOf(reason.getMessage()));
   }
 
   /** Reports an I/O error, unless the log was closed meanwhile and its files may be gone. */

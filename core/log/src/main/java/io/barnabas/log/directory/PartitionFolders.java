@@ -74,6 +74,15 @@ public final class PartitionFolders {
     return stored(SET_ASIDE);
   }
 
+  /** The same by their names alone, and those that Kafka has set aside. */
+  List<Path> strays() throws IOException {
+    return disk.list(directory).stream()
+        .filter(name -> name.toString().endsWith(STRAY))
+        .sorted()
+        .map(directory::resolve)
+        .toList();
+  }
+
   /** Copies that name no partition, because they were hardly begun or are corrupt. */
   public List<Path> unusableFutures() throws IOException {
     Set<Path> usable = futures().stream().map(StoredPartition::folder).collect(toSet());

@@ -4,6 +4,8 @@ import io.barnabas.world.Monitor;
 import io.barnabas.world.TooManyFilesException;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
+import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.PriorityQueue;
@@ -69,16 +71,28 @@ public final class Housekeeper {
     }
   }
 
-  public void every(long pauseMs, Task task) {
+  /**
+   * Repeats a task, and reports its outcomes.
+   *
+   * @param part tells the task from others of its kind in this directory
+   */
+  public void every(long pauseMs, BackgroundTask kind, String part, Task task) {
+    TaskStatus status = world.tasks().of(kind);
+    String subject = "%s in %s".formatted(part, directory);
     later(
         pauseMs,
         () -> {
           try {
             task.run();
+            status.succeeded(subject);
           } catch (TooManyFilesException e) {
+            status.failed(subject, String.valueOf(e.getMessage()));
             throw new NotWrittenException(directory, e);
+          } catch (IOException | KafkaStorageException e) {
+            status.failed(subject, String.valueOf(e.getMessage()));
+            throw e;
           } finally {
-            every(pauseMs, task);
+            every(pauseMs, kind, part, task);
           }
         });
   }

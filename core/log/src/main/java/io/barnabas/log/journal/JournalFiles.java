@@ -45,6 +45,10 @@ final class JournalFiles {
     prefix = "journal." + HexFormat.of().toHexDigits(journalId) + ".";
   }
 
+  Path directory() {
+    return directory;
+  }
+
   /**
    * Makes another file.
    *

@@ -7,6 +7,7 @@ import io.barnabas.world.Signal;
 import io.barnabas.world.TooManyFilesException;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
+import io.barnabas.world.tasks.BackgroundTask;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
@@ -171,8 +172,13 @@ final class JournalSpaceManager {
         checkpoint();
         ready = true;
       }
+      world.tasks().of(BackgroundTask.JOURNAL_FILES).succeeded(files.directory().toString());
       return true;
     } catch (IOException e) {
+      world
+          .tasks()
+          .of(BackgroundTask.JOURNAL_FILES)
+          .failed(files.directory().toString(), String.valueOf(e.getMessage()));
       if (complaints.isDue("")) {
         LOG.warn(
             "The journal cannot create another file ({}). Until it can, segments are fsynced more"

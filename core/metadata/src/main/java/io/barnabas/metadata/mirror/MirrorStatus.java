@@ -26,6 +26,12 @@ public record MirrorStatus(
   /** Begins the note on a topic that may have missed tombstones. */
   public static final String MAY_KEEP_DELETED_KEYS = "It may keep keys that the source has deleted";
 
+  /** Begins the note on a selected topic of which there is no copy. */
+  public static final String NOT_COPIED = "It is not copied";
+
+  /** Begins the note on a step that has failed twice in a row. */
+  public static final String STEP_FAILS = "Following the source keeps failing";
+
   /** What a note is about. The ordinals are stored, so new kinds go to the end. */
   public enum Kind {
     /** The source cannot be used at all. */

@@ -82,11 +82,18 @@ public record FollowTopics(
           create(image, source, more);
         }
       } catch (ApiException e) {
+        String reason = String.valueOf(ErrorMessages.messageOf(e));
+        boolean hasCopy =
+            image
+                .topicByName(source.name())
+                .flatMap(here -> before.mirrors().topic(here.id()))
+                .filter(each -> each.mirror().equals(mirror))
+                .isPresent();
         notes.add(
             new Note(
                 MirrorStatus.Kind.TOPIC,
                 source.name(),
-                String.valueOf(ErrorMessages.messageOf(e))));
+                hasCopy ? reason : MirrorStatus.NOT_COPIED + ". " + reason));
       }
       image = image.apply(more);
       records.addAll(more);

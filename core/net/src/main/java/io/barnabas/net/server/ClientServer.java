@@ -22,6 +22,7 @@ import io.barnabas.world.RecentValues;
 import io.barnabas.world.TokenBucket;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
+import io.barnabas.world.tasks.BackgroundTask;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.BindException;
@@ -278,6 +279,9 @@ public final class ClientServer implements Closeable {
     while (!isClosed()) {
       try {
         Connection connection = bound.listener().accept();
+        if (failing) {
+          world.tasks().of(BackgroundTask.ACCEPTING).succeeded(bound.name());
+        }
         failing = false;
         arrivals.awaitTurn(bound.name());
         admit(bound.name(), serving, connection);
@@ -290,6 +294,10 @@ public final class ClientServer implements Closeable {
               bound.name(),
               e.getMessage());
         }
+        world
+            .tasks()
+            .of(BackgroundTask.ACCEPTING)
+            .failed(bound.name(), String.valueOf(e.getMessage()));
         failing = true;
         world.threads().sleep(ACCEPT_PAUSE_NANOS);
       }

@@ -1,5 +1,8 @@
 package io.barnabas.net.tls;
 
+import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.TaskBoard;
+import io.barnabas.world.tasks.TaskStatus;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,8 +37,11 @@ public final class TlsFiles {
   }
 
   /** Reads the files again if they have changed, and passes on their content if it is valid. */
-  public void renew(Use use) {
+  public void renew(TaskBoard tasks, Use use) {
+    TaskStatus status = tasks.of(BackgroundTask.CERTIFICATES);
+    String listener = inUse.settings().listener();
     if (!inUse.isOutdated()) {
+      status.succeeded(listener);
       return;
     }
     try {
@@ -43,13 +49,15 @@ public final class TlsFiles {
       use.of(renewed);
       inUse = renewed;
       unusable = "";
-      LOG.info("The listener {} uses its new keys and certificates", inUse.settings().listener());
+      status.succeeded(listener);
+      LOG.info("The listener {} uses its new keys and certificates", listener);
     } catch (TlsException e) {
       String reason = String.valueOf(e.getMessage());
       if (!reason.equals(unusable)) {
         LOG.error("{}. The previous ones stay in use until the files are corrected.", reason);
       }
       unusable = reason;
+      status.failed(listener, reason);
     }
   }
 }

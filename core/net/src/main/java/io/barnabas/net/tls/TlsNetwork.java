@@ -55,7 +55,7 @@ public final class TlsNetwork implements Network {
    * if they are valid. For one thread at a time; waits for the disk.
    */
   public void renew() {
-    files.renew(renewed -> engines = renewed);
+    files.renew(world.tasks(), renewed -> engines = renewed);
   }
 
   /** The keys and certificates for new connections. */

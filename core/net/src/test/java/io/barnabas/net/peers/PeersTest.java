@@ -19,6 +19,7 @@ import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import io.barnabas.world.simulated.filesystem.CrashMode;
 import io.barnabas.world.simulated.seeds.Seeds;
+import io.barnabas.world.tasks.TaskBoard;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -126,6 +127,11 @@ class PeersTest {
     @Override
     public Counters counters() {
       return world.counters();
+    }
+
+    @Override
+    public TaskBoard tasks() {
+      return world.tasks();
     }
   }
 

@@ -14,6 +14,7 @@ import io.barnabas.world.Threads;
 import io.barnabas.world.World;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.tasks.TaskBoard;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -125,6 +126,11 @@ class HandshakesTest {
     @Override
     public Counters counters() {
       return world.counters();
+    }
+
+    @Override
+    public TaskBoard tasks() {
+      return world.tasks();
     }
 
     @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.world.simulated.fixtures.Certificates;
+import io.barnabas.world.tasks.TaskBoard;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,14 +75,17 @@ class TlsFilesTest {
 
   @Test
   void theOldPairStaysInUseUntilTheFileHasAPairAgain() throws Exception {
+    TaskBoard tasks = new TaskBoard(() -> 0);
     TlsFiles files = new TlsFiles(TlsEngines.load(written(pair, 0)));
     List<TlsEngines> taken = new ArrayList<>();
     written(withKey("PRIVATE KEY", newKey("EC", 384)), 1_000);
-    files.renew(taken::add);
+    files.renew(tasks, taken::add);
     assertThat(taken).isEmpty();
+    assertThat(tasks.outcomes().getFirst().failures()).hasSize(1);
     written(pair, 2_000);
-    files.renew(taken::add);
+    files.renew(tasks, taken::add);
     assertThat(taken).hasSize(1);
+    assertThat(tasks.outcomes().getFirst().failures()).isEmpty();
   }
 
   /** PKCS#8 wraps the older form of a key, which begins after a head of a fixed size. */

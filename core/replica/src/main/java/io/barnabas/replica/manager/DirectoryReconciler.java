@@ -14,6 +14,8 @@ import io.barnabas.replica.TopicConfig;
 import io.barnabas.replica.Worker;
 import io.barnabas.replica.isr.Role;
 import io.barnabas.replica.isr.TopicMode;
+import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.HashMap;
@@ -88,6 +90,7 @@ final class DirectoryReconciler {
     passes =
         new ImageApplier(
             worker,
+            status(BackgroundTask.REPLICA_CHANGES),
             "Partitions in %s cannot be opened, changed or deleted".formatted(directory.path()),
             RETRY_NANOS,
             this::carryOut);
@@ -147,6 +150,10 @@ final class DirectoryReconciler {
   void moveEnded(TopicIdPartition id) {
     moved.add(id);
     passes.repeat();
+  }
+
+  private TaskStatus status(BackgroundTask task) {
+    return node.tasks().of(task);
   }
 
   private Optional<Replica> own(TopicIdPartition id) {
@@ -278,9 +285,11 @@ final class DirectoryReconciler {
     try {
       if (directory.failure().isEmpty()) {
         directory.delete(id);
+        status(BackgroundTask.REPLICA_DELETIONS).succeeded();
       }
     } catch (IOException | RuntimeException e) {
       LOG.error("{} cannot be deleted", id, e);
+      status(BackgroundTask.REPLICA_DELETIONS).failed(id.topicPartition().toString(), e.toString());
     }
     if (isHome || node.locations().isNowhere(id)) {
       node.left(id);
@@ -446,6 +455,8 @@ final class DirectoryReconciler {
     Optional<Replica> open = roles.replica(id);
     if (open.isPresent()) {
       LOG.error("{} cannot be changed", id, cause);
+      status(BackgroundTask.REPLICA_CHANGES)
+          .failed(id.topicPartition().toString(), cause.toString());
       if (open.get().log().isUsable()) {
         diff.lookAgainAt(id.topicId());
       }

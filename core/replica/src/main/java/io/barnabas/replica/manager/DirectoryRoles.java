@@ -11,6 +11,8 @@ import io.barnabas.replica.fetcher.Fetchers;
 import io.barnabas.replica.isr.Role;
 import io.barnabas.replica.isr.TopicMode;
 import io.barnabas.world.World;
+import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.TaskStatus;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +44,7 @@ final class DirectoryRoles {
   private final Worker worker;
   private final Queue<Replica> newcomers = new ConcurrentLinkedQueue<>();
   private final ImageApplier passes;
+  private final TaskStatus status;
 
   /** Only the worker uses it. */
   private final ImageDiff diff;
@@ -58,9 +61,10 @@ final class DirectoryRoles {
     diff = new ImageDiff(self);
     this.fetchers = fetchers;
     worker = new Worker(world, "barnabas-roles");
+    status = world.tasks().of(BackgroundTask.REPLICA_CHANGES);
     passes =
         new ImageApplier(
-            worker, "Replicas cannot take their new leaders", RETRY_NANOS, this::tellAll);
+            worker, status, "Replicas cannot take their new leaders", RETRY_NANOS, this::tellAll);
   }
 
   /** Takes a newer image. Completes when the open replicas have their roles in it. */
@@ -139,6 +143,7 @@ final class DirectoryRoles {
       fetchers.expect(replica, nextLeader(partition));
     } catch (RuntimeException e) {
       LOG.error("The role of {} cannot be changed; trying again", replica.id(), e);
+      status.failed(replica.id().topicPartition().toString(), e.toString());
       diff.lookAgainAt(topic.id());
     }
   }

@@ -2,6 +2,7 @@ package io.barnabas.replica.manager;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.replica.Worker;
+import io.barnabas.world.tasks.TaskStatus;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
@@ -29,6 +30,7 @@ final class ImageApplier {
   }
 
   private final Worker worker;
+  private final TaskStatus status;
   private final String failure;
   private final long retryNanos;
   private final Pass pass;
@@ -49,7 +51,8 @@ final class ImageApplier {
    * @param failure the log line after an exception
    * @param retryNanos the pause before another try
    */
-  ImageApplier(Worker worker, String failure, long retryNanos, Pass pass) {
+  ImageApplier(Worker worker, TaskStatus status, String failure, long retryNanos, Pass pass) {
+    this.status = status;
     this.worker = worker;
     this.failure = failure;
     this.retryNanos = retryNanos;
@@ -111,7 +114,11 @@ final class ImageApplier {
     try {
       isDone = !pass.run(wanted, wasCutShort);
       cutShort = false;
+      if (isDone) {
+        status.succeeded(failure);
+      }
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
+      status.failed(failure, e.toString());
       if (!wasCutShort && !worker.isStopping()) {
         LOG.error("{}; trying again", failure, e);
       }

@@ -1,6 +1,7 @@
 package io.barnabas.replica.manager;
 
 import io.barnabas.replica.ReplicaContext;
+import io.barnabas.world.tasks.TaskBoard;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
@@ -10,6 +11,7 @@ import org.apache.kafka.common.TopicIdPartition;
  */
 record ReconcilerContext(
     ReplicaContext context,
+    TaskBoard tasks,
     NodeInImage self,
     OpenReplicas roles,
     ReplicaLocations locations,

@@ -8,6 +8,8 @@ import io.barnabas.replica.Replica;
 import io.barnabas.replica.Worker;
 import io.barnabas.replica.throttle.ReplicationQuota;
 import io.barnabas.world.World;
+import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -246,6 +248,7 @@ final class ReplicaMover {
         long end = log.view().logEndOffset();
         quota.record(move.copy(log, STEP_BYTES));
         held.remove(move);
+        status().succeeded(move.id().topicPartition().toString());
         if (move.endOffset() >= end) {
           // The copy lacks only records that have arrived during the last step.
           takeOver.accept(move);
@@ -259,6 +262,10 @@ final class ReplicaMover {
       }
     }
 
+    private TaskStatus status() {
+      return world.tasks().of(BackgroundTask.DIRECTORY_MOVES);
+    }
+
     private boolean isUnderWay(LogMove move) {
       Move known = underWay.get(move.id());
       return known != null && known.log() == move;
@@ -266,6 +273,7 @@ final class ReplicaMover {
 
     /** Ends a move that cannot succeed. Other failures may pass, so those moves are tried again. */
     private void failed(LogMove move, Exception cause) {
+      status().failed(move.id().topicPartition().toString(), String.valueOf(cause.getMessage()));
       if (move.target().failure().isPresent()) {
         LOG.error("{} stays in its data directory: {} has failed", move.id(), move.target().path());
         underWay.remove(move.id(), new Move(move, this));

@@ -58,6 +58,7 @@ final class ReplicaReconciler {
     node =
         new ReconcilerContext(
             context,
+            world.tasks(),
             self,
             roles,
             locations,

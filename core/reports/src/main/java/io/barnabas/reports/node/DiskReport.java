@@ -11,6 +11,7 @@ import java.util.OptionalLong;
  * @param growthBytesPerSecond of its replicas, net of deletions, over {@code windowMs}
  * @param windowMs 5 to 10 minutes, or less after a start; 0 if no growth is known yet
  * @param untilFullMs at that growth; empty if the replicas do not grow
+ * @param strays empty if there are none
  */
 public record DiskReport(
     String directory,
@@ -25,6 +26,14 @@ public record DiskReport(
     long windowMs,
     OptionalLong untilFullMs,
     List<TopicUsage> largest,
-    List<TopicUsage> fastestGrowing) {
+    List<TopicUsage> fastestGrowing,
+    Optional<Strays> strays) {
+  /**
+   * The folders of partitions that the cluster did not have on the node when it started.
+   *
+   * @param some a few of their names
+   */
+  public record Strays(int folders, long bytes, List<String> some) {}
+
   public record TopicUsage(String topic, long bytes, double growthBytesPerSecond) {}
 }

@@ -9,6 +9,7 @@ import io.barnabas.reports.node.Rates;
  * @param bytes of all replicas
  * @param offsets between log start offset and high watermark, in the leaders. Compaction and
  *     transaction markers make them more than the records
+ * @param failsCompaction whether the cleaner has given up on a replica
  */
 public record TopicReport(
     String topic,
@@ -17,7 +18,11 @@ public record TopicReport(
     PartitionCounts partitions,
     long bytes,
     long offsets,
-    Rates rates) {
+    Rates rates,
+    boolean isCompacted,
+    boolean isTiered,
+    boolean isMirrored,
+    boolean failsCompaction) {
   /** This topic with another node's share added. */
   public TopicReport plus(TopicReport share) {
     return new TopicReport(
@@ -27,6 +32,10 @@ public record TopicReport(
         partitions,
         bytes + share.bytes,
         offsets + share.offsets,
-        rates.plus(share.rates));
+        rates.plus(share.rates),
+        isCompacted,
+        isTiered,
+        isMirrored,
+        failsCompaction || share.failsCompaction);
   }
 }

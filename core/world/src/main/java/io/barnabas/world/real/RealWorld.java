@@ -8,6 +8,7 @@ import io.barnabas.world.ObjectStore;
 import io.barnabas.world.Randomness;
 import io.barnabas.world.Threads;
 import io.barnabas.world.World;
+import io.barnabas.world.tasks.TaskBoard;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -23,10 +24,12 @@ public final class RealWorld implements World {
   private final Disk disk = new RealDisk();
   private final Randomness randomness = new RealRandomness();
   private final Counters counters = new Counters();
+  private final TaskBoard tasks;
 
   private RealWorld(UncaughtExceptionHandler uncaught, Network network) {
     this.network = network;
     clock = new RealClock(uncaught);
+    tasks = new TaskBoard(clock::nanoTime);
     threads = new RealThreads(uncaught, clock);
   }
 
@@ -82,6 +85,11 @@ public final class RealWorld implements World {
   @Override
   public Counters counters() {
     return counters;
+  }
+
+  @Override
+  public TaskBoard tasks() {
+    return tasks;
   }
 
   /**

@@ -13,12 +13,21 @@ public enum ClusterCause implements Cause {
   VOTER_SILENT(WARNING),
   NOT_A_VOTER(WARNING),
   TOO_FEW_VOTERS(WARNING),
-  /** For the cluster this is a note, because only this machine may be cut off from the node. */
+  /**
+   * The cluster's verdict is then "cannot tell": only this machine may be cut off from the node.
+   */
   NODE_SILENT(WARNING),
   /** No report names the cause. */
   PARTITIONS_OFFLINE(ERROR),
   /** No report names the cause. */
   PARTITIONS_UNDER_REPLICATED(WARNING),
+  /** The node was fenced, or has crashed, several times in a few minutes. */
+  NODE_FLAPPING(WARNING),
+  CONTROLLER_FLAPPING(WARNING),
+  /** A note while the next attempt may well succeed. */
+  TASK_FAILS(WARNING),
+  STRAY_FOLDERS(WARNING),
+  LEADERS_ON_ONE_NODE(NOTE),
   SINGLE_REPLICA(NOTE),
   /** For the cluster this is a note, because it is a forecast. */
   DISK_FILLING(WARNING),

@@ -19,6 +19,7 @@ import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.explain.Unknown;
 import io.barnabas.admin.explain.balancer.BalancerFindings;
 import io.barnabas.admin.explain.group.GroupExplainer;
+import io.barnabas.admin.explain.mirror.MirrorCause;
 import io.barnabas.admin.explain.mirror.MirrorFindings;
 import io.barnabas.admin.explain.topic.BrokerStates;
 import io.barnabas.admin.explain.topic.ClientFindings;
@@ -45,6 +46,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.IntPredicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.TransactionListing;
@@ -53,8 +55,8 @@ import org.apache.kafka.common.errors.ApiException;
 
 /**
  * Asks the nodes about the cluster or one node, and puts the findings together. The cluster's
- * problems are those of {@link ClusterHealth} and of its mirrors. What clients do wrong is only
- * noted.
+ * problems are those of {@link ClusterHealth}, its nodes' history, its groups and its mirrors. What
+ * clients do wrong is only noted.
  */
 public final class ClusterExplainer {
   private static final int TRANSACTIONS_LIMIT_MS = 2_000;
@@ -63,6 +65,7 @@ public final class ClusterExplainer {
   private final ClusterHealth health;
   private final BrokerStates brokers;
   private final Answers<NodeReport> nodes;
+  private final long nowMs;
   private final Explanation.Builder out;
 
   private ClusterExplainer(String subject, Reports reports, ClusterHealth health) {
@@ -70,7 +73,8 @@ public final class ClusterExplainer {
     this.health = health;
     nodes = reports.askAll(new NodeQuery());
     brokers = BrokerStates.read(reports);
-    out = Explanation.of(subject, nodes.first().map(NodeReport::timeMs).orElseGet(Times::nowMs));
+    nowMs = nodes.first().map(NodeReport::timeMs).orElseGet(Times::nowMs);
+    out = Explanation.of(subject, nowMs);
   }
 
   public static Explanation cluster(NodeProbe probe, Admin admin, Reports reports) {
@@ -90,8 +94,9 @@ public final class ClusterExplainer {
     ClusterHealth health = ClusterHealth.read(probe);
     return health
         .view()
-        .map(view -> member(view, id))
-        .map(member -> new ClusterExplainer("Node " + id, reports, health).node(member))
+        .map(
+            view ->
+                new ClusterExplainer("Node " + id, reports, health).node(view, member(view, id)))
         .orElseGet(() -> starting("Node " + id, health));
   }
 
@@ -115,12 +120,17 @@ public final class ClusterExplainer {
   private Explanation cluster(Admin admin, ClusterView view) {
     for (AtNode each : problems()) {
       boolean isOnlySilent = each.finding().is(ClusterCause.NODE_SILENT) && health.isHealthy();
-      out.finding(isOnlySilent ? each.finding().as(Severity.NOTE) : each.finding());
+      Finding finding = each.finding().at(each.node());
+      out.finding(isOnlySilent ? finding.as(Severity.NOTE) : finding);
     }
+    out.findings(ofRunningNodes(view));
     view.tiering()
         .flatMap(it -> TieringFindings.failure(it, Times.nowMs()))
         .ifPresent(out::finding);
-    out.findings(MirrorFindings.read(admin, reports, nodes.byNode().keySet(), Optional.empty()));
+    // The failing tasks have the steps of mirrors too.
+    MirrorFindings.read(admin, reports, nodes.byNode().keySet(), Optional.empty()).stream()
+        .filter(finding -> !finding.is(MirrorCause.MIRROR_STEP_FAILS))
+        .forEach(out::finding);
     List<Finding> notes = new ArrayList<>();
     health.balancer().map(BalancerFindings::ofCluster).ifPresent(notes::addAll);
     nodes
@@ -155,8 +165,31 @@ public final class ClusterExplainer {
                 Amounts.count(view.underReplicated())));
     view.activeController()
         .ifPresent(id -> out.fact("Node %s is the active controller.".formatted(id)));
-    out.unknowns(brokers.gaps(nodes.missing()));
+    view.tasks().backupSentence().ifPresent(out::fact);
+    addGaps(view, _ -> true);
     return withEvents(EventsQuery.latest(Explanation.MAX_EVENTS));
+  }
+
+  /** The problems that leave every partition served. */
+  private List<Finding> ofRunningNodes(ClusterView view) {
+    List<Finding> findings = new ArrayList<>(TaskFindings.of(view.tasks(), nowMs));
+    ClusterHistory recent = ClusterHistory.read(reports, StabilityFindings.query(nowMs));
+    findings.addAll(new StabilityFindings(view.members(), recent.events()).all());
+    nodes
+        .byNode()
+        .forEach(
+            (id, report) ->
+                report
+                    .disks()
+                    .forEach(it -> UsageFindings.strays(id, it).ifPresent(findings::add)));
+    return findings;
+  }
+
+  /** A node that gives no report may have any problem. */
+  private void addGaps(ClusterView view, IntPredicate concerns) {
+    out.gaps(brokers.gaps(nodes.missing().stream().filter(it -> concerns.test(it.node())).toList()))
+        .cannotTell(
+            view.tasks().silent().stream().filter(concerns::test).map(TaskFindings::gap).toList());
   }
 
   private List<Finding> longTransactions(Admin admin) {
@@ -190,7 +223,7 @@ public final class ClusterExplainer {
     }
   }
 
-  private Explanation node(Member member) {
+  private Explanation node(ClusterView view, Member member) {
     int id = member.id();
     List<Finding> problems =
         problems().stream()
@@ -201,6 +234,9 @@ public final class ClusterExplainer {
             .map(AtNode::finding)
             .toList();
     out.findings(problems);
+    ofRunningNodes(view).stream()
+        .filter(it -> it.node().equals(OptionalInt.of(id)))
+        .forEach(out::finding);
     // Without an active controller, the advice is about the quorum alone.
     if (member.state() != Member.State.OK
         && problems.stream().allMatch(it -> it.is(ClusterCause.NO_ACTIVE_CONTROLLER))) {
@@ -212,7 +248,7 @@ public final class ClusterExplainer {
     }
     BalancerQuery moves = BalancerQuery.page(0, BalancerQuery.MAX_LIMIT);
     BalancerView.of(reports.ask(nodes.byNode().keySet(), moves).byNode())
-        .ifPresent(view -> out.findings(BalancerFindings.ofNode(view, id)));
+        .ifPresent(it -> out.findings(BalancerFindings.ofNode(it, id)));
     Optional<NodeReport> report = Optional.ofNullable(nodes.byNode().get(id));
     report.ifPresent(it -> addUsage(id, it));
     out.fact(
@@ -231,7 +267,7 @@ public final class ClusterExplainer {
         it ->
             out.fact(
                 "It has run for %s.".formatted(Amounts.duration(it.timeMs() - it.startedMs()))));
-    out.unknowns(brokers.gaps(nodes.missing().stream().filter(it -> it.node() == id).toList()));
+    addGaps(view, node -> node == id);
     return withEvents(EventsQuery.latest(Explanation.MAX_EVENTS).ofNode(id));
   }
 

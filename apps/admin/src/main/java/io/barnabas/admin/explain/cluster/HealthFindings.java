@@ -5,6 +5,7 @@ import io.barnabas.admin.cluster.Advice;
 import io.barnabas.admin.cluster.Advice.Problem;
 import io.barnabas.admin.cluster.BalancerText;
 import io.barnabas.admin.cluster.ClusterHealth;
+import io.barnabas.admin.cluster.ClusterView;
 import io.barnabas.admin.explain.Cause;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Severity;
@@ -91,12 +92,18 @@ record HealthFindings(
                     "Without an active controller, no leader is elected and nothing can be"
                         + " changed.")
                 .because(sentence);
+    List<Integer> silent = health.view().map(ClusterView::silentVoters).orElse(List.of());
     return Optional.of(
-        finding.steps(
-            Advice.on(health).stream()
-                .filter(advice -> advice.problem() == Problem.NO_ACTIVE_CONTROLLER)
-                .map(advice -> Step.of(advice.sentence()))
-                .toList()));
+        finding
+            .details(
+                silent.isEmpty()
+                    ? List.of()
+                    : List.of("Voters without a response: %s.".formatted(Amounts.nodes(silent))))
+            .steps(
+                Advice.on(health).stream()
+                    .filter(advice -> advice.problem() == Problem.NO_ACTIVE_CONTROLLER)
+                    .map(advice -> Step.of(advice.sentence()))
+                    .toList()));
   }
 
   private List<AtNode> findings(Advice advice) {

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /** What fills the disks of a node, and what loads it. */
@@ -54,6 +55,30 @@ final class UsageFindings {
             .because(forecast(disk).orElseThrow())
             .details(topics(disk));
     return withTopic(finding, "fastest growing", disk.fastestGrowing());
+  }
+
+  static Optional<Finding> strays(int node, DiskReport disk) {
+    return disk.strays()
+        .map(
+            strays ->
+                Finding.of(
+                        ClusterCause.STRAY_FOLDERS,
+                        "%s on node %s has %s with %s."
+                            .formatted(
+                                disk.directory(),
+                                node,
+                                Amounts.count(strays.folders(), "stray folder"),
+                                Amounts.bytes(strays.bytes())))
+                    .at(OptionalInt.of(node))
+                    .because(
+                        "When the node started, the cluster did not have these replicas on it."
+                            + " Their topics were deleted or they were moved while it was away, or"
+                            + " the metadata was lost.")
+                    .details(strays.some())
+                    .step(
+                        "If that was intended, delete the folders whose names end in -stray. The"
+                            + " node does not use them, and may go on running.")
+                    .step("If not, 'barnabas strays --help' says how to get the topics back."));
   }
 
   static boolean fillsSoon(DiskReport disk) {

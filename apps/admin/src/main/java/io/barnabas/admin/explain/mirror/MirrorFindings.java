@@ -13,9 +13,12 @@ import io.barnabas.reports.mirror.MirrorPartition;
 import io.barnabas.reports.mirror.MirrorPartitionsQuery;
 import io.barnabas.reports.mirror.MirrorsQuery;
 import io.barnabas.reports.mirror.MirrorsReport.Kind;
+import io.barnabas.reports.mirror.MirrorsReport.Note;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -49,7 +52,7 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
   /** Worst first. Asks the nodes only about topics that fail or lag. */
   public List<Finding> all(Admin admin, Reports reports) {
     if (view.topics().isEmpty() && !view.promoted().isEmpty()) {
-      return lateWrites().stream().toList();
+      return Stream.of(lateWrites(), notCopied()).flatMap(Optional::stream).toList();
     }
     List<String> lagging = names(it -> it.lag().lagMs().orElse(0L) >= NOTABLE_LAG_MS);
     return Stream.of(
@@ -57,12 +60,29 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
             lateWrites(),
             otherRetention(),
             missedTombstones(),
-            source().or(() -> fetches(reports)),
+            notCopied(),
+            failingSteps(),
+            source().or(() -> failingFetches().map(it -> it.details(fetchErrors(reports)))),
             nearRetention(TopicConfigs.read(admin, lagging)),
             paused(),
             promoting())
         .flatMap(Optional::stream)
         .toList();
+  }
+
+  /** The worst problem of each read-only topic that has one, without asking the nodes again. */
+  public static Map<String, Finding> byTopic(MirrorView view) {
+    Map<String, Finding> worst = new HashMap<>();
+    for (MirrorView.Topic each : view.topics()) {
+      MirrorFindings of = new MirrorFindings(view.with(each), Optional.of(each.name()));
+      of.stopped()
+          .or(of::otherRetention)
+          .or(of::missedTombstones)
+          .or(of::source)
+          .or(of::failingFetches)
+          .ifPresent(finding -> worst.put(each.name(), finding));
+    }
+    return worst;
   }
 
   private Optional<Finding> lag() {
@@ -123,6 +143,33 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
             .step("Compare the records.", command("verify")));
   }
 
+  private Optional<Finding> notCopied() {
+    List<Note> notes =
+        view.notCopied().stream()
+            .filter(it -> topic.map(it.subject()::equals).orElse(true))
+            .toList();
+    String what =
+        "The mirror %s selects %s, but has no copy."
+            .formatted(view.name(), Amounts.some(notes.stream().map(Note::subject).toList()));
+    return when(
+        !notes.isEmpty(),
+        Finding.of(MirrorCause.MIRROR_TOPIC_NOT_COPIED, what)
+            .details(notes.stream().limit(MAX_DETAILS).map(MirrorView::line).toList())
+            .step("Remove the obstacle, or change the selection with 'barnabas mirror update'."));
+  }
+
+  private Optional<Finding> failingSteps() {
+    List<String> details =
+        view.leftOut().stream()
+            .map(Note::sentence)
+            .filter(sentence -> sentence.startsWith(MirrorStatus.STEP_FAILS))
+            .toList();
+    String what = "The mirror %s does not follow all of its source.".formatted(view.name());
+    return when(
+        !details.isEmpty() && !view.isPaused() && view.notesOf(Kind.SOURCE).isEmpty(),
+        Finding.of(MirrorCause.MIRROR_STEP_FAILS, what).details(details));
+  }
+
   private List<String> topicNotes(String beginning) {
     Set<String> readOnly = Set.copyOf(names(_ -> true));
     return view.leftOut().stream()
@@ -144,22 +191,20 @@ public record MirrorFindings(MirrorView view, Optional<String> topic) {
                     Finding.of(MirrorCause.MIRROR_SOURCE_FAILS, what).because(it.sentence())));
   }
 
-  private Optional<Finding> fetches(Reports reports) {
+  private Optional<Finding> failingFetches() {
     int count = view.topics().stream().mapToInt(MirrorView.Topic::failing).sum();
-    if (count == 0) {
-      return Optional.empty();
-    }
-    var worst = new MirrorPartitionsQuery(Optional.of(view.name()), topic, true, 0, 1);
-    List<String> details =
-        reports.askAll(worst).byNode().values().stream()
-            .flatMap(page -> page.partitions().stream())
-            .flatMap(it -> errorOf(it).stream())
-            .limit(MAX_DETAILS)
-            .toList();
     String what =
         "The mirror %s cannot fetch %s.".formatted(view.name(), Amounts.count(count, "partition"));
-    return Optional.of(
-        withRemedies(Finding.of(MirrorCause.MIRROR_FETCH_FAILS, what).details(details)));
+    return when(count > 0, withRemedies(Finding.of(MirrorCause.MIRROR_FETCH_FAILS, what)));
+  }
+
+  private List<String> fetchErrors(Reports reports) {
+    var worst = new MirrorPartitionsQuery(Optional.of(view.name()), topic, true, 0, 1);
+    return reports.askAll(worst).byNode().values().stream()
+        .flatMap(page -> page.partitions().stream())
+        .flatMap(it -> errorOf(it).stream())
+        .limit(MAX_DETAILS)
+        .toList();
   }
 
   private static Optional<String> errorOf(MirrorPartition it) {

@@ -80,14 +80,15 @@ public final class ClientFindings {
     Finding finding =
         Finding.of(
                 TopicCause.WRITES_REFUSED,
-                "In the last minute, writes of the client '%s'%s were refused with %s%s."
+                "Writes of the client '%s'%s were refused with %s%s, last %s ago."
                     .formatted(
                         latest.clientId(),
                         latest.refusal().topic().map(topic -> " to " + topic).orElse(""),
                         latest.refusal().error(),
                         others == 0
                             ? ""
-                            : ", as were those of " + Amounts.count(others, "other client")))
+                            : ", as were those of " + Amounts.count(others, "other client"),
+                        Amounts.duration(latest.ageMs())))
             .as(latest.ageMs() < ONGOING_MS ? Severity.WARNING : Severity.NOTE)
             .since(alike.stream().mapToLong(each -> each.refusal().firstMs()).min())
             .step("See the client.", ShellCommand.of("explain client", latest.clientId()));

@@ -1,11 +1,13 @@
 package io.barnabas.admin.explain.topic;
 
 import io.barnabas.admin.client.Answers;
+import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.cluster.BalancerView;
 import io.barnabas.admin.events.ClusterHistory;
 import io.barnabas.admin.explain.Explanation;
 import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.explain.Unknown;
 import io.barnabas.admin.explain.balancer.BalancerFindings;
 import io.barnabas.admin.explain.group.GroupExplainer;
@@ -22,6 +24,8 @@ import io.barnabas.reports.balancer.BalancerQuery;
 import io.barnabas.reports.clients.ClientsQuery;
 import io.barnabas.reports.clients.ClientsReport;
 import io.barnabas.reports.events.EventsQuery;
+import io.barnabas.reports.node.NodeQuery;
+import io.barnabas.reports.node.NodeReport;
 import io.barnabas.reports.replicas.PartitionsQuery;
 import io.barnabas.reports.replicas.RetentionQuery;
 import io.barnabas.reports.replicas.RetentionReport;
@@ -30,10 +34,12 @@ import io.barnabas.reports.replicas.TopicReport;
 import io.barnabas.reports.tiering.TieredPartition;
 import io.barnabas.reports.tiering.TieringQuery;
 import io.barnabas.reports.tiering.TieringReport;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
@@ -108,7 +114,7 @@ public final class TopicExplainer {
   private Explanation complete(
       Explanation.Builder out, PartitionPage page, PartitionPage problems, BrokerStates brokers) {
     ReplicaFindings.of(problems, brokers).forEach(each -> out.finding(each.finding()));
-    out.unknowns(brokers.gaps(page.missing()));
+    addSilence(out, page, brokers);
     addMoves(out, page);
     addRefusedWrites(out, brokers);
     addTransactions(out, page, brokers);
@@ -135,6 +141,41 @@ public final class TopicExplainer {
         ClusterHistory.read(
             reports, EventsQuery.latest(Explanation.MAX_EVENTS).ofTopic(topic, partition));
     return out.events(history.events()).unknowns(history.unknowns()).build();
+  }
+
+  /** A silent node matters only if it has a replica. */
+  private void addSilence(Explanation.Builder out, PartitionPage page, BrokerStates brokers) {
+    out.unknowns(brokers.gaps(page.missing()))
+        .gaps(
+            brokers.gaps(
+                page.missing().stream().filter(it -> has(page, it.node(), _ -> true)).toList()));
+    List<Integer> inSync =
+        page.missing().stream()
+            .filter(it -> it.isSilent() && has(page, it.node(), ReplicaPosition::isInSync))
+            .map(MissingNode::node)
+            .toList();
+    if (!inSync.isEmpty() && lacksActiveController()) {
+      out.finding(
+          Finding.of(
+                  TopicCause.NO_ACTIVE_CONTROLLER,
+                  "Writes with acks=all fail: the ISR has %s, from which there is no response."
+                      .formatted(Amounts.nodes(inSync)))
+              .because("Without an active controller, no leader is elected and no ISR shrinks.")
+              .step("See which controllers must be started.", ShellCommand.of("explain cluster")));
+    }
+  }
+
+  private static boolean has(PartitionPage page, int node, Predicate<ReplicaPosition> condition) {
+    return page.partitions().stream()
+        .flatMap(each -> each.replicas().stream())
+        .anyMatch(replica -> replica.node() == node && condition.test(replica));
+  }
+
+  /** False without Describe on the cluster. */
+  private boolean lacksActiveController() {
+    Collection<NodeReport> nodes = reports.askAll(new NodeQuery()).byNode().values();
+    return !nodes.isEmpty()
+        && nodes.stream().allMatch(it -> it.cluster().activeController().isEmpty());
   }
 
   /** Without Describe on the cluster, only the reassignments that have begun are shown. */

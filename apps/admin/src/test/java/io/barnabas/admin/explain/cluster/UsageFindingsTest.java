@@ -53,6 +53,7 @@ class UsageFindingsTest {
         window.toMillis(),
         OptionalLong.of(untilFull.toMillis()),
         List.of(new TopicUsage("large", GIB, 0)),
-        List.of(new TopicUsage("growing", 1 << 20, 150_000)));
+        List.of(new TopicUsage("growing", 1 << 20, 150_000)),
+        Optional.empty());
   }
 }

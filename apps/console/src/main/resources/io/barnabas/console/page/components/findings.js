@@ -2,7 +2,7 @@ import { html, useEffect, useRef, useState } from '../vendor/preact.js';
 import { useApi } from '../core/api.js';
 import { Icon } from './icon.js';
 import { Loaded } from './loaded.js';
-import { Ago, Badge, Code } from './text.js';
+import { Ago, Badge, Code, Status } from './text.js';
 
 const SEVERITIES = {
   ERROR: { tone: 'bad', name: 'Error' },
@@ -14,8 +14,9 @@ const FIRST_FINDINGS = 4;
 /**
  * What `barnabas explain` says about a subject, such as 'topic' with the params {topic}. It is read rarely, but at once
  * when `state` changes, so that it does not contradict the rest of the page. `state` is a list of plain values.
+ * `onFindings` gets the findings, for the page's tables.
  */
-export function Explain({ subject, params, state, folded }) {
+export function Explain({ subject, params, state, folded, onFindings }) {
   const explanation = useApi(`explain/${subject}`, params, { everyMs: 4000, slowestMs: 15_000 });
   const now = String(state);
   const explained = useRef(now);
@@ -23,6 +24,7 @@ export function Explain({ subject, params, state, folded }) {
     if (explained.current !== now) explanation.reload();
     explained.current = now;
   }, [now]);
+  useEffect(() => onFindings?.(explanation.data?.findings ?? []), [explanation.data]);
   return html`<${Loaded} from=${explanation}>
     ${(data) => html`<${Explanation} explanation=${data} folded=${folded} />`}
   <//>`;
@@ -100,6 +102,12 @@ function Finding({ finding: { severity, what, sinceMs, why, details, steps }, op
       }
     </dl>
   </details>`;
+}
+
+/** A row's worst finding, by the name of its cause. */
+export function Problem({ finding: { cause, severity, what } }) {
+  const name = cause[0] + cause.slice(1).toLowerCase().replaceAll('_', ' ');
+  return html`<span title=${what}><${Status} tone=${(SEVERITIES[severity] ?? SEVERITIES.NOTE).tone}>${name}<//></span>`;
 }
 
 /** What could not be found out, as the last lines of a card. */

@@ -59,9 +59,17 @@ export function RecentEvents({ filter = {}, lines = 8 }) {
   <//>`;
 }
 
+/** The first `lines` bursts. Rebalances do not crowd out the latest few of nodes. */
+function latest(bursts, lines = Infinity) {
+  const ofNodes = bursts.filter(([first]) => first.group === null && first.topic === null).slice(0, lines / 3);
+  const others = bursts.filter((each) => !ofNodes.includes(each)).slice(0, lines - ofNodes.length);
+  const kept = new Set([...ofNodes, ...others]);
+  return bursts.filter((each) => kept.has(each));
+}
+
 /** Shows events, which come oldest first, with the newest at the top. `cutMs` is where a limit has cut them off. */
 export function Timeline({ events, unknowns = [], cutMs, lines, empty = 'No events yet.' }) {
-  const bursts = burstsOf(events).reverse().slice(0, lines);
+  const bursts = latest(burstsOf(events).reverse(), lines);
   const days = [Date.now(), ...bursts.map(([first]) => first.timeMs)].map((ms) => format.day(ms));
   const keyOf = ([{ group, sequence, kind, topic, partition, node }]) =>
     JSON.stringify([group, sequence, kind, topic, partition, node]);

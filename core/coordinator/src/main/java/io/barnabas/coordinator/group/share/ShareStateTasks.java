@@ -8,8 +8,10 @@ import io.barnabas.coordinator.group.state.ShareTask;
 import io.barnabas.coordinator.share.SharePartitionKey;
 import io.barnabas.coordinator.share.ShareStateStore;
 import io.barnabas.coordinator.share.StateSummary;
-import io.barnabas.world.Clock;
 import io.barnabas.world.RareLog;
+import io.barnabas.world.World;
+import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.TaskStatus;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -27,10 +29,12 @@ public final class ShareStateTasks implements RemoteTasks<GroupsState, GroupComm
 
   private final ShareStateStore store;
   private final RareLog failures;
+  private final TaskStatus status;
 
-  public ShareStateTasks(Clock clock, ShareStateStore store) {
+  public ShareStateTasks(World world, ShareStateStore store) {
+    status = world.tasks().of(BackgroundTask.SHARE_STATE_CHANGES);
     this.store = store;
-    failures = new RareLog(clock, TimeUnit.MINUTES.toNanos(1), MAX_LOGGED_GROUPS);
+    failures = new RareLog(world.clock(), TimeUnit.MINUTES.toNanos(1), MAX_LOGGED_GROUPS);
   }
 
   @Override
@@ -53,6 +57,7 @@ public final class ShareStateTasks implements RemoteTasks<GroupsState, GroupComm
       try {
         storedEpochs.put(each.getKey(), each.getValue().join());
       } catch (CompletionException e) {
+        status.failed(task.group(), String.valueOf(e.getCause()));
         if (failures.isDue(task.group())) {
           LOG.warn(
               "The state of share group {} could not be initialized or deleted, and is tried again:"
@@ -61,6 +66,9 @@ public final class ShareStateTasks implements RemoteTasks<GroupsState, GroupComm
               e.getMessage());
         }
       }
+    }
+    if (storedEpochs.size() == sent.size()) {
+      status.succeeded(task.group());
     }
     return new GroupCommand.ShareStateChanged(task, storedEpochs);
   }

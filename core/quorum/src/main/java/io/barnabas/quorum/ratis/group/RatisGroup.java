@@ -12,6 +12,8 @@ import io.barnabas.quorum.ratis.transport.PeerNames;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
+import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -380,7 +382,11 @@ public final class RatisGroup implements QuorumStateMachine.Events {
                 (reply, thrown) -> {
                   answered.run();
                   Throwable cause = thrown == null ? reply.getException() : thrown;
-                  if (cause != null) {
+                  TaskStatus status = world.tasks().of(BackgroundTask.METADATA_SNAPSHOTS);
+                  if (cause == null) {
+                    status.succeeded();
+                  } else {
+                    status.failed(String.valueOf(cause.getMessage()));
                     LOG.warn("No snapshot of the quorum's log: {}", cause.getMessage());
                   }
                 });

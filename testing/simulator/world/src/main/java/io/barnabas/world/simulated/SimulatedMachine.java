@@ -9,6 +9,7 @@ import io.barnabas.world.Threads;
 import io.barnabas.world.World;
 import io.barnabas.world.simulated.filesystem.CrashMode;
 import io.barnabas.world.simulated.seeds.SeededRandom;
+import io.barnabas.world.tasks.TaskBoard;
 import java.net.InetAddress;
 import java.util.function.Supplier;
 
@@ -28,6 +29,7 @@ public final class SimulatedMachine implements World {
   private final MachineNetwork network;
   private final SeededRandom randomness;
   private final Counters counters = new Counters();
+  private final TaskBoard tasks;
   private boolean crashed;
   private boolean paused;
 
@@ -45,6 +47,7 @@ public final class SimulatedMachine implements World {
     this.disk = disk;
     this.bucket = bucket;
     this.clock = new SimulatedClock(this, clockStartNanos);
+    this.tasks = new TaskBoard(clock::nanoTime);
     this.threads = new SimulatedThreads(this);
     this.network = new MachineNetwork(this, fabric);
     this.randomness = scheduler.random().fork();
@@ -93,6 +96,11 @@ public final class SimulatedMachine implements World {
   @Override
   public Counters counters() {
     return counters;
+  }
+
+  @Override
+  public TaskBoard tasks() {
+    return tasks;
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.barnabas.world.Randomness;
 import io.barnabas.world.Threads;
 import io.barnabas.world.World;
 import io.barnabas.world.simulated.filesystem.CrashMode;
+import io.barnabas.world.tasks.TaskBoard;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.LinkedHashMap;
@@ -273,6 +274,11 @@ public final class SimulatedWorld implements World {
   @Override
   public Counters counters() {
     return first.counters();
+  }
+
+  @Override
+  public TaskBoard tasks() {
+    return first.tasks();
   }
 
   @Override

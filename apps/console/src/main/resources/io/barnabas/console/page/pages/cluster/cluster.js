@@ -5,6 +5,7 @@ import {
   MissingNodes,
   NodeLink,
   Page,
+  Problem,
   RecentEvents,
   Section,
   Stats,
@@ -13,6 +14,7 @@ import {
   href,
   html,
   useApi,
+  useState,
 } from '../../kit.js';
 import { Faults } from '../dev/faults.js';
 import { problemsOf } from '../topics/counts.js';
@@ -25,6 +27,7 @@ import { Tiering } from './tiering.js';
 export function ClusterPage() {
   const cluster = useApi('cluster', {}, { everyMs: 2000 });
   const { data, error } = cluster;
+  const [findings, setFindings] = useState([]);
   // The explanation costs the node far more than the overview, so it comes second.
   const asksWhy = error ? error.status !== 403 : data !== undefined;
   const state = data && [...data.nodes.map((each) => each.state), ...problemsOf(data.partitions)];
@@ -33,12 +36,12 @@ export function ClusterPage() {
     actions=${data && html`<span class="muted">Id <code>${data.clusterId}</code></span>`}
   >
     <${Faults} />
-    ${asksWhy && html`<${Explain} subject="cluster" state=${state} />`}
+    ${asksWhy && html`<${Explain} subject="cluster" state=${state} onFindings=${setFindings} />`}
     <${Loaded} from=${cluster}>
       ${() =>
         html`<${Summary} cluster=${data} />
           <${Section} title="Nodes" note=${html`<${MissingNodes} nodes=${data.missing} inline />`}>
-            <${Nodes} cluster=${data} />
+            <${Nodes} cluster=${data} findings=${findings} />
           <//>
           <${Balancer} balancer=${data.balancer} />
           <${Mirrors} />
@@ -78,7 +81,13 @@ function Summary({ cluster: { nodes, activeController, quorum, topics, partition
   />`;
 }
 
-function Nodes({ cluster: { nodes, activeController, balancer } }) {
+function Nodes({ cluster: { nodes, activeController, balancer }, findings }) {
+  const stateOf = (node) => {
+    const problem = findings.find((each) => each.node === node.node && each.severity !== 'NOTE');
+    return node.state === 'OK' && problem
+      ? html`<${Problem} finding=${problem} />`
+      : html`<${NodeState} node=${node} />`;
+  };
   const numeric = (key, title, valueOf, write = format.number) => ({
     key,
     title,
@@ -92,7 +101,7 @@ function Nodes({ cluster: { nodes, activeController, balancer } }) {
       key: 'state',
       title: 'State',
       sort: true,
-      cell: (node) => html`<${NodeState} node=${node} /> <${Maintenance} node=${node} balancer=${balancer} />`,
+      cell: (node) => html`${stateOf(node)} <${Maintenance} node=${node} balancer=${balancer} />`,
     },
     {
       key: 'roles',

@@ -21,9 +21,10 @@ const COLUMNS = [
 /** The read-only topics of all mirrors. Shows nothing without one. */
 export function Mirrors() {
   const mirrors = useApi('cluster/mirrors', {}, { everyMs: 5000, slowestMs: 15_000 });
-  const rows = (mirrors.data?.mirrors ?? []).flatMap(({ name, source, paused, topics }) =>
-    topics.map((topic) => ({ ...topic, mirror: name, source, paused })),
-  );
+  const rows = (mirrors.data?.mirrors ?? []).flatMap(({ name, source, paused, topics, notes }) => {
+    const sourceFails = notes.some((each) => each.kind === 'SOURCE');
+    return topics.map((topic) => ({ ...topic, mirror: name, source, paused, sourceFails }));
+  });
   if (rows.length === 0) return null;
   return html`<${Section} title="Mirrors" note="These topics are read-only until they are promoted.">
     <${Loaded} from=${mirrors}>
@@ -32,9 +33,10 @@ export function Mirrors() {
   <//>`;
 }
 
-function stateOf({ stopped, failing, paused, promotion }) {
+function stateOf({ stopped, failing, paused, promotion, sourceFails }) {
   if (stopped > 0) return html`<${Status} tone="bad">${stopped} stopped<//>`;
   if (promotion !== 'NONE') return html`<${Status} tone="info">Promoting<//>`;
   if (failing > 0) return html`<${Status} tone="warn">${failing} failing<//>`;
+  if (sourceFails && !paused) return html`<${Status} tone="warn">Source fails<//>`;
   return paused ? html`<${Status} tone="info">Paused<//>` : html`<${Status} tone="ok">Copying<//>`;
 }

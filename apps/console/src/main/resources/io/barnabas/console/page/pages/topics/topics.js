@@ -6,6 +6,7 @@ import {
   MissingNodes,
   Page,
   Pager,
+  Problem,
   Segments,
   Status,
   Table,
@@ -17,7 +18,7 @@ import {
   useApi,
   useQuery,
 } from '../../kit.js';
-import { PartitionStates } from './counts.js';
+import { PartitionStates, problemsOf } from './counts.js';
 
 const PAGE_SIZE = 50;
 const ORDERS = [
@@ -28,17 +29,25 @@ const ORDERS = [
   ['partitions', 'Partitions'],
 ];
 
+const KINDS = { internal: 'Internal', mirrored: 'Mirror', tiered: 'Tiered', compacted: 'Compacted' };
+
 const numeric = (title, cell) => ({ key: title, title, numeric: true, cell });
 const COLUMNS = [
   {
     key: 'topic',
     title: 'Topic',
-    cell: ({ topic, internal }) => html`<${TopicLink} topic=${topic} /> ${internal && html`<${Badge}>Internal<//>`}`,
+    cell: (row) =>
+      html`<${TopicLink} topic=${row.topic} />
+        ${Object.entries(KINDS).map(([key, name]) => row[key] && html` <${Badge} key=${key}>${name}<//>`)}`,
   },
   {
     key: 'state',
     title: 'State',
-    cell: ({ partitions }) => html`<${PartitionStates} counts=${partitions} as=${Status} />`,
+    cell: ({ partitions, problem }) =>
+      html`<span class="inline">
+        ${(!problem || problemsOf(partitions).length > 0) && html`<${PartitionStates} counts=${partitions} as=${Status} />`}
+        ${problem && html`<${Problem} finding=${problem} />`}
+      </span>`,
   },
   numeric('Partitions', ({ partitions }) => format.number(partitions.total)),
   numeric('Replication factor', ({ replicationFactor }) => replicationFactor),

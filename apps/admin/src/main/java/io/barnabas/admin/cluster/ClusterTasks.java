@@ -1,0 +1,86 @@
+package io.barnabas.admin.cluster;
+
+import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.reports.json.Json;
+import io.barnabas.reports.node.TasksReport;
+import io.barnabas.reports.node.TasksReport.Failure;
+import io.barnabas.reports.node.TasksReport.Task;
+import io.barnabas.world.tasks.BackgroundTask;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/**
+ * The background tasks of the nodes that report them.
+ *
+ * @param silent the brokers that responded to other requests, but not in time to this one
+ */
+public record ClusterTasks(List<OnNode> all, List<Integer> silent) {
+  public static final ClusterTasks NONE = new ClusterTasks(List.of(), List.of());
+
+  /** One task of one node. */
+  public record OnNode(int node, @Json.Inline Task task) {
+    public String what() {
+      return "On node %s, the task that %s %s."
+          .formatted(node, task.duty(), task.isFailing() ? "fails" : "has failed, and is repeated");
+    }
+
+    /** The subject and the reason of its worst failure. */
+    public Optional<String> why() {
+      return task.failures().stream().findFirst().map(OnNode::line);
+    }
+
+    public static String line(Failure failure) {
+      return failure.subject().isEmpty()
+          ? ErrorMessages.sentence(failure.reason())
+          : ErrorMessages.sentence(failure.subject() + ": " + failure.reason());
+    }
+  }
+
+  public ClusterTasks {
+    all = List.copyOf(all);
+    silent = List.copyOf(silent);
+  }
+
+  static ClusterTasks of(
+      Map<Integer, TasksReport> ofBrokers, QuorumView quorum, List<Integer> silent) {
+    Map<Integer, TasksReport> byNode = new TreeMap<>(ofBrokers);
+    quorum.leader().ifPresent(id -> quorum.tasks().ifPresent(it -> byNode.putIfAbsent(id, it)));
+    return new ClusterTasks(
+        byNode.entrySet().stream()
+            .flatMap(
+                node -> node.getValue().tasks().stream().map(it -> new OnNode(node.getKey(), it)))
+            .toList(),
+        silent);
+  }
+
+  public List<OnNode> failing() {
+    return all.stream().filter(each -> each.task().isFailing()).toList();
+  }
+
+  /** The time since a running node last wrote a backup to the object store. */
+  public OptionalLong backupAgeMs() {
+    return backups().stream().flatMapToLong(task -> task.successAgeMs().stream()).min();
+  }
+
+  /** Empty if no node has a store. */
+  public Optional<String> backupSentence() {
+    OptionalLong ageMs = backupAgeMs();
+    return Optional.of(
+            ageMs.isPresent()
+                ? "The last backup was written %s ago."
+                    .formatted(Amounts.duration(ageMs.getAsLong()))
+                : "No node has written a backup since it started.")
+        .filter(_ -> !backups().isEmpty());
+  }
+
+  private List<Task> backups() {
+    return all.stream()
+        .map(OnNode::task)
+        .filter(task -> task.name().equals(BackgroundTask.BACKUPS.name()))
+        .toList();
+  }
+}

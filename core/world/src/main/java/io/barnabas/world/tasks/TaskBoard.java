@@ -1,0 +1,30 @@
+package io.barnabas.world.tasks;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+
+/** The one place where a node's background tasks report their outcomes. Thread-safe. */
+public final class TaskBoard {
+  private final LongSupplier nanoTime;
+  private final Map<BackgroundTask, TaskStatus> statuses = new ConcurrentHashMap<>();
+
+  public TaskBoard(LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+  }
+
+  /** A task counts as one of this node from the first call on. */
+  public TaskStatus of(BackgroundTask task) {
+    return statuses.computeIfAbsent(task, _ -> new TaskStatus(task, nanoTime));
+  }
+
+  /** The tasks of this node, in the order of their declaration. */
+  public List<TaskStatus.Outcomes> outcomes() {
+    return statuses.values().stream()
+        .map(TaskStatus::outcomes)
+        .sorted(Comparator.comparing(TaskStatus.Outcomes::task))
+        .toList();
+  }
+}
