@@ -4,6 +4,8 @@ import io.barnabas.api.Lifecycle;
 import io.barnabas.api.StartupException;
 import io.barnabas.console.access.NodeCluster;
 import io.barnabas.console.http.HttpServer;
+import io.barnabas.console.http.Reply;
+import io.barnabas.console.http.Request;
 import io.barnabas.console.metrics.ClientMetrics;
 import io.barnabas.console.metrics.Metrics;
 import io.barnabas.console.web.WebConsole;
@@ -15,6 +17,7 @@ import io.barnabas.security.settings.SecuritySettings;
 import io.barnabas.server.NodeWatch;
 import io.barnabas.settings.ListenerAddress;
 import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.Setting;
 import io.barnabas.settings.SettingsException;
 import io.barnabas.world.Listener;
 import io.barnabas.world.Network;
@@ -30,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's HTTP listener, with its health, its metrics and the web console. It starts before the
+ * A node's HTTP listeners, with its health, its metrics and the web console. It starts before the
  * node. Thread-safe.
  */
 public final class Console implements AutoCloseable {
@@ -41,17 +44,34 @@ public final class Console implements AutoCloseable {
   private final Lifecycle parts = new Lifecycle();
   private final Optional<ListenerAddress> wanted;
   private final Optional<HttpServer> server;
+  private final Optional<ListenerAddress> ownWanted;
+  private final Optional<HttpServer> ownServer;
 
   private Console(World world, NodeSettings settings, NodeWatch watch) throws StartupException {
     this.world = world;
     this.settings = settings;
     wanted = ConsoleSettings.listener(settings);
-    Optional<Listener> bound = wanted.isPresent() ? bind(wanted.get()) : Optional.empty();
+    ownWanted = ConsoleSettings.ownListener(settings);
+    Optional<Listener> bound = bind(ConsoleSettings.HTTP_LISTENER, wanted);
+    Optional<Listener> ownBound;
+    try {
+      ownBound = bind(ConsoleSettings.OWN_LISTENER, ownWanted);
+    } catch (StartupException e) {
+      bound.ifPresent(Listener::close);
+      parts.stopAll();
+      throw e;
+    }
     server =
         bound.map(
             listener ->
                 parts.add(
                     "The HTTP listener", new HttpServer(world, listener, pages(listener, watch))));
+    ownServer =
+        ownBound.map(
+            listener ->
+                parts.add(
+                    "The console's listener",
+                    new HttpServer(world, listener, withConsole(watch, Console::answerOthers))));
   }
 
   /**
@@ -65,27 +85,32 @@ public final class Console implements AutoCloseable {
     return new Console(world, settings, watch);
   }
 
-  private Optional<Listener> bind(ListenerAddress wanted) throws StartupException {
+  private Optional<Listener> bind(Setting<String> setting, Optional<ListenerAddress> given)
+      throws StartupException {
+    if (given.isEmpty()) {
+      return Optional.empty();
+    }
+    ListenerAddress wanted = given.get();
     InetSocketAddress address =
         wanted.host().isEmpty()
             ? new InetSocketAddress(wanted.port())
             : new InetSocketAddress(wanted.host(), wanted.port());
-    Network network = ConsoleSettings.hasTls(settings) ? withTls(wanted) : world.network();
+    Network network = ConsoleSettings.hasTls(wanted) ? withTls(setting, wanted) : world.network();
     try {
       return Optional.of(network.listen(address));
     } catch (IOException e) {
-      parts.stopAll();
-      if (settings.values().ifGiven(ConsoleSettings.HTTP_LISTENER).isPresent()) {
+      if (settings.values().ifGiven(setting).isPresent()) {
+        parts.stopAll();
         throw new StartupException(
-            "The address %s:%s of http.listener cannot be used: %s."
-                .formatted(wanted.host(), wanted.port(), e.getMessage()),
+            "The address %s:%s of %s cannot be used: %s."
+                .formatted(wanted.host(), wanted.port(), setting.name(), e.getMessage()),
             e);
       }
       return Optional.empty();
     }
   }
 
-  private Network withTls(ListenerAddress wanted) throws StartupException {
+  private Network withTls(Setting<String> setting, ListenerAddress wanted) throws StartupException {
     try {
       TlsNetwork network =
           new TlsNetwork(
@@ -94,7 +119,7 @@ public final class Console implements AutoCloseable {
       return network;
     } catch (SettingsException e) {
       throw new StartupException(
-          "The setting http.listener has https. "
+          "The setting %s has https. ".formatted(setting.name())
               + String.valueOf(e.getMessage()).replace("In listeners, ", "The listener "),
           e);
     } catch (TlsException e) {
@@ -109,9 +134,19 @@ public final class Console implements AutoCloseable {
     HttpServer.Pages monitoring =
         new MonitoringPages(
             world, new Health(settings, watch), metrics::write, monitoringNames(listener));
-    return settings.get(ConsoleSettings.ENABLE)
-        ? parts.add("The web console", new ConsolePages(new Factory(watch), monitoring))
+    return settings.get(ConsoleSettings.ENABLE) && ownWanted.isEmpty()
+        ? withConsole(watch, monitoring)
         : monitoring;
+  }
+
+  private HttpServer.Pages withConsole(NodeWatch watch, HttpServer.Pages others) {
+    return parts.add("The web console", new ConsolePages(new Factory(watch), others));
+  }
+
+  private static void answerOthers(Request request, Reply reply) throws IOException {
+    reply.text(
+        Reply.NOT_FOUND,
+        "This address serves only the console. Metrics and health are at http.listener.\n");
   }
 
   /** Not a lambda, which would load the classes of its signature at the node's start. */
@@ -150,17 +185,20 @@ public final class Console implements AutoCloseable {
   public void started() {
     if (wanted.isPresent() && server.isEmpty()) {
       LOG.info(
-          "Port {} is in use, so this node runs without metrics and console. http.listener gives it"
-              + " another port",
-          wanted.get().port());
-    } else if (server.isPresent() && settings.get(ConsoleSettings.ENABLE)) {
+          "Port {} is in use, so this node runs without metrics{}. http.listener gives it another"
+              + " port",
+          wanted.get().port(),
+          ownServer.isPresent() ? "" : " and console");
+    }
+    Optional<HttpServer> serving = ownServer.or(() -> server);
+    if (serving.isPresent() && settings.get(ConsoleSettings.ENABLE)) {
+      ListenerAddress listener = ownWanted.or(() -> wanted).orElseThrow();
       LOG.info(
-          "The console is at {}",
-          ConsoleSettings.url(wanted.orElseThrow(), server.get().address().getPort()));
+          "The console is at {}", ConsoleSettings.url(listener, serving.get().address().getPort()));
     }
   }
 
-  /** The bound address; empty if the node has none. */
+  /** The bound address of metrics and health; empty if the node has none. */
   public Optional<InetSocketAddress> address() {
     return server.map(HttpServer::address);
   }

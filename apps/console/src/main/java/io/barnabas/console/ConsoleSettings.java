@@ -38,10 +38,17 @@ public final class ConsoleSettings {
                   + " Empty means none. If another process has the default port, the node runs"
                   + " without this address. https takes the ssl. settings, which"
                   + " listener.name.https.ssl. settings override.");
-  static final Setting<Boolean> ENABLE =
+  static final Setting<String> OWN_LISTENER =
       DECLARE
-          .ofBoolean("console.enable", true)
-          .doc("Serve the web console and its API at http.listener.");
+          .ofString(
+              "console.http.listener",
+              "",
+              like("http://host:port or https://host:port", ConsoleSettings::checkAddress))
+          .doc(
+              "An address for the web console alone. http.listener then serves only metrics and"
+                  + " health. Empty means that the console is at http.listener.");
+  static final Setting<Boolean> ENABLE =
+      DECLARE.ofBoolean("console.enable", true).doc("Serve the web console and its API.");
   private static final Setting<List<String>> HOST_NAMES =
       DECLARE
           .ofList("console.host.names", "")
@@ -81,9 +88,16 @@ public final class ConsoleSettings {
     }
   }
 
-  /** The address of the pages; empty if there are to be none. */
+  /** The address of metrics and health; empty if there is to be none. */
   public static Optional<ListenerAddress> listener(NodeSettings settings) {
     return ListenerAddress.parse(settings.get(HTTP_LISTENER));
+  }
+
+  /** Empty if the console is disabled, or shares the other listener. */
+  static Optional<ListenerAddress> ownListener(NodeSettings settings) {
+    return settings.get(ENABLE)
+        ? ListenerAddress.parse(settings.get(OWN_LISTENER))
+        : Optional.empty();
   }
 
   /** The address that opens the console in a browser on the node's machine. */
@@ -92,18 +106,19 @@ public final class ConsoleSettings {
     return new ListenerAddress(listener.name().toLowerCase(Locale.ROOT), host, port) + "/";
   }
 
-  static boolean hasTls(NodeSettings settings) {
-    return listener(settings).filter(each -> each.name().equals(HTTPS)).isPresent();
+  static boolean hasTls(ListenerAddress listener) {
+    return listener.name().equals(HTTPS);
   }
 
   static Optional<String> clientListener(NodeSettings settings) {
     return settings.values().text(CLIENT_LISTENER).map(name -> name.toUpperCase(Locale.ROOT));
   }
 
-  /** The host names that the operator has given to the HTTP listener, in lower case. */
+  /** The host names that the operator has given to the HTTP listeners, in lower case. */
   static Set<String> givenNames(NodeSettings settings) {
     return Stream.concat(
-            listener(settings).map(ListenerAddress::host).stream(),
+            Stream.concat(listener(settings).stream(), ownListener(settings).stream())
+                .map(ListenerAddress::host),
             settings.get(HOST_NAMES).stream())
         .map(name -> name.toLowerCase(Locale.ROOT))
         .collect(Collectors.toSet());
@@ -123,7 +138,10 @@ public final class ConsoleSettings {
         anonymous.equals(NONE)
             ? Set.of()
             : EnumSet.range(Kind.STATE, Kind.valueOf(anonymous.toUpperCase(Locale.ROOT))),
-        hasTls(settings),
+        ownListener(settings)
+            .or(() -> listener(settings))
+            .filter(ConsoleSettings::hasTls)
+            .isPresent(),
         settings.get(PLAINTEXT_SIGN_IN));
   }
 }

@@ -7,9 +7,11 @@ import io.barnabas.console.http.Reply;
 import io.barnabas.console.http.Request;
 import io.barnabas.console.http.RequestHead;
 import io.barnabas.console.http.Workers;
+import io.barnabas.console.http.Workers.Stalled;
 import io.barnabas.reports.json.Json;
 import io.barnabas.world.World;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -21,6 +23,8 @@ import java.util.regex.Pattern;
 final class MonitoringPages implements HttpServer.Pages {
   /** The most scrapes at a time. Each has a thread, and a row for each replica in the heap. */
   static final int MAX_SCRAPES = 4;
+
+  private static final int MAX_WAITING_SCRAPES = 8;
 
   private static final String METRICS = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -50,7 +54,8 @@ final class MonitoringPages implements HttpServer.Pages {
     this.health = health;
     this.metrics = metrics;
     this.hostNames = hostNames;
-    scrapes = new Workers(world, "barnabas-metrics", MAX_SCRAPES, 0);
+    scrapes =
+        new Workers(world, "barnabas-metrics", MAX_SCRAPES, MAX_WAITING_SCRAPES, Stalled.GIVES_WAY);
   }
 
   @Override
@@ -63,11 +68,11 @@ final class MonitoringPages implements HttpServer.Pages {
           Reply.MISDIRECTED,
           "This listener is on a loopback address. Use localhost or the address as the host.\n");
     } else {
-      answer(head.path(), reply);
+      answer(head.path(), request.peer(), reply);
     }
   }
 
-  private void answer(String path, Reply reply) throws IOException {
+  private void answer(String path, InetAddress peer, Reply reply) throws IOException {
     switch (path) {
       case "/" -> reply.text(Reply.OK, CONTENTS);
       case "/live" -> reply.text(Reply.OK, "The process works.\n");
@@ -80,7 +85,7 @@ final class MonitoringPages implements HttpServer.Pages {
       case "/status" ->
           reply.whole(Reply.OK, Reply.JSON, (Json.of(health.status()) + "\n").getBytes(UTF_8));
       case "/metrics" -> {
-        if (!scrapes.run(reply, () -> reply.parts(METRICS, metrics))) {
+        if (!scrapes.run(peer.getHostAddress(), reply, () -> reply.parts(METRICS, metrics))) {
           reply.text(Reply.UNAVAILABLE, "Too many scrapes are running. Try again.\n");
         }
       }

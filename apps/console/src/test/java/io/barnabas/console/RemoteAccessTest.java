@@ -211,7 +211,7 @@ class RemoteAccessTest {
         node -> {
           String cookie = cookie(signIn(node, "alice", "a"));
           for (int i = 0; i < 10; i++) {
-            assertThat(signIn(node, i % 2 == 0 ? "alice" : "eve", "guess"))
+            assertThat(signIn(node, "alice", "guess"))
                 .startsWith("HTTP/1.1 401")
                 .endsWith("The user name or the password is wrong.\"}\n");
           }
@@ -220,6 +220,48 @@ class RemoteAccessTest {
           assertThat(session(node, cookie)).contains(SIGNED_IN);
           node.pass(4);
           assertThat(signIn(node, "alice", "a")).contains(SIGNED_IN);
+        });
+  }
+
+  @Test
+  void wrongPasswordsAndTokensOfOneUserLockOutNoOtherAtTheSameAddress() {
+    withSignIn(
+        node -> {
+          for (int i = 0; i < 100; i++) {
+            signIn(node, "alice", "guess" + i);
+            session(node, "Authorization: Bearer expired");
+          }
+          assertThat(signIn(node, "alice", "a")).startsWith("HTTP/1.1 429");
+          assertThat(statusOfEachKind(node, "Authorization: Bearer expired")).containsOnly(429);
+          assertThat(signIn(node, "bob", "b")).startsWith("HTTP/1.1 200");
+          assertThat(statusOfEachKind(node, "Authorization: Bearer other")).containsOnly(401);
+        });
+  }
+
+  @Test
+  void guessesAtManyNamesAreSlowedDownToo() {
+    withSignIn(
+        node -> {
+          List<Integer> statuses = new ArrayList<>();
+          for (int i = 0; i < 100; i++) {
+            statuses.add(Page.parse(signIn(node, "user" + i, "guess")).status());
+          }
+          assertThat(statuses).filteredOn(status -> status == 401).hasSizeBetween(50, 55);
+          assertThat(statuses).containsOnly(401, 429);
+          node.pass(2);
+          assertThat(signIn(node, "alice", "a")).contains(SIGNED_IN);
+        });
+  }
+
+  @Test
+  void thePollsOfAnUnattendedPageDoNotKeepItsSession() {
+    withSignIn(
+        node -> {
+          String poll = cookie(signIn(node, "alice", "a")) + "\r\nX-Barnabas-Unattended: 1";
+          node.pass(20 * 60);
+          assertThat(session(node, poll)).contains(SIGNED_IN);
+          node.pass(11 * 60);
+          assertThat(statusOfEachKind(node, poll)).containsOnly(401);
         });
   }
 

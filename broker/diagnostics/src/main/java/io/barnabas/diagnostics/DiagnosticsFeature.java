@@ -32,6 +32,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -138,6 +139,7 @@ public final class DiagnosticsFeature implements Feature {
     return new NodeReport(
         world.clock().wallTimeMillis(),
         startedMs,
+        Optional.ofNullable(getClass().getPackage().getImplementationVersion()),
         cluster(image),
         rates.values().stream().reduce(Rates.NONE, Rates::plus),
         rates.entrySet().stream()

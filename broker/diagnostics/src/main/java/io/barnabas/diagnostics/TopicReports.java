@@ -196,11 +196,13 @@ record TopicReports(
     long highWatermark = replica.highWatermark();
     List<FollowerPosition> followers =
         replica.replication().followers(directory.busyNanos() < SLOW_DISK_NANOS);
+    long localStart = replica.log().view().logStartOffset();
     LogView view = replica.view();
     return new ReplicaReport(
         leads(replica),
         replica.leaderEpoch(),
         view.logStartOffset(),
+        Optional.of(localStart).filter(offset -> offset > view.logStartOffset()),
         lastStableOffset,
         highWatermark,
         view.logEndOffset(),

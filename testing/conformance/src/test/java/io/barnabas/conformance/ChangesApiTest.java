@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -210,7 +211,7 @@ class ChangesApiTest {
         .extracting(Move::then, Move::skipped, Move::repeated)
         .containsExactly(tuple(1L, 0L, 3L));
     OffsetsChange toEnd = previewReset("to", "end");
-    assertThat(toEnd.partitions()).extracting(Move::skipped).containsExactly(6L);
+    assertThat(toEnd.partitions()).extracting(Move::skipped).containsExactly(6L, 0L);
     Map<String, Object> later = Map.of("record", Map.of("partition", 0, "value", "later"));
     api.expect(200, "POST", "topics/billed/records", later);
     api.expect(200, "POST", "offset-resets", toEnd);
@@ -221,7 +222,7 @@ class ChangesApiTest {
                 .get()
                 .values())
         .extracting(OffsetAndMetadata::offset)
-        .containsExactly(10L);
+        .containsExactlyInAnyOrder(10L, 0L);
     assertThat(api.expect(422, "POST", "offset-resets", toEnd)).contains("has changed meanwhile");
 
     OffsetsChange toBeginning = previewReset("to", "beginning");
@@ -273,5 +274,35 @@ class ChangesApiTest {
     assertThat(page.warnings())
         .containsExactly("Partition 0 cannot be read now: your fetch quota is used up for now.");
     assertThat(page.scanned().records() + page.remainingOffsets()).isEqualTo(10);
+  }
+
+  @Test
+  void aResetToAPlaceAlsoMovesThePartitionsWithoutACommit() throws Exception {
+    create("halved");
+    commit("halfway", "halved", 4);
+    Map<String, Object> wanted = Map.of("group", "halfway", "to", "beginning");
+    OffsetsChange plan = api.post("offset-resets/preview", wanted, OffsetsChange.class);
+    assertThat(plan.partitions())
+        .extracting(Move::partition, Move::committed)
+        .containsExactly(tuple(0, OptionalLong.of(4)), tuple(1, OptionalLong.empty()));
+    api.expect(200, "POST", "offset-resets", plan);
+    assertThat(admin.listConsumerGroupOffsets("halfway").partitionsToOffsetAndMetadata().get())
+        .hasSize(2);
+  }
+
+  @Test
+  void aPreviewAndANewTopicWarnOfValuesThatStopWrites() throws Exception {
+    Map<String, String> tiny = Map.of("max.message.bytes", "10");
+    assertThat(api.expect(200, "POST", "topics", Map.of("topic", "tiny", "settings", tiny)))
+        .contains("larger than 10 B");
+    assertThat(preview("tiny", Map.of("max.message.bytes", "20")).warnings())
+        .singleElement()
+        .asString()
+        .contains("larger than 20 B");
+    assertThat(preview("tiny", Map.of("min.insync.replicas", "5")).warnings())
+        .singleElement()
+        .asString()
+        .contains("only 1 replica");
+    assertThat(preview("tiny", Map.of("segment.ms", "1d")).warnings()).isEmpty();
   }
 }

@@ -43,7 +43,9 @@ class ConsoleAccessTest {
   @BeforeAll
   void start() throws Exception {
     browser = Browser.start();
-    node = SecuredNode.start(List.of("bob"), Map.of("http.listener", "http://127.0.0.1:" + port));
+    node =
+        SecuredNode.start(
+            List.of("bob", "carol"), Map.of("http.listener", "http://127.0.0.1:" + port));
     try (Admin admin = Admin.create(node.login(SecuredNode.SUPER_USER))) {
       admin.createTopics(List.of(topic("salaries"), topic("menus"))).all().get();
     }
@@ -80,7 +82,7 @@ class ConsoleAccessTest {
     browser.click("Events");
     browser.awaitText(".timeline", "menus-0");
     assertThat(browser.text()).doesNotContain("salaries", "Broker");
-    for (String route : List.of("", "nodes/1", "topics/salaries", "topics/menus/records", "acls")) {
+    for (String route : List.of("nodes/1", "topics/salaries", "topics/menus/records", "acls")) {
       browser.open(console + "#/" + route);
       browser.awaitText("main", "Not authorized");
       assertThat(browser.text()).doesNotContain("soup");
@@ -89,6 +91,42 @@ class ConsoleAccessTest {
     browser.click("Sign out");
     browser.awaitText("h1", "Sign in");
     assertThat(browser.errors()).isEmpty();
+  }
+
+  @Test
+  void aReaderOfOneTopicLandsOnTheTopicsAndIsOfferedNoChange() throws Exception {
+    node.allow("carol", ResourceType.TOPIC, "menus", AclOperation.READ, AclOperation.ALTER);
+    openSignedOut("");
+    signIn("carol", SecuredNode.PASSWORD);
+    browser.awaitText("h1", "Topics");
+    browser.click("menus");
+    browser.click("Records");
+    browser.awaitText("tbody", "soup");
+    browser.awaitText(".actions", "Add partitions");
+    assertThat(browser.texts("button")).doesNotContain("Delete topic", "Delete records", "Produce");
+    browser.click("ACLs");
+    browser.awaitText("main", "Describe on the cluster");
+    assertThat(browser.texts("button")).doesNotContain("Create ACL");
+    browser.click("Cluster");
+    browser.awaitText("main", "Describe on the cluster");
+  }
+
+  @Test
+  void aPageSaysWhenNobodyUsesIt() throws Exception {
+    openSignedOut("topics");
+    signIn(SecuredNode.SUPER_USER, SecuredNode.PASSWORD);
+    browser.awaitText("tbody", "salaries");
+    browser.script(
+        """
+        const [real, now] = [fetch, Date.now];
+        window.fetch = (url, options) => (window.sent = options.headers, real(url, options));
+        Date.now = () => now() + 60_000;
+        return 1;
+        """);
+    String isMarked = "return 'X-Barnabas-Unattended' in (window.sent ?? {})";
+    browser.await("its polls are marked", () -> browser.script(isMarked).equals(true));
+    browser.press("x");
+    browser.await("they are not marked", () -> browser.script(isMarked).equals(false));
   }
 
   @Test

@@ -85,6 +85,7 @@ class ConsoleListenersTest {
           client.with("Authorization", "Bearer " + new SignedTokens().of("alice")),
           401,
           "not valid");
+      isRefused(client.with("Authorization", "Bearer " + tokens.expired("alice")), 401, "expired");
     }
   }
 

@@ -23,8 +23,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The pages for records and for changes of topics and offsets, in a real browser. */
 @Tag("slow")
@@ -60,7 +63,7 @@ class RecordsPageTest {
   private Producer<String, String> producer;
 
   @BeforeAll
-  void start() throws Exception {
+  void start(@TempDir Path store) throws Exception {
     browser = Browser.start();
     ClassPaths classPaths = ClassPaths.ofBuild();
     node =
@@ -68,7 +71,12 @@ class RecordsPageTest {
             classPaths,
             Path.of("target", "subjects", "records-page-" + System.nanoTime()),
             StartCache.options(classPaths.barnabas(), "-Xmx256m"),
-            Map.of("http.listener", console, "offsets.topic.num.partitions", "1"));
+            Map.of(
+                "http.listener", console,
+                "offsets.topic.num.partitions", "1",
+                "share.coordinator.state.topic.num.partitions", "1",
+                "remote.log.storage.system.enable", "true",
+                "remote.storage.directory", store.toString()));
     Map<String, Object> settings = Map.of("bootstrap.servers", node.bootstrapServers());
     admin = Admin.create(settings);
     producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
@@ -207,5 +215,140 @@ class RecordsPageTest {
     browser.awaitText("Reset the offsets of 1 partition.");
     assertThat(admin.listConsumerGroupOffsets("billing").partitionsToOffsetAndMetadata().get())
         .hasEntrySatisfying(partition, it -> assertThat(it.offset()).isEqualTo(10));
+  }
+
+  @Test
+  void trimsATopicAndDeletesItsGroup() throws Exception {
+    create("spent", 10);
+    var committed = Map.of(new TopicPartition("spent", 0), new OffsetAndMetadata(4));
+    admin.alterConsumerGroupOffsets("spenders", committed).all().get();
+    browser.open(console + "/#/topics/spent");
+    browser.click("Delete records");
+    browser.choose("Delete", "Before an offset");
+    browser.fill("Offset", "3");
+    browser.click("Show the effect");
+    browser.awaitText("dialog", "Up to 3 of 10 records are deleted.");
+    browser.fill("Type spent to confirm", "spent");
+    browser.click("Delete permanently");
+    browser.awaitText(".replica", "Leader 3 10 10");
+
+    browser.open(console + "/#/groups/spenders");
+    browser.click("Delete group");
+    browser.awaitText("dialog", "Lag 6");
+    browser.click("Delete permanently");
+    browser.awaitText("Deleted spenders.");
+    assertThat(admin.listGroups().all().get()).noneMatch(it -> it.groupId().equals("spenders"));
+  }
+
+  @Test
+  void showsAndRedrivesDeadLetters() throws Exception {
+    PlantedDeadLetters queue = PlantedDeadLetters.create(admin, "jobs", Map.of());
+    producer.send(new ProducerRecord<>("jobs", "job-1", "print")).get();
+    producer.send(queue.letter(0, null)).get();
+    browser.open(console + "/#/topics/dlq.jobs/records");
+    browser.click("Details");
+    browser.awaitText(".record", "Value not copied");
+    assertThat(browser.text()).doesNotContain("tombstone");
+
+    browser.open(console + "/#/groups/jobs");
+    browser.click("Redrive");
+    browser.click("Show the effect");
+    browser.awaitText("dialog", "1 record from dlq.jobs");
+    browser.click("Send back");
+    browser.awaitText("Sent 1 record back.");
+    browser.open(console + "/#/topics/jobs/records");
+    browser.awaitText(ROWS + ":first-child", "0 1 job-1 print");
+  }
+
+  @Test
+  void showsTheSettingsOfANode() throws Exception {
+    browser.open(console + "/#/nodes/1");
+    browser.click("Settings");
+    browser.fill("Filter settings", "offsets.topic.num");
+    browser.awaitText("tbody tr:first-child", "offsets.topic.num.partitions 1 file");
+  }
+
+  @Test
+  void theConsolesOwnClientIsListedOnlyOnRequest() throws Exception {
+    create("browsed", 1);
+    browser.open(console + "/#/topics/browsed/records");
+    browser.awaitText(ROWS, "order-0");
+    for (String route : List.of("nodes/1", "topics/browsed/clients", "clients")) {
+      browser.open(console + "/#/" + route);
+      browser.awaitText("tbody", "producer-");
+      assertThat(browser.texts("tbody")).as(route).noneMatch(it -> it.contains("barnabas-console"));
+    }
+    browser.click("Include nodes and tools");
+    browser.awaitText("tbody", "barnabas-console@");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {390, 900})
+  void aNarrowWindowShowsEveryColumnAndTheTimeZone(int width) throws Exception {
+    String name = "narrow-" + width;
+    create(name, 0);
+    producer.send(new ProducerRecord<>(name, "a-long-key-".repeat(3), "a value ".repeat(30))).get();
+    var committed = Map.of(new TopicPartition(name, 0), new OffsetAndMetadata(0));
+    admin.alterConsumerGroupOffsets(name, committed).all().get();
+    String fits =
+        "return [...document.querySelectorAll('.scroll')].every((it) => it.scrollWidth <="
+            + " it.clientWidth + 1)";
+    browser.resize(width, 900);
+    try {
+      for (String route : List.of("groups/" + name, "topics/" + name + "/records")) {
+        browser.open(console + "/#/" + route);
+        browser.awaitText("tbody", route.endsWith("records") ? "a value" : name + "-0");
+        browser.await("no table scrolls sideways", () -> browser.script(fits).equals(true));
+      }
+      String zone = "return Intl.DateTimeFormat().resolvedOptions().timeZone";
+      browser.awaitText(".sidebar", "Times in " + browser.script(zone));
+      browser.click("Details");
+      assertThat(browser.texts(".record .facts").getFirst()).containsPattern("\\.\\d{3} UTC");
+    } finally {
+      browser.resize(1440, 1000);
+    }
+  }
+
+  @Test
+  void aNarrowChartHasTwoTimesOnItsAxisWhateverItsSpan() throws Exception {
+    browser.open(console + "/#/quotas");
+    browser.awaitLoaded();
+    String spansWithFewLabels =
+        """
+        return (async () => {
+          const { html, render } = await import('./static/vendor/preact.js');
+          const { Chart } = await import('./static/components/chart.js');
+          const few = [];
+          for (const minutes of [0.2, 1.5, 4, 8, 14, 25, 40, 60]) {
+            const box = document.body.appendChild(document.createElement('div'));
+            box.style.width = '290px';
+            const labels = new Set();
+            const times = [0, minutes * 60_000].map((ms) => 1_700_000_050_000 + ms);
+            await new Promise((drawn) => {
+              CanvasRenderingContext2D.prototype.fillText = (text) => (labels.add(text), drawn());
+              render(html`<${Chart} times=${times} series=${[{ values: [1, 2] }]} />`, box);
+            });
+            render(null, box);
+            if ([...labels].filter((text) => text.includes(':')).length < 2) few.push(minutes);
+          }
+          return few;
+        })();
+        """;
+    assertThat((List<?>) browser.script(spansWithFewLabels)).isEmpty();
+  }
+
+  @Test
+  void theBarOfATieredReplicaShowsWhatIsOnlyInTheStore() throws Exception {
+    Map<String, String> settings =
+        Map.of(
+            "remote.storage.enable", "true", "local.retention.ms", "1", "segment.bytes", "1048576");
+    admin.createTopics(List.of(new NewTopic("tiered", 1, (short) 1).configs(settings))).all().get();
+    for (int i = 0; i < 3; i++) {
+      producer.send(new ProducerRecord<>("tiered", "x".repeat(600_000))).get();
+    }
+    browser.open(console + "/#/topics/tiered");
+    browser.awaitText(".replicas", "Only in the object store");
+    String width = "return document.querySelector('.bar .remote').offsetWidth > 0";
+    browser.await("the bar has that part", () -> browser.script(width).equals(true));
   }
 }

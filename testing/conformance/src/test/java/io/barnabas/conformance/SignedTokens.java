@@ -27,7 +27,15 @@ final class SignedTokens {
 
   /** A user's token, which is valid for an hour. */
   String of(String user) throws JoseException {
-    long nowSeconds = Instant.now().getEpochSecond();
+    return issuedAt(Instant.now().getEpochSecond(), user);
+  }
+
+  /** A token that has just expired. Listeners still take it, for clocks that differ. */
+  String expired(String user) throws JoseException {
+    return issuedAt(Instant.now().minus(Duration.ofHours(1)).getEpochSecond() - 1, user);
+  }
+
+  private String issuedAt(long nowSeconds, String user) throws JoseException {
     JsonWebSignature token = new JsonWebSignature();
     token.setPayload(
         "{\"iss\":\"%s\",\"aud\":\"%s\",\"sub\":\"%s\",\"iat\":%s,\"exp\":%s}"

@@ -36,11 +36,18 @@ public record OffsetsChange(String group, List<Move> partitions) {
       long skipped,
       long repeated) {}
 
-  /** Commits nothing. The arguments are those of {@link GroupReset#plan}. */
+  /**
+   * Commits nothing. The arguments are those of {@link GroupReset#plan}. Without choices, a reset
+   * to a place covers all partitions of the group's topics. A shift needs a committed offset.
+   */
   public static OffsetsChange plan(
       Admin admin, String group, List<String> choices, OffsetReset reset) {
     List<GroupReset.Partition> planned =
         GroupReset.plan(admin, group, choices, "the field 'topics'", reset).partitions();
+    if (choices.isEmpty() && reset instanceof OffsetReset.To) {
+      return plan(
+          admin, group, planned.stream().map(it -> it.id().topic()).distinct().toList(), reset);
+    }
     Map<TopicPartition, Long> starts =
         LedPartitions.find(
                 admin, planned.stream().map(GroupReset.Partition::id).collect(Collectors.toSet()))

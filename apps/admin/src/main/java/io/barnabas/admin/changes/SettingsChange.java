@@ -56,8 +56,11 @@ public record SettingsChange(
     changes.forEach(change -> after.put(change.setting(), change.after()));
     List<String> losses =
         Retention.of(after).lossesSince(Retention.of(before), admin, reports, topic);
+    Map<String, String> written = new HashMap<>(set);
+    unset.forEach(key -> written.put(key, find(now, key).inherited()));
+    int replicas = topic.partitions().stream().mapToInt(it -> it.replicas().size()).min().orElse(1);
     return new SettingsChange(
-        name, topic.topicId(), changes, losses, ResourceSettings.retentionWarnings(set));
+        name, topic.topicId(), changes, losses, SettingWarnings.of(written, replicas));
   }
 
   /**

@@ -1,6 +1,6 @@
 /**
- * Changes that can lose data, in two steps: a plan shows the effect, and its confirmation applies
- * that plan, or is refused if the topic or group has changed since. Start at {@link
+ * Changes that can lose or repeat data, in two steps: a plan shows the effect, and its confirmation
+ * applies that plan, or is refused if the topic or group has changed since. Start at {@link
  * io.barnabas.admin.changes.TopicDeletion}.
  */
 @NullMarked

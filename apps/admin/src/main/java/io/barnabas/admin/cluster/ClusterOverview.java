@@ -83,6 +83,7 @@ public record ClusterOverview(
       int replicas,
       OptionalLong metadataLag,
       Optional<Long> startedMs,
+      Optional<String> version,
       OptionalLong lastHeardMs,
       Optional<Event> lastEvent,
       Optional<Rates> rates,
@@ -123,6 +124,7 @@ public record ClusterOverview(
           assigned.replicas(),
           quorum.lag(id),
           report.map(NodeReport::startedMs),
+          report.flatMap(NodeReport::version),
           absence.map(MissingNode::lastHeardMs).orElse(OptionalLong.empty()),
           events.stream()
               .filter(each -> isFenced && each.node().equals(OptionalInt.of(id)))

@@ -11,7 +11,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
+import org.apache.kafka.clients.admin.DescribeConsumerGroupsOptions;
 import org.apache.kafka.clients.admin.DescribeShareGroupsOptions;
+import org.apache.kafka.clients.admin.DescribeStreamsGroupsOptions;
 import org.apache.kafka.clients.admin.MemberAssignment;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.admin.ShareGroupDescription;
@@ -28,7 +30,7 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /** Describes a group of any protocol as a group of consumers. */
-final class GroupDescriptions {
+public final class GroupDescriptions {
   private GroupDescriptions() {}
 
   /**
@@ -36,14 +38,24 @@ final class GroupDescriptions {
    *
    * @throws GroupIdNotFoundException if there is no such group
    */
-  static ConsumerGroupDescription of(Admin admin, String name) {
+  public static ConsumerGroupDescription of(Admin admin, String name) {
     Set<String> asked = Set.of(name);
     try {
-      return Blocking.await(admin.describeConsumerGroups(asked).describedGroups(), name);
+      return Blocking.await(
+          admin
+              .describeConsumerGroups(
+                  asked, new DescribeConsumerGroupsOptions().includeAuthorizedOperations(true))
+              .describedGroups(),
+          name);
     } catch (GroupIdNotFoundException ofConsumers) {
       DescribeShareGroupsOptions options =
           new DescribeShareGroupsOptions().includeAuthorizedOperations(true);
-      return find(admin.describeStreamsGroups(asked).describedGroups(), name)
+      return find(
+              admin
+                  .describeStreamsGroups(
+                      asked, new DescribeStreamsGroupsOptions().includeAuthorizedOperations(true))
+                  .describedGroups(),
+              name)
           .map(group -> asConsumers(group, inputs(admin, group)))
           .or(
               () ->

@@ -1,5 +1,6 @@
 package io.barnabas.admin.queues;
 
+import io.barnabas.admin.AdminException;
 import io.barnabas.admin.config.ResourceSettings;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
@@ -10,6 +11,16 @@ public final class DeadLetterTopic {
   public static final String SETTING = "errors.deadletterqueue.topic.name";
 
   private DeadLetterTopic() {}
+
+  /** As {@link #of}, and refuses a group that has none. */
+  public static String require(Admin admin, String group) {
+    return of(admin, group)
+        .orElseThrow(
+            () ->
+                new AdminException(
+                    "The group %s has no dead letter topic: %s is not set."
+                        .formatted(group, SETTING)));
+  }
 
   /** Needs DescribeConfigs on the group. */
   public static Optional<String> of(Admin admin, String group) {

@@ -4,6 +4,7 @@ import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.records.OffsetReader;
+import io.barnabas.admin.records.RecordLookup;
 import io.barnabas.admin.topics.PartitionOffsets;
 import io.barnabas.admin.topics.Topics;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
@@ -32,6 +34,33 @@ public final class Redriver {
   /** A killed process repeats at most so many records. */
   private static final int MAX_UNSAVED_RECORDS = 100;
 
+  /** Offsets of a partition of the dead letter topic. The end is exclusive. */
+  public record Range(int partition, long from, long until) {}
+
+  /**
+   * What a redrive may send.
+   *
+   * @param allowsCompacted whether records may go to compacted topics
+   * @param howToAllowCompacted ends a sentence for the user
+   * @param ranges empty for all dead letters that no earlier redrive has passed
+   * @param isOver asked after each dead letter
+   */
+  public record Scope(
+      boolean allowsCompacted,
+      String howToAllowCompacted,
+      Optional<List<Range>> ranges,
+      BooleanSupplier isOver) {}
+
+  /** One for the dead letters, and one for each isolation level of their source records. */
+  public record Lookups(RecordLookup letters, RecordLookup sources, RecordLookup committed) {}
+
+  /**
+   * A redrive that may have run out of time.
+   *
+   * @param left the ranges that it had no time for. What follows a stop is in neither list
+   */
+  public record Part(Redrive redrive, List<Range> passed, List<Range> left) {}
+
   private final Admin admin;
   private final String group;
   private final String progressGroup;
@@ -39,13 +68,19 @@ public final class Redriver {
   private final Map<TopicPartition, Long> counts = new TreeMap<>(PartitionOffsets.ORDER);
   private final List<Redrive.Unsent> firstSkipped = new ArrayList<>();
   private final List<Redrive.Unsent> stops = new ArrayList<>();
+  private final Scope scope;
+  private final List<Range> passed = new ArrayList<>();
+  private final List<Range> left = new ArrayList<>();
+  private boolean isOver;
   private long records;
   private long unchecked;
   private long skipped;
 
-  private Redriver(Admin admin, String group, Optional<Producer<byte[], byte[]>> producer) {
+  private Redriver(
+      Admin admin, String group, Scope scope, Optional<Producer<byte[], byte[]>> producer) {
     this.admin = admin;
     this.group = group;
+    this.scope = scope;
     this.producer = producer;
     progressGroup = group + Redrive.PROGRESS_SUFFIX;
   }
@@ -63,25 +98,46 @@ public final class Redriver {
       boolean allowsCompacted,
       Function<Map<String, String>, Consumer<byte[], byte[]>> consumers,
       Optional<Producer<byte[], byte[]>> producer) {
-    String topic =
-        DeadLetterTopic.of(admin, group)
-            .orElseThrow(
-                () ->
-                    new AdminException(
-                        "The group %s has no dead letter topic: %s is not set."
-                            .formatted(group, DeadLetterTopic.SETTING)));
     Map<String, String> readCommitted = new HashMap<>(OffsetReader.SETTINGS);
     readCommitted.put("isolation.level", "read_committed");
     try (OffsetReader letters = new OffsetReader(consumers.apply(OffsetReader.SETTINGS));
         OffsetReader sources = new OffsetReader(consumers.apply(OffsetReader.SETTINGS));
         OffsetReader committed = new OffsetReader(consumers.apply(readCommitted))) {
-      return new Redriver(admin, group, producer)
-          .redriveTopic(
-              topic, letters, new SourceRecords(admin, sources, committed, group, allowsCompacted));
+      Scope all = new Scope(allowsCompacted, "add --compacted", Optional.empty(), () -> false);
+      return run(admin, group, all, new Lookups(letters, sources, committed), producer).redrive();
     }
   }
 
-  private Redrive redriveTopic(String topic, OffsetReader letters, SourceRecords sources) {
+  /**
+   * Redrives the dead letters of a scope.
+   *
+   * @param producer empty for a preview, which changes nothing
+   * @throws AdminException if a range does not begin where the last redrive has ended
+   */
+  public static Part run(
+      Admin admin,
+      String group,
+      Scope scope,
+      Lookups lookups,
+      Optional<Producer<byte[], byte[]>> producer) {
+    String topic = DeadLetterTopic.require(admin, group);
+    Redriver redriver = new Redriver(admin, group, scope, producer);
+    List<Range> ranges = redriver.ranges(topic, lookups.letters());
+    SourceRecords sources =
+        new SourceRecords(admin, lookups.sources(), lookups.committed(), group, scope);
+    for (Range range : ranges) {
+      if (redriver.isOver) {
+        redriver.left.add(range);
+      } else {
+        redriver.redrive(
+            new TopicPartition(topic, range.partition()), range, lookups.letters(), sources);
+      }
+    }
+    return new Part(
+        redriver.result(topic), List.copyOf(redriver.passed), List.copyOf(redriver.left));
+  }
+
+  private List<Range> ranges(String topic, RecordLookup letters) {
     Map<TopicPartition, Long> ends = new TreeMap<>(PartitionOffsets.ORDER);
     for (TopicPartitionInfo each : Topics.describe(admin, topic).partitions()) {
       TopicPartition id = new TopicPartition(topic, each.partition());
@@ -95,13 +151,32 @@ public final class Redriver {
               .formatted(progressGroup));
     }
     ends.forEach((id, end) -> requireInLog(id, progress.starts().getOrDefault(id, 0L), end));
+    List<Range> open = new ArrayList<>();
     ends.forEach(
-        (id, end) -> {
-          long from = progress.starts().getOrDefault(id, 0L);
-          if (from < end) {
-            redrivePartition(id, from, end, letters, sources);
-          }
-        });
+        (id, end) ->
+            open.add(new Range(id.partition(), progress.starts().getOrDefault(id, 0L), end)));
+    open.removeIf(range -> range.from() == range.until());
+    scope.ranges().ifPresent(wanted -> requireWithin(wanted, open));
+    return scope.ranges().orElse(open);
+  }
+
+  private static void requireWithin(List<Range> wanted, List<Range> open) {
+    Map<Integer, Range> unused = new HashMap<>();
+    open.forEach(range -> unused.put(range.partition(), range));
+    for (Range range : wanted) {
+      Range now = unused.remove(range.partition());
+      if (now == null
+          || now.from() != range.from()
+          || now.until() < range.until()
+          || range.until() <= range.from()) {
+        throw new AdminException(
+            "Another redrive has run meanwhile, or the dead letter topic was truncated: start"
+                + " again.");
+      }
+    }
+  }
+
+  private Redrive result(String topic) {
     return new Redrive(
         group,
         topic,
@@ -126,28 +201,36 @@ public final class Redriver {
     }
   }
 
-  private void redrivePartition(
-      TopicPartition id, long from, long end, OffsetReader letters, SourceRecords sources) {
+  private void redrive(
+      TopicPartition id, Range range, RecordLookup letters, SourceRecords sources) {
+    long next = range.from();
     // If the progress cannot be saved, this fails before a record is sent.
-    save(id, from);
-    long next = from;
+    save(id, next);
     try {
-      for (var found = letters.first(id, next, end);
-          found.isPresent();
-          found = letters.first(id, next, end)) {
-        DeadLetter letter = new DeadLetter(found.get());
-        next = letter.record().offset();
-        boolean isSent = letter.isOf(group) && send(id, next, sources.restore(letter));
+      while (next < range.until() && !isOver) {
+        Optional<DeadLetter> letter = letters.first(id, next, range.until()).map(DeadLetter::new);
+        if (letter.isEmpty()) {
+          next = range.until();
+          break;
+        }
+        next = letter.get().record().offset();
+        boolean isSent = letter.get().isOf(group) && send(id, next, sources.restore(letter.get()));
         next++;
         if (isSent && records % MAX_UNSAVED_RECORDS == 0) {
           save(id, next);
         }
+        isOver = scope.isOver().getAsBoolean();
       }
-      next = end;
+      if (next < range.until()) {
+        left.add(new Range(range.partition(), next, range.until()));
+      }
     } catch (KafkaException | AdminException e) {
       stops.add(new Redrive.Unsent(id, next, ErrorMessages.of(e)));
     }
     save(id, next);
+    if (next > range.from()) {
+      passed.add(new Range(range.partition(), range.from(), next));
+    }
   }
 
   /** Returns whether the dead letter at this place has a record to send. */

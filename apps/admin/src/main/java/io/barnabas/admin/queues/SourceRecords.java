@@ -3,7 +3,7 @@ package io.barnabas.admin.queues;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.config.ResourceSettings;
 import io.barnabas.admin.queues.SourceTransactions.Verdict;
-import io.barnabas.admin.records.OffsetReader;
+import io.barnabas.admin.records.RecordLookup;
 import io.barnabas.admin.topics.LedPartitions;
 import java.util.HashMap;
 import java.util.List;
@@ -32,23 +32,23 @@ final class SourceRecords {
   record Lost(String reason) implements Outcome {}
 
   private final Admin admin;
-  private final OffsetReader reader;
+  private final RecordLookup reader;
   private final SourceTransactions transactions;
-  private final boolean allowsCompacted;
+  private final Redriver.Scope scope;
   private final Set<String> groupsTopics;
   private final Map<String, TopicDescription> topics = new HashMap<>();
   private final Map<TopicPartition, Long> ends = new HashMap<>();
 
   SourceRecords(
       Admin admin,
-      OffsetReader reader,
-      OffsetReader committed,
+      RecordLookup reader,
+      RecordLookup committed,
       String group,
-      boolean allowsCompacted) {
+      Redriver.Scope scope) {
     this.admin = admin;
     this.reader = reader;
     transactions = new SourceTransactions(reader, committed);
-    this.allowsCompacted = allowsCompacted;
+    this.scope = scope;
     groupsTopics =
         ShareOffsets.read(admin, group).partitions().stream()
             .map(TopicPartition::topic)
@@ -124,7 +124,7 @@ final class SourceRecords {
   }
 
   private void refuseCompacted(String topic) {
-    if (!allowsCompacted
+    if (!scope.allowsCompacted()
         && ResourceSettings.ofTopic(topic)
             .describe(admin, List.of("cleanup.policy"), false)
             .getFirst()
@@ -132,8 +132,8 @@ final class SourceRecords {
             .contains("compact")) {
       throw new AdminException(
           ("%s is compacted, so the record would replace a newer value of its key. To send"
-                  + " it anyway, add --compacted.")
-              .formatted(topic));
+                  + " it anyway, %s.")
+              .formatted(topic, scope.howToAllowCompacted()));
     }
   }
 

@@ -1,7 +1,7 @@
 package io.barnabas.admin.queues;
 
 import io.barnabas.admin.AdminException;
-import io.barnabas.admin.records.OffsetReader;
+import io.barnabas.admin.records.RecordLookup;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -19,14 +19,14 @@ final class SourceTransactions {
     UNKNOWN
   }
 
-  private final OffsetReader uncommitted;
-  private final OffsetReader committed;
+  private final RecordLookup uncommitted;
+  private final RecordLookup committed;
   private final Map<TopicPartition, Long> ends = new HashMap<>();
   private final Map<TopicPartition, Long> stableEnds = new HashMap<>();
   private final Set<String> unreadable = new HashSet<>();
 
   /** Takes a reader for each isolation level. */
-  SourceTransactions(OffsetReader uncommitted, OffsetReader committed) {
+  SourceTransactions(RecordLookup uncommitted, RecordLookup committed) {
     this.uncommitted = uncommitted;
     this.committed = committed;
   }

@@ -14,7 +14,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /** Reads records by their offsets. Ascending offsets share their fetches. Not thread-safe. */
-public final class OffsetReader implements AutoCloseable {
+public final class OffsetReader implements RecordLookup, AutoCloseable {
   /** For its consumer. A fetch that waits at the end of a log would hold up the next seek. */
   public static final Map<String, String> SETTINGS =
       Map.of(
@@ -43,16 +43,12 @@ public final class OffsetReader implements AutoCloseable {
     return Objects.requireNonNull(consumer.beginningOffsets(List.of(id)).get(id));
   }
 
-  /** The high watermark, or the last stable offset for a consumer with read_committed. */
+  @Override
   public long endOffset(TopicPartition id) {
     return Objects.requireNonNull(consumer.endOffsets(List.of(id)).get(id));
   }
 
-  /**
-   * The first record of a range that the log still has.
-   *
-   * @param end exclusive, and at most {@link #endOffset}
-   */
+  @Override
   public Optional<ConsumerRecord<byte[], byte[]>> first(TopicPartition id, long from, long end) {
     if (!consumer.assignment().contains(id) || from < fromOffset || from > consumer.position(id)) {
       consumer.assign(List.of(id));

@@ -55,6 +55,7 @@ public record PartitionView(
       boolean isCorrupt,
       Source source,
       Optional<Long> logStartOffset,
+      Optional<Long> localStartOffset,
       Optional<Long> lastStableOffset,
       Optional<Long> highWatermark,
       Optional<Long> logEndOffset,
@@ -132,6 +133,7 @@ public record PartitionView(
         own.isPresent() ? Source.OWN : logEnd.isPresent() ? Source.LEADER : Source.NONE,
         own.map(ReplicaReport::logStartOffset)
             .or(() -> seen.flatMap(it -> boxed(it.logStartOffset()))),
+        own.flatMap(ReplicaReport::localStartOffset),
         own.map(ReplicaReport::lastStableOffset),
         own.map(ReplicaReport::highWatermark),
         logEnd,

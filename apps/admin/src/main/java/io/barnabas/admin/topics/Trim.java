@@ -37,7 +37,7 @@ public record Trim(boolean isExecuted, List<OffsetTarget> partitions) {
   private static void checkWithin(long offset, OffsetTarget target) {
     if (offset > target.end()) {
       throw new AdminException(
-          "%s ends at offset %s, so nothing is deleted. To delete all records, use --before end."
+          "%s ends at offset %s, so nothing is deleted. To delete all records, trim before 'end'."
               .formatted(target.id(), target.end()));
     }
   }

@@ -8,8 +8,6 @@ import io.barnabas.console.http.Reply;
 import io.barnabas.console.http.Request;
 import io.barnabas.console.http.Workers;
 import io.barnabas.world.Signal;
-import io.barnabas.world.TokenBucket;
-import io.barnabas.world.TokenBuckets;
 import io.barnabas.world.World;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,11 +23,9 @@ import java.util.regex.Pattern;
  * clients. The cluster's ACLs then decide what these may do. Thread-safe.
  */
 public final class AccessControl implements AutoCloseable {
-  /** An address may fail ten times at once, and then once in this time. */
-  private static final int FAILURE_SECONDS = 3;
+  /** The page sends it with its polls while nobody uses it. They do not extend the session. */
+  private static final String UNATTENDED_HEADER = "x-barnabas-unattended";
 
-  private static final long BURST_NANOS = TimeUnit.SECONDS.toNanos(10L * FAILURE_SECONDS);
-  private static final int MAX_ADDRESSES = 1_000;
   private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final World world;
@@ -37,7 +33,7 @@ public final class AccessControl implements AutoCloseable {
   private final AccessPolicy policy;
   private final Sessions sessions;
   private final ClientPool pool;
-  private final TokenBuckets<String> attempts;
+  private final SignInLimit attempts;
   private final Workers checks;
   private final Signal closed;
 
@@ -52,9 +48,8 @@ public final class AccessControl implements AutoCloseable {
     this.policy = policy;
     sessions = new Sessions(world);
     pool = new ClientPool(world);
-    TokenBucket.Terms terms = new TokenBucket.Terms(BURST_NANOS, BURST_NANOS);
-    attempts = new TokenBuckets<>(world.clock(), MAX_ADDRESSES, _ -> terms, _ -> "");
-    checks = new Workers(world, "barnabas-console-sign-in", 2, 12);
+    attempts = new SignInLimit(world.clock());
+    checks = new Workers(world, "barnabas-console-sign-in", 2, 12, Workers.Stalled.STAYS);
     cookieName = "barnabas-session-" + cluster.nodeId().orElse(0);
     cookie = Pattern.compile("(?:^|[;,] *)" + cookieName + "=([\\w-]+)");
     closed = new Signal(world);
@@ -107,6 +102,11 @@ public final class AccessControl implements AutoCloseable {
       return login.map(Login::user);
     }
 
+    /** Whose share of the workers the request takes. Follows {@link #identify}. */
+    public String owner() {
+      return user().map(name -> "User:" + name).orElseGet(peer::host);
+    }
+
     /** Finds the user by the request's Authorization header or its cookie, if it has one. */
     public void identify() throws IOException {
       Optional<Authenticator> authenticator = cluster.authenticator();
@@ -119,7 +119,8 @@ public final class AccessControl implements AutoCloseable {
       if (header.isPresent()) {
         login = Optional.of(check(authenticator.get(), Credentials.ofHeader(header.get())));
       } else if (id.isPresent()) {
-        login = sessions.use(id.get());
+        boolean isUnattended = request.head().header(UNATTENDED_HEADER).isPresent();
+        login = isUnattended ? sessions.find(id.get()) : sessions.use(id.get());
         if (login.isPresent() && !authenticator.get().isCurrent(login.get())) {
           login = authenticate(authenticator.get(), login.get().credentials());
           login.ifPresentOrElse(it -> sessions.renew(id.get(), it), () -> sessions.end(id.get()));
@@ -161,44 +162,32 @@ public final class AccessControl implements AutoCloseable {
         throw new ApiException(
             Code.FORBIDDEN,
             "The console takes no passwords over the network without TLS. Use https:// in"
-                + " http.listener, or set console.plaintext.sign.in.enable=true behind a proxy that"
-                + " has TLS.");
+                + " http.listener or console.http.listener, or set"
+                + " console.plaintext.sign.in.enable=true behind a proxy that has TLS.");
       }
     }
 
-    /** Each attempt is paid for in advance, so that parallel ones cannot pass the limit. */
     private Login check(Authenticator authenticator, Credentials credentials) throws IOException {
-      TokenBucket bucket = attempts.of(peer.host());
-      // An address without attempts must not fill the workers' queue.
-      payForAttempt(bucket);
-      pay(bucket, -1);
+      // A client without attempts must not fill the workers' queue.
+      attempts.pay(peer, credentials);
+      attempts.refund(peer, credentials);
       List<Login> accepted = new ArrayList<>();
       onWorker(
           () -> {
-            payForAttempt(bucket);
+            attempts.pay(peer, credentials);
             authenticator.authenticate(credentials, peer).ifPresent(accepted::add);
-            pay(bucket, -accepted.size());
+            if (!accepted.isEmpty()) {
+              attempts.refund(peer, credentials);
+            }
           });
       if (accepted.isEmpty()) {
         throw new ApiException(
             Code.SIGN_IN_REQUIRED,
             credentials instanceof Credentials.Token
-                ? "The token is not valid."
+                ? "The token is not valid, or has expired."
                 : "The user name or the password is wrong.");
       }
       return accepted.getFirst();
-    }
-
-    private void payForAttempt(TokenBucket bucket) {
-      if (pay(bucket, 1) > 0) {
-        pay(bucket, -1);
-        throw new ApiException(
-            Code.TOO_MANY_REQUESTS, "Too many sign-ins have failed. Wait a few seconds.");
-      }
-    }
-
-    private long pay(TokenBucket bucket, int count) {
-      return bucket.take(world.clock().nanoTime(), count, 1.0 / FAILURE_SECONDS);
     }
 
     private Optional<Login> authenticate(Authenticator authenticator, Credentials credentials)
@@ -209,7 +198,7 @@ public final class AccessControl implements AutoCloseable {
     }
 
     private void onWorker(Workers.Task task) throws IOException {
-      if (!checks.run(reply, task)) {
+      if (!checks.run(peer.host(), reply, task)) {
         throw new ApiException(Code.UNAVAILABLE, "Too many sign-ins are running. Try again.");
       }
     }

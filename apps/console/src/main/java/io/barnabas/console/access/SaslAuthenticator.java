@@ -38,6 +38,9 @@ record SaslAuthenticator(Clock clock, NodeParts node, List<String> listeners, Ra
     implements Cluster.Authenticator {
   private static final Logger LOG = LoggerFactory.getLogger(SaslAuthenticator.class);
 
+  /** The lifetime of a login with an expired token. */
+  private static final long ONE_REQUEST_MS = 1;
+
   /** SCRAM comes first, because it never sends the password. */
   private static final List<String> WITH_PASSWORD =
       List.of(SaslServers.SCRAM_SHA_512, SaslServers.SCRAM_SHA_256, SaslServers.PLAIN);
@@ -62,7 +65,11 @@ record SaslAuthenticator(Clock clock, NodeParts node, List<String> listeners, Ra
       enabled.retainAll(servers(listener).mechanisms());
       for (String mechanism : enabled) {
         try {
-          return Optional.of(logIn(credentials, listener, mechanism));
+          Optional<Login> login = logIn(credentials, listener, mechanism);
+          if (login.isPresent()) {
+            return login;
+          }
+          reasons.add("its token has expired");
         } catch (RefusedLoginException e) {
           reasons.add(e.reason());
         } catch (SaslException e) {
@@ -76,7 +83,11 @@ record SaslAuthenticator(Clock clock, NodeParts node, List<String> listeners, Ra
     return Optional.empty();
   }
 
-  private Login logIn(Credentials credentials, String listener, String mechanism)
+  /**
+   * Empty for a token that has just expired. A listener takes it for one request, because clocks
+   * differ, but the console's clients need more than one.
+   */
+  private Optional<Login> logIn(Credentials credentials, String listener, String mechanism)
       throws RefusedLoginException, SaslException {
     // Read first: if the password changes during the exchange, the login is not current.
     Optional<StoredScramCredential> stored = stored(credentials, mechanism);
@@ -95,10 +106,14 @@ record SaslAuthenticator(Clock clock, NodeParts node, List<String> listeners, Ra
         }
       }
     }
+    if (credentials instanceof Token && exchange.sessionMs() == ONE_REQUEST_MS) {
+      return Optional.empty();
+    }
     long sessionNanos = TimeUnit.MILLISECONDS.toNanos(exchange.sessionMs());
     OptionalLong endNanos =
         sessionNanos == 0 ? OptionalLong.empty() : OptionalLong.of(clock.nanoTime() + sessionNanos);
-    return new Login(exchange.user(), credentials, listener, mechanism, stored, endNanos);
+    return Optional.of(
+        new Login(exchange.user(), credentials, listener, mechanism, stored, endNanos));
   }
 
   @Override

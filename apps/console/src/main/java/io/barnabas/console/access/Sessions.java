@@ -79,6 +79,14 @@ final class Sessions {
         });
   }
 
+  /** As {@link #use}, but the session stays idle. */
+  Optional<Login> find(String id) {
+    long nowNanos = world.clock().nanoTime();
+    return locked(() -> Optional.ofNullable(byId.get(id)))
+        .filter(found -> !found.hasExpired(nowNanos))
+        .map(Session::login);
+  }
+
   /** Notes that the session's credentials were checked again. */
   void renew(String id, Login login) {
     locked(

@@ -1,11 +1,13 @@
 package io.barnabas.console.api;
 
+import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.security.Acl;
 import io.barnabas.admin.security.AclChange;
 import io.barnabas.admin.security.AclEffect;
 import io.barnabas.admin.security.AclPreset;
 import io.barnabas.admin.security.AclRules;
 import io.barnabas.admin.security.Acls;
+import io.barnabas.admin.security.AllowedOperations;
 import io.barnabas.console.endpoint.Caller;
 import io.barnabas.console.endpoint.Endpoint;
 import io.barnabas.metadata.security.Authorizer.Subject;
@@ -30,6 +32,9 @@ final class AclEndpoints {
       List<String> superUsers,
       boolean allowsWithoutAcl) {}
 
+  /** A topic, a group, or with neither the cluster. */
+  record Resource(Optional<String> topic, Optional<String> group) {}
+
   record PresetChoice(String program, String user, Optional<String> host, Optional<String> name) {}
 
   record PresetAcls(List<Acl> acls) {}
@@ -48,6 +53,13 @@ final class AclEndpoints {
             AclSearch.class,
             AclList.class,
             AclEndpoints::list),
+        Endpoint.state(
+            "/operations",
+            "What the ACLs allow the caller on a topic, on a group, or with neither on the"
+                + " cluster.",
+            Resource.class,
+            AllowedOperations.class,
+            AclEndpoints::operations),
         Endpoint.state(
             "/acls/preset",
             "The ACLs that a program needs: connect, streams, mirror-source, mirror-target,"
@@ -88,6 +100,17 @@ final class AclEndpoints {
         rules.isEnforced(),
         rules.authorizer().superUsers().stream().sorted().toList(),
         rules.authorizer().allowsWithoutRules());
+  }
+
+  private static AllowedOperations operations(Caller caller, Resource input) {
+    if (input.topic().isPresent() && input.group().isPresent()) {
+      throw new InvalidArgumentException("Name a topic or a group, not both.");
+    }
+    return input
+        .topic()
+        .map(topic -> AllowedOperations.onTopic(caller.admin(), topic))
+        .or(() -> input.group().map(group -> AllowedOperations.onGroup(caller.admin(), group)))
+        .orElseGet(() -> AllowedOperations.onCluster(caller.admin()));
   }
 
   private static PresetAcls preset(PresetChoice input) {

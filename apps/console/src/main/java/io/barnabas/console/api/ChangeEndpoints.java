@@ -2,9 +2,10 @@ package io.barnabas.console.api;
 
 import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.changes.OffsetsChange;
+import io.barnabas.admin.changes.SettingWarnings;
 import io.barnabas.admin.changes.SettingsChange;
 import io.barnabas.admin.changes.TopicDeletion;
-import io.barnabas.admin.config.ResourceSettings;
+import io.barnabas.admin.changes.TopicTrim;
 import io.barnabas.admin.config.TopicSettingView;
 import io.barnabas.admin.topics.LogPosition;
 import io.barnabas.admin.topics.OffsetReset;
@@ -19,8 +20,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Creates, configures and deletes topics, and resets offsets. A change that can lose data has a
- * preview, and takes a part of the preview's result as its input.
+ * Creates, configures, trims and deletes topics, and resets offsets. A change that can lose data
+ * has a preview, and takes a part of the preview's result as its input.
  */
 final class ChangeEndpoints {
   record Named(String topic) {}
@@ -37,6 +38,11 @@ final class ChangeEndpoints {
 
   record Deletion(String topic, Uuid id) {}
 
+  /** As the options of {@code barnabas topics trim}. */
+  record WantedTrim(String topic, String before, List<Integer> partitions) {}
+
+  record ConfirmedTrim(String topic, Uuid id, List<TopicTrim.Cut> partitions) {}
+
   record Settings(List<TopicSettingView> settings) {}
 
   record WantedSettings(String topic, Map<String, String> set, List<String> unset) {}
@@ -50,7 +56,7 @@ final class ChangeEndpoints {
   private ChangeEndpoints() {}
 
   static List<Endpoint<?, ?>> all() {
-    return Stream.of(topics(), settings(), offsets()).flatMap(List::stream).toList();
+    return Stream.of(topics(), trims(), settings(), offsets()).flatMap(List::stream).toList();
   }
 
   private static List<Endpoint<?, ?>> topics() {
@@ -81,6 +87,27 @@ final class ChangeEndpoints {
             Deletion.class,
             (caller, in) -> {
               TopicDeletion.confirm(caller.patientAdmin(), in.topic(), in.id());
+              return in;
+            }));
+  }
+
+  private static List<Endpoint<?, ?>> trims() {
+    return List.of(
+        Endpoint.post(
+            "/topics/{topic}/trim/preview",
+            "How many records lie before an offset, a time, or the end. Deletes none.",
+            WantedTrim.class,
+            TopicTrim.class,
+            (caller, in) ->
+                TopicTrim.plan(
+                    caller.admin(), in.topic(), in.partitions(), LogPosition.parse(in.before()))),
+        Endpoint.post(
+            "/topics/{topic}/trim",
+            "Deletes the records before the offsets of a preview, unless the topic was recreated.",
+            ConfirmedTrim.class,
+            ConfirmedTrim.class,
+            (caller, in) -> {
+              TopicTrim.confirm(caller.patientAdmin(), in.topic(), in.id(), in.partitions());
               return in;
             }));
   }
@@ -140,7 +167,7 @@ final class ChangeEndpoints {
                 in.replicas(),
                 in.settings())
             .await(in.topic());
-    List<String> warnings = ResourceSettings.retentionWarnings(in.settings());
+    List<String> warnings = SettingWarnings.of(in.settings(), topic.replicas());
     return new CreatedTopic(in.topic(), topic.id(), topic.partitions(), topic.replicas(), warnings);
   }
 

@@ -2,16 +2,22 @@ package io.barnabas.console.api;
 
 import io.barnabas.admin.cluster.ClusterOverview;
 import io.barnabas.admin.cluster.ClusterSamples;
+import io.barnabas.admin.config.ResourceSettings;
 import io.barnabas.admin.mirror.Mirrors;
 import io.barnabas.admin.topics.TieringView;
 import io.barnabas.console.endpoint.Endpoint;
 import io.barnabas.reports.mirror.MirrorsQuery;
 import java.util.List;
 import java.util.OptionalLong;
+import org.apache.kafka.common.config.ConfigResource;
 
 /** The endpoints that show the nodes. */
 final class ClusterEndpoints {
   private record SamplesInput(OptionalLong afterMs) {}
+
+  private record NodeInput(int node) {}
+
+  private record NodeSettings(List<ResourceSettings.Setting> settings) {}
 
   private ClusterEndpoints() {}
 
@@ -23,6 +29,16 @@ final class ClusterEndpoints {
             Endpoint.NoInput.class,
             ClusterOverview.class,
             (caller, _) -> ClusterOverview.read(caller.reports())),
+        Endpoint.state(
+            "/nodes/{node}/settings",
+            "A broker's settings, each with its origin. Secrets are hidden.",
+            NodeInput.class,
+            NodeSettings.class,
+            (caller, input) ->
+                new NodeSettings(
+                    ResourceSettings.ofNode(
+                            caller.admin(), ConfigResource.Type.BROKER, input.node())
+                        .describe(caller.admin(), List.of(), false))),
         Endpoint.state(
             "/cluster/samples",
             "Each broker's rates, latencies and disk use in the last hour, or after a time.",

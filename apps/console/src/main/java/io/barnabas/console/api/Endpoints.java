@@ -15,6 +15,7 @@ public final class Endpoints {
     all.addAll(GroupEndpoints.all());
     all.addAll(RecordEndpoints.all());
     all.addAll(ChangeEndpoints.all());
+    all.addAll(GroupChangeEndpoints.all());
     all.addAll(ClientEndpoints.all());
     all.addAll(UserEndpoints.all());
     all.addAll(AclEndpoints.all());

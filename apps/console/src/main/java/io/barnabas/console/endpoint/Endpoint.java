@@ -63,6 +63,10 @@ public record Endpoint<I extends Record, R extends Record>(
     R handle(Caller caller, I input) throws IOException;
   }
 
+  /** A handler that holds records in the heap for long. It takes turns with the exports. */
+  @FunctionalInterface
+  public interface Transfer<I, R> extends Handler<I, R> {}
+
   /**
    * Gives any number of results, which are sent as JSON lines. A file is not parsed by the browser,
    * so its 64-bit numbers stay numbers, as in the output of the commands.
@@ -118,6 +122,12 @@ public record Endpoint<I extends Record, R extends Record>(
   public static <I extends Record, R extends Record> Endpoint<I, R> post(
       String path, String summary, Class<I> input, Class<R> result, Handler<I, R> handler) {
     return new Endpoint<>(Method.POST, path, Kind.CHANGES, summary, input, result, handler);
+  }
+
+  /** A {@link #post} that reads and writes many records. */
+  public static <I extends Record, R extends Record> Endpoint<I, R> transfer(
+      String path, String summary, Class<I> input, Class<R> result, Transfer<I, R> handler) {
+    return post(path, summary, input, result, handler);
   }
 
   /** A change that can be repeated, whose input is in the path and the body. */

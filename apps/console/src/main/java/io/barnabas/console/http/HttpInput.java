@@ -1,6 +1,6 @@
 package io.barnabas.console.http;
 
-import io.barnabas.world.Connection;
+import io.barnabas.console.http.OpenConnections.Slot;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -11,11 +11,11 @@ import java.util.Optional;
 final class HttpInput {
   private static final int BUFFER_BYTES = 4096;
 
-  private final Connection connection;
+  private final Slot slot;
   private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES).flip();
 
-  HttpInput(Connection connection) {
-    this.connection = connection;
+  HttpInput(Slot slot) {
+    this.slot = slot;
   }
 
   /**
@@ -51,7 +51,7 @@ final class HttpInput {
 
   private void fill() throws IOException {
     if (!buffer.hasRemaining()) {
-      int read = connection.read(buffer.clear());
+      int read = slot.read(buffer.clear());
       buffer.flip();
       if (read < 0) {
         throw new EOFException("the client has closed the connection");

@@ -68,7 +68,7 @@ public final class HttpServer implements AutoCloseable {
 
   private void serve(Slot slot) {
     try {
-      HttpInput input = new HttpInput(slot.connection());
+      HttpInput input = new HttpInput(slot);
       boolean goesOn = true;
       while (goesOn) {
         goesOn = serveOne(slot, input);

@@ -2,18 +2,24 @@ package io.barnabas.console.http;
 
 import io.barnabas.world.Clock;
 import io.barnabas.world.Connection;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SequencedSet;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server's connections. There is always room for a new one: it replaces the connection whose
- * last request is the oldest. So neither idle nor slow clients keep a health check out.
- * Thread-safe.
+ * The server's connections. There is always room for a new one: it replaces the least recently used
+ * connection of the address that has the most. So neither idle nor slow clients keep a health check
+ * out. Thread-safe.
  */
 final class OpenConnections {
   static final int MAX_CONNECTIONS = 128;
@@ -27,15 +33,42 @@ final class OpenConnections {
   /** One connection with its time limit. */
   final class Slot {
     private final Connection connection;
+    private final InetAddress peer;
     private volatile boolean isAtWork;
     private volatile Clock.@Nullable Timer limit;
+    private volatile OptionalLong blockedSinceNanos = OptionalLong.empty();
 
     private Slot(Connection connection) {
       this.connection = connection;
+      peer = connection.remoteAddress().getAddress();
     }
 
     Connection connection() {
       return connection;
+    }
+
+    int read(ByteBuffer target) throws IOException {
+      blockedSinceNanos = OptionalLong.of(clock.nanoTime());
+      try {
+        return connection.read(target);
+      } finally {
+        blockedSinceNanos = OptionalLong.empty();
+      }
+    }
+
+    void write(ByteBuffer... sources) throws IOException {
+      blockedSinceNanos = OptionalLong.of(clock.nanoTime());
+      try {
+        connection.write(sources);
+      } finally {
+        blockedSinceNanos = OptionalLong.empty();
+      }
+    }
+
+    /** For how long the present read or write has waited for the client; 0 if there is none. */
+    long blockedNanos() {
+      OptionalLong since = blockedSinceNanos;
+      return since.isPresent() ? clock.nanoTime() - since.getAsLong() : 0;
     }
 
     /** Makes this the newest connection, which is closed after this time. */
@@ -87,13 +120,21 @@ final class OpenConnections {
     try {
       open.add(slot);
       if (open.size() > MAX_CONNECTIONS) {
-        replaced = open.stream().filter(each -> !each.isAtWork).findFirst();
+        replaced = leastNeeded();
       }
     } finally {
       lock.unlock();
     }
     replaced.ifPresent(Slot::close);
     return slot;
+  }
+
+  private Optional<Slot> leastNeeded() {
+    List<Slot> idle = open.stream().filter(each -> !each.isAtWork).toList();
+    Map<InetAddress, Integer> counts = new HashMap<>();
+    idle.forEach(each -> counts.merge(each.peer, 1, Integer::sum));
+    int most = counts.values().stream().reduce(0, Math::max);
+    return idle.stream().filter(each -> counts.getOrDefault(each.peer, 0) == most).findFirst();
   }
 
   void closeAll() {

@@ -75,7 +75,7 @@ public final class Reply {
   public void whole(int status, String type, byte[] body) throws IOException {
     ByteBuffer head = head(status, type, "Content-Length: " + body.length);
     boolean hasBody = !request.head().isHeadOnly() && status != NOT_MODIFIED;
-    slot.connection().write(head, hasBody ? ByteBuffer.wrap(body) : NOTHING);
+    slot.write(head, hasBody ? ByteBuffer.wrap(body) : NOTHING);
     isComplete = true;
   }
 
@@ -90,7 +90,7 @@ public final class Reply {
       body.writeTo(part -> writePart(type, part));
       beginParts(type);
       if (request.head().isModern()) {
-        slot.connection().write(ascii("0\r\n\r\n"));
+        slot.write(ascii("0\r\n\r\n"));
       }
     }
     isComplete = true;
@@ -99,18 +99,17 @@ public final class Reply {
   private void beginParts(String type) throws IOException {
     if (!hasBegun) {
       boolean hasChunks = request.head().isModern();
-      slot.connection()
-          .write(hasChunks ? head(OK, type, "Transfer-Encoding: chunked") : head(OK, type));
+      slot.write(hasChunks ? head(OK, type, "Transfer-Encoding: chunked") : head(OK, type));
     }
   }
 
   private void writePart(String type, ByteBuffer part) throws IOException {
     beginParts(type);
     if (!request.head().isModern()) {
-      slot.connection().write(part);
+      slot.write(part);
     } else if (part.hasRemaining()) {
       ByteBuffer length = ascii(Integer.toHexString(part.remaining()) + "\r\n");
-      slot.connection().write(length, part, ascii("\r\n"));
+      slot.write(length, part, ascii("\r\n"));
     }
   }
 

@@ -21,6 +21,7 @@ public final class Request {
   private final RequestHead head;
   private final Connection connection;
   private final HttpInput input;
+  private byte[] early = new byte[0];
   private boolean hasBegunBody;
   private boolean isRead;
 
@@ -51,9 +52,22 @@ public final class Request {
    * @throws BadBodyException as soon as the body is known to exceed the limit, or is malformed
    */
   public byte[] body(int maxBytes) throws IOException {
+    if (early.length > 0) {
+      var _ = within(early.length, maxBytes, maxBytes);
+      return early;
+    }
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     copyBody(maxBytes, body);
     return body.toByteArray();
+  }
+
+  /** Reads the body now if it is known to be this short, so that {@link #body} need not wait. */
+  public void readShortBody(int maxBytes) throws IOException {
+    if (coding().isEmpty()
+        && LENGTH.matcher(length()).matches()
+        && Long.parseLong(length()) <= maxBytes) {
+      early = body(maxBytes);
+    }
   }
 
   private void copyBody(int maxBytes, OutputStream target) throws IOException {

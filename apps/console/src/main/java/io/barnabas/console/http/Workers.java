@@ -1,8 +1,14 @@
 package io.barnabas.console.http;
 
+import io.barnabas.console.http.OpenConnections.Slot;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -10,29 +16,49 @@ import java.util.concurrent.TimeUnit;
 /**
  * Runs one kind of slow request, a few at a time, each on a platform thread of its own. A virtual
  * thread that computes would keep one of the few system threads that serve Kafka's clients. All
- * workers and their queues together must stay well below the number of connections. Thread-safe.
+ * workers and their queues together must stay well below the number of connections.
+ *
+ * <p>Each request has an owner, a user or an address. The owner with the fewest requests goes
+ * first, and in a full queue it displaces a request of the owner with the most. Of three or more
+ * workers, one owner never gets the last. Thread-safe.
  */
 public final class Workers {
   private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(15);
+  private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long STALL_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  private final World world;
-  private final String name;
-  private final int maxRunning;
-  private final int maxWaiting;
-  private final Monitor monitor;
-  private int running;
-  private int waiting;
+  /** What becomes of a running request whose client has stopped to send or to read. */
+  public enum Stalled {
+    /** It loses its connection as soon as another request needs its worker. */
+    GIVES_WAY,
+    /** Only its own time limit ends it. */
+    STAYS
+  }
 
   @FunctionalInterface
   public interface Task {
     void run() throws IOException;
   }
 
-  public Workers(World world, String name, int maxRunning, int maxWaiting) {
+  private record Place(String owner, Slot slot) {}
+
+  private final World world;
+  private final String name;
+  private final int maxRunning;
+  private final int maxWaiting;
+  private final Stalled stalled;
+  private final Monitor monitor;
+  private final List<Place> running = new ArrayList<>();
+
+  /** Oldest first. */
+  private final List<Place> waiting = new ArrayList<>();
+
+  public Workers(World world, String name, int maxRunning, int maxWaiting, Stalled stalled) {
     this.world = world;
     this.name = name;
     this.maxRunning = maxRunning;
     this.maxWaiting = maxWaiting;
+    this.stalled = stalled;
     monitor = world.threads().newMonitor();
   }
 
@@ -41,42 +67,73 @@ public final class Workers {
    *
    * @return false if the task has not run, because too many others do
    */
-  public boolean run(Reply reply, Task task) throws IOException {
+  public boolean run(String owner, Reply reply, Task task) throws IOException {
+    Place place = new Place(owner, reply.slot());
     try {
-      if (!enter(reply)) {
-        return false;
-      }
-      try {
+      boolean isAdmitted = monitor.locked(() -> enter(place));
+      if (isAdmitted) {
         runOnPlatformThread(task);
-        return true;
-      } finally {
-        monitor.update(() -> running--);
       }
+      return isAdmitted;
     } finally {
-      reply.slot().setAtWork(false);
+      monitor.update(
+          () -> {
+            running.remove(place);
+            waiting.remove(place);
+            fillWorkers();
+          });
+      place.slot().setAtWork(false);
     }
   }
 
-  private boolean enter(Reply reply) {
+  private boolean enter(Place place) {
     long deadlineNanos = world.clock().nanoTime() + WAIT_NANOS;
-    monitor.lock();
-    try {
-      if (running >= maxRunning && waiting >= maxWaiting) {
-        return false;
-      }
-      reply.slot().setAtWork(true);
-      waiting++;
-      boolean hasTime = true;
-      while (running >= maxRunning && hasTime) {
-        hasTime = monitor.awaitUntil(deadlineNanos);
-      }
-      waiting--;
-      boolean isFree = running < maxRunning;
-      running += isFree ? 1 : 0;
-      return isFree;
-    } finally {
-      monitor.unlock();
+    place.slot().setAtWork(true);
+    waiting.add(place);
+    fillWorkers();
+    if (waiting.size() > maxWaiting) {
+      waiting.remove(Collections.max(waiting.reversed(), byOwnersPlaces()));
     }
+    monitor.signalAll();
+    while (waiting.contains(place) && world.clock().nanoTime() - deadlineNanos < 0) {
+      endStalledFor(place);
+      var _ = monitor.awaitUntil(world.clock().nanoTime() + STALL_CHECK_NANOS);
+    }
+    waiting.remove(place);
+    return running.contains(place);
+  }
+
+  private void fillWorkers() {
+    while (running.size() < maxRunning) {
+      Optional<Place> next = waiting.stream().filter(this::isWithinShare).min(byOwnersPlaces());
+      if (next.isEmpty()) {
+        return;
+      }
+      waiting.remove(next.get());
+      running.add(next.get());
+    }
+  }
+
+  private boolean isWithinShare(Place place) {
+    return count(running, place) < Math.max(2, maxRunning - 1);
+  }
+
+  private Comparator<Place> byOwnersPlaces() {
+    return Comparator.comparingLong(place -> count(running, place) + count(waiting, place));
+  }
+
+  private static long count(List<Place> places, Place ofOwner) {
+    return places.stream().filter(each -> each.owner().equals(ofOwner.owner())).count();
+  }
+
+  /** The closed connection ends the stalled task, which then frees its worker. */
+  private void endStalledFor(Place waiter) {
+    running.stream()
+        .filter(each -> isWithinShare(waiter) || each.owner().equals(waiter.owner()))
+        .map(Place::slot)
+        .filter(slot -> stalled == Stalled.GIVES_WAY && slot.blockedNanos() >= STALL_NANOS)
+        .findFirst()
+        .ifPresent(slot -> slot.connection().close());
   }
 
   private void runOnPlatformThread(Task task) throws IOException {

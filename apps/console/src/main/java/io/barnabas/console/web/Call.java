@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 record Call(Router.Match match, Request request, Reply reply) {
   static final String JSON_LINES = "application/jsonl";
 
+  private static final int MAX_SHORT_BODY_BYTES = 8 << 10;
   private static final int MAX_NEEDLESS_BODY_BYTES = 4 << 10;
   private static final long HANDLER_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(90);
   private static final long EXPORT_SILENCE_NANOS = TimeUnit.MINUTES.toNanos(5);
@@ -36,11 +37,20 @@ record Call(Router.Match match, Request request, Reply reply) {
   /** How long one export waits for its client in all. */
   private static final long EXPORT_WAIT_NANOS = TimeUnit.MINUTES.toNanos(10);
 
+  /**
+   * Comes before the wait for a worker. A longer body is read by the worker, which bounds the heap.
+   */
+  void readShortBody() throws IOException {
+    reply.allowTime(BODY_LIMIT_NANOS);
+    request.readShortBody(MAX_SHORT_BODY_BYTES);
+    reply.allowTime(HANDLER_LIMIT_NANOS);
+  }
+
   void run(Caller caller, int maxBodyBytes) throws IOException {
     try {
       run(match.endpoint(), caller, maxBodyBytes);
     } catch (RuntimeException e) {
-      throw LargeViews.explain(match.endpoint().path(), e);
+      throw MissingAcls.explain(match.endpoint(), LargeViews.explain(match.endpoint().path(), e));
     }
   }
 

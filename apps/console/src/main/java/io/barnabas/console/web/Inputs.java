@@ -20,10 +20,12 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Makes the input record of an endpoint from the path, the query and the body. It refuses unknown
@@ -34,6 +36,8 @@ final class Inputs {
 
   /** A short token can become an object of many times its size. */
   private static final int MAX_TOKENS = 100_000;
+
+  private static final int MAX_DEPTH = 64;
 
   /**
    * A string of Kafka's protocol has at most 32,767 bytes. A longer one ends the thread of the
@@ -47,7 +51,11 @@ final class Inputs {
           .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
           .enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
           .recyclerPool(JsonRecyclerPools.nonRecyclingPool())
-          .streamReadConstraints(StreamReadConstraints.builder().maxTokenCount(MAX_TOKENS).build())
+          .streamReadConstraints(
+              StreamReadConstraints.builder()
+                  .maxTokenCount(MAX_TOKENS)
+                  .maxNestingDepth(MAX_DEPTH)
+                  .build())
           .build();
 
   /** The components that the path does not give, by their keys. */
@@ -84,7 +92,8 @@ final class Inputs {
       inputs.copyBody(body);
       out.writeEndObject();
     } catch (StreamConstraintsException e) {
-      throw new ApiException(Code.TOO_LARGE, "The body has too many values.");
+      throw new ApiException(
+          Code.TOO_LARGE, "The body has too many values, or nests them too deeply.");
     } catch (IOException e) {
       throw new ApiException(Code.BAD_REQUEST, "The body is not JSON.");
     }
@@ -117,7 +126,7 @@ final class Inputs {
         if (isBoolean(component.getGenericType()) && value.matches("true|false")) {
           out.writeBoolean(value.equals("true"));
         } else {
-          out.writeString(value);
+          out.writeString(canonical(component.getGenericType(), value));
         }
       }
       if (isList) {
@@ -127,9 +136,24 @@ final class Inputs {
   }
 
   private static boolean isBoolean(Type type) {
-    return type instanceof ParameterizedType generic
-        ? isBoolean(generic.getActualTypeArguments()[0])
-        : type.equals(boolean.class) || type.equals(Boolean.class);
+    return innermost(type).equals(boolean.class) || innermost(type).equals(Boolean.class);
+  }
+
+  /** The type inside optionals and collections. */
+  private static Class<?> innermost(Type type) {
+    return type instanceof ParameterizedType generic && !Map.class.equals(generic.getRawType())
+        ? innermost(generic.getActualTypeArguments()[0])
+        : Schemas.raw(type);
+  }
+
+  /** The constant of an enum that a text names in any case; otherwise the text itself. */
+  private static String canonical(Type type, String text) {
+    return Stream.ofNullable(innermost(type).getEnumConstants())
+        .flatMap(Arrays::stream)
+        .map(Object::toString)
+        .filter(text::equalsIgnoreCase)
+        .findFirst()
+        .orElse(text);
   }
 
   private void copyBody(byte[] body) throws IOException {
@@ -139,7 +163,10 @@ final class Inputs {
     try (JsonParser in = FACTORY.createParser(body)) {
       boolean isObject = in.nextToken() == JsonToken.START_OBJECT;
       while (isObject && in.nextToken() == JsonToken.FIELD_NAME) {
-        copyValue(component(in.currentName()), in);
+        RecordComponent component = component(in.currentName());
+        out.writeFieldName(in.currentName());
+        in.nextToken();
+        copyValue(component, component.getGenericType(), in);
       }
       if (!isObject || in.nextToken() != null) {
         throw new ApiException(Code.BAD_REQUEST, "The body must be one JSON object.");
@@ -147,17 +174,55 @@ final class Inputs {
     }
   }
 
-  private void copyValue(RecordComponent component, JsonParser in) throws IOException {
-    String key = Json.keyOf(component);
-    boolean mayBeLong = component.isAnnotationPresent(Endpoint.LongText.class);
-    out.writeFieldName(key);
-    do {
-      in.nextToken();
-      if (!mayBeLong) {
-        requireShort(key, in.getTextLength());
+  /**
+   * Copies the value at the current token. One value stands for an array of it.
+   *
+   * @param top the component of the input that the value is in
+   * @param type what the value is read as; Object if that is not known
+   */
+  private void copyValue(RecordComponent top, Type type, JsonParser in) throws IOException {
+    JsonToken token = in.currentToken();
+    boolean isList = Collection.class.isAssignableFrom(Schemas.raw(type));
+    if (isList && token != JsonToken.START_ARRAY && token != JsonToken.VALUE_NULL) {
+      out.writeStartArray();
+      copyValue(top, innermost(type), in);
+      out.writeEndArray();
+    } else if (token == JsonToken.START_ARRAY) {
+      out.writeStartArray();
+      while (in.nextToken() != JsonToken.END_ARRAY) {
+        copyValue(top, innermost(type), in);
       }
-      out.copyCurrentEvent(in);
-    } while (in.getParsingContext().getNestingDepth() > 1);
+      out.writeEndArray();
+    } else if (token == JsonToken.START_OBJECT) {
+      out.writeStartObject();
+      while (in.nextToken() != JsonToken.END_OBJECT) {
+        copyToken(top, in);
+        Type inner = typeOfKey(innermost(type), in.currentName());
+        in.nextToken();
+        copyValue(top, inner, in);
+      }
+      out.writeEndObject();
+    } else if (token == JsonToken.VALUE_STRING && innermost(type).isEnum()) {
+      out.writeString(canonical(type, in.getText()));
+    } else {
+      copyToken(top, in);
+    }
+  }
+
+  private void copyToken(RecordComponent top, JsonParser in) throws IOException {
+    if (!top.isAnnotationPresent(Endpoint.LongText.class)) {
+      requireShort(Json.keyOf(top), in.getTextLength());
+    }
+    out.copyCurrentEvent(in);
+  }
+
+  private static Type typeOfKey(Class<?> type, String key) {
+    return Stream.ofNullable(type.getRecordComponents())
+        .flatMap(Arrays::stream)
+        .filter(component -> Json.keyOf(component).equals(key))
+        .map(RecordComponent::getGenericType)
+        .findFirst()
+        .orElse(Object.class);
   }
 
   private static void requireShort(String key, int length) {

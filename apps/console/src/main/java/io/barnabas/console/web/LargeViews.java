@@ -33,6 +33,8 @@ final class LargeViews {
     String[] parts = path.split("/", -1);
     return switch (parts[1]) {
       case "group", "groups" -> Optional.of("groups describe");
+      case "redrives" -> Optional.of("groups redrive");
+      case "nodes" -> Optional.of("cluster config get");
       case "offset-resets" -> Optional.of("groups reset");
       case "acls", "users", "quotas" -> Optional.of(parts[1] + " list");
       case "explain" -> Optional.of("explain " + parts[2]);

@@ -209,7 +209,7 @@ final class Schemas {
   }
 
   /** A type variable or a wildcard stands for anything. */
-  private static Class<?> raw(Type type) {
+  static Class<?> raw(Type type) {
     return switch (type) {
       case Class<?> plain -> plain;
       case ParameterizedType generic -> (Class<?>) generic.getRawType();

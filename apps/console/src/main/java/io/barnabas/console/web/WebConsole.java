@@ -15,6 +15,7 @@ import io.barnabas.console.http.Reply;
 import io.barnabas.console.http.Request;
 import io.barnabas.console.http.RequestHead;
 import io.barnabas.console.http.Workers;
+import io.barnabas.console.http.Workers.Stalled;
 import io.barnabas.reports.json.Json;
 import io.barnabas.world.HeapShare;
 import io.barnabas.world.Printable;
@@ -56,7 +57,7 @@ public final class WebConsole implements AutoCloseable {
   // Each kind of request has its own, so that searches do not hold up views or changes.
   private final Workers views;
   private final Workers searches;
-  private final Workers exports;
+  private final Workers transfers;
   private final Workers changes;
 
   private final RareLog defects;
@@ -72,10 +73,14 @@ public final class WebConsole implements AutoCloseable {
     access = new AccessControl(world, cluster, policy);
     router = new Router(Stream.concat(Endpoints.all().stream(), more.stream()).toList());
     long fitting = HeapShare.CONSOLE.bytes() / VIEW_BYTES;
-    views = new Workers(world, "barnabas-console-view", Math.clamp(fitting, 2, 6), 24);
-    searches = new Workers(world, "barnabas-console-search", Math.clamp(fitting, 1, 2), 6);
-    exports = new Workers(world, "barnabas-console-export", 1, 2);
-    changes = new Workers(world, "barnabas-console-change", 2, 6);
+    views =
+        new Workers(
+            world, "barnabas-console-view", Math.clamp(fitting, 2, 6), 24, Stalled.GIVES_WAY);
+    searches =
+        new Workers(
+            world, "barnabas-console-search", Math.clamp(fitting, 1, 2), 6, Stalled.GIVES_WAY);
+    transfers = new Workers(world, "barnabas-console-transfer", 1, 2, Stalled.STAYS);
+    changes = new Workers(world, "barnabas-console-change", 3, 6, Stalled.GIVES_WAY);
     defects = new RareLog(world.clock(), TimeUnit.MINUTES.toNanos(1), 10);
   }
 
@@ -115,7 +120,9 @@ public final class WebConsole implements AutoCloseable {
       visit.identify();
       visit.require(match.endpoint().kind());
       Call call = new Call(match, request, reply);
-      if (!workers(match.endpoint()).run(reply, () -> call(call, visit, MAX_BODY_BYTES))) {
+      call.readShortBody();
+      if (!workers(match.endpoint())
+          .run(visit.owner(), reply, () -> call(call, visit, MAX_BODY_BYTES))) {
         throw new ApiException(Code.UNAVAILABLE, "The console is busy. Try again.");
       }
     }
@@ -124,8 +131,8 @@ public final class WebConsole implements AutoCloseable {
   private Workers workers(Endpoint<?, ?> endpoint) {
     return switch (endpoint.kind()) {
       case STATE -> views;
-      case RECORDS -> endpoint.action() instanceof Endpoint.Exporter ? exports : searches;
-      case CHANGES -> changes;
+      case RECORDS -> endpoint.action() instanceof Endpoint.Exporter ? transfers : searches;
+      case CHANGES -> endpoint.action() instanceof Endpoint.Transfer ? transfers : changes;
     };
   }
 

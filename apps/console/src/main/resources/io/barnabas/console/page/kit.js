@@ -3,6 +3,7 @@ export { html, useCallback, useEffect, useMemo, useRef, useState } from './vendo
 
 export { ApiError, download, get, send, useApi } from './core/api.js';
 export { big, format } from './core/format.js';
+export { Operations, useOffers, useOperations } from './core/operations.js';
 export { href, navigate, useQuery } from './core/router.js';
 export { useSession } from './core/session.js';
 

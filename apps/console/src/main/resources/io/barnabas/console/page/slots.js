@@ -1,7 +1,9 @@
 // Where each page has its place: its address, its entry in the navigation, and what it adds to other pages.
+import { DeleteGroup, Redrive } from './pages/changes/groups.js';
 import { ResetOffsets } from './pages/changes/offsets.js';
 import { TopicSettings } from './pages/changes/settings.js';
 import { AddPartitions, CreateTopic, DeleteTopic } from './pages/changes/topics.js';
+import { TrimTopic } from './pages/changes/trim.js';
 import { ClientPage } from './pages/clients/client.js';
 import { ClientsPage, TopicClients } from './pages/clients/clients.js';
 import { ClusterPage } from './pages/cluster/cluster.js';
@@ -16,7 +18,7 @@ import { UsersPage } from './pages/security/users.js';
 import { PartitionPage } from './pages/topics/partition.js';
 import { ProblemPartitionsPage, TopicPage } from './pages/topics/topic.js';
 import { TopicsPage } from './pages/topics/topics.js';
-import { html } from './kit.js';
+import { Operations, html } from './kit.js';
 
 /** The tabs of a topic after "Partitions", at topics/NAME/PATH. Each component gets {topic}. */
 const topicTabs = [
@@ -26,30 +28,35 @@ const topicTabs = [
   { path: 'settings', label: 'Settings', component: TopicSettings },
 ];
 
-/** Components at the top right of the list of topics, of a topic (with {topic}), and of a group (with {group}). */
+/** Components at the top right of the list of topics, of a topic (with {topic}), and of a group (with {group, view}). */
 const topicsActions = [CreateTopic];
-const topicActions = [AddPartitions, DeleteTopic];
-const groupActions = [ResetOffsets];
+const topicActions = [AddPartitions, TrimTopic, DeleteTopic];
+const groupActions = [Redrive, ResetOffsets, DeleteGroup];
 
-const topicPage = (params) => html`<${TopicPage} ...${params} tabs=${topicTabs} actions=${topicActions} />`;
+const topicPage = (params) =>
+  html`<${Operations} topic=${params.topic}><${TopicPage} ...${params} tabs=${topicTabs} actions=${topicActions} /><//>`;
+const groupPage = ({ group }) =>
+  html`<${Operations} group=${group}><${GroupPage} group=${group} actions=${groupActions} /><//>`;
+const ofCluster = (page) => () => html`<${Operations}><${page} /><//>`;
 
 /** The pages by address. Each gets the segments that begin with a colon as properties. */
 export const routes = {
   '': ClusterPage,
   'nodes/:node': NodePage,
+  'nodes/:node/:tab': NodePage,
   topics: () => html`<${TopicsPage} actions=${topicsActions} />`,
   'topics/:topic': topicPage,
   'topics/:topic/:tab': topicPage,
   'topics/:topic/partitions/:partition': PartitionPage,
   partitions: ProblemPartitionsPage,
   groups: GroupsPage,
-  'groups/:group': (params) => html`<${GroupPage} ...${params} actions=${groupActions} />`,
+  'groups/:group': groupPage,
   clients: ClientsPage,
   'clients/:client': ClientPage,
   events: EventsPage,
-  users: UsersPage,
-  acls: AclsPage,
-  quotas: QuotasPage,
+  users: ofCluster(UsersPage),
+  acls: ofCluster(AclsPage),
+  quotas: ofCluster(QuotasPage),
 };
 
 /** `icon` names one of components/icon.js. An entry is also current at the paths in `also`. */

@@ -39,7 +39,7 @@ class HttpServerTest {
     assertThat(
             world.run(
                 () -> {
-                  Workers workers = new Workers(world, "worker", WORKERS, 0);
+                  Workers workers = new Workers(world, "worker", WORKERS, 0, Workers.Stalled.STAYS);
                   try (HttpServer _ =
                       new HttpServer(
                           world,
@@ -73,7 +73,7 @@ class HttpServerTest {
             target.write(UTF_8.encode(part));
           }
         };
-    if (!workers.run(reply, () -> reply.parts("text/plain", body))) {
+    if (!workers.run(reply.toString(), reply, () -> reply.parts("text/plain", body))) {
       reply.text(Reply.UNAVAILABLE, "busy");
     }
   }
@@ -153,7 +153,7 @@ class HttpServerTest {
   }
 
   @Test
-  void scrapesThatAreNotReadKeepOnlyFurtherScrapesOutAndNotForEver() {
+  void responsesThatAreNotReadHoldOnlyTheirWorkersAndNotForEver() {
     run(
         world -> {
           List<Connection> stuck = new ArrayList<>();

@@ -55,7 +55,9 @@ class WebConsoleTest {
 
   record Failure(String kind) {}
 
-  private static final class OpenCluster implements Cluster {
+  record Choice(Optional<Kind> kind, List<Kind> kinds, List<Choice> more) {}
+
+  static final class OpenCluster implements Cluster {
     @Override
     public OptionalInt nodeId() {
       return OptionalInt.of(1);
@@ -80,6 +82,8 @@ class WebConsoleTest {
   private static List<Endpoint<?, ?>> endpoints() {
     return List.of(
         Endpoint.state("/echo/{name}", "", Echo.class, Echo.class, (_, input) -> input),
+        Endpoint.state("/choice", "", Choice.class, Choice.class, (_, input) -> input),
+        Endpoint.post("/choice", "", Choice.class, Choice.class, (_, input) -> input),
         Endpoint.post("/echo/{name}", "", Echo.class, Echo.class, (_, input) -> input),
         Endpoint.state(
             "/fail/{kind}",
@@ -326,17 +330,19 @@ class WebConsoleTest {
   }
 
   @Test
-  void slowBodiesGiveUpTheirWorkersToAWaitingChange() {
+  void constantsMayHaveAnyCaseAndOneValueStandsForAnArray() {
     run(
         world -> {
-          String whole = Page.request("POST /api/v1/echo/a", "{}", HOST, CHANGE);
-          try (Connection first = world.network().connect(ADDRESS, SECOND_NANOS);
-              Connection second = world.network().connect(ADDRESS, SECOND_NANOS)) {
-            first.write(UTF_8.encode(whole.substring(0, whole.length() - 1)));
-            second.write(UTF_8.encode(whole.substring(0, whole.length() - 1)));
-            world.threads().sleep(SECOND_NANOS);
-            assertThat(post(world, "{}").status()).isEqualTo(200);
-          }
+          assertThat(get(world, "/choice?kind=state&kinds=Records").body())
+              .startsWith("{\"kind\":\"STATE\",\"kinds\":[\"RECORDS\"]");
+          String body = "{'kind':null,'kinds':'state','more':{'kinds':['changes']}}";
+          assertThat(
+                  raw(world, "POST /api/v1/choice", body.replace('\'', '"'), HOST, CHANGE)
+                      .replace('"', '\''))
+              .contains("{'kind':null,'kinds':['STATE'],'more':[{'kind':null,'kinds':['CHANGES']");
+          assertThat(post(world, "{\"tag\":\"One\"}").body()).contains("\"tag\":[\"One\"]");
+          assertThat(post(world, "{\"tag\":null}").body()).contains("\"tag\":[]");
+          assertThat(get(world, "/choice?kind=stat").body()).contains("one of [STATE, RECORDS");
         });
   }
 

@@ -1,17 +1,20 @@
 package io.barnabas.reports.node;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 
 /**
  * The state of a node. It names only the topics that the caller may describe.
  *
+ * @param version of Barnabas; empty from an older release, or if the node runs unpackaged classes
  * @param busiest the topics with the most bytes in and out here
  */
 public record NodeReport(
     long timeMs,
     long startedMs,
+    Optional<String> version,
     Cluster cluster,
     Rates rates,
     List<TopicRates> busiest,

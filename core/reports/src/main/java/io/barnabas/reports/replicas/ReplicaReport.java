@@ -8,6 +8,8 @@ import java.util.OptionalLong;
 /**
  * An open replica, as its own node knows it.
  *
+ * @param localStartOffset the first offset on its disk, if earlier ones are only in the object
+ *     store
  * @param isThrottled whether a replication quota applies to its fetches
  * @param fetchError why the leader's last response to this follower could not be used. An error
  *     that an election explains is reported only if it lasts
@@ -17,6 +19,7 @@ public record ReplicaReport(
     boolean isLeader,
     int leaderEpoch,
     long logStartOffset,
+    Optional<Long> localStartOffset,
     long lastStableOffset,
     long highWatermark,
     long logEndOffset,

@@ -4,6 +4,7 @@ import { colour, theme } from '../core/theme.js';
 
 const HEIGHT = 132;
 const COLOURS = 6;
+const LABEL_WIDTH = 100;
 
 /**
  * Lines over time. The legend has the values under the pointer, or else the latest.
@@ -86,8 +87,13 @@ function options(holder, colours, unit, onPoint) {
       points: { show: false },
     };
   };
-  const clockTimes = (plot, splits, index, space, step) =>
-    splits.map((seconds) => format.time(seconds * 1000).slice(0, step < 60 ? 8 : 5));
+  // Round times could leave a narrow chart with a single label.
+  const evenTimes = (plot, index, min, max) => {
+    const gaps = Math.max(1, Math.floor(plot.bbox.width / devicePixelRatio / LABEL_WIDTH));
+    return plot.data[0].length < 2 ? [] : Array.from({ length: gaps + 1 }, (_, step) => min + ((max - min) * step) / gaps);
+  };
+  const clockTimes = (plot, splits) =>
+    splits.map((seconds) => format.time(seconds * 1000).slice(0, splits[1] - splits[0] < 120 ? 8 : 5));
   return {
     width: holder.clientWidth,
     height: HEIGHT,
@@ -99,7 +105,7 @@ function options(holder, colours, unit, onPoint) {
     scales: { y: { range: (plot, min, max) => [0, Math.max(max * 1.15, isBinary ? 4 : 2)] } },
     series: [{}, ...colours.map(line)],
     axes: [
-      { ...axis, size: 26, gap: 8, space: 76, grid: { show: false }, values: clockTimes },
+      { ...axis, size: 26, gap: 8, grid: { show: false }, splits: evenTimes, values: clockTimes },
       {
         ...axis,
         size: 74,

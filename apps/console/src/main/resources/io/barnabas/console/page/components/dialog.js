@@ -33,6 +33,7 @@ export function Dialog({ title, onClose, wide, children }) {
  *
  * preview        asks what would happen, and `effect` renders the result. Only then can it be confirmed, and the fields
  *                are hidden meanwhile, so that what is confirmed is what was shown. Without fields it is asked at once.
+ * isEmpty        whether the preview's result leaves nothing to confirm
  * run            makes the change; gets the preview's result
  * onDone         gets the result of `run`; the dialog then closes
  * typeToConfirm  a name that must be typed first
@@ -45,6 +46,7 @@ export function ActionDialog({
   disabled,
   preview,
   effect,
+  isEmpty,
   run,
   onClose,
   onDone,
@@ -70,7 +72,10 @@ export function ActionDialog({
     controls.find((each) => each.checkVisibility() && (each.type !== 'submit' || !danger))?.focus();
   }, [previewed]);
   const isBlocked =
-    disabled || action.busy || (!needsPreview && typeToConfirm !== undefined && typed !== typeToConfirm);
+    disabled ||
+    action.busy ||
+    (previewed && isEmpty?.(previewed.result)) ||
+    (!needsPreview && typeToConfirm !== undefined && typed !== typeToConfirm);
   const onSubmit = (event) => {
     event.preventDefault();
     if (!isBlocked) action.run();

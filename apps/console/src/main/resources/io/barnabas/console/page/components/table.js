@@ -1,4 +1,4 @@
-import { html, useMemo, useState } from '../vendor/preact.js';
+import { html, useLayoutEffect, useMemo, useRef, useState } from '../vendor/preact.js';
 import { format } from '../core/format.js';
 import { useQuery } from '../core/router.js';
 import { Button } from './controls.js';
@@ -8,7 +8,7 @@ import { Empty } from './layout.js';
 const NAMES = new Intl.Collator('en', { numeric: true });
 
 /**
- * A table whose order and page are in the address.
+ * A table whose order and page are in the address. Where its columns do not fit, each row becomes a block of labelled values.
  *
  * id       tells the tables of one page apart in the address
  * columns  {key, title, cell(row), sort, numeric, wide}; false ones are left out. `cell` defaults to row[key].
@@ -34,14 +34,15 @@ export function Table({
   const shown = columns.filter(Boolean);
   const sorting = query[sortKey] ?? order ?? '';
   const sorted = useMemo(() => sort(rows, shown, sorting), [rows, sorting]);
+  const [holder, isStacked] = useStacking(rows.length > 0);
   if (rows.length === 0) return html`<div class="card"><${Empty}>${empty}<//>${footer}</div>`;
 
   const page = pageOf(query[pageKey], rows.length, pageSize);
   const sortBy = (next) => setQuery({ [sortKey]: next, [pageKey]: '' });
   const keyOf = (row, index) => (typeof rowKey === 'function' ? rowKey(row) : rowKey ? row[rowKey] : index);
   return html`<div class="card">
-    <div class="scroll">
-      <table class="table" aria-label=${label}>
+    <div class="scroll" ref=${holder}>
+      <table class="table ${isStacked ? 'stacked' : ''}" aria-label=${label}>
         <thead>
           <tr>
             ${detail && html`<td class="unfold" />`}
@@ -62,6 +63,25 @@ export function Table({
     <${Pager} page=${page} pageSize=${pageSize} total=${rows.length} name=${pageKey} />
     ${footer}
   </div>`;
+}
+
+/** Returns the ref of a table's holder, and whether that is narrower than the table was with its columns. */
+function useStacking(hasTable) {
+  const holder = useRef();
+  const [neededWidth, setNeededWidth] = useState(0);
+  useLayoutEffect(() => {
+    if (!hasTable) return undefined;
+    const element = holder.current;
+    function measure() {
+      if (neededWidth === 0 && element.scrollWidth > element.clientWidth + 1) setNeededWidth(element.scrollWidth);
+      if (neededWidth > 0 && element.clientWidth >= neededWidth) setNeededWidth(0);
+    }
+    const resizes = new ResizeObserver(measure);
+    [element, element.firstElementChild].forEach((each) => resizes.observe(each));
+    measure();
+    return () => resizes.disconnect();
+  }, [hasTable, neededWidth]);
+  return [holder, neededWidth > 0];
 }
 
 /** The page, from 1, that the address asks for, or the nearest that exists. */
@@ -115,8 +135,10 @@ function Heading({ column, sorting, sortBy }) {
 function Row({ row, columns, detail }) {
   const [isOpen, setOpen] = useState(false);
   const cells = columns.map(
-    (column) =>
-      html`<td key=${column.key} class=${classOf(column)}>${column.cell ? column.cell(row) : row[column.key]}</td>`,
+    ({ key, title, cell, ...look }) =>
+      html`<td key=${key} class=${classOf(look)} data-title=${typeof title === 'string' ? title : undefined}>
+        ${cell ? cell(row) : row[key]}
+      </td>`,
   );
   if (!detail)
     return html`<tr>

@@ -26,8 +26,20 @@ export class ApiError extends Error {
 /** Counts the responses that asked to sign in, so that the shell reads the session again. */
 export const signInDemands = createStore(0);
 
+/** A request counts as the user's own for so long after a key or the pointer has moved. */
+const ATTENDED_MS = 10_000;
+let attendedMs = Date.now();
+for (const type of ['keydown', 'pointerdown', 'pointermove', 'wheel']) {
+  addEventListener(type, () => (attendedMs = Date.now()), { capture: true, passive: true });
+}
+
 async function exchange(method, path, { params, body, signal, timeoutMs = TIMEOUT_MS }, read) {
-  const headers = { 'X-Barnabas-Request': '1', ...(body !== undefined && { 'Content-Type': 'application/json' }) };
+  const headers = {
+    'X-Barnabas-Request': '1',
+    ...(body !== undefined && { 'Content-Type': 'application/json' }),
+    // The polls of a page that nobody uses must not keep its session alive.
+    ...(Date.now() - attendedMs > ATTENDED_MS && { 'X-Barnabas-Unattended': '1' }),
+  };
   const signals = [signal, timeoutMs && AbortSignal.timeout(timeoutMs)].filter(Boolean);
   try {
     const response = await fetch(`api/v1/${path}${queryString(params)}`, {

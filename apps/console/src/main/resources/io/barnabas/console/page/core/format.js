@@ -55,6 +55,14 @@ const ofDate = (write) =>
   });
 const timeOf = (date) => [date.getHours(), date.getMinutes(), date.getSeconds()].map((each) => pad(each)).join(':');
 const dayOf = (date) => `${date.getFullYear()}-${pad(date.getMonth() + 1)}-${pad(date.getDate())}`;
+const exactTimeOf = (date) => `${dayOf(date)} ${timeOf(date)}.${pad(date.getMilliseconds(), 3)}`;
+
+/** UTC, UTC+2 or UTC-3:30, as it was on that date. */
+function zoneOf(date) {
+  const minutes = -date.getTimezoneOffset();
+  const size = Math.abs(minutes);
+  return minutes === 0 ? 'UTC' : `UTC${minutes < 0 ? '-' : '+'}${Math.floor(size / 60)}${size % 60 ? `:${pad(size % 60)}` : ''}`;
+}
 
 export const format = {
   /** Exact, with separators: 1,234,567. */
@@ -67,10 +75,14 @@ export const format = {
   rate: orAbsent((perSecond) => `${compact(perSecond)}/s`),
   byteRate: orAbsent((perSecond) => `${bytes(perSecond)}/s`),
   percent: orAbsent((fraction) => `${Math.round(fraction * 100)}%`),
+  /** The browser's time zone, which all times are in. */
+  zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
   time: ofDate(timeOf),
   day: ofDate(dayOf),
-  dateTime: ofDate((date) => `${dayOf(date)} ${timeOf(date)}`),
-  exactTime: ofDate((date) => `${dayOf(date)} ${timeOf(date)}.${pad(date.getMilliseconds(), 3)}`),
+  dateTime: ofDate((date) => `${dayOf(date)} ${timeOf(date)} ${zoneOf(date)}`),
+  exactTime: ofDate((date) => `${exactTimeOf(date)} ${zoneOf(date)}`),
+  /** For a column whose heading names the zone. */
+  columnTime: ofDate(exactTimeOf),
   /** count(2, 'node') is "2 nodes". */
   count: (value, noun, plural = `${noun}s`) => `${number(value)} ${String(value) === '1' ? noun : plural}`,
   /** "1, 2 and 3". */

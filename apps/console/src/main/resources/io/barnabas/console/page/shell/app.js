@@ -2,8 +2,8 @@ import { Component, html, useEffect, useLayoutEffect, useRef } from '../vendor/p
 import { Empty, Notice, Page } from '../components/layout.js';
 import { Ago } from '../components/text.js';
 import { Toasts } from '../components/toast.js';
-import { signInDemands, useApi } from '../core/api.js';
-import { match, useAddress } from '../core/router.js';
+import { get, signInDemands, useApi } from '../core/api.js';
+import { href, match, useAddress } from '../core/router.js';
 import { SessionContext } from '../core/session.js';
 import { routes } from '../slots.js';
 import { Sidebar } from './sidebar.js';
@@ -31,11 +31,11 @@ export function App() {
       <//>
     </div>`;
   return html`<${SessionContext.Provider} value=${session}>
-    <${Shell} key=${session.user} banner=${banner} onSignedOut=${reload} />
+    <${Shell} key=${session.user} user=${session.user} banner=${banner} onSignedOut=${reload} />
   <//>`;
 }
 
-function Shell({ banner, onSignedOut }) {
+function Shell({ user, banner, onSignedOut }) {
   const { segments } = useAddress();
   const main = useRef();
   const path = JSON.stringify(segments);
@@ -50,6 +50,12 @@ function Shell({ banner, onSignedOut }) {
   useEffect(() => {
     addEventListener('keydown', focusFilter);
     return () => removeEventListener('keydown', focusFilter);
+  }, []);
+  useEffect(() => {
+    // A user who may not describe the cluster begins at the topics.
+    const isFirstPage = () => /^(#\/?)?$/.test(location.hash);
+    if (user === null || !isFirstPage()) return;
+    get('cluster').catch(({ status }) => status === 403 && isFirstPage() && location.replace(href(['topics'])));
   }, []);
   const skip = (event) => {
     event.preventDefault();

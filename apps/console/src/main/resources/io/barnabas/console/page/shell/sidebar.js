@@ -3,6 +3,7 @@ import { Button, useAction } from '../components/controls.js';
 import { Icon } from '../components/icon.js';
 import { Status } from '../components/text.js';
 import { send } from '../core/api.js';
+import { format } from '../core/format.js';
 import { href, useAddress } from '../core/router.js';
 import { useSession } from '../core/session.js';
 import { chooseTheme, theme } from '../core/theme.js';
@@ -41,6 +42,7 @@ export function Sidebar({ onSignedOut }) {
         }
         ${signOut.error && html`<p role="alert">${signOut.error.message}</p>`}
         <${ThemeSwitch} />
+        <small class="muted">Times in ${format.zone}</small>
         <div class="origin"><span>${dev ? 'Dev cluster' : `Node ${node}`}</span><span>${version}</span></div>
       </footer>
     </div>

@@ -1,8 +1,8 @@
-import { Button, html, useSession, useState } from '../../kit.js';
+import { Button, html, useOffers, useState } from '../../kit.js';
 
-/** A button that opens a dialog, which gets `onClose`. It is absent where the console allows no changes. */
-export function ChangeButton({ dialog, children, ...rest }) {
+/** A button that opens a dialog, which gets `onClose`. It is absent without the operation that it `needs`. */
+export function ChangeButton({ dialog, needs, children, ...rest }) {
   const [isOpen, setOpen] = useState(false);
-  if (!useSession().allowed.changes) return null;
-  return html`<${Button} onClick=${() => setOpen(true)} ...${rest}>${children}<//>${isOpen && dialog(() => setOpen(false))}`;
+  const isOffered = useOffers(needs);
+  return html`${isOffered && html`<${Button} onClick=${() => setOpen(true)} ...${rest}>${children}<//>`}${isOpen && dialog(() => setOpen(false))}`;
 }

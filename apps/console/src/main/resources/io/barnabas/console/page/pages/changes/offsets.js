@@ -6,7 +6,7 @@ const TARGETS = [['beginning', 'The beginning'], ['end', 'The end'], ['time', 'A
 
 /** The field that a target needs, and the request's keys for its text. */
 const AMOUNTS = {
-  time: { field: { label: 'Time', type: 'datetime-local', step: 1 }, keys: (text) => ({ to: new Date(text).toJSON() }) },
+  time: { field: { label: 'Time', hint: `In ${format.zone}.`, type: 'datetime-local', step: 1 }, keys: (text) => ({ to: new Date(text).toJSON() }) },
   offset: { field: { label: 'Offset', pattern: '\\d+', inputmode: 'numeric' }, keys: (text) => ({ to: text }) },
   shift: { field: { label: 'Offsets to add', pattern: '-?\\d+', placeholder: '-100 repeats 100' }, keys: (text) => ({ shiftBy: text }) },
 };
@@ -22,7 +22,7 @@ const COLUMNS = [
 ];
 
 export const ResetOffsets = ({ group }) =>
-  html`<${ChangeButton} icon="restart" dialog=${(onClose) => html`<${ResetDialog} group=${group} onClose=${onClose} />`}>Reset offsets<//>`;
+  html`<${ChangeButton} needs="READ" icon="restart" dialog=${(onClose) => html`<${ResetDialog} group=${group} onClose=${onClose} />`}>Reset offsets<//>`;
 
 function ResetDialog({ group, onClose }) {
   const [target, setTarget] = useState('beginning');
@@ -49,7 +49,7 @@ function ResetDialog({ group, onClose }) {
       <${SelectField} label="Move to" options=${TARGETS} value=${target} onChange=${(next) => (setTarget(next), setText(''))} />
       ${amount && html`<${TextField} key=${target} value=${text} onChange=${setText} ...${amount.field} />`}
     <//>
-    <${TextField} label="Topics" placeholder="All with a committed offset" hint="Separated by spaces. orders:0,3 names two partitions." value=${topics} onChange=${setTopics} />
+    <${TextField} label="Topics" placeholder=${target === 'shift' ? 'All partitions with a committed offset' : "All partitions of the group's topics"} hint="Separated by spaces. orders:0,3 names two partitions." value=${topics} onChange=${setTopics} />
     <p class="muted">Stop the group's members first. An offset outside the log becomes its start or its end.</p>
   <//>`;
 }

@@ -12,7 +12,7 @@ const NO_LIMIT = '9223372036854775807';
 const pathOf = (topic) => `topics/${encodeURIComponent(topic)}/settings`;
 
 /** The exact value, and its meaning where the digits alone are hard to read. */
-function Value({ setting, value }) {
+export function Value({ setting, value }) {
   const unit = setting.endsWith('.ms') ? format.duration : setting.endsWith('.bytes') ? format.bytes : null;
   const meaning = value === NO_LIMIT ? 'no limit' : unit && /^\d{4,}$/.test(value) && unit(value);
   return html`<span class="inline"><span class="mono nowrap">${value || html`<span class="muted">empty</span>`}</span>${meaning && html`<small class="muted nowrap">${meaning}</small>`}</span>`;
@@ -28,7 +28,7 @@ export function TopicSettings({ topic }) {
     { key: 'from', title: 'Set by', sort: true, cell: (row) => (row.from === 'default' ? html`<span class="muted">default</span>` : html`<${Badge} tone=${row.own ? 'info' : undefined} icon=${null}>${row.from}<//>`) },
     { key: 'defaultValue', title: 'Default', cell: (row) => row.value === row.defaultValue ? html`<span class="muted">same</span>` : html`<${Value} setting=${row.setting} value=${row.defaultValue} />` },
     { key: 'description', title: 'Description', wide: true },
-    { key: 'edit', title: html`<span class="visually-hidden">Edit</span>`, cell: (row) => html`<${ChangeButton} label="Edit ${row.setting}" dialog=${edit(row)}>Edit<//>` },
+    { key: 'edit', title: html`<span class="visually-hidden">Edit</span>`, cell: (row) => html`<${ChangeButton} needs="ALTER_CONFIGS" label="Edit ${row.setting}" dialog=${edit(row)}>Edit<//>` },
   ];
   const isShown = (row) => (row.own || query.own !== 'true') && matches(query.q, row.setting, row.description);
   return html`<div class="stack settings">
@@ -47,11 +47,11 @@ function EditDialog({ topic, row, onClose, onDone }) {
   const { setting } = row;
   const [value, setValue] = useState(row.value);
   const [isUnset, setUnset] = useState(false);
-  const [losesRecords, setLosesRecords] = useState(false);
+  const [isRisky, setRisky] = useState(false);
   const hint = setting.endsWith('.ms') ? 'Milliseconds, or a duration such as 12h or 7d.' : setting.endsWith('.bytes') && 'Bytes, or a size such as 10GiB.';
   async function preview() {
     const plan = await send('POST', `${pathOf(topic)}/preview`, { body: isUnset ? { unset: [setting] } : { set: { [setting]: value.trim() } } });
-    setLosesRecords(plan.losses.length > 0);
+    setRisky(plan.losses.length + plan.warnings.length > 0);
     return plan;
   }
   async function apply({ id, changes }) {
@@ -62,7 +62,7 @@ function EditDialog({ topic, row, onClose, onDone }) {
     <${Facts} items=${[['Now', html`<${Value} setting=${setting} value=${change.before} />`], ['Then', html`<${Value} setting=${setting} value=${change.after} />`]]} />
     ${[...losses, ...warnings].map((text) => html`<${Notice} key=${text} tone="warn">${text}<//>`)}
     ${losses.length === 0 && RETENTION_SETTINGS.includes(setting) && html`<p class="muted">The topic keeps at least the records that it keeps now.</p>`}`;
-  return html`<${ActionDialog} title="Change ${setting}" confirm="Apply" danger=${losesRecords} preview=${preview} effect=${effect} run=${apply} onClose=${onClose} onDone=${onDone}>
+  return html`<${ActionDialog} title="Change ${setting}" confirm="Apply" danger=${isRisky} preview=${preview} effect=${effect} run=${apply} onClose=${onClose} onDone=${onDone}>
     <p class="muted">${row.description}</p>
     <${TextField} label="Value" hint=${hint} value=${isUnset ? row.inherited : value} onChange=${setValue} disabled=${isUnset} />
     ${row.own && html`<${CheckField} label="Remove the topic's own value" value=${isUnset} onChange=${setUnset} />`}

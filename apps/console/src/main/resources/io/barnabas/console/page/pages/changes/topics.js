@@ -9,10 +9,10 @@ export const CreateTopic = () =>
   html`<${ChangeButton} kind="primary" icon="plus" dialog=${(onClose) => html`<${CreateDialog} onClose=${onClose} />`}>Create topic<//>`;
 
 export const AddPartitions = ({ topic }) =>
-  html`<${ChangeButton} dialog=${(onClose) => html`<${GrowDialog} topic=${topic} onClose=${onClose} />`}>Add partitions<//>`;
+  html`<${ChangeButton} needs="ALTER" dialog=${(onClose) => html`<${GrowDialog} topic=${topic} onClose=${onClose} />`}>Add partitions<//>`;
 
 export const DeleteTopic = ({ topic }) =>
-  html`<${ChangeButton} dialog=${(onClose) => html`<${DeleteDialog} topic=${topic} onClose=${onClose} />`}>Delete topic<//>`;
+  html`<${ChangeButton} needs="DELETE" dialog=${(onClose) => html`<${DeleteDialog} topic=${topic} onClose=${onClose} />`}>Delete topic<//>`;
 
 function parseSettings(text) {
   const pair = (line) => {

@@ -22,6 +22,7 @@ import {
   IDENTITY,
   LIBRARY,
   TopicNames,
+  isOwn,
   keyOf,
   rateOrDash,
 } from './parts.js';
@@ -67,9 +68,10 @@ const COLUMNS = [
   LIBRARY,
 ];
 
-/** Nodes, the console and most commands use such ids, and no topic. */
-const isOwn = (client) =>
-  /^(barnabas|membership)\b/.test(client.key.clientId) && topicsOf(client).length === 0;
+function IncludeOwn() {
+  const [query, setQuery] = useQuery();
+  return html`<${CheckField} label="Include nodes and tools" value=${query.own} onChange=${(own) => setQuery({ own })} />`;
+}
 
 /** What a list of clients leaves out. */
 function Gaps({ view: { missing, ownOnly, truncated }, wanted }) {
@@ -85,7 +87,7 @@ function Gaps({ view: { missing, ownOnly, truncated }, wanted }) {
 }
 
 export function ClientsPage() {
-  const [query, setQuery] = useQuery();
+  const [query] = useQuery();
   const list = useApi('clients');
   const isShown = (client) =>
     (query.own || !isOwn(client)) &&
@@ -95,7 +97,7 @@ export function ClientsPage() {
   return html`<${Page} title="Clients" note="The clients that the nodes have seen in the last hour, the busiest first.">
     <${Toolbar}>
       <${Filter} label="Filter clients" />
-      <${CheckField} label="Include nodes and tools" value=${query.own} onChange=${(own) => setQuery({ own })} />
+      <${IncludeOwn} />
     <//>
     <${Loaded} from=${list}>
       ${(view) => html`<${Gaps} view=${view} wanted=${query.q} />
@@ -140,6 +142,7 @@ const isConsumer = (client) => client.fetched.length > 0 || isRefused(client, 'F
 
 /** The producers and consumers of a topic. */
 export function TopicClients({ topic }) {
+  const [query] = useQuery();
   const list = useApi('clients', { topic });
   const table = (title, rows, columns, empty) => html`<${Section} title=${title}>
     <${Table}
@@ -154,13 +157,15 @@ export function TopicClients({ topic }) {
   <//>`;
   return html`<${Loaded} from=${list}>
     ${(view) => {
-      const denied = view.clients.filter(
+      const clients = view.clients.filter((client) => query.own || !isOwn(client));
+      const denied = clients.filter(
         (client) =>
           !isProducer(client) && !isConsumer(client) && client.refusals.some((each) => each.denial),
       );
-      return html`<${Gaps} view=${view} />
-        ${table('Producers', view.clients.filter(isProducer), PRODUCER_COLUMNS, 'None in the last hour.')}
-        ${table('Consumers', view.clients.filter(isConsumer), CONSUMER_COLUMNS, 'None in the last hour.')}
+      return html`<${Toolbar}><${IncludeOwn} /><//>
+        <${Gaps} view=${view} />
+        ${table('Producers', clients.filter(isProducer), PRODUCER_COLUMNS, 'None in the last hour.')}
+        ${table('Consumers', clients.filter(isConsumer), CONSUMER_COLUMNS, 'None in the last hour.')}
         ${denied.length > 0 && table('Denied', denied, [...IDENTITY, STATUS, LIBRARY])}`;
     }}
   <//>`;

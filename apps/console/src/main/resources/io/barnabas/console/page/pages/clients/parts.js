@@ -22,6 +22,11 @@ const FAILURES = {
   TLS_FAILED: 'TLS failed',
 };
 
+/** Consoles, and the nodes and commands that use no topic. */
+export const isOwn = ({ key: { clientId }, produced, fetched }) =>
+  clientId.startsWith('barnabas-console@') ||
+  (/^(barnabas|membership)\b/.test(clientId) && produced.length + fetched.length === 0);
+
 export const keyOf = ({ key }) => JSON.stringify(key);
 export const isRecent = ({ lastMs }) => Date.now() - Number(lastMs) < RECENT_MS;
 export const rateOrDash = (perSecond, write = format.byteRate) =>

@@ -12,15 +12,22 @@ import {
   Section,
   Stats,
   Table,
+  Tabs,
   TopicLink,
   format,
   href,
   html,
   useApi,
 } from '../../kit.js';
+import { isOwn } from '../clients/parts.js';
 import { Faults } from '../dev/faults.js';
 import { LastHour } from './last-hour.js';
+import { NodeSettings } from './node-settings.js';
 import { DiskUse, Maintenance, NodeState, rateStats, rolesOf } from './parts.js';
+
+const SHOWN_CLIENTS = 5;
+/** Nodes and tools are among them, and are left out. */
+const ASKED_CLIENTS = 50;
 
 const numeric = (title, cell) => ({ key: title, title, numeric: true, cell });
 const TRAFFIC = [
@@ -31,10 +38,20 @@ const TOPIC = { key: 'topic', title: 'Topic', cell: ({ topic }) => html`<${Topic
 const GROWTH = numeric('Growth', ({ growthBytesPerSecond }) => format.byteRate(growthBytesPerSecond));
 const SIZE = numeric('Size', ({ bytes }) => format.bytes(bytes));
 
-export function NodePage({ node: id }) {
+export function NodePage({ node: id, tab }) {
   const cluster = useApi('cluster', {}, { everyMs: 2000 });
   const node = cluster.data?.nodes.find((each) => String(each.node) === id);
-  const notes = node && [rolesOf(node, cluster.data.activeController), node.address, node.rack && `rack ${node.rack}`];
+  const notes = node && [
+    rolesOf(node, cluster.data.activeController),
+    node.address,
+    node.rack && `rack ${node.rack}`,
+    node.version && `Barnabas ${node.version}`,
+  ];
+  const showsSettings = tab === 'settings';
+  const tabs = [
+    { label: 'Overview', href: href(['nodes', id]), current: !showsSettings },
+    { label: 'Settings', href: href(['nodes', id, 'settings']), current: showsSettings },
+  ];
   return html`<${Page}
     title="Node ${id}"
     crumbs=${[{ label: 'Cluster', href: href([]) }]}
@@ -44,14 +61,19 @@ export function NodePage({ node: id }) {
     }
     note=${notes?.filter(Boolean).join(' · ')}
   >
-    <${Faults} />
+    ${node?.broker !== false && html`<${Tabs} tabs=${tabs} />`}
+    ${showsSettings ? html`<${NodeSettings} node=${id} />` : html`<${Overview} cluster=${cluster} node=${node} />`}
+  <//>`;
+}
+
+function Overview({ cluster, node }) {
+  return html`<${Faults} />
     <${Loaded} from=${cluster}>
       ${({ missing }) =>
         node
           ? html`<${Details} node=${node} missing=${missing.filter((each) => each.node === node.node)} />`
           : html`<div class="card"><${Empty} icon="search" title="Not found">The cluster has no such node.<//></div>`}
-    <//>
-  <//>`;
+    <//>`;
 }
 
 function Details({ node, missing }) {
@@ -113,7 +135,7 @@ function Disks({ disks }) {
 }
 
 function BusiestClients({ node }) {
-  const clients = useApi('clients', { node, limit: 5 }, { everyMs: 5000 });
+  const clients = useApi('clients', { node, limit: ASKED_CLIENTS }, { everyMs: 5000 });
   const client = { key: 'client', title: 'Client', cell: ({ key }) => html`<${ClientLink} client=${key.clientId} />` };
   return html`<${Section} title="Busiest clients">
     <${Loaded} from=${clients}>
@@ -121,10 +143,10 @@ function BusiestClients({ node }) {
         html`<${Table}
           id="clients"
           label="Busiest clients"
-          rows=${data.clients}
+          rows=${data.clients.filter((each) => !isOwn(each)).slice(0, SHOWN_CLIENTS)}
           rowKey=${({ key }) => JSON.stringify(key)}
           columns=${[client, ...TRAFFIC]}
-          empty="No client is connected."
+          empty="No application is connected."
         />`}
     <//>
   <//>`;

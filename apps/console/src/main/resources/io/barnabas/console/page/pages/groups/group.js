@@ -48,7 +48,7 @@ export function GroupPage({ group, actions }) {
     crumbs=${[{ label: 'Groups', href: href(['groups']) }]}
     badges=${data && html`<${GroupState} state=${data.state} as=${Badge} />`}
     note=${data && noteOf(data)}
-    actions=${data && actions.map((action) => html`<${action} group=${group} />`)}
+    actions=${data && actions.map((action) => html`<${action} group=${group} view=${data} />`)}
   >
     <${Loaded} from=${view}>
       ${() =>

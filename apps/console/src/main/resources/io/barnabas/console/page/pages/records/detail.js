@@ -7,6 +7,12 @@ const DETAIL_BYTES = 128 * 1024;
 const LINE_CHARACTERS = 240;
 const LINE_HEX_BYTES = 24;
 
+/** What a null value means. A tombstone has a key; a dead letter has neither unless its group copies records. */
+export function absentValue({ key, headers }) {
+  if (key !== null) return 'tombstone';
+  return headers.some(({ name }) => name.startsWith('__dlq.errors.')) ? 'not copied' : 'null';
+}
+
 /** A key, a value or a header on one line. `absent` is the word for null. */
 export function Excerpt({ content, absent = 'null' }) {
   if (content === null) return html`<${Badge}>${absent}<//>`;
@@ -49,7 +55,7 @@ export function RecordDetail({ topic, listed }) {
     ${problem && html`<${Notice} tone="warn">${problem}<//>`}
     <${Facts} items=${facts} />
     <${Content} title="Key" content=${key} />
-    <${Content} title="Value" content=${value} absent="null (a tombstone)" />
+    <${Content} title="Value" content=${value} absent=${absentValue(record)} />
     ${headers.map((header, index) => html`<${Content} key=${index} title=${html`Header <bdi class="mono">${visible(header.name)}</bdi>`} content=${header.value} />`)}
     ${omittedHeaders > 0 && html`<p class="muted">Too large or too many to show: ${format.count(omittedHeaders, 'header')}.</p>`}
     ${(key?.truncated || value?.truncated || omittedHeaders > 0) &&

@@ -1,9 +1,9 @@
 // The tab "Records" of a topic. Its address holds the order, the range and the filters.
 import {
   Button, CheckField, Empty, FormRow, Meter, Notice, Segments, Table, TextField, Toolbar,
-  big, download, format, html, useAction, useEffect, useQuery, useSession, useState,
+  big, download, format, html, useAction, useEffect, useOffers, useQuery, useSession, useState,
 } from '../../kit.js';
-import { Excerpt, RecordDetail } from './detail.js';
+import { Excerpt, RecordDetail, absentValue } from './detail.js';
 import { ProduceDialog } from './produce.js';
 import { MAX_ROWS, recordsPath, useScan } from './scan.js';
 
@@ -12,11 +12,11 @@ const FILTERS = ['contains', 'key', 'header', 'field'];
 const FIELDS = [...FILTERS, 'partition', 'from', 'until', 'committed'];
 
 const COLUMNS = [
-  { key: 'timestamp', title: 'Time', cell: (record) => html`<time>${format.exactTime(record.timestamp)}</time>` },
+  { key: 'timestamp', title: `Time (${format.zone})`, cell: (record) => html`<time>${format.columnTime(record.timestamp)}</time>` },
   { key: 'partition', title: 'Partition', numeric: true },
   { key: 'offset', title: 'Offset', numeric: true, cell: (record) => format.number(record.offset) },
   { key: 'key', title: 'Key', cell: (record) => html`<div class="key"><${Excerpt} content=${record.key} /></div>` },
-  { key: 'value', title: 'Value', wide: true, cell: (record) => html`<${Excerpt} content=${record.value} absent="tombstone" />` },
+  { key: 'value', title: 'Value', wide: true, cell: (record) => html`<${Excerpt} content=${record.value} absent=${absentValue(record)} />` },
   { key: 'size', title: 'Size', numeric: true, cell: (record) => format.bytes(record.value?.bytes) },
 ];
 
@@ -49,7 +49,7 @@ function Records({ topic }) {
   const [query, setQuery] = useQuery();
   const [restarts, setRestarts] = useState(0);
   const [isProducing, setProducing] = useState(false);
-  const { allowed } = useSession();
+  const mayProduce = useOffers('WRITE');
   const order = Object.hasOwn(ORDERS, query.order) ? query.order : 'newest';
   const chosen = selection(query, order);
   const scan = useScan(topic, { ...chosen, order: ORDERS[order] }, restarts);
@@ -68,7 +68,7 @@ function Records({ topic }) {
         <${Button} icon="download" title="All records that match, as JSON lines" disabled=${exporting.busy} onClick=${() => exporting.run()}>
           ${exporting.busy ? 'Exporting…' : 'Export'}
         <//>
-        ${allowed.changes && html`<${Button} icon="plus" onClick=${() => setProducing(true)}>Produce<//>`}
+        ${mayProduce && html`<${Button} icon="plus" onClick=${() => setProducing(true)}>Produce<//>`}
       </div>
     <//>
     ${exporting.error && html`<${Notice} tone="bad">${exportFailure(exporting.error)}<//>`}

@@ -1,9 +1,9 @@
 // What the pages for users, ACLs and quotas share.
-import { Button, Notice, format, html, useSession, useState } from '../../kit.js';
+import { Button, Notice, format, html, useOffers, useState } from '../../kit.js';
 
-/** A button that changes something; absent where the console takes no changes. */
-export function ChangeButton(props) {
-  return useSession().allowed.changes ? html`<${Button} ...${props} />` : null;
+/** A button that changes something; absent without the operation on the cluster that it `needs`. */
+export function ChangeButton({ needs = 'ALTER', ...props }) {
+  return useOffers(needs) ? html`<${Button} ...${props} />` : null;
 }
 
 /** The one open dialog of a page: returns it and `open(Component, props)`. The list is read again after a change. */

@@ -14,6 +14,7 @@ import {
   send,
   toast,
   useApi,
+  useOperations,
   useQuery,
 } from '../../kit.js';
 import { ChangeButton, Truncated, clientText, useDialog, useForm } from './parts.js';
@@ -65,6 +66,8 @@ export function QuotasPage() {
   const [query] = useQuery();
   const list = useApi('quotas', { search: query.q }, { keep: true });
   const [dialog, open] = useDialog(list);
+  // Quotas do not need Describe on the cluster, but without it the cluster names no operation.
+  const needs = useOperations()?.length === 0 && list.data ? null : 'ALTER_CONFIGS';
   const columns = [
     {
       key: 'entity',
@@ -88,11 +91,13 @@ export function QuotasPage() {
       title: html`<span class="visually-hidden">Actions</span>`,
       cell: (row) => html`<span class="row-actions">
         <${ChangeButton}
+          needs=${needs}
           kind="quiet"
           label="Change the quotas of ${entityName(row.entity)}"
           onClick=${() => open(QuotaDialog, { row })}
         >Change<//>
         <${ChangeButton}
+          needs=${needs}
           kind="quiet"
           label="Delete the quotas of ${entityName(row.entity)}"
           onClick=${() => open(DeleteDialog, { row })}
@@ -103,7 +108,7 @@ export function QuotasPage() {
   return html`<${Page}
     title="Quotas"
     note="Quotas apply per node. A default is for each user, client id or address without its own quota."
-    actions=${html`<${ChangeButton} kind="primary" icon="plus" onClick=${() => open(QuotaDialog)}>Set quotas<//>`}
+    actions=${html`<${ChangeButton} needs=${needs} kind="primary" icon="plus" onClick=${() => open(QuotaDialog)}>Set quotas<//>`}
   >
     <${Toolbar}><${Filter} label="Filter quotas" /><//>
     <${Loaded} from=${list}>

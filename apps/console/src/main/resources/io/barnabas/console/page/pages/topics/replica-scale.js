@@ -16,7 +16,7 @@ const max = (values) => values.reduce((a, b) => (b > a ? b : a));
 /**
  * What to draw of a partition, from its report and the result for the report before.
  *
- * positions  by node: {start, highWatermark, end, isCurrent}. A silent node keeps what was last seen of it.
+ * positions  by node: {start, localStart, highWatermark, end, isCurrent}. A silent node keeps what was last seen of it.
  * head       the greatest log end offset
  * rate       offsets per second; `firstRate` until two reports tell
  * scale      {start, from, span}; absent while no offset is known
@@ -30,6 +30,7 @@ export function track(last, partition, timeMs, firstRate) {
     const start = big(replica.logStartOffset) ?? seen?.start ?? null;
     positions.set(replica.node, {
       start,
+      localStart: replica.source === 'OWN' ? big(replica.localStartOffset) : (seen?.localStart ?? null),
       highWatermark: big(replica.highWatermark) ?? seen?.highWatermark ?? null,
       end,
       isCurrent: replica.source === 'OWN',

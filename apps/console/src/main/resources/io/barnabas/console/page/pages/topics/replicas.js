@@ -9,6 +9,7 @@ const percent = (fraction) => `${(fraction * 100).toFixed(2)}%`;
 /** `page` is the API's PartitionPage. */
 export function Replicas({ page: { partitions, timeMs, topic }, footer }) {
   const firstRate = topic ? topic.rates.recordsInPerSecond / topic.partitions.total : 0;
+  const isTiered = partitions.some(({ replicas }) => replicas.some((each) => each.localStartOffset));
   const rowsOf = (each) =>
     html`<${Partition}
       key="${each.topic}-${each.partition}"
@@ -22,7 +23,7 @@ export function Replicas({ page: { partitions, timeMs, topic }, footer }) {
         <thead>
           <tr>
             <th scope="col" colspan="2">Replica</th>
-            <th scope="col" class="log"><${Legend} /></th>
+            <th scope="col" class="log"><${Legend} isTiered=${isTiered} /></th>
             ${['Log start', 'High watermark', 'Log end', 'Behind'].map(
               (title) => html`<th scope="col" class="numeric">${title}</th>`,
             )}
@@ -42,8 +43,9 @@ export function ReplicasNote({ page: { missing } }) {
     : 'Live. Left of a break, a bar is not to scale.';
 }
 
-const Legend = () =>
+const Legend = ({ isTiered }) =>
   html`<ul class="legend">
+    ${isTiered && html`<li><i class="swatch remote" />Only in the object store</li>`}
     <li><i class="swatch committed" />Committed</li>
     <li><i class="swatch watermark" />High watermark</li>
     <li><i class="swatch uncommitted" />Uncommitted</li>
@@ -63,7 +65,9 @@ function Partition({ partition, timeMs, firstRate }) {
   const drawn = useMemo(() => (last.current = track(last.current, partition, timeMs, firstRate)), [partition]);
   const { topic, isr, minIsr, leaderEpoch } = partition;
   const replicas = partition.replicas.toSorted((a, b) => a.node - b.node);
+  const localStart = drawn.positions.get(partition.leader)?.localStart;
   const summary = [
+    localStart && `on disk from ${format.number(localStart)}`,
     `ISR ${isr.length} of ${replicas.length}, min ${minIsr}`,
     `epoch ${leaderEpoch}`,
     drawn.rate > 0 && format.rate(Math.round(drawn.rate * 10) / 10),
@@ -156,7 +160,8 @@ function Bar({ position, goal, scale }) {
     />`;
   return html`<div class="bar" aria-hidden="true">
     ${stretch('missing', end, goal?.end ?? end)} ${stretch('uncommitted', committed, end)}
-    ${stretch('committed', start, committed)}
+    ${position.localStart && stretch('remote', start, position.localStart)}
+    ${stretch('committed', position.localStart ?? start, committed)}
     <b class="watermark" style=${{ left: percent(place(scale, committed)) }} />
     ${hasStub(scale) && html`<b class="break" />`}
   </div>`;

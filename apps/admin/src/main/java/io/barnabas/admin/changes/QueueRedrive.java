@@ -1,0 +1,143 @@
+package io.barnabas.admin.changes;
+
+import io.barnabas.admin.client.NodeClient;
+import io.barnabas.admin.queues.DeadLetterTopic;
+import io.barnabas.admin.queues.Redrive;
+import io.barnabas.admin.queues.Redriver;
+import io.barnabas.admin.queues.Redriver.Range;
+import io.barnabas.admin.records.BoundedLookup;
+import io.barnabas.admin.records.RecordLookup;
+import io.barnabas.admin.topics.Topics;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/**
+ * A redrive in steps that fit a request to the console, in a node's heap.
+ *
+ * @param topicId of the dead letter topic
+ * @param ranges what is still to send: after a preview all that it has counted, and after a step
+ *     what that had no time for
+ * @param uncounted the offsets of the dead letter topic that a preview had no time for
+ * @param redrive what the preview has counted, or the step has sent
+ */
+public record QueueRedrive(
+    String group,
+    boolean compacted,
+    Uuid topicId,
+    List<Range> ranges,
+    long uncounted,
+    Redrive redrive) {
+  /** A response, a codec's block, three records with their headers, and the producer's batch. */
+  private static final int BUFFERS = 8;
+
+  /** A batch of the default {@code max.message.bytes} always fits. */
+  private static final int MIN_BUFFER_BYTES = (1 << 20) + (256 << 10);
+
+  private static final int MAX_BUFFER_BYTES = 16 << 20;
+  private static final String LIMIT_MS = "10000";
+
+  /**
+   * What one step may use.
+   *
+   * @param properties as for a producer
+   * @param isOver whether the step's time is up
+   */
+  public record Means(
+      Admin admin, Properties properties, long memoryBytes, BooleanSupplier isOver) {
+    private int bufferBytes() {
+      return Math.clamp(memoryBytes / BUFFERS, MIN_BUFFER_BYTES, MAX_BUFFER_BYTES);
+    }
+  }
+
+  /**
+   * Sends nothing.
+   *
+   * @param compacted whether records may go to compacted topics
+   */
+  public static QueueRedrive plan(Means means, String group, boolean compacted) {
+    Uuid topicId = deadLetterTopic(means, group).topicId();
+    Redriver.Part part = run(means, group, compacted, Optional.empty(), Optional.empty());
+    long uncounted = part.left().stream().mapToLong(it -> it.until() - it.from()).sum();
+    return new QueueRedrive(group, compacted, topicId, part.passed(), uncounted, part.redrive());
+  }
+
+  /**
+   * Sends the dead letters in the ranges of a plan, or of the last step, until the time is up.
+   *
+   * @throws AdminException if another redrive has run, or the dead letter topic is another
+   */
+  public static QueueRedrive confirm(
+      Means means, String group, boolean compacted, Uuid topicId, List<Range> ranges) {
+    Topics.requireSame(deadLetterTopic(means, group), topicId);
+    Producer<byte[], byte[]> producer = producer(means);
+    try {
+      Redriver.Part part = run(means, group, compacted, Optional.of(ranges), Optional.of(producer));
+      return new QueueRedrive(group, compacted, topicId, part.left(), 0, part.redrive());
+    } finally {
+      producer.close(Duration.ZERO);
+    }
+  }
+
+  private static TopicDescription deadLetterTopic(Means means, String group) {
+    return Topics.describe(means.admin(), DeadLetterTopic.require(means.admin(), group));
+  }
+
+  private static Redriver.Part run(
+      Means means,
+      String group,
+      boolean compacted,
+      Optional<List<Range>> ranges,
+      Optional<Producer<byte[], byte[]>> producer) {
+    try (NodeClient client = new NodeClient(means.properties(), true, means.bufferBytes())) {
+      Function<IsolationLevel, RecordLookup> lookup =
+          isolation -> new BoundedLookup(means.admin(), client, isolation, means.bufferBytes());
+      return Redriver.run(
+          means.admin(),
+          group,
+          new Redriver.Scope(compacted, "allow compacted topics", ranges, means.isOver()),
+          new Redriver.Lookups(
+              lookup.apply(IsolationLevel.READ_UNCOMMITTED),
+              lookup.apply(IsolationLevel.READ_UNCOMMITTED),
+              lookup.apply(IsolationLevel.READ_COMMITTED)),
+          producer);
+    }
+  }
+
+  /** A record may have fitted its topic only in compressed form. */
+  private static Producer<byte[], byte[]> producer(Means means) {
+    String maxBytes = Integer.toString(2 * means.bufferBytes());
+    Properties all = new Properties();
+    all.putAll(means.properties());
+    all.putAll(
+        Map.of(
+            "acks",
+            "all",
+            "enable.idempotence",
+            "true",
+            "compression.type",
+            "gzip",
+            "linger.ms",
+            "0",
+            "buffer.memory",
+            maxBytes,
+            "max.request.size",
+            maxBytes,
+            "max.block.ms",
+            LIMIT_MS,
+            "delivery.timeout.ms",
+            LIMIT_MS));
+    return new KafkaProducer<>(all, new ByteArraySerializer(), new ByteArraySerializer());
+  }
+}

@@ -1,0 +1,100 @@
+package io.barnabas.admin.changes;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.config.ResourceSettings;
+import io.barnabas.admin.topics.LogPosition;
+import io.barnabas.admin.topics.OffsetTarget;
+import io.barnabas.admin.topics.PartitionChoice;
+import io.barnabas.admin.topics.Topics;
+import io.barnabas.admin.topics.Trim;
+import java.util.List;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+
+/**
+ * A deletion of the oldest records of a topic.
+ *
+ * @param offsets at least the number of records that are deleted
+ */
+public record TopicTrim(String topic, Uuid id, long offsets, List<Cut> partitions) {
+  /** The log start offset of a partition now and then, and its end. */
+  public record Cut(int partition, long start, long then, long end) {}
+
+  /**
+   * Deletes nothing.
+   *
+   * @param partitions empty for all
+   * @throws AdminException if the topic is missing, internal or only compacted
+   */
+  public static TopicTrim plan(
+      Admin admin, String name, List<Integer> partitions, LogPosition before) {
+    TopicDescription topic = trimmable(admin, name);
+    List<String> choices =
+        partitions.isEmpty()
+            ? List.of(name)
+            : partitions.stream().map(it -> name + ":" + it).toList();
+    List<Cut> cuts =
+        Trim.plan(admin, choices, before, false).partitions().stream()
+            .map(it -> new Cut(it.id().partition(), it.start(), it.then(), it.end()))
+            .toList();
+    return new TopicTrim(
+        name, topic.topicId(), cuts.stream().mapToLong(it -> it.then() - it.start()).sum(), cuts);
+  }
+
+  /**
+   * Deletes the records before the offsets of a plan, so none that have arrived since.
+   *
+   * @throws AdminException as {@link #plan}, or if the topic was recreated
+   */
+  public static void confirm(Admin admin, String name, Uuid id, List<Cut> cuts) {
+    // To a broker, the offset -1 means all records.
+    if (cuts.isEmpty() || cuts.stream().anyMatch(it -> it.then() < 0)) {
+      throw new InvalidArgumentException("Confirm a trim with the partitions of its preview.");
+    }
+    TopicDescription topic = trimmable(admin, name);
+    Topics.requireSame(topic, id);
+    var _ = new PartitionChoice(name, cuts.stream().map(Cut::partition).toList()).of(topic);
+    List<OffsetTarget> targets =
+        cuts.stream()
+            .map(
+                it ->
+                    new OffsetTarget(
+                        new TopicPartition(name, it.partition()), it.start(), it.then(), it.end()))
+            .toList();
+    var _ = new Trim(false, targets).execute(admin);
+  }
+
+  private static TopicDescription trimmable(Admin admin, String name) {
+    TopicDescription topic = Topics.describe(admin, name);
+    if (topic.isInternal()) {
+      throw new AdminException(
+          "%s is an internal topic. Only 'barnabas topics trim --force' deletes its records."
+              .formatted(name));
+    }
+    if (isOnlyCompacted(admin, name)) {
+      throw new AdminException(
+          ("The cleanup.policy of %s does not allow deleting records. Set it to compact,delete"
+                  + " first.")
+              .formatted(name));
+    }
+    return topic;
+  }
+
+  private static boolean isOnlyCompacted(Admin admin, String name) {
+    try {
+      String policy =
+          ResourceSettings.ofTopic(name)
+              .describe(admin, List.of("cleanup.policy"), false)
+              .getFirst()
+              .value();
+      return policy.contains("compact") && !policy.contains("delete");
+    } catch (TopicAuthorizationException e) {
+      // A trim needs no DescribeConfigs. The leaders refuse it then.
+      return false;
+    }
+  }
+}
