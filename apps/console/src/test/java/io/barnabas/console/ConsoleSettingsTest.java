@@ -16,4 +16,16 @@ class ConsoleSettingsTest {
 
     assertThat(ConsoleSettings.listener(settings)).contains(new ListenerAddress("HTTP", "", 9404));
   }
+
+  @Test
+  void passwordsDependOnTheTlsOfTheConsolesOwnListener() throws Exception {
+    assertThat(hasTls("https://:9404", "")).isTrue();
+    assertThat(hasTls("https://:9404", "http://:9405")).isFalse();
+    assertThat(hasTls("http://:9404", "https://:9405")).isTrue();
+  }
+
+  private static boolean hasTls(String shared, String own) throws Exception {
+    Map<String, String> given = Map.of("http.listener", shared, "console.http.listener", own);
+    return ConsoleSettings.policy(ConsoleSettings.CATALOG.parse(given)).hasTls();
+  }
 }

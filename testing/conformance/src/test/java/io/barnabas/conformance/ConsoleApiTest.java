@@ -36,6 +36,8 @@ class ConsoleApiTest {
           "program",
           "console");
 
+  private static final String NEEDS_NO_MEMBERS = "/group/deletion";
+
   @TempDir Path directory = Path.of("target");
 
   @Test
@@ -58,11 +60,13 @@ class ConsoleApiTest {
             "a record is read", 60_000, () -> !consumer.poll(Duration.ofMillis(100)).isEmpty());
         consumer.commitSync();
         for (Map.Entry<?, ?> path : client.api().paths().entrySet()) {
-          if (at(path.getValue()).get("get") instanceof Map<?, ?> operation) {
+          if (at(path.getValue()).get("get") instanceof Map<?, ?> operation
+              && !String.valueOf(path.getKey()).endsWith(NEEDS_NO_MEMBERS)) {
             client.get(target(String.valueOf(path.getKey()), operation)).ok();
           }
         }
       }
+      client.get(NEEDS_NO_MEMBERS + "?group=billing").ok();
       assertThat(client.post("/dev/nodes/1/kill", "").status()).isEqualTo(404);
       assertThat(client.with("X-Forwarded-For", "10.0.0.1").get("/explain/cluster").status())
           .isEqualTo(403);

@@ -295,7 +295,8 @@ class RecordsPageTest {
             + " it.clientWidth + 1)";
     browser.resize(width, 900);
     try {
-      for (String route : List.of("groups/" + name, "topics/" + name + "/records")) {
+      for (String route :
+          List.of("groups/" + name, "topics/" + name, "topics/" + name + "/records")) {
         browser.open(console + "/#/" + route);
         browser.awaitText("tbody", route.endsWith("records") ? "a value" : name + "-0");
         browser.await("no table scrolls sideways", () -> browser.script(fits).equals(true));
@@ -347,7 +348,7 @@ class RecordsPageTest {
       producer.send(new ProducerRecord<>("tiered", "x".repeat(600_000))).get();
     }
     browser.open(console + "/#/topics/tiered");
-    browser.awaitText(".replicas", "Only in the object store");
+    browser.awaitText(".replicas", "Remote only");
     String width = "return document.querySelector('.bar .remote').offsetWidth > 0";
     browser.await("the bar has that part", () -> browser.script(width).equals(true));
   }

@@ -42,7 +42,7 @@ export function Sidebar({ onSignedOut }) {
         }
         ${signOut.error && html`<p role="alert">${signOut.error.message}</p>`}
         <${ThemeSwitch} />
-        <small class="muted">Times in ${format.zone}</small>
+        <small class="zone muted"><span class="nowrap">Times in</span> ${format.zone}</small>
         <div class="origin"><span>${dev ? 'Dev cluster' : `Node ${node}`}</span><span>${version}</span></div>
       </footer>
     </div>

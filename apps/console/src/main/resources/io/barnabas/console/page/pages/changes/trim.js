@@ -13,10 +13,9 @@ const AMOUNTS = {
 const counted = (key, title, count = (row) => row[key]) => ({ key, title, numeric: true, cell: (row) => format.number(count(row)) });
 const COLUMNS = [
   { key: 'partition', title: 'Partition' },
-  counted('start', 'Start now'),
-  counted('then', 'Start then'),
-  counted('end', 'End'),
   counted('deleted', 'Deletes', (row) => big(row.then) - big(row.start)),
+  counted('kept', 'Keeps', (row) => big(row.end) - big(row.then)),
+  counted('then', 'New start'),
 ];
 
 export const TrimTopic = ({ topic }) =>

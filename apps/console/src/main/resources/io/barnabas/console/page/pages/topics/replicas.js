@@ -45,7 +45,7 @@ export function ReplicasNote({ page: { missing } }) {
 
 const Legend = ({ isTiered }) =>
   html`<ul class="legend">
-    ${isTiered && html`<li><i class="swatch remote" />Only in the object store</li>`}
+    ${isTiered && html`<li title="Only in the object store"><i class="swatch remote" />Remote only</li>`}
     <li><i class="swatch committed" />Committed</li>
     <li><i class="swatch watermark" />High watermark</li>
     <li><i class="swatch uncommitted" />Uncommitted</li>
@@ -67,7 +67,7 @@ function Partition({ partition, timeMs, firstRate }) {
   const replicas = partition.replicas.toSorted((a, b) => a.node - b.node);
   const localStart = drawn.positions.get(partition.leader)?.localStart;
   const summary = [
-    localStart && `on disk from ${format.number(localStart)}`,
+    localStart && `local from ${format.number(localStart)}`,
     `ISR ${isr.length} of ${replicas.length}, min ${minIsr}`,
     `epoch ${leaderEpoch}`,
     drawn.rate > 0 && format.rate(Math.round(drawn.rate * 10) / 10),

@@ -97,7 +97,7 @@ function Summary({ topic: { partitions, replicationFactor, rates, offsets, bytes
       { label: 'Bytes in', value: format.byteRate(rates.bytesInPerSecond) },
       { label: 'Bytes out', value: format.byteRate(rates.bytesOutPerSecond) },
       { label: 'Offsets', value: format.number(offsets) },
-      { label: 'Size of all replicas', value: format.bytes(bytes) },
+      { label: 'Size of all replicas', value: format.bytes(bytes), note: 'on disk' },
     ]}
   />`;
 }
