@@ -112,7 +112,7 @@ class ConsoleAccessTest {
   }
 
   @Test
-  void aPageSaysWhenNobodyUsesIt() throws Exception {
+  void anUnattendedPageMarksItsPolls() throws Exception {
     openSignedOut("topics");
     signIn(SecuredNode.SUPER_USER, SecuredNode.PASSWORD);
     browser.awaitText("tbody", "salaries");
@@ -125,8 +125,12 @@ class ConsoleAccessTest {
         """);
     String isMarked = "return 'X-Barnabas-Unattended' in (window.sent ?? {})";
     browser.await("its polls are marked", () -> browser.script(isMarked).equals(true));
-    browser.press("x");
-    browser.await("they are not marked", () -> browser.script(isMarked).equals(false));
+    browser.await(
+        "they are not marked while keys are pressed",
+        () -> {
+          browser.press("x");
+          return browser.script(isMarked).equals(false);
+        });
   }
 
   @Test

@@ -116,6 +116,12 @@ class ConsoleOperationsTest {
     assertThat(response.status()).as(response.body()).isEqualTo(status);
   }
 
+  /** A confirmation that no preview has returned. */
+  private static String trimBefore(long offset, Object topicId) {
+    return "{'id':'%s','partitions':[{'partition':0,'start':0,'then':%s,'end':1}]}"
+        .formatted(topicId, offset);
+  }
+
   @Test
   void aTrimDeletesOnlyWhatItShowed() throws Exception {
     create("long", 10);
@@ -130,8 +136,7 @@ class ConsoleOperationsTest {
     produce("long", 1);
     confirm(api, path, all, "id", "partitions").ok();
     confirm(api, path, all, "id", "partitions").ok();
-    String toWatermark = "{'id':'%s','partitions':[{'partition':0,'start':0,'then':-1,'end':0}]}";
-    isRefused(api.post(path, toWatermark.formatted(all.text("id"))), 400, "of its preview");
+    isRefused(api.post(path, trimBefore(-1, all.text("id"))), 400, "of its preview");
     assertThat(offset("long", OffsetSpec.earliest())).isEqualTo(10);
 
     admin.deleteTopics(List.of("long")).all().get();
@@ -146,9 +151,8 @@ class ConsoleOperationsTest {
     String path = "/topics/" + internal + "/trim";
     isRefused(api.post(path + "/preview", "{'before':'end'}"), 422, "internal topic");
     var topic = admin.describeTopics(List.of(internal)).allTopicNames().get().get(internal);
-    String forged = "{'id':'%s','partitions':[{'partition':0,'start':0,'then':1,'end':1}]}";
     isRefused(
-        api.post(path, forged.formatted(Objects.requireNonNull(topic).topicId())),
+        api.post(path, trimBefore(1, Objects.requireNonNull(topic).topicId())),
         422,
         "internal topic");
 

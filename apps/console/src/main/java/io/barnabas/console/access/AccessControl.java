@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
  * clients. The cluster's ACLs then decide what these may do. Thread-safe.
  */
 public final class AccessControl implements AutoCloseable {
-  /** The page sends it with its polls while nobody uses it. They do not extend the session. */
+  /** Marks the polls of a page that is not in use. They do not extend the session. */
   private static final String UNATTENDED_HEADER = "x-barnabas-unattended";
 
   private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(10);

@@ -54,8 +54,9 @@ class HttpServerTest {
   private static void answer(Request request, Reply reply, Workers workers) throws IOException {
     String path = request.head().path();
     switch (path) {
-      case "/long" -> parts(reply, workers, LONG_PAGE_PARTS, "a\r\n");
-      case "/endless" -> parts(reply, workers, Long.MAX_VALUE, "a".repeat(1 << 16));
+      case "/long" -> parts(request.head().query(), reply, workers, LONG_PAGE_PARTS, "a\r\n");
+      case "/endless" ->
+          parts(request.head().query(), reply, workers, Long.MAX_VALUE, "a".repeat(1 << 16));
       case "/echo" -> echo(request, reply);
       case "/open" -> {
         reply.keepAlive();
@@ -65,7 +66,7 @@ class HttpServerTest {
     }
   }
 
-  private static void parts(Reply reply, Workers workers, long count, String part)
+  private static void parts(String owner, Reply reply, Workers workers, long count, String part)
       throws IOException {
     Reply.Body body =
         target -> {
@@ -73,7 +74,7 @@ class HttpServerTest {
             target.write(UTF_8.encode(part));
           }
         };
-    if (!workers.run(reply.toString(), reply, () -> reply.parts("text/plain", body))) {
+    if (!workers.run(owner, reply, () -> reply.parts("text/plain", body))) {
       reply.text(Reply.UNAVAILABLE, "busy");
     }
   }
@@ -157,9 +158,9 @@ class HttpServerTest {
     run(
         world -> {
           List<Connection> stuck = new ArrayList<>();
-          for (int i = 0; i < WORKERS; i++) {
+          for (int owner = 0; owner < WORKERS; owner++) {
             stuck.add(connect(world));
-            stuck.getLast().write(UTF_8.encode("GET /endless HTTP/1.1\r\n\r\n"));
+            stuck.getLast().write(UTF_8.encode("GET /endless?" + owner + " HTTP/1.1\r\n\r\n"));
           }
           world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
           assertThat(Page.get(world, ADDRESS, "/long").status()).isEqualTo(503);

@@ -37,7 +37,7 @@ async function exchange(method, path, { params, body, signal, timeoutMs = TIMEOU
   const headers = {
     'X-Barnabas-Request': '1',
     ...(body !== undefined && { 'Content-Type': 'application/json' }),
-    // The polls of a page that nobody uses must not keep its session alive.
+    // The polls of an unattended page must not keep its session alive.
     ...(Date.now() - attendedMs > ATTENDED_MS && { 'X-Barnabas-Unattended': '1' }),
   };
   const signals = [signal, timeoutMs && AbortSignal.timeout(timeoutMs)].filter(Boolean);
