@@ -1,5 +1,7 @@
 package io.barnabas.records;
 
+import io.barnabas.replica.manager.ReplicaLookup;
+import java.util.Optional;
 import io.barnabas.api.Countdown;
 import io.barnabas.api.Handler;
 import io.barnabas.api.LegacyErrors;
@@ -54,6 +56,7 @@ final class DeleteRecordsHandler extends Handler<DeleteRecordsRequestData> {
   @Override
   public void handle(DeleteRecordsRequestData request, Call call) {
     DeleteRecordsResponseData response = new DeleteRecordsResponseData();
+    ReplicaLookup lookup = replicas.lookup(call.client().hasConnection(), call::waited);
     List<Deleting> deleting = new ArrayList<>();
     Countdown countdown =
         new Countdown(
@@ -76,7 +79,7 @@ final class DeleteRecordsHandler extends Handler<DeleteRecordsRequestData> {
                         .setLowWatermark(UNKNOWN);
                 answered.partitions().add(result);
                 if (mayDelete) {
-                  delete(topic, partition, result, countdown, deleting);
+                  delete(lookup, topic, partition, result, countdown).ifPresent(deleting::add);
                 } else {
                   result.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
                 }
@@ -105,25 +108,24 @@ final class DeleteRecordsHandler extends Handler<DeleteRecordsRequestData> {
     return last;
   }
 
-  private void delete(
+  private static Optional<Deleting> delete(
+      ReplicaLookup lookup,
       String topic,
       DeleteRecordsPartition asked,
       DeleteRecordsPartitionResult result,
-      Countdown countdown,
-      List<Deleting> deleting) {
+      Countdown countdown) {
     CompletableFuture<Long> lowWatermark;
     try {
       TopicPartition name = new TopicPartition(topic, asked.partitionIndex());
       if (RemoteSegmentsTopic.isInternal(topic)) {
         throw new InvalidTopicException("Records of internal topics are not deleted");
       }
-      lowWatermark = replicas.require(name).deleteRecords(asked.offset());
+      lowWatermark = lookup.require(name).deleteRecords(asked.offset());
     } catch (ApiException e) {
       result.setErrorCode(Errors.forException(e).code());
-      return;
+      return Optional.empty();
     }
     Deleting wait = new Deleting(result);
-    deleting.add(wait);
     countdown.add();
     var _ =
         lowWatermark.whenComplete(
@@ -134,6 +136,7 @@ final class DeleteRecordsHandler extends Handler<DeleteRecordsRequestData> {
                       : new Outcome(error(failure), UNKNOWN);
               countdown.done();
             });
+    return Optional.of(wait);
   }
 
   private static Errors error(Throwable failure) {

@@ -1,5 +1,6 @@
 package io.barnabas.records;
 
+import io.barnabas.replica.manager.ReplicaLookup;
 import io.barnabas.api.AccessChecks;
 import io.barnabas.api.Handler;
 import io.barnabas.log.producer.ActiveProducer;
@@ -38,13 +39,14 @@ final class DescribeProducersHandler extends Handler<DescribeProducersRequestDat
   @Override
   public void handle(DescribeProducersRequestData request, Call call) {
     DescribeProducersResponseData response = new DescribeProducersResponseData();
+    ReplicaLookup lookup = replicas.lookup(call.client().hasConnection(), call::waited);
     Set<TopicPartition> described = new HashSet<>();
     for (TopicRequest topic : request.topics()) {
       List<PartitionResponse> partitions = new ArrayList<>(topic.partitionIndexes().size());
       for (int number : topic.partitionIndexes()) {
         TopicPartition partition = new TopicPartition(topic.name(), number);
         if (described.add(partition)) {
-          partitions.add(describe(partition, call.access()));
+          partitions.add(describe(lookup, partition, call.access()));
         }
       }
       response.topics().add(new TopicResponse().setName(topic.name()).setPartitions(partitions));
@@ -52,12 +54,12 @@ final class DescribeProducersHandler extends Handler<DescribeProducersRequestDat
     call.answer(response);
   }
 
-  private PartitionResponse describe(TopicPartition partition, Access access) {
+  private static PartitionResponse describe(ReplicaLookup lookup, TopicPartition partition, Access access) {
     PartitionResponse response = new PartitionResponse().setPartitionIndex(partition.partition());
     try {
       Topic.validate(partition.topic());
       AccessChecks.require(access, AclOperation.READ, partition.topic());
-      List<ActiveProducer> producers = replicas.require(partition).log().producers();
+      List<ActiveProducer> producers = lookup.require(partition).log().producers();
       return response.setActiveProducers(
           producers.stream().map(DescribeProducersHandler::state).toList());
     } catch (ApiException e) {

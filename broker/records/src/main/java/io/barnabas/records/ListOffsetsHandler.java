@@ -1,5 +1,6 @@
 package io.barnabas.records;
 
+import io.barnabas.replica.manager.ReplicaLookup;
 import io.barnabas.api.Futures;
 import io.barnabas.api.Handler;
 import io.barnabas.api.LegacyErrors;
@@ -80,6 +81,9 @@ final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
         }
       }
     }
+    // A broker asks for many partitions at once, and asks again.
+    boolean isConsumer = request.replicaId() == ListOffsetsRequest.CONSUMER_REPLICA_ID;
+    ReplicaLookup lookup = replicas.lookup(isConsumer && call.client().hasConnection(), call::waited);
     List<CompletableFuture<?>> searches = new ArrayList<>();
     List<ListOffsetsTopicResponse> topics = new ArrayList<>(request.topics().size());
     for (ListOffsetsTopic topic : request.topics()) {
@@ -93,7 +97,7 @@ final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
                 ? Errors.INVALID_REQUEST
                 : check(name, partition, request, call);
         if (refusal == Errors.NONE) {
-          searches.add(find(name, partition, request, call.version(), response));
+          searches.add(find(lookup, name, partition, request, call.version(), response));
         } else {
           refuse(response, refusal, call.version());
         }
@@ -125,6 +129,7 @@ final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
 
   /** Completes when the response is filled in: at once, unless tiered storage is searched. */
   private CompletableFuture<?> find(
+      ReplicaLookup lookup,
       TopicPartition name,
       ListOffsetsPartition asked,
       ListOffsetsRequestData request,
@@ -133,8 +138,7 @@ final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
     CompletableFuture<OffsetAndTimestamp> search;
     try {
       search =
-          replicas
-              .require(name)
+          lookup.require(name)
               .findOffset(
                   asked.timestamp(),
                   limit(request),

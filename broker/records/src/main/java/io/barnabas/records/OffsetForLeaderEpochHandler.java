@@ -1,5 +1,6 @@
 package io.barnabas.records;
 
+import io.barnabas.replica.manager.ReplicaLookup;
 import io.barnabas.api.Handler;
 import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.net.Call;
@@ -47,6 +48,7 @@ final class OffsetForLeaderEpochHandler extends Handler<OffsetForLeaderEpochRequ
   @Override
   public void handle(OffsetForLeaderEpochRequestData request, Call call) {
     OffsetForLeaderEpochResponseData response = new OffsetForLeaderEpochResponseData();
+    ReplicaLookup lookup = replicas.lookup(call.client().hasConnection(), call::waited);
     boolean seesAll =
         call.access()
             .shows(AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
@@ -59,7 +61,7 @@ final class OffsetForLeaderEpochHandler extends Handler<OffsetForLeaderEpochRequ
             !isVisible
                 ? refused(partition, Errors.TOPIC_AUTHORIZATION_FAILED)
                 : isConsumer(request.replicaId())
-                    ? end(topic.topic(), partition)
+                    ? end(lookup, topic.topic(), partition)
                     : refused(partition, Errors.INVALID_REQUEST));
       }
       response
@@ -78,12 +80,11 @@ final class OffsetForLeaderEpochHandler extends Handler<OffsetForLeaderEpochRequ
         || replicaId == DEBUGGING_REPLICA_ID;
   }
 
-  private EpochEndOffset end(String topic, OffsetForLeaderPartition asked) {
+  private static EpochEndOffset end(ReplicaLookup lookup, String topic, OffsetForLeaderPartition asked) {
     EpochEndOffset response = new EpochEndOffset().setPartition(asked.partition());
     try {
       EpochEnd end =
-          replicas
-              .require(new TopicPartition(topic, asked.partition()))
+          lookup.require(new TopicPartition(topic, asked.partition()))
               .endOffsetForEpoch(
                   asked.leaderEpoch(),
                   asked.currentLeaderEpoch() < 0

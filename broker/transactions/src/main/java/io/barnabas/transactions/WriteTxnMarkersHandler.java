@@ -1,5 +1,6 @@
 package io.barnabas.transactions;
 
+import io.barnabas.replica.manager.ReplicaLookup;
 import io.barnabas.api.Countdown;
 import io.barnabas.api.Handler;
 import io.barnabas.control.FutureFailures;
@@ -76,6 +77,7 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
     }
     WriteTxnMarkersResponseData response = new WriteTxnMarkersResponseData();
     long deadlineNanos = world.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
+    ReplicaLookup lookup = replicas.lookup(call.client().hasConnection(), call::waited);
     List<Writing> all = new ArrayList<>();
     Countdown countdown =
         new Countdown(
@@ -96,20 +98,14 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
           all.add(writing);
           ofTopic.partitions().add(writing.result);
           countdown.add();
-          if (world.clock().nanoTime() - deadlineNanos < 0) {
-            write(new TopicPartition(topic.name(), partition), marker, writing);
-          } else {
-            // A hung disk has held this request. The coordinator may have sent the marker again.
-            // By now it could end the next transaction of a producer that keeps its epoch.
-            writing.accept(Errors.REQUEST_TIMED_OUT);
-          }
+          write(lookup, new TopicPartition(topic.name(), partition), marker, writing, deadlineNanos);
         }
       }
     }
     countdown.start(world.clock(), TIMEOUT_MS);
   }
 
-  private void write(TopicPartition partition, WritableTxnMarker marker, Writing writing) {
+  private void write(ReplicaLookup lookup, TopicPartition partition, WritableTxnMarker marker, Writing writing, long deadlineNanos) {
     TransactionEnd end =
         new TransactionEnd(
             marker.producerId(),
@@ -121,8 +117,12 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
       if (marker.producerId() < 0 || marker.producerEpoch() < 0) {
         throw new InvalidRequestException("A marker needs the id and the epoch of a producer");
       }
-      Replica replica = replicas.require(partition);
-      if (partition.topic().equals(Topic.GROUP_METADATA_TOPIC_NAME)) {
+      Replica replica = lookup.require(partition);
+      if (world.clock().nanoTime() - deadlineNanos >= 0) {
+        // A hung disk has held this request. The coordinator may have sent the marker again.
+        // By now it could end the next transaction of a producer that keeps its epoch.
+        writing.accept(Errors.REQUEST_TIMED_OUT);
+      } else if (partition.topic().equals(Topic.GROUP_METADATA_TOPIC_NAME)) {
         var _ =
             offsets
                 .write(partition.partition(), end)

@@ -58,6 +58,14 @@ public record Client(
     this(connectionId, listenerName, localAddress, remoteAddress, KafkaPrincipal.ANONYMOUS);
   }
 
+  /**
+   * Whether the client has a connection, whose thread serves only its requests. A node's requests
+   * to itself have none, and their handlers must not wait.
+   */
+  public boolean hasConnection() {
+    return connectionId >= 0;
+  }
+
   /** The client's address in digits. */
   public String host() {
     return remoteAddress.getAddress() == null

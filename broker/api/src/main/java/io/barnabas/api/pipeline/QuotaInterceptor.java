@@ -79,10 +79,6 @@ public final class QuotaInterceptor<Q extends ApiMessage> extends Handler<Q> {
   /** Carries out a request, and returns the time that this took without its waits. */
   private long workNanos(Q request, Call call) {
     long begin = clock.nanoTime();
-    if (api() != ApiKeys.OFFSET_FETCH) {
-      handler.handle(request, call);
-      return clock.nanoTime() - begin;
-    }
     AtomicLong waitedNanos = new AtomicLong();
     handler.handle(request, new InterceptedCall(call, call::answer, waitedNanos::addAndGet));
     return clock.nanoTime() - begin - waitedNanos.get();

@@ -1,5 +1,6 @@
 package io.barnabas.queues.fetch;
 
+import io.barnabas.replica.manager.ReplicaLookup;
 import io.barnabas.api.Futures;
 import io.barnabas.api.Handler;
 import io.barnabas.api.quotas.Quota;
@@ -107,6 +108,7 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
     ShareSessions sessions = parts.sessions();
     ShareSession.Key key = sessions.admit(request.groupId(), request.memberId(), call);
     check(request);
+    awaitAdded(parts, request, call);
     int epoch = request.shareSessionEpoch();
     ShareSession session =
         epoch == ShareSessions.OPENING_EPOCH
@@ -128,6 +130,18 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
           "The broker's heap has no space for this share session.");
     }
     return session;
+  }
+
+  /** A request names a partition without acknowledgements only to add it to the session. */
+  private static void awaitAdded(FetchParts parts, ShareFetchRequestData request, Call call) {
+    ReplicaLookup lookup = parts.replicas().lookup(call.client().hasConnection(), call::waited);
+    for (var topic : request.topics()) {
+      for (var partition : topic.partitions()) {
+        if (partition.acknowledgementBatches().isEmpty()) {
+          boolean _ = lookup.await(topic.topicId(), partition.partitionIndex());
+        }
+      }
+    }
   }
 
   private static void check(ShareFetchRequestData request) {

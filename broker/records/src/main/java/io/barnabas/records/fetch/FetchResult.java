@@ -1,5 +1,8 @@
 package io.barnabas.records.fetch;
 
+import io.barnabas.replica.manager.ReplicaLookup;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 import io.barnabas.api.fetch.FetchSource;
 import io.barnabas.log.segment.LogSlice;
 import io.barnabas.net.ClientActivity;
@@ -23,6 +26,9 @@ final class FetchResult implements FetchSource.Result {
   /** Means that no other replica is nearer to the client. */
   static final int NONE_NEARER = FetchResponse.INVALID_PREFERRED_REPLICA_ID;
 
+  private static final Set<Errors> LACKING =
+      Set.of(Errors.UNKNOWN_TOPIC_ID, Errors.UNKNOWN_TOPIC_OR_PARTITION, Errors.NOT_LEADER_OR_FOLLOWER);
+
   private final List<FetchedPartition> partitions;
   private final ReadLimit upTo;
   private final @Nullable Replica[] replicas;
@@ -34,6 +40,7 @@ final class FetchResult implements FetchSource.Result {
   private boolean urgent;
   private boolean news;
   private int known;
+  private boolean lacksReplicas;
 
   /**
    * Has no results yet.
@@ -102,6 +109,7 @@ final class FetchResult implements FetchSource.Result {
    */
   void unknown(int place, Errors error) {
     errors[place] = error;
+    lacksReplicas = true;
   }
 
   /**
@@ -114,6 +122,27 @@ final class FetchResult implements FetchSource.Result {
     logStarts[place] = logStartOffset;
     urgent = true;
     known++;
+    lacksReplicas |= error == Errors.NOT_LEADER_OR_FOLLOWER;
+  }
+
+  /** Whether a partition was unknown, or is not served here. */
+  boolean lacksReplicas() {
+    return lacksReplicas;
+  }
+
+  /** Waits for those partitions. Returns whether one of them has an open replica now. */
+  boolean awaitReplicas(ReplicaLookup lookup) {
+    boolean isAnyOpen = false;
+    for (int i = 0; i < errors.length; i++) {
+      if (LACKING.contains(error(i))) {
+        FetchedPartition.Key key = partitions.get(i).key();
+        isAnyOpen |=
+            key.byId()
+                ? lookup.await(key.topicId(), key.partition())
+                : lookup.await(new TopicPartition(key.topic(), key.partition()));
+      }
+    }
+    return isAnyOpen;
   }
 
   /** NONE if there is a read. */

@@ -1,5 +1,6 @@
 package io.barnabas.records.produce;
 
+import io.barnabas.replica.manager.ReplicaLookup;
 import io.barnabas.api.AccessChecks;
 import io.barnabas.api.CurrentLeaders;
 import io.barnabas.api.Handler;
@@ -66,7 +67,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A producer may learn of a new leader before that leader does. So a request to an in-sync
  * follower waits for a moment. The producer would take a refusal for outdated news, and pause. The
- * connection's next requests wait too, so that they cannot overtake.
+ * connection's next requests wait too, so that they cannot overtake. A request for a new partition waits as {@link ReplicaLookup} describes.
  *
  * <p>Before a batch begins a transaction in its partition, the transaction's coordinator confirms
  * that the partition is in it, or adds it from version 12 on (KIP-890). The connection is not read
@@ -106,21 +107,21 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
 
   @Override
   public void handle(ProduceRequestData request, Call call) {
-    long newsNanos = world.clock().nanoTime() + NEWS_NANOS;
+    Waits waits = new Waits(replicas.lookup(call.client().hasConnection(), call::waited), world.clock().nanoTime() + NEWS_NANOS);
     if (!isTransactional(request)) {
-      append(request, call, call::afterBurst, newsNanos, _ -> Optional.empty());
+      append(request, call, call::afterBurst, waits, _ -> Optional.empty());
     } else if (!mayWriteAs(request.transactionalId(), call)) {
       ApiException reason = new TransactionalIdAuthorizationException("Not for this client");
       append(
           request,
           call,
           call::afterBurst,
-          newsNanos,
+          waits,
           _ -> {
             throw reason;
           });
     } else {
-      appendVerified(request, call, newsNanos);
+      appendVerified(request, call, waits);
     }
   }
 
@@ -141,10 +142,10 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
   }
 
   /** Appends at once if the coordinator need not be asked. Otherwise holds the connection. */
-  private void appendVerified(ProduceRequestData request, Call call, long newsNanos) {
-    CompletableFuture<VerifiedBatches> verified = verify(request, call, newsNanos);
+  private void appendVerified(ProduceRequestData request, Call call, Waits waits) {
+    CompletableFuture<VerifiedBatches> verified = verify(request, call, waits);
     if (verified.isDone()) {
-      append(request, call, call::afterBurst, newsNanos, verified.join()::guard);
+      append(request, call, call::afterBurst, waits, verified.join()::guard);
       return;
     }
     CompletableFuture<Void> appended = new CompletableFuture<>();
@@ -159,7 +160,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
                         "produce-verified",
                         () -> {
                           try {
-                            append(request, call, Runnable::run, newsNanos, batches::guard);
+                            append(request, call, Runnable::run, waits, batches::guard);
                           } catch (RuntimeException | LinkageError | StackOverflowError e) {
                             LOG.error("A defect: transactional records were not appended", e);
                             call.close("The request could not be carried out");
@@ -170,16 +171,16 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
   }
 
   private CompletableFuture<VerifiedBatches> verify(
-      ProduceRequestData request, Call call, long newsNanos) {
+      ProduceRequestData request, Call call, Waits waits) {
     VerifiedBatches batches = new VerifiedBatches(request.transactionalId(), call.version());
     for (TopicProduceData topic : request.topicData()) {
       for (PartitionProduceData partition : topic.partitionData()) {
         if (ProducedBatch.isTransactional(partition.records())) {
           try {
-            Replica replica = replica(topic, partition.index(), call);
+            Replica replica = replica(topic, partition.index(), call, waits.replicas());
             ByteBuffer records = ((MemoryRecords) partition.records()).buffer();
             ProducedBatch.check(records, call.version(), FIRST_WITH_ZSTD);
-            leadershipWait.await(replica, newsNanos);
+            leadershipWait.await(replica, waits.newsNanos());
             batches.add(partition, records, replica);
           } catch (ApiException e) {
             batches.refuse(partition, e);
@@ -196,11 +197,14 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
   }
 
   /**
-   * The arguments of an append beside the records.
+   * What a request waits for.
    *
-   * @param newsNanos the append waits until then for the news that this node leads
+   * @param newsNanos the request waits until then for the news that a follower leads
    */
-  private record Conditions(Acks acks, long newsNanos, Guards guards) {}
+  private record Waits(ReplicaLookup replicas, long newsNanos) {}
+
+  /** The arguments of an append beside the records. */
+  private record Conditions(Acks acks, Waits waits, Guards guards) {}
 
   /**
    * Appends all batches of a request.
@@ -208,7 +212,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
    * @param starter decides when their fsync and replication begin
    */
   private void append(
-      ProduceRequestData request, Call call, Executor starter, long newsNanos, Guards guards) {
+      ProduceRequestData request, Call call, Executor starter, Waits waits, Guards guards) {
     Acks acks = acks(request.acks());
     PendingProduce answer = new PendingProduce(call, leaders, acks, request.topicData().size());
     try {
@@ -219,7 +223,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
           if (acks == null) {
             response.setErrorCode(Errors.INVALID_REQUIRED_ACKS.code());
           } else {
-            append(topic, partition, new Conditions(acks, newsNanos, guards), response, answer);
+            append(topic, partition, new Conditions(acks, waits, guards), response, answer);
           }
         }
       }
@@ -247,10 +251,10 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
     Replica replica = null;
     try {
       Optional<VerificationGuard> guard = conditions.guards().of(data);
-      replica = replica(topic, data.index(), answer.call());
+      replica = replica(topic, data.index(), answer.call(), conditions.waits().replicas());
       ByteBuffer batches = ((MemoryRecords) ProducedBatch.present(data.records())).buffer();
       ProducedBatch.check(batches, answer.call().version(), FIRST_WITH_ZSTD);
-      leadershipWait.await(replica, conditions.newsNanos());
+      leadershipWait.await(replica, conditions.waits().newsNanos());
       refused.check(topic, data, knownProducers(replica));
       int sizeBytes = batches.remaining();
       AppendTicket ticket = replica.appendPart(batches, conditions.acks(), guard);
@@ -300,17 +304,17 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
     return id -> replica.isLeader() && replica.log().knowsProducer(id);
   }
 
-  private Replica replica(TopicProduceData topic, int partition, Call call) {
+  private Replica replica(TopicProduceData topic, int partition, Call call, ReplicaLookup lookup) {
     boolean byId = call.version() >= FIRST_WITH_TOPIC_IDS;
     Optional<String> asked = name(topic, call);
     asked.ifPresent(name -> AccessChecks.require(call.access(), AclOperation.WRITE, name));
     Replica replica =
         byId
-            ? replicas.require(topic.topicId(), partition)
-            : replicas.require(new TopicPartition(topic.name(), partition));
+            ? lookup.require(topic.topicId(), partition)
+            : lookup.require(new TopicPartition(topic.name(), partition));
     String name = replica.id().topic();
     if (asked.isEmpty()) {
-      // The replicas hear of a new topic before the image has it, and of its deletion later.
+      // The topic has arrived during the wait, or the replicas do not know of its deletion yet.
       AccessChecks.require(call.access(), AclOperation.WRITE, name);
     }
     if (RemoteSegmentsTopic.isInternal(name)

@@ -476,6 +476,7 @@ final class DirectoryReconciler {
 
   private void setOffline(TopicIdPartition id, String reason) {
     offline.put(id, id.topicPartition() + " is offline: " + reason);
+    roles.waits().wake();
   }
 
   /** Ends the worker after the present step. */

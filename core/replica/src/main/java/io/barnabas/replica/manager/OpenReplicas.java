@@ -23,6 +23,7 @@ import org.apache.kafka.common.TopicIdPartition;
  */
 final class OpenReplicas {
   private final Fetchers fetchers;
+  private final ReplicaWaits waits;
   private final Map<TopicIdPartition, Replica> replicas = new ConcurrentHashMap<>();
 
   /** The {@link ReplicationState#epochInDoubt} of closed replicas that may be reopened. */
@@ -33,8 +34,13 @@ final class OpenReplicas {
   OpenReplicas(
       World world, NodeInImage self, Fetchers fetchers, Collection<LogDirectory> directories) {
     this.fetchers = fetchers;
+    waits = new ReplicaWaits(world);
     directories.forEach(
         each -> byDirectory.put(each, new DirectoryRoles(world, each, this, self, fetchers)));
+  }
+
+  ReplicaWaits waits() {
+    return waits;
   }
 
   /** A live view of the open replicas. */
@@ -59,6 +65,7 @@ final class OpenReplicas {
     replicas.put(replica.id(), replica);
     fetchers.follow(replica);
     of(replica.log().directory()).add(replica);
+    waits.opened(replica.id());
   }
 
   /** Closes a replica and removes it. It may be opened again. */

@@ -1,5 +1,7 @@
 package io.barnabas.replica.manager;
 
+import java.util.function.Supplier;
+import java.util.function.LongConsumer;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.LogMove;
@@ -54,6 +56,7 @@ public final class Replicas implements AutoCloseable {
   private final ReplicaReconciler reconciler;
   private final TrafficCounters traffic;
   private final LogEnds others;
+  private final ReplicaWaits waits;
 
   /** Held so that all parts get the images in the same order. */
   private final ReentrantLock lock = new ReentrantLock();
@@ -95,6 +98,7 @@ public final class Replicas implements AutoCloseable {
     fetchers = new Fetchers(world, links, this::brokerEpoch);
     NodeInImage self = new NodeInImage(nodeId, topicDefaults, links.incarnation());
     roles = new OpenReplicas(world, self, fetchers, directories.all());
+    waits = roles.waits();
     Map<DataDirectory, Worker> workers = new LinkedHashMap<>();
     directories.all().forEach(each -> workers.put(each, new Worker(world, "barnabas-replicas")));
     context =
@@ -143,7 +147,14 @@ public final class Replicas implements AutoCloseable {
         : Errors.REPLICA_NOT_AVAILABLE;
   }
 
-  private Optional<TopicIdPartition> id(TopicPartition partition) {
+  Optional<TopicIdPartition> id(Uuid topicId, int partition) {
+    return image
+        .topicById(topicId)
+        .filter(topic -> topic.partitions().containsKey(partition))
+        .map(topic -> new TopicIdPartition(topicId, partition, topic.name()));
+  }
+
+  Optional<TopicIdPartition> id(TopicPartition partition) {
     return image
         .topicByName(partition.topic())
         .filter(topic -> topic.partitions().containsKey(partition.partition()))
@@ -153,6 +164,15 @@ public final class Replicas implements AutoCloseable {
   /** Connects the replicas with tiered storage, before the first {@link #reconcile}. */
   public void useRemoteLog(RemoteLog remote) {
     remoteLog = Optional.of(remote);
+  }
+
+  /**
+   * Lets requests for unknown partitions wait for newer metadata.
+   *
+   * @param barrier completes when {@link #reconcile} has got all that was committed before
+   */
+  public void useReadBarrier(Supplier<CompletableFuture<Void>> barrier) {
+    waits.useReadBarrier(barrier);
   }
 
   public Collection<LogMove> moves() {
@@ -231,6 +251,31 @@ public final class Replicas implements AutoCloseable {
   }
 
   /**
+   * Finds the replicas for one request, and waits briefly for those that are about to lead here.
+   *
+   * @param mayWait false if the thread has other work, so that the request is refused at once
+   * @param waited hears of the nanoseconds of each wait
+   */
+  public ReplicaLookup lookup(boolean mayWait, LongConsumer waited) {
+    return new ReplicaLookup(this, waits, mayWait, waited);
+  }
+
+  /** Whether a replica is being opened to lead here. It is then opened before others. */
+  boolean hurry(TopicIdPartition id) {
+    boolean isOpening = isOpening(id);
+    if (isOpening) {
+      reconciler.ask(id.topicPartition());
+    }
+    return isOpening;
+  }
+
+  private boolean isOpening(TopicIdPartition id) {
+    return image.partition(id.topicId(), id.partition()).filter(it -> it.leader() == nodeId).isPresent()
+        && roles.replica(id).isEmpty()
+        && reconciler.whyOffline(id).isEmpty();
+  }
+
+  /**
    * Makes this node refuse clients of all partitions that other in-sync replicas can lead,
    * including clients that wait. They get NOT_LEADER_OR_FOLLOWER. Must be repeated while that
    * lasts. Never waits.
@@ -302,6 +347,7 @@ public final class Replicas implements AutoCloseable {
       image = wanted;
       context.throttles().update(wanted);
       traffic.accept(wanted);
+      waits.retain(this::isOpening);
       matching.replaceAll(
           (directory, _) ->
               CompletableFuture.allOf(
