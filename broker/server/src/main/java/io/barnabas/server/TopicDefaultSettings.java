@@ -1,5 +1,6 @@
 package io.barnabas.server;
 
+import static org.apache.kafka.common.config.ConfigDef.Range.between;
 import static io.barnabas.settings.Declarations.number;
 import static java.util.concurrent.TimeUnit.HOURS;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
@@ -71,6 +72,9 @@ final class TopicDefaultSettings {
             ValidString.in("uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"))
         .defaultOfTopics("compression.type")
         .doc("How records are compressed on disk; producer: as the producer sent them.");
+    declareLevel("gzip", -1, between(-1, 9));
+    declareLevel("lz4", 9, between(1, 17));
+    declareLevel("zstd", 3, between(-131_072, 22));
     DECLARE
         .ofString(
             "log.message.timestamp.type",
@@ -160,6 +164,7 @@ final class TopicDefaultSettings {
         .doc(HIGH, "How long records are kept, in hours; -1 for ever.");
     DECLARE
         .ofLong("log.retention.bytes", -1, atLeast(-1))
+.nearest(given -> Math.max(given, -1))
         .defaultOfTopics("retention.bytes")
         .doc(HIGH, "How much of a partition is kept; -1 means all.");
     DECLARE
@@ -190,6 +195,17 @@ final class TopicDefaultSettings {
   static final Declarations ALL = DECLARE.build();
 
   private TopicDefaultSettings() {}
+
+  private static void declareLevel(String codec, int byDefault, Validator range) {
+    String name = "compression.%s.level".formatted(codec);
+    DECLARE
+        .ofInt(name, byDefault, range)
+        .defaultOfTopics(name)
+        .doc(
+            LOW,
+            "The level at which a leader compresses batches, where compression.type is %s."
+                .formatted(codec));
+  }
 
   /**
    * The records with which a new active controller makes its file's values those of the cluster.

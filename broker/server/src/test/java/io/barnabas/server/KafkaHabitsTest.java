@@ -1,5 +1,6 @@
 package io.barnabas.server;
 
+import org.apache.kafka.common.config.ConfigResource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.world.simulated.fixtures.Certificates;
@@ -42,6 +43,21 @@ class KafkaHabitsTest {
             assertThat(Requests.alterBroker(client, id, KEY_STORE, path + ".new"))
                 .isNotEqualTo(Errors.NONE);
           }
+        });
+  }
+
+  @Test
+  void aTuningValueBeyondTheBoundsIsStoredAsTheNearest() {
+    SimulatedCluster.run(
+        1,
+        1,
+        cluster -> {
+          try (TestClient client = cluster.client(1)) {
+            assertThat(Requests.alterBroker(client, "", "log.cleaner.backoff.ms", "0"))
+                .isEqualTo(Errors.NONE);
+          }
+          assertThat(cluster.image(1).configsOf(new ConfigResource(ConfigResource.Type.BROKER, "")))
+              .containsEntry("log.cleaner.backoff.ms", "1");
         });
   }
 

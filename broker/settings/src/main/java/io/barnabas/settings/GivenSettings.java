@@ -170,8 +170,8 @@ final class GivenSettings {
   private GivenSetting ofThisNode(String name, String here, String value, Setting<?> setting) {
     Optional<String> nearest = setting.nearest(value);
     if (nearest.isPresent()) {
-      own.put(name, nearest.get());
-      written.put(name, name);
+      own.put(here, nearest.get());
+      written.put(here, name);
       return new GivenSetting(name, Use.IN_USE, "It counts as %s here.".formatted(nearest.get()));
     }
     Optional<String> problem = setting.problem(value);

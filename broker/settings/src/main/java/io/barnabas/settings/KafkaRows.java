@@ -17,9 +17,6 @@ final class KafkaRows {
       alter.log.dirs.replication.quota.window.num INT 11 1..
       alter.log.dirs.replication.quota.window.size.seconds INT 1 1..
       background.threads INT 10 1.. live
-      compression.gzip.level INT -1 -1..9 live
-      compression.lz4.level INT 9 1..17 live
-      compression.zstd.level INT 3 -131072..22 live
       connection.failed.authentication.delay.ms INT 100 0..
       controller.performance.always.log.threshold.ms LONG 2000 0.. hidden
       controller.performance.sample.period.ms LONG 60000 100.. hidden

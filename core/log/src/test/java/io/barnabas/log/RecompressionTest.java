@@ -1,5 +1,8 @@
 package io.barnabas.log;
 
+import static java.util.stream.Collectors.joining;
+import java.util.stream.IntStream;
+import java.util.concurrent.atomic.AtomicLong;
 import static io.barnabas.log.Samples.CLIENT;
 import static io.barnabas.log.Samples.ID;
 import static io.barnabas.log.Samples.config;
@@ -113,6 +116,28 @@ class RecompressionTest {
       i++;
     }
     assertThat(i).isEqualTo(3);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"gzip, 1, 9", "lz4, 9, 17", "zstd, -5, 6", "zstd, 1, 22", "gzip, 1, 0"})
+  void aHigherLevelStoresFewerBytes(String codec, String fast, String thorough) {
+    assertThat(storedBytes(codec, thorough)).isLessThan(storedBytes(codec, fast));
+  }
+
+  private static long storedBytes(String codec, String level) {
+    String text =
+        IntStream.range(0, 20_000).mapToObj(i -> "order " + i * i % 977).collect(joining(" "));
+    SimpleRecord record = new SimpleRecord(1_000, text.getBytes(StandardCharsets.UTF_8));
+    AtomicLong bytes = new AtomicLong();
+    withLog(
+        config("compression.type", codec, "compression." + codec + ".level", level),
+        log -> {
+          log.append(MemoryRecords.withRecords(Compression.NONE, record).buffer(), CLIENT);
+          try (LogSlice slice = log.read(0, 1, Integer.MAX_VALUE, true)) {
+            bytes.set(slice.sizeBytes());
+          }
+        });
+    return bytes.get();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.barnabas.metadata;
 
+import io.barnabas.metadata.settings.StorageTuning;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -29,6 +30,9 @@ public final class ReleaseLevels {
 
   /** The level from which on topics may use tiered storage. */
   public static final short TIERED_STORAGE = 2;
+
+  /** The level from which on a topic stores all values of {@link StorageTuning}. */
+  public static final short STORAGE_TUNING = 3;
 
   /**
    * Settings of topics since level 1. At that level each has only its default, so nothing is lost
@@ -61,6 +65,9 @@ public final class ReleaseLevels {
     if (Features.release(image) < 1) {
       topicSettings.keySet().removeAll(TOPIC_SETTINGS);
     }
+    if (Features.release(image) < STORAGE_TUNING) {
+      topicSettings.entrySet().removeIf(StorageTuning::isNewer);
+    }
   }
 
   /** Why a cluster cannot go back to a level, as a sentence for the operator. */
@@ -69,6 +76,11 @@ public final class ReleaseLevels {
       return Optional.of(
           "The cluster's metadata may have records that nodes of level %s cannot read."
               .formatted(level));
+    }
+    Optional<String> tuned = level < STORAGE_TUNING ? tuningOfATopic(image) : Optional.empty();
+    if (tuned.isPresent()) {
+      return Optional.of(
+          "Delete the setting %s first: nodes of level %s refuse it.".formatted(tuned.get(), level));
     }
     if (level < 1 && TransactionTopic.find(image).isPresent()) {
       return Optional.of(
@@ -94,5 +106,16 @@ public final class ReleaseLevels {
         : Optional.of(
             "Delete the settings %s of the topic %s first: nodes of level 0 do not know them."
                 .formatted(new TreeSet<>(TOPIC_SETTINGS), topics.iterator().next()));
+  }
+
+  private static Optional<String> tuningOfATopic(ClusterImage image) {
+    return image.configs().entrySet().stream()
+        .filter(each -> each.getKey().type() == ConfigResource.Type.TOPIC)
+        .flatMap(
+            topic ->
+                topic.getValue().entrySet().stream()
+                    .filter(StorageTuning::isNewer)
+                    .map(it -> "%s of the topic %s".formatted(it.getKey(), topic.getKey().name())))
+        .min(String::compareTo);
   }
 }

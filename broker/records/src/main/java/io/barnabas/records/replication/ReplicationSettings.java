@@ -22,7 +22,7 @@ public final class ReplicationSettings {
   static final Setting<Integer> FETCH_WAIT_MS =
       DECLARE
           .ofInt("replica.fetch.wait.max.ms", 500, between(0, 10_000))
-          .nearest(given -> Math.min(given, 10_000))
+          .nearest(given -> Math.clamp(given, 0, 10_000))
           .doc(
               HIGH,
               "How long a follower's fetch waits at a leader that has no new records; much less"
@@ -41,6 +41,7 @@ public final class ReplicationSettings {
   static final Setting<Integer> FETCH_MIN_BYTES =
       DECLARE
           .ofInt("replica.fetch.min.bytes", 1, atLeast(0))
+.nearest(given -> Math.max(given, 0))
           .doc(
               HIGH, "How many bytes complete a follower's fetch before replica.fetch.wait.max.ms.");
   static final Setting<Integer> FETCH_PARTITION_BYTES =
@@ -82,6 +83,7 @@ public final class ReplicationSettings {
   private static final Setting<Integer> WINDOWS =
       DECLARE
           .ofInt("replication.quota.window.num", 11, between(1, 1_000))
+.nearest(given -> Math.min(given, 1_000))
           .doc(
               LOW,
               "How many windows the replication throttles are averaged over, the present one among"
@@ -89,6 +91,7 @@ public final class ReplicationSettings {
   private static final Setting<Integer> WINDOW_SECONDS =
       DECLARE
           .ofInt("replication.quota.window.size.seconds", 1, between(1, 3_600))
+.nearest(given -> Math.min(given, 3_600))
           .doc(LOW, "The length of one window of the replication throttles.");
 
   /** For the node's catalog. */

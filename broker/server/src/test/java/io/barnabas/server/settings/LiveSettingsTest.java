@@ -31,6 +31,15 @@ class LiveSettingsTest {
         .containsEntry("retention.ms", "10");
   }
 
+  @Test
+  void topicsInheritACompressionLevel() throws SettingsException {
+    LiveSettings settings =
+        new LiveSettings(NodeCatalog.SETTINGS.parse(Map.of("compression.zstd.level", "6")));
+    assertThat(settings.topicDefaults(changed("compression.gzip.level", "0")))
+        .containsEntry("compression.zstd.level", "6")
+        .containsEntry("compression.gzip.level", "0");
+  }
+
   /** Released versions stored it, and a node must open what they wrote. */
   @Test
   void aStoredValueThatIsNoNumberIsNoHarm() throws SettingsException {

@@ -1,5 +1,6 @@
 package io.barnabas.log.batch;
 
+import java.util.OptionalInt;
 import io.barnabas.log.settings.LogConfig;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,13 +20,18 @@ import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 public final class Recompression {
   private static final int CHUNK_BYTES = 8 * 1024;
 
+  /** zstd takes about 16 MiB beside the heap for each batch at this level, and 800 MiB at 22. */
+  private static final int MAX_ZSTD_LEVEL = 9;
+
   private final TopicPartition partition;
+  private final Compression codec;
   private final CompressionType wanted;
   private final int maxBatchBytes;
 
-  private Recompression(TopicPartition partition, CompressionType wanted, int maxBatchBytes) {
+  private Recompression(TopicPartition partition, Compression codec, int maxBatchBytes) {
     this.partition = partition;
-    this.wanted = wanted;
+    this.codec = codec;
+    wanted = codec.type();
     this.maxBatchBytes = maxBatchBytes;
   }
 
@@ -41,7 +47,22 @@ public final class Recompression {
     if (wanted == null || !anyDiffers(batches, wanted)) {
       return batches;
     }
-    return new Recompression(partition, wanted, config.maxMessageBytes()).all(batches);
+    Compression codec = codec(wanted, config.compressionLevel());
+    return new Recompression(partition, codec, config.maxMessageBytes()).all(batches);
+  }
+
+  private static Compression codec(CompressionType type, OptionalInt level) {
+    // Nodes take gzip's level 0, which Kafka's codec refuses. For zstd, 0 is the default.
+    int chosen = level.orElse(0);
+    if (chosen == 0) {
+      return Compression.of(type).build();
+    }
+    return switch (type) {
+      case GZIP -> Compression.gzip().level(chosen).build();
+      case LZ4 -> Compression.lz4().level(chosen).build();
+      case ZSTD -> Compression.zstd().level(Math.min(chosen, MAX_ZSTD_LEVEL)).build();
+      case NONE, SNAPPY -> Compression.of(type).build();
+    };
   }
 
   private static boolean anyDiffers(ByteBuffer batches, CompressionType wanted) {
@@ -86,7 +107,7 @@ public final class Recompression {
     byte[] chunk = new byte[CHUNK_BYTES];
     try (InputStream in =
             Compression.of(used).build().wrapForInput(packed, (byte) 2, BufferSupplier.NO_CACHING);
-        OutputStream target = Compression.of(wanted).build().wrapForOutput(out, (byte) 2)) {
+        OutputStream target = codec.wrapForOutput(out, (byte) 2)) {
       for (int n = in.read(chunk); n > 0; n = in.read(chunk)) {
         target.write(chunk, 0, n);
         checkSize(out.position() - start);

@@ -1,5 +1,6 @@
 package io.barnabas.log.settings;
 
+import java.util.OptionalInt;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * in place of dots. Times are in milliseconds, sizes in bytes. -1 means no limit where Kafka says
  * so.
  *
+ * @param compressionLevel that of the codec in compressionType; empty for its default
  * @param localRetention present if the topic is tiered
  */
 public record LogConfig(
@@ -32,6 +34,7 @@ public record LogConfig(
     long timestampBeforeMaxMs,
     long timestampAfterMaxMs,
     String compressionType,
+    OptionalInt compressionLevel,
     long fileDeleteDelayMs,
     int maxDecompressedMessageBytes,
     long deleteRetentionMs,
@@ -67,6 +70,7 @@ public record LogConfig(
     Settings s = new Settings(settings);
     long retentionMs = s.longOf("retention.ms", 604_800_000);
     long retentionBytes = s.longOf("retention.bytes", -1);
+    String compression = s.textOf("compression.type", "producer");
     return new LogConfig(
         s.intOf("segment.bytes", 1 << 30),
         s.longOf("segment.ms", 604_800_000),
@@ -82,7 +86,8 @@ public record LogConfig(
         s.textOf("message.timestamp.type", "CreateTime").equals("LogAppendTime"),
         s.longOf("message.timestamp.before.max.ms", Long.MAX_VALUE),
         s.longOf("message.timestamp.after.max.ms", 3_600_000),
-        s.textOf("compression.type", "producer"),
+        compression,
+        s.optionalIntOf("compression." + compression + ".level"),
         s.longOf("file.delete.delay.ms", 60_000),
         s.intOf("max.decompressed.message.bytes", 100 << 20),
         s.longOf("delete.retention.ms", 86_400_000),
@@ -143,6 +148,10 @@ public record LogConfig(
     long localOf(String name, long total) {
       long local = longOf(name, AS_TOTAL);
       return local == AS_TOTAL ? total : local;
+    }
+
+    OptionalInt optionalIntOf(String name) {
+      return values.containsKey(name) ? OptionalInt.of(intOf(name, 0)) : OptionalInt.empty();
     }
 
     int intOf(String name, int otherwise) {

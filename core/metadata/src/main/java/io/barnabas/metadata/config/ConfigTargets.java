@@ -136,7 +136,7 @@ record ConfigTargets(
 
     @Override
     public String plain(String name, String value) {
-      return CanonicalValue.of(definitions(), name, value);
+      return CanonicalValue.of(definitions(), name, settings.nearest().apply(name, value));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.barnabas.metadata.mirroring;
 
+import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
@@ -160,6 +161,7 @@ public record FollowTopics(
     Map<String, String> wanted = new TreeMap<>(before);
     wanted.keySet().removeIf(name -> !MirrorRules.isLocal(name));
     wanted.putAll(copied);
+    ReleaseLevels.removeNewer(image, wanted);
     if (wanted.equals(before)) {
       return;
     }

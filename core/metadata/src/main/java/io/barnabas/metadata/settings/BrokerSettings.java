@@ -1,5 +1,6 @@
 package io.barnabas.metadata.settings;
 
+import java.util.function.BinaryOperator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -11,8 +12,9 @@ import org.apache.kafka.common.config.ConfigDef;
  *
  * @param changeable the settings that can be changed while brokers run
  * @param atStart the names of all other settings
+ * @param nearest gives, for a name and a value that Kafka takes and nodes do not, the value that counts instead; else the same value
  */
-public record BrokerSettings(ConfigDef changeable, Set<String> atStart) {
+public record BrokerSettings(ConfigDef changeable, Set<String> atStart, BinaryOperator<String> nearest) {
   private static final String LISTENER = "listener.name.";
 
   /** A response names at most so many settings, and only counts the rest. */
@@ -20,6 +22,11 @@ public record BrokerSettings(ConfigDef changeable, Set<String> atStart) {
 
   public BrokerSettings {
     atStart = Set.copyOf(atStart);
+  }
+
+  /** For settings whose values all count as they are. */
+  public BrokerSettings(ConfigDef changeable, Set<String> atStart) {
+    this(changeable, atStart, (_, value) -> value);
   }
 
   /**

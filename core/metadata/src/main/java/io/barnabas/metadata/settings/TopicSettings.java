@@ -28,8 +28,8 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 
 /**
- * The settings that a topic can have of its own, under Kafka's names. The list has only settings
- * that are honoured.
+ * The settings that a topic can have of its own, under Kafka's names. All are honoured, apart from
+ * some of {@link StorageTuning}.
  */
 public final class TopicSettings {
   private static final int MIB = 1024 * 1024;
@@ -39,6 +39,7 @@ public final class TopicSettings {
 
   private static final Pattern THROTTLED_REPLICA = Pattern.compile("[0-9]{1,10}:[0-9]{1,10}");
 
+  private static final String RETENTION_BYTES = "retention.bytes";
   private static final String FLUSH_MESSAGES = "flush.messages";
   private static final ConfigDef DEFINITIONS = all();
 
@@ -60,7 +61,9 @@ public final class TopicSettings {
 
   /** A value in the form in which it is stored and shown. */
   public static String plain(String name, String value) {
-    return CanonicalValue.of(DEFINITIONS, name, value);
+    String plain = CanonicalValue.of(DEFINITIONS, name, value);
+    // Kafka reads any negative size as no limit. Earlier releases know only -1.
+    return name.equals(RETENTION_BYTES) && plain.matches("-[0-9]+") ? "-1" : plain;
   }
 
   /**
@@ -159,7 +162,7 @@ public final class TopicSettings {
     Map<String, String> stronger = new HashMap<>(inherited);
     stronger.remove(FLUSH_MESSAGES);
     if (topic.equals(ShareStateTopic.NAME)) {
-      stronger.remove("retention.bytes");
+      stronger.remove(RETENTION_BYTES);
     }
     return stronger;
   }
@@ -173,6 +176,7 @@ public final class TopicSettings {
   public static List<TopicSetting> effective(
       Map<String, String> own, Map<String, String> inherited) {
     return DEFINITIONS.configKeys().values().stream()
+        .filter(key -> !key.internalConfig || own.containsKey(key.name))
         .map(key -> effective(key, own, inherited))
         .sorted((a, b) -> a.name().compareTo(b.name()))
         .toList();
@@ -227,7 +231,7 @@ public final class TopicSettings {
     records(definitions);
     segments(definitions);
     throttles(definitions);
-    compressionLevels(definitions);
+    StorageTuning.define(definitions);
     TieredTopicSettings.define(definitions);
     ShareGroupSettings.defineForTopics(definitions);
     return definitions;
@@ -268,16 +272,6 @@ public final class TopicSettings {
             + " partition becomes available, and acknowledged records may be lost.");
   }
 
-  private static ConfigDef.Validator only(Object value, String reason) {
-    return LambdaValidator.with(
-        (name, given) -> {
-          if (!value.equals(given)) {
-            throw new ConfigException(name, given, "The only value is " + value + ": " + reason);
-          }
-        },
-        () -> "[" + value + "]");
-  }
-
   private static void retention(ConfigDef d) {
     d.define(
         "retention.ms",
@@ -287,10 +281,9 @@ public final class TopicSettings {
         MEDIUM,
         "How long records are kept, where cleanup.policy has delete; -1 means no limit.");
     d.define(
-        "retention.bytes",
+        RETENTION_BYTES,
         LONG,
         -1L,
-        atLeast(-1),
         MEDIUM,
         "How much of each partition is kept, where cleanup.policy has delete; -1 means no"
             + " limit.");
@@ -424,13 +417,6 @@ public final class TopicSettings {
         atLeast(0),
         LOW,
         "The distance between two entries of an offset index.");
-    d.define(
-        "preallocate",
-        BOOLEAN,
-        false,
-        only(false, "files grow as records come"),
-        LOW,
-        "Whether segment files are preallocated: never.");
   }
 
   private static void throttles(ConfigDef d) {
@@ -451,23 +437,6 @@ public final class TopicSettings {
         MEDIUM,
         "The replicas whose fetching counts for follower.replication.throttled.rate of their"
             + " brokers: partition:broker,partition:broker,... or * for all.");
-  }
-
-  private static void compressionLevels(ConfigDef d) {
-    compressionLevel(d, "gzip", -1);
-    compressionLevel(d, "lz4", 9);
-    compressionLevel(d, "zstd", 3);
-  }
-
-  private static void compressionLevel(ConfigDef d, String type, int level) {
-    d.define(
-        "compression.%s.level".formatted(type),
-        INT,
-        level,
-        only(level, "records are compressed at the default level"),
-        LOW,
-        "The level of %s where compression.type is that: always the default level."
-            .formatted(type));
   }
 
   private static ConfigDef.Validator throttledReplicas() {

@@ -144,6 +144,18 @@ class MirrorCommandsTest {
   }
 
   @Test
+  void aCompressionLevelFollowsOnceTheClusterStoresIt() {
+    Map<String, String> tuned = Map.of("compression.zstd.level", "6", "segment.ms", "7000");
+    assertThat(MirrorRules.whyLeftOut("compression.zstd.level", "6")).isEmpty();
+    followTiered("events", Map.of());
+    assertThat(followTiered("events", tuned))
+        .containsEntry("segment.ms", "7000")
+        .doesNotContainKey("compression.zstd.level");
+    image = image.apply(List.of(new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) 3)));
+    assertThat(followTiered("events", tuned)).containsAllEntriesOf(tuned);
+  }
+
+  @Test
   void aCopyThatCannotBeCompactedKeepsAllAndTakesTheOtherSettings() {
     followTiered("events", Map.of("retention.ms", "1000"));
     Map<String, String> compacted =

@@ -57,12 +57,12 @@ class TopicSettingsTest {
         "message.timestamp.type | Whenever | String must be one of: CreateTime, LogAppendTime",
         "compression.type | zip | String must be one of: uncompressed, zstd",
         "unclean.leader.election.enable | maybe | Expected value to be either true or false",
-        "preallocate | true | The only value is false",
         "max.compaction.lag.ms | 0 | Value must be at least 1",
         "leader.replication.throttled.replicas | 0 | Must be the literal '*' or a list of replicas",
         "follower.replication.throttled.replicas | 0:1,* | Must be the literal '*' or a list",
         "local.retention.ms | -3 | Value must be at least -2",
-        "compression.zstd.level | 5 | The only value is 3: records are compressed at the default",
+        "compression.zstd.level | 23 | Value must be no more than 22",
+        "compression.gzip.level | 0 | Value must be between 1 and 9 or equal to -1",
         "retention.msec | 1 | Unknown topic config name: retention.msec (retention.ms?)",
         "retention | 1 | Unknown topic config name: retention (retention.ms?)",
         "log.retention.hours | 1 | Unknown topic config name: log.retention.hours (retention.ms?)",
@@ -130,7 +130,8 @@ class TopicSettingsTest {
 
   @Test
   void theReferenceTellsOfEach() {
-    assertThat(TopicSettings.definitions().names())
+    assertThat(TopicSettings.effective(Map.of(), Map.of()))
+        .extracting(TopicSetting::name)
         .isNotEmpty()
         .allSatisfy(
             name ->
