@@ -99,7 +99,7 @@ public final class Commands implements Callable<Integer> {
   }
 
   static int run(String... given) {
-    String[] arguments = withHelpAsOption(given);
+    String[] arguments = inPlural(withHelpAsOption(given));
     return parser(arguments).execute(arguments);
   }
 
@@ -122,6 +122,15 @@ public final class Commands implements Callable<Integer> {
     CommandLine root = new CommandLine(new Commands());
     ALL.forEach((name, command) -> root.addSubcommand(name, command.get()));
     return AutoComplete.bash("barnabas", root);
+  }
+
+  /** {@code topic list}, as in rpk, is {@code topics list}. */
+  private static String[] inPlural(String... given) {
+    String[] arguments = given.clone();
+    if (given.length > 0 && ALL.containsKey(given[0] + "s")) {
+      arguments[0] += "s";
+    }
+    return arguments;
   }
 
   /** {@code help topics list} is {@code topics list --help}. */

@@ -21,6 +21,9 @@ final class UnknownArgument {
   /** What users of kafka-storage.sh try. */
   private static final Set<String> FORMATTING = Set.of("format", "storage", "random-uuid");
 
+  /** What rpk has below its command for topics. */
+  private static final Set<String> OF_RECORDS = Set.of("produce", "consume");
+
   private UnknownArgument() {}
 
   /** A sentence with suggestions; empty if no command or option is similar. */
@@ -34,6 +37,9 @@ final class UnknownArgument {
               + " and its first users.");
     }
     List<String> meant = new ArrayList<>();
+    if (command.getCommandName().equals("topics") && OF_RECORDS.contains(name)) {
+      meant.add(path(command.getParent()) + name);
+    }
     if (wrong.isUnknownOption()) {
       addParameter(command, name, meant);
     }

@@ -1,5 +1,7 @@
 package io.barnabas.cli;
 
+import java.nio.charset.Charset;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -115,6 +117,73 @@ class ClientFileCommandsTest {
   })
   void aFileIsRefusedIfItsProtectionWouldBeMissing(String lines, String sentence) throws Exception {
     assertThat(at(plain, lines).errors(1, "topics list")).contains(sentence);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '!',
+      value = {
+        "#|security.protocol=\"SASL_SSL\" ! :2: The setting security.protocol has quotation marks",
+        "security.protocol=SSL # production ! :1: The setting security.protocol has a comment",
+        "security.protocol=TLS ! :1: security.protocol must be PLAINTEXT, SSL, SASL_PLAINTEXT or",
+        "security.protocol=SASL_SSL|sasl.mechanism=\"PLAIN\"|sasl.jaas.config=M required;"
+            + " ! :2: The setting sasl.mechanism has quotation marks",
+        "security.protocol=SSL|ssl.truststore.location=\"DIR/own.crt\""
+            + " ! :2: The setting ssl.truststore.location has quotation marks",
+        "security.protocol=SASL_SSL|sasl.mechanism=PLAIN|sasl.jaas.config=M required hunter2"
+            + " ! :3: sasl.jaas.config must be like",
+      })
+  void aValueThatCannotWorkIsNamedWithItsLine(String lines, String sentence) throws Exception {
+    assertThat(at(secured, lines).errors(1, "topics list"))
+        .contains("client.properties" + sentence)
+        .doesNotContain("hunter2");
+  }
+
+  @Test
+  void settingsThatTheProtocolDoesNotUseMayHaveAnyValue() throws Exception {
+    at(plain, "security.protocol=PLAINTEXT|sasl.mechanism=\"PLAIN\"|sasl.jaas.config=x")
+        .output("topics list");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UTF-8, true", "UTF-16LE, true", "UTF-16BE, true", "ISO-8859-1, false"})
+  void aPasswordFileMayHaveAnyUsualEncoding(String charset, boolean marked) throws Exception {
+    String text = (marked ? "\uFEFF" : "") + "s3cret\r\nsecond line\r\n";
+    Path password = Files.writeString(directory.resolve("password"), text, Charset.forName(charset));
+    at(plain, "").output("users create %s --password-file %s".formatted(charset, password));
+
+    at(secured, librdkafkaFile(charset, "s3cret")).output("topics list");
+  }
+
+  @Test
+  void aPasswordInUtf16WithoutAMarkIsRefused() throws Exception {
+    Path password = Files.writeString(directory.resolve("password"), "s3cret", UTF_16LE);
+
+    assertThat(at(plain, "").errors(1, "users create bob --password-file " + password))
+        .contains("Save it as UTF-8");
+  }
+
+  @Test
+  void storesInPemNeedNoType() throws Exception {
+    at(
+            secured,
+            "security.protocol=SASL_SSL|sasl.mechanism=SCRAM-SHA-256|sasl.username=ann"
+                + "|sasl.password=a\"b\\\\c|ssl.truststore.location=DIR/own.crt"
+                + "|ssl.keystore.location=DIR/node.pem|ssl.endpoint.identification.algorithm=")
+        .output("topics list");
+  }
+
+  @Test
+  void aSecretOfTheNodesFileIsShownAsFromThere() throws Exception {
+    assertThat(at(plain, "").output("cluster config get --node 1 initial.scram.users --json"))
+        .contains("\"value\":\"(hidden)\",\"from\":\"file\"");
+  }
+
+  private static String librdkafkaFile(String user, String password) {
+    return "security.protocol=sasl_ssl|sasl.mechanisms=scram-sha-256|ssl.ca.location=DIR/own.crt"
+        + "|ssl.certificate.location=DIR/own.crt|ssl.key.location=DIR/own.key"
+        + "|ssl.endpoint.identification.algorithm=none|sasl.username=%s|sasl.password=%s"
+            .formatted(user, password);
   }
 
   @Test

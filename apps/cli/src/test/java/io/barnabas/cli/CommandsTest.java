@@ -48,6 +48,13 @@ class CommandsTest {
         .contains("retention.ms=7d");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"topic", "group", "user", "acl", "quota", "token", "transaction"})
+  void aCommandMayBeNamedInTheSingular(String name) {
+    assertThat(Commands.run(name, "list", "--help")).isZero();
+    assertThat(out.toString(StandardCharsets.UTF_8)).contains("Usage: barnabas " + name + "s list");
+  }
+
   @Test
   void argumentsThatCannotBeAreWrongUsage() {
     assertThat(Commands.run("consume", "t", "--from", "nowhere")).isEqualTo(2);
@@ -95,6 +102,7 @@ class CommandsTest {
         "strat, 'barnabas start'",
         "--verison, '--version'",
         "topics rm, 'barnabas topics delete'",
+        "topic consume x, 'barnabas consume'",
         "topics ls, 'barnabas topics list'",
         "topics --list, 'barnabas topics list'",
         "topics create --topic x, 'barnabas topics create TOPIC'",

@@ -60,7 +60,7 @@ class MirrorCommandsTest {
       Terminal.Result check = here.run("mirror check" + from);
       assertThat(check.exitCode()).as("%s", check).isEqualTo(3);
       assertThat(check.output())
-          .contains("2 topics", "3 offsets", "takes about", "Left out: min.insync", "here: taken.");
+          .contains("2 topics", "3 offsets", "takes about", "Left out: min.insync", "set on orders", "here: taken.");
       assertThat(here.output("mirror check --json --topics ord.* --throttle 10" + from))
           .contains("\"problems\":[]", "\"bytesPerSecond\":10,");
       assertThat(here.errors(2, "mirror check --topics (" + from)).contains("regular expression");
@@ -306,6 +306,19 @@ class MirrorCommandsTest {
                 "sasl.jaas.config=" + jaas));
     tls.forEach((name, value) -> lines.add(name + "=" + value));
     return Files.write(Files.createTempFile(directory, "client", ".properties"), lines);
+  }
+
+  @Test
+  void theEstimateCountsALargeRecordAmongSmallOnes() throws Exception {
+    try (ServedNode source = start("source", Map.of("message.max.bytes", "9000000"));
+        ServedNode target = start("target", Map.of())) {
+      String lines = "a\n".repeat(10) + "b".repeat(5 << 20) + "\n" + "c\n".repeat(190);
+      Path file = Files.writeString(directory.resolve("lines"), lines);
+      source.terminal().output("produce orders " + file);
+
+      assertThat(target.terminal().output("mirror check --from " + source.address()))
+          .contains("about 5.0 MiB");
+    }
   }
 
   @Test

@@ -142,6 +142,7 @@ class NodeSettingsTest {
       value = {
         "log.dirs           | '\"/data\"'      | quotation marks",
         "log.dirs           | /data #1        | a comment",
+        "log.dirs           | /a,~/data       | not the home directory",
         "broker.rack        | ${RACK}         | a placeholder",
         "log.cleanup.policy | compact,compact | ''",
         "log.flush.offset.checkpoint.interval.ms | 2147483648 | ''",

@@ -1,5 +1,6 @@
 package io.barnabas.settings;
 
+import org.apache.kafka.common.config.ConfigDef;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.config.ClusterDefaults;
 import io.barnabas.settings.SettingDescriptions.Description;
@@ -89,7 +90,9 @@ public final class LiveSettings {
     add(values, name, Optional.ofNullable(changed(image, thisNode).get(name)), Source.THIS_NODE);
     add(values, name, Optional.ofNullable(changed(image, allNodes).get(name)), Source.ALL_NODES);
     if (setting.isGiven()) {
-      add(values, name, setting.value(), Source.START);
+      // A password's description has no value.
+      boolean isSecret = setting.type() == ConfigDef.Type.PASSWORD;
+      add(values, name, isSecret ? Optional.of("") : setting.value(), Source.START);
     }
     add(values, name, defaultOf(setting, image), Source.DEFAULT);
     return values;

@@ -7,17 +7,20 @@ import java.util.regex.Pattern;
  * Finds likely typos in values. A typo is no reason to refuse a valid value, because directories
  * and racks may have such names.
  */
-final class ValueTypos {
+public final class ValueTypos {
   /**
    * Characters that come along when a line is copied from a web page. They are invisible or look
    * like blanks.
    */
   private static final Pattern INVISIBLE = Pattern.compile("[\\u00A0\\u200B-\\u200F\\uFEFF]");
 
+  /** Only a shell expands it. */
+  private static final Pattern HOME = Pattern.compile("(^|,)\\s*~(/|,|$)");
+
   private ValueTypos() {}
 
   /** A sentence about the typo in a value; empty if there is none. */
-  static Optional<String> in(String name, String value) {
+  public static Optional<String> in(String name, String value) {
     String text = value.trim();
     if (isQuoted(text, "\"") || isQuoted(text, "'")) {
       return sentence(
@@ -33,6 +36,9 @@ final class ValueTypos {
     if (text.contains("${")) {
       return sentence(
           "The setting %s has a placeholder in its value, which is taken as it is.", name);
+    }
+    if (HOME.matcher(text).find()) {
+      return sentence("The setting %s has a ~, which is not the home directory here.", name);
     }
     return Optional.empty();
   }

@@ -1,5 +1,7 @@
 package io.barnabas.admin.mirror;
 
+import java.util.LinkedHashMap;
+import io.barnabas.admin.units.Amounts;
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.security.Users;
@@ -63,6 +65,7 @@ record LeftOut(Admin source, Admin here) {
   private List<Note> settings(List<String> topics) {
     Map<String, Config> configs = TopicConfigs.read(source, topics).byTopic();
     List<Note> notes = new ArrayList<>();
+    Map<Note, List<String>> topicsWith = new LinkedHashMap<>();
     for (String topic : topics) {
       Config config = configs.get(topic);
       if (config == null) {
@@ -74,11 +77,19 @@ record LeftOut(Admin source, Admin here) {
         if (each.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG
             && each.value() != null) {
           MirrorRules.whyLeftOut(each.name(), each.value())
-              .ifPresent(why -> notes.add(new Note(Kind.SETTING, each.name(), why)));
+              .map(why -> new Note(Kind.SETTING, each.name(), why))
+.ifPresent(note -> topicsWith.computeIfAbsent(note, _ -> new ArrayList<>()).add(topic));
         }
       }
     }
-    return notes.stream().distinct().toList();
+    topicsWith.forEach(
+        (note, names) ->
+            notes.add(
+                new Note(
+                    Kind.SETTING,
+                    note.subject(),
+                    "%s It is set on %s.".formatted(note.sentence(), Amounts.some(names)))));
+    return notes;
   }
 
   private List<Note> groups() {

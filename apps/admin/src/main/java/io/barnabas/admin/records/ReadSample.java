@@ -18,26 +18,30 @@ public record ReadSample(long offsets, long bytes, double bytesPerSecond) {
 
   private static final int FETCHES = 4;
 
-  /** Fetches at even distances in a range of offsets, which must not be empty. */
+  /**
+   * Fetches at even distances in a range of offsets, which must not be empty. A short fetch has
+   * ended before a large batch, so the next one begins there.
+   */
   public static ReadSample take(
       Admin admin, NodeClient client, TopicPartition id, long from, long to) {
     TopicFetcher fetcher =
         new TopicFetcher(
             admin, client, Topics.describe(admin, id.topic()), IsolationLevel.READ_UNCOMMITTED);
     ReadSample sum = NONE;
-    for (int i = 0; i < FETCHES; i++) {
+    long offset = from;
+    for (int i = 1; i <= FETCHES && offset < to; i++) {
       long beganNanos = System.nanoTime();
-      long offset = from + (to - from) / FETCHES * i;
       if (!(fetcher.fetch(id, offset, PartitionScan.MAX_FETCH_BYTES)
           instanceof TopicFetcher.Batches fetched)) {
         break;
       }
       double seconds = Math.max(1, System.nanoTime() - beganNanos) / 1e9;
       MemoryRecords records = MemoryRecords.readableRecords(fetched.bytes());
-      long offsets =
-          records.lastBatch().orElseThrow().nextOffset()
-              - Math.min(offset, records.firstBatch().baseOffset());
+      long end = records.lastBatch().orElseThrow().nextOffset();
+      long offsets = end - Math.min(offset, records.firstBatch().baseOffset());
       sum = sum.plus(new ReadSample(offsets, records.validBytes(), records.validBytes() / seconds));
+      boolean isShort = records.validBytes() < PartitionScan.MAX_FETCH_BYTES / 2;
+      offset = isShort ? end : Math.max(end, from + (to - from) / FETCHES * i);
     }
     return sum;
   }

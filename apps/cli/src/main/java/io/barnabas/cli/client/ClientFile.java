@@ -1,5 +1,11 @@
 package io.barnabas.cli.client;
 
+import io.barnabas.cli.options.PropertiesFile.Entry;
+import java.io.File;
+import java.io.FileInputStream;
+import java.io.InputStream;
+import java.io.IOException;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.barnabas.admin.AdminException;
 import io.barnabas.cli.options.PropertiesFile;
 import io.barnabas.metadata.settings.SimilarName;
@@ -40,6 +46,9 @@ record ClientFile(Map<String, String> settings, List<String> warnings) {
 
   private static final int MAX_EDITS = 2;
 
+  /** Comments may stand before the first block. */
+  private static final int PEM_SEARCH_BYTES = 64 << 10;
+
   ClientFile {
     settings = Map.copyOf(settings);
     warnings = List.copyOf(warnings);
@@ -48,11 +57,14 @@ record ClientFile(Map<String, String> settings, List<String> warnings) {
   /**
    * Reads a file for Kafka's Java clients or for librdkafka.
    *
-   * @throws AdminException if the file asks for a protection that the clients would not give
+   * @throws AdminException if the file has a value that cannot work, or asks for a protection that the clients would not give
    */
   static ClientFile read(Path file) {
     Map<String, String> given = new HashMap<>();
-    PropertiesFile.entries(file).forEach(entry -> given.put(entry.name(), entry.value().strip()));
+    Map<String, Entry> entries = new HashMap<>();
+    PropertiesFile.entries(file).forEach(entry -> entries.put(entry.name(), entry));
+    new ClientValues(file, entries).check();
+    entries.forEach((name, entry) -> given.put(name, entry.value().strip()));
     given.computeIfPresent(PROTOCOL, (_, protocol) -> protocol.toUpperCase(Locale.ROOT));
     List<String> warnings = typos(file, given.keySet());
     if (!given.containsKey(PROTOCOL)
@@ -61,7 +73,24 @@ record ClientFile(Map<String, String> settings, List<String> warnings) {
           "%s has no security.protocol, so its ssl.* and sasl.* settings have no effect."
               .formatted(file));
     }
+    for (String store : List.of("ssl.truststore", "ssl.keystore")) {
+      if (isPem(given.getOrDefault(store + ".location", ""))) {
+        given.putIfAbsent(store + ".type", "PEM");
+      }
+    }
     return new ClientFile(LibrdkafkaSettings.translate(given), warnings);
+  }
+
+  /** False for a pipe, which can be read only once, and if the clients will report a failure. */
+  private static boolean isPem(String location) {
+    if (!new File(location).isFile()) {
+      return false;
+    }
+    try (InputStream in = new FileInputStream(location)) {
+      return new String(in.readNBytes(PEM_SEARCH_BYTES), ISO_8859_1).contains("-----BEGIN ");
+    } catch (IOException _) {
+      return false;
+    }
   }
 
   private static List<String> typos(Path file, Set<String> names) {

@@ -1,5 +1,10 @@
 package io.barnabas.cli.cluster;
 
+import io.barnabas.cli.options.Confirmation;
+import picocli.CommandLine.Mixin;
+import io.barnabas.cli.client.ClientFactory;
+import io.barnabas.cli.client.RetentionPreview;
+import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.config.ResourceSettings;
 import io.barnabas.cli.client.ClientCommand;
 import io.barnabas.cli.client.SettingsPrinter;
@@ -23,7 +28,7 @@ import picocli.CommandLine.Parameters;
     subcommands = {ClusterConfig.Get.class, ClusterConfig.Set.class, ClusterConfig.Unset.class})
 final class ClusterConfig extends CommandGroup {
   /** A command about the values for all nodes, or for one. */
-  private abstract static class OfNodes extends ClientCommand.WithAdmin {
+  private abstract static class OfNodes extends ClientCommand {
     @Option(
         names = "--node",
         paramLabel = "NODE",
@@ -51,13 +56,37 @@ final class ClusterConfig extends CommandGroup {
     private boolean own;
 
     @Override
-    protected void run(Admin admin, Output out) {
-      new SettingsPrinter(settings(admin), admin, out).get(wanted, own);
+    protected void run(ClientFactory cluster, Output out) {
+      try (Admin admin = cluster.admin()) {
+        new SettingsPrinter(settings(admin), admin, out).get(wanted, own);
+      }
+    }
+  }
+
+  /** A command that changes values, and so perhaps the retention that topics inherit. */
+  private abstract static class Change extends OfNodes {
+    @Mixin private Confirmation confirmation = new Confirmation();
+
+    final void change(ClientFactory cluster, Map<String, String> set, List<String> unset, Output out) {
+      try (Admin admin = cluster.admin()) {
+        ResourceSettings nodes = settings(admin);
+        if (RetentionPreview.concerns(set, unset) && confirmation.isNeeded(out)) {
+          try (Reports reports = cluster.reports()) {
+            confirmation.ask(out, new RetentionPreview(admin, reports).ofNodes(nodes, set, unset));
+          }
+        }
+        SettingsPrinter printer = new SettingsPrinter(nodes, admin, out);
+        if (unset.isEmpty()) {
+          printer.set(set);
+        } else {
+          printer.unset(unset);
+        }
+      }
     }
   }
 
   @Command(name = "set", description = "Set values that override the nodes' files.")
-  static final class Set extends OfNodes {
+  static final class Set extends Change {
     @Parameters(
         arity = "1..*",
         paramLabel = "NAME=VALUE",
@@ -65,19 +94,19 @@ final class ClusterConfig extends CommandGroup {
     private Map<String, String> values = new LinkedHashMap<>();
 
     @Override
-    protected void run(Admin admin, Output out) {
-      new SettingsPrinter(settings(admin), admin, out).set(values);
+    protected void run(ClientFactory cluster, Output out) {
+      change(cluster, values, List.of(), out);
     }
   }
 
   @Command(name = "unset", description = "Remove values that were set with this command.")
-  static final class Unset extends OfNodes {
+  static final class Unset extends Change {
     @Parameters(arity = "1..*", paramLabel = "NAME", description = "The settings.")
     private List<String> names = new ArrayList<>();
 
     @Override
-    protected void run(Admin admin, Output out) {
-      new SettingsPrinter(settings(admin), admin, out).unset(names);
+    protected void run(ClientFactory cluster, Output out) {
+      change(cluster, Map.of(), names, out);
     }
   }
 }

@@ -1,5 +1,7 @@
 package io.barnabas.cli.cluster;
 
+import io.barnabas.cli.options.Confirmation;
+import picocli.CommandLine.Mixin;
 import io.barnabas.admin.balance.LeaderElections;
 import io.barnabas.admin.topics.PartitionChoice;
 import io.barnabas.admin.units.Amounts;
@@ -75,11 +77,16 @@ final class ElectionCommands {
         description = "The partitions, such as words:0,3. Those with a leader stay as they are.")
     private List<String> choices = new ArrayList<>();
 
+    @Mixin private Confirmation confirmation = new Confirmation();
+
     @Override
     protected void run(Admin admin, Output out) {
+      var chosen = PartitionChoice.read(admin, choices);
+      confirmation.askIfNeeded(
+          out, "Each of these partitions that has no leader loses the acknowledged records that its new leader lacks.");
       LeaderElections.unclean(
           admin,
-          PartitionChoice.read(admin, choices),
+          chosen,
           each ->
               out.show(
                   each,

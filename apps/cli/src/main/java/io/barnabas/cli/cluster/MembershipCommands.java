@@ -1,5 +1,6 @@
 package io.barnabas.cli.cluster;
 
+import io.barnabas.cli.options.Confirmation;
 import io.barnabas.admin.balance.BrokerRemoval;
 import io.barnabas.admin.balance.MoveExecutor;
 import io.barnabas.admin.client.Reports;
@@ -128,8 +129,11 @@ final class MembershipCommands {
     @Parameters(paramLabel = "NODE", description = "The node.id of the node.")
     private int id;
 
+    @Mixin private Confirmation confirmation = new Confirmation();
+
     @Override
     protected void run(Admin admin, Output out) {
+      confirmation.askIfNeeded(out, "Records that only node %s has are lost.".formatted(id));
       BrokerRemoval.unregister(admin, id);
       out.show(Map.of("node", id), "Node %s is unregistered.".formatted(id));
     }

@@ -62,7 +62,8 @@ public final class PropertiesFile {
     }
   }
 
-  private static String text(byte[] bytes) {
+  /** Decodes the bytes of a file, without a byte order mark. */
+  public static String text(byte[] bytes) {
     boolean isUtf16 = bytes.length > 1 && (bytes[0] & 0xff) + (bytes[1] & 0xff) == 0xfe + 0xff;
     String text = isUtf16 ? new String(bytes, StandardCharsets.UTF_16) : eightBits(bytes);
     return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;

@@ -14,6 +14,13 @@ sealed interface LineFormat permits PlainLines, JsonLines {
    */
   Optional<ProducerRecord<byte[], byte[]>> record(byte[] line, long number);
 
+  /**
+   * Is called after the last line.
+   *
+   * @throws io.barnabas.admin.AdminException if the input ends inside a record
+   */
+  default void end() {}
+
   /** What the lines so far had that their author probably did not mean. */
   default List<String> warnings() {
     return List.of();

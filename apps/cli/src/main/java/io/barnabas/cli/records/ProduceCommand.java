@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Write lines to a topic, one record for each.",
       "The bytes of a line become the record's value unchanged, without the line feed.",
-      "With --format json, each line is a record as 'consume --json' prints it."
+      "With --format json, each line is a record as 'consume --json', 'kcat -J' or 'rpk topic consume' prints it."
     })
 public final class ProduceCommand extends ClientCommand {
   private static final int MAX_RECORD_BYTES = 32 << 20;
@@ -272,10 +272,12 @@ public final class ProduceCommand extends ClientCommand {
       throws IOException {
     List<Header> common = new ArrayList<>();
     headers.forEach((name, value) -> common.add(new RecordHeader(name, utf8(value))));
+    long recordBytes = 0;
     byte[] line = input.lines().next();
     while (line != null && done.failure().isEmpty()) {
       long number = input.lines().lineNumber();
       Optional<ProducerRecord<byte[], byte[]>> read = input.format().record(line, number);
+      recordBytes += line.length;
       if (read.isPresent()) {
         ProducerRecord<byte[], byte[]> record = placed(read.get(), number, partitions);
         common.forEach(record.headers()::add);
@@ -288,9 +290,13 @@ public final class ProduceCommand extends ClientCommand {
                 done.failed(number, metadata.partition(), failure);
               }
             });
-        progress.add(line.length);
+        progress.add(recordBytes);
+        recordBytes = 0;
       }
       line = input.lines().next();
+    }
+    if (line == null) {
+      input.format().end();
     }
   }
 

@@ -84,12 +84,8 @@ public final class UsersCommand extends CommandGroup {
     }
 
     private String firstLine() {
-      try (InputStream in =
-              passwordFile == null ? System.in : new FileInputStream(passwordFile.toString());
-          BufferedReader reader =
-              new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8))) {
-        String line = reader.readLine();
-        return line == null ? "" : line;
+      try (InputStream in = passwordFile == null ? System.in : new FileInputStream(passwordFile.toString())) {
+        return PasswordFile.firstLine(in);
       } catch (IOException e) {
         throw new AdminException("The password cannot be read: %s.".formatted(e.getMessage()), e);
       }

@@ -1,5 +1,9 @@
 package io.barnabas.cli.topics;
 
+import io.barnabas.cli.options.Confirmation;
+import org.apache.kafka.common.Uuid;
+import io.barnabas.admin.changes.TopicDeletion;
+import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.Outcomes;
@@ -329,7 +333,7 @@ public final class TopicsCommand extends CommandGroup {
   }
 
   @Command(name = "delete", description = "Delete topics with all their records.")
-  static final class Delete extends ClientCommand.WithAdmin {
+  static final class Delete extends ClientCommand {
     @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "The topics.")
     private List<String> names = List.of();
 
@@ -341,9 +345,37 @@ public final class TopicsCommand extends CommandGroup {
         description = "Also delete internal topics, such as __consumer_offsets.")
     private boolean force;
 
+    @Mixin private Confirmation confirmation = new Confirmation();
+
     @Override
-    protected void run(Admin admin, Output out) {
-      Outcomes<String> deleted = Topics.delete(admin, names, force);
+    protected void run(ClientFactory cluster, Output out) {
+      try (Admin admin = cluster.admin()) {
+        boolean isRefused = !force && names.stream().anyMatch(RemoteSegmentsTopic::isInternal);
+        report(
+            confirmation.isNeeded(out) && !isRefused
+                ? deleteIfAgreed(cluster, admin, out)
+                : Topics.delete(admin, names, force),
+            out);
+      }
+    }
+
+    private Outcomes<String> deleteIfAgreed(ClientFactory cluster, Admin admin, Output out) {
+      DeletionPreview preview;
+      try (Reports reports = cluster.reports()) {
+        preview = DeletionPreview.of(admin, reports, names);
+      }
+      confirmation.ask(out, preview.losses());
+      return name -> {
+        Uuid id = preview.ids().get(name);
+        if (id == null) {
+          return Topics.delete(admin, List.of(name), force).await(name);
+        }
+        TopicDeletion.confirm(admin, name, id);
+        return name;
+      };
+    }
+
+    private void report(Outcomes<String> deleted, Output out) {
       PerName.run(
           names,
           name -> {

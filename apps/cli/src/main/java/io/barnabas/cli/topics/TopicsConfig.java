@@ -1,5 +1,10 @@
 package io.barnabas.cli.topics;
 
+import io.barnabas.cli.options.Confirmation;
+import picocli.CommandLine.Mixin;
+import io.barnabas.cli.client.ClientFactory;
+import io.barnabas.cli.client.RetentionPreview;
+import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.config.ResourceSettings;
 import io.barnabas.cli.client.ClientCommand;
 import io.barnabas.cli.client.SettingsPrinter;
@@ -52,11 +57,28 @@ final class TopicsConfig extends CommandGroup {
     }
   }
 
-  @Command(name = "set", description = "Give a topic settings of its own.")
-  static final class Set extends ClientCommand.WithAdmin {
+  /** A command that changes a topic's own settings, and prints them. */
+  private abstract static class Change extends ClientCommand {
     @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")
     private String topic = "";
 
+    @Mixin private Confirmation confirmation = new Confirmation();
+
+    final void change(ClientFactory cluster, Map<String, String> set, List<String> unset, Output out) {
+      try (Admin admin = cluster.admin()) {
+        if (RetentionPreview.concerns(set, unset) && confirmation.isNeeded(out)) {
+          try (Reports reports = cluster.reports()) {
+            confirmation.ask(out, new RetentionPreview(admin, reports).ofTopic(topic, set, unset));
+          }
+        }
+        ResourceSettings.ofTopic(topic).alter(admin, set, unset);
+        printOwn(admin, topic, out);
+      }
+    }
+  }
+
+  @Command(name = "set", description = "Give a topic settings of its own.")
+  static final class Set extends Change {
     @Parameters(
         index = "1..*",
         arity = "1..*",
@@ -65,9 +87,8 @@ final class TopicsConfig extends CommandGroup {
     private Map<String, String> settings = new LinkedHashMap<>();
 
     @Override
-    protected void run(Admin admin, Output out) {
-      ResourceSettings.ofTopic(topic).alter(admin, settings, List.of());
-      printOwn(admin, topic, out);
+    protected void run(ClientFactory cluster, Output out) {
+      change(cluster, settings, List.of(), out);
       SettingsPrinter.warnOfRetention(settings, out);
     }
   }
@@ -75,17 +96,13 @@ final class TopicsConfig extends CommandGroup {
   @Command(
       name = "unset",
       description = "Remove a topic's own settings, so that the defaults apply.")
-  static final class Unset extends ClientCommand.WithAdmin {
-    @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")
-    private String topic = "";
-
+  static final class Unset extends Change {
     @Parameters(index = "1..*", arity = "1..*", paramLabel = "NAME", description = "The settings.")
     private List<String> names = new ArrayList<>();
 
     @Override
-    protected void run(Admin admin, Output out) {
-      ResourceSettings.ofTopic(topic).alter(admin, Map.of(), names);
-      printOwn(admin, topic, out);
+    protected void run(ClientFactory cluster, Output out) {
+      change(cluster, Map.of(), names, out);
     }
   }
 }

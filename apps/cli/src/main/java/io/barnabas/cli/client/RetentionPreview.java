@@ -1,0 +1,111 @@
+package io.barnabas.cli.client;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.admin.Blocking;
+import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.changes.SettingsChange;
+import io.barnabas.admin.config.ResourceSettings;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.topics.TopicConfigs;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.KafkaException;
+
+/** The records that a change of settings deletes, as sentences. Changes nothing. */
+public record RetentionPreview(Admin admin, Reports reports) {
+  /** The topic settings that a node's setting with this prefix gives their defaults. */
+  private static final List<String> INHERITED =
+      List.of("cleanup.policy", "retention.bytes", "retention.ms");
+
+  private static final String OF_NODES = "log.";
+  private static final String TIERED = "remote.storage.enable";
+
+  /** Whether one of these settings of a topic or of nodes decides which records are kept. */
+  public static boolean concerns(Map<String, String> set, Collection<String> unset) {
+    return Stream.concat(set.keySet().stream(), unset.stream())
+        .anyMatch(name -> name.equals(TIERED) || INHERITED.contains(name.replaceFirst("^log\\.", "")));
+  }
+
+  /** For a topic's own settings. Fails as the change would, if it is invalid. */
+  public List<String> ofTopic(String topic, Map<String, String> set, List<String> unset) {
+    ResourceSettings.ofTopic(topic).validate(admin, set, unset);
+    return withWarnings(losses(topic, set, unset), set);
+  }
+
+  /** For the settings of nodes, which topics inherit. Fails as {@link #ofTopic} does. */
+  public List<String> ofNodes(ResourceSettings nodes, Map<String, String> set, List<String> unset) {
+    nodes.validate(admin, set, unset);
+    List<String> losses = new ArrayList<>();
+    alike().forEach((kind, topics) -> losses.addAll(inheritedLosses(kind, topics, set, unset)));
+    return withWarnings(losses, set);
+  }
+
+  private static List<String> withWarnings(List<String> losses, Map<String, String> set) {
+    return losses.isEmpty()
+        ? losses
+        : Stream.concat(losses.stream(), ResourceSettings.retentionWarnings(set).stream()).toList();
+  }
+
+  /** The topics by their own values of the inherited settings, so that one stands for many. */
+  private Map<Map<String, String>, List<String>> alike() {
+    Map<Map<String, String>, List<String>> alike = new LinkedHashMap<>();
+    TopicConfigs.read(admin, Blocking.await(admin.listTopics().names()))
+        .byTopic()
+        .forEach(
+            (topic, config) -> alike.computeIfAbsent(own(config), _ -> new ArrayList<>()).add(topic));
+    return alike;
+  }
+
+  private static Map<String, String> own(Config config) {
+    Map<String, String> own = new TreeMap<>();
+    for (String name : INHERITED) {
+      Optional.ofNullable(config.get(name))
+          .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
+          .ifPresent(entry -> own.put(name, entry.value()));
+    }
+    return own;
+  }
+
+  private List<String> inheritedLosses(
+      Map<String, String> own, List<String> topics, Map<String, String> set, List<String> unset) {
+    Map<String, String> after = new TreeMap<>();
+    List<String> losses = new ArrayList<>();
+    for (String name : INHERITED.stream().filter(each -> !own.containsKey(each)).toList()) {
+      Optional.ofNullable(set.get(OF_NODES + name)).ifPresent(value -> after.put(name, value));
+      if (unset.contains(OF_NODES + name)) {
+        losses.add(
+            "%s: %s falls back to the next value, which may keep fewer records."
+                .formatted(Amounts.some(topics), name));
+      }
+    }
+    List<String> ofFirst = after.isEmpty() ? List.of() : losses(topics.getFirst(), after, List.of());
+    losses.addAll(ofFirst);
+    if (!ofFirst.isEmpty() && topics.size() > 1) {
+      losses.add("  The same rule applies to %s.".formatted(Amounts.some(topics.subList(1, topics.size()))));
+    }
+    return losses;
+  }
+
+  /** A failure must not keep an operator from the change, such as when a disk is full. */
+  private List<String> losses(String topic, Map<String, String> set, List<String> unset) {
+    try {
+      return SettingsChange.plan(admin, reports, topic, set, unset).losses().stream()
+          .map(loss -> topic + ": " + loss)
+          .toList();
+    } catch (AdminException | KafkaException e) {
+      return List.of(
+          "%s: Records may be deleted. They cannot be counted: %s"
+              .formatted(topic, ErrorMessages.of(e)));
+    }
+  }
+}

@@ -1,0 +1,74 @@
+package io.barnabas.cli.topics;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.admin.Blocking;
+import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.changes.TopicDeletion;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.metadata.RemoteSegmentsTopic;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * What is lost with some topics, as sentences. Topics that do not exist have none.
+ *
+ * @param ids of the topics that were counted, so that no successor is deleted in their place
+ */
+record DeletionPreview(List<String> losses, Map<String, Uuid> ids) {
+  static DeletionPreview of(Admin admin, Reports reports, List<String> names) {
+    Set<String> existing =
+        Blocking.await(admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
+    List<String> losses = new ArrayList<>();
+    Map<String, Uuid> ids = new HashMap<>();
+    for (String name : names.stream().distinct().filter(existing::contains).toList()) {
+      if (RemoteSegmentsTopic.isInternal(name)) {
+        losses.add(name + " is internal: the cluster's state in it is deleted.");
+        continue;
+      }
+      try {
+        TopicDeletion plan = TopicDeletion.plan(admin, reports, name);
+        losses.addAll(sentences(plan));
+        ids.put(name, plan.id());
+      } catch (AdminException | KafkaException e) {
+        losses.add(
+            "%s: all its records are deleted. They cannot be counted: %s"
+                .formatted(name, ErrorMessages.of(e)));
+      }
+    }
+    return new DeletionPreview(losses, ids);
+  }
+
+  private static List<String> sentences(TopicDeletion plan) {
+    List<String> sentences = new ArrayList<>();
+    sentences.add(
+        "%s: %s%s in %s are deleted."
+            .formatted(
+                plan.topic(),
+                (plan.offsets() > 0 ? "up to " : "") + Amounts.count(plan.offsets(), "record"),
+                plan.bytes().map(bytes -> " (" + Amounts.bytes(bytes) + ")").orElse(""),
+                Amounts.count(plan.partitions(), "partition")));
+    int more = plan.groupCount() - plan.groups().size();
+    if (plan.groupCount() > 0) {
+      sentences.add(
+          "  These groups read it, and lose their offsets for it: %s%s."
+              .formatted(String.join(", ", plan.groups()), more > 0 ? " and " + more + " more" : ""));
+    }
+    if (plan.unknownPartitions() > 0) {
+      sentences.add(
+          "  The counts leave out %s without a leader."
+              .formatted(Amounts.count(plan.unknownPartitions(), "partition")));
+    }
+    if (plan.mayHaveMoreGroups()) {
+      sentences.add("  A coordinator did not respond, so more groups may read it.");
+    }
+    return sentences;
+  }
+}

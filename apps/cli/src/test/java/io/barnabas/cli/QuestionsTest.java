@@ -1,0 +1,113 @@
+package io.barnabas.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Commands that destroy records, at a pseudo-terminal from util-linux's script. */
+@Tag("slow")
+class QuestionsTest {
+  private static final Path SCRIPT = Path.of("/usr/bin/script");
+  private static final String QUESTION = "[y/N]";
+
+  @TempDir private static Path directory;
+  private static ServedNode node;
+  private static Terminal script;
+
+  @BeforeAll
+  static void start() throws Exception {
+    node = ServedNode.start(directory.resolve("data"), Map.of());
+    script = node.terminal();
+  }
+
+  @AfterAll
+  static void stop() {
+    node.close();
+  }
+
+  private static void fill(String topic) throws Exception {
+    script.output("topics create " + topic);
+    script.output("produce %s %s".formatted(topic, Files.writeString(directory.resolve("in"), "a\nb\nc\n")));
+  }
+
+  /** Runs a command at a terminal, where a person types one line. */
+  private static Terminal.Result typing(String answer, String command) throws Exception {
+    assumeTrue(System.getProperty("os.name").equals("Linux") && Files.isExecutable(SCRIPT));
+    String line =
+        "'%s/bin/java' -XX:TieredStopAtLevel=1 %s %s -b %s"
+            .formatted(System.getProperty("java.home"), Main.class.getName(), command, node.address());
+    ProcessBuilder builder = new ProcessBuilder(SCRIPT.toString(), "-qec", line, "/dev/null");
+    builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+    Process process = builder.redirectErrorStream(true).start();
+    try (OutputStream keys = process.getOutputStream()) {
+      keys.write((answer + "\n").getBytes(UTF_8));
+      keys.flush();
+      String screen = new String(process.getInputStream().readAllBytes(), UTF_8);
+      return new Terminal.Result(process.waitFor(), screen, "");
+    }
+  }
+
+  @Test
+  void aTopicIsDeletedOnlyAfterAYes() throws Exception {
+    fill("orders");
+    script.output("consume orders --group billing --max 1");
+
+    Terminal.Result declined = typing("", "topics delete orders");
+    assertThat(declined.exitCode()).isEqualTo(1);
+    assertThat(declined.output())
+        .containsSubsequence("up to 3 records", "billing", QUESTION, "Nothing was changed.");
+    assertThat(script.output("topics list")).contains("orders");
+
+    assertThat(typing("y", "topics delete orders missing --if-exists").output())
+        .containsSubsequence(QUESTION, "Deleted orders.");
+    assertThat(script.output("topics list")).doesNotContain("orders");
+  }
+
+  @Test
+  void onlyAChangeThatDeletesRecordsAsks() throws Exception {
+    fill("events");
+
+    assertThat(typing("no", "topics config set events cleanup.policy=compact").output())
+        .containsSubsequence("Compaction keeps only", QUESTION, "Nothing was changed.");
+    assertThat(typing("no", "topics config set events retention.ms=30d").output())
+        .doesNotContain(QUESTION);
+    assertThat(script.output("topics config get events --own"))
+        .contains("retention.ms")
+        .doesNotContain("cleanup.policy");
+
+    assertThat(typing("yes", "topics config unset events retention.ms").output())
+        .containsSubsequence("Records older than 7 d", QUESTION, "no settings of its own");
+  }
+
+  @Test
+  void aShorterDefaultRetentionNamesTheTopicsThatInheritIt() throws Exception {
+    fill("inherits");
+    script.output("topics create own -c retention.ms=9d");
+
+    assertThat(typing("n", "cluster config set log.retention.ms=1h").output())
+        .containsSubsequence("inherits", QUESTION)
+        .contains("Records older than 1 h")
+        .doesNotContain("own");
+    assertThat(script.output("cluster config get")).doesNotContain("log.retention.ms");
+  }
+
+  @Test
+  void theOptionAndScriptsAreNotAsked() throws Exception {
+    script.output("topics create first second third");
+
+    assertThat(typing("n", "topics delete first --yes").output()).doesNotContain(QUESTION);
+    assertThat(typing("n", "topics delete second --json").output()).doesNotContain(QUESTION);
+    assertThat(script.output("topics delete third")).isEqualTo("Deleted third.\n");
+    assertThat(script.output("topics list")).doesNotContain("first", "second", "third");
+  }
+}
