@@ -1,6 +1,5 @@
 package io.barnabas.cli;
 
-import java.nio.charset.Charset;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -9,6 +8,7 @@ import io.barnabas.console.ConsoleSettings;
 import io.barnabas.server.Node;
 import io.barnabas.world.real.RealWorld;
 import io.barnabas.world.simulated.fixtures.Certificates;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -149,7 +149,8 @@ class ClientFileCommandsTest {
   @CsvSource({"UTF-8, true", "UTF-16LE, true", "UTF-16BE, true", "ISO-8859-1, false"})
   void aPasswordFileMayHaveAnyUsualEncoding(String charset, boolean marked) throws Exception {
     String text = (marked ? "\uFEFF" : "") + "s3cret\r\nsecond line\r\n";
-    Path password = Files.writeString(directory.resolve("password"), text, Charset.forName(charset));
+    Path password =
+        Files.writeString(directory.resolve("password"), text, Charset.forName(charset));
     at(plain, "").output("users create %s --password-file %s".formatted(charset, password));
 
     at(secured, librdkafkaFile(charset, "s3cret")).output("topics list");

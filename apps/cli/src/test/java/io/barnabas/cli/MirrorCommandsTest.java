@@ -60,7 +60,13 @@ class MirrorCommandsTest {
       Terminal.Result check = here.run("mirror check" + from);
       assertThat(check.exitCode()).as("%s", check).isEqualTo(3);
       assertThat(check.output())
-          .contains("2 topics", "3 offsets", "takes about", "Left out: min.insync", "set on orders", "here: taken.");
+          .contains(
+              "2 topics",
+              "3 offsets",
+              "takes about",
+              "Left out: min.insync",
+              "set on orders",
+              "here: taken.");
       assertThat(here.output("mirror check --json --topics ord.* --throttle 10" + from))
           .contains("\"problems\":[]", "\"bytesPerSecond\":10,");
       assertThat(here.errors(2, "mirror check --topics (" + from)).contains("regular expression");

@@ -37,7 +37,8 @@ class QuestionsTest {
 
   private static void fill(String topic) throws Exception {
     script.output("topics create " + topic);
-    script.output("produce %s %s".formatted(topic, Files.writeString(directory.resolve("in"), "a\nb\nc\n")));
+    script.output(
+        "produce %s %s".formatted(topic, Files.writeString(directory.resolve("in"), "a\nb\nc\n")));
   }
 
   /** Runs a command at a terminal, where a person types one line. */
@@ -45,7 +46,8 @@ class QuestionsTest {
     assumeTrue(System.getProperty("os.name").equals("Linux") && Files.isExecutable(SCRIPT));
     String line =
         "'%s/bin/java' -XX:TieredStopAtLevel=1 %s %s -b %s"
-            .formatted(System.getProperty("java.home"), Main.class.getName(), command, node.address());
+            .formatted(
+                System.getProperty("java.home"), Main.class.getName(), command, node.address());
     ProcessBuilder builder = new ProcessBuilder(SCRIPT.toString(), "-qec", line, "/dev/null");
     builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
     Process process = builder.redirectErrorStream(true).start();

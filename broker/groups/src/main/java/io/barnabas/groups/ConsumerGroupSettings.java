@@ -52,7 +52,7 @@ final class ConsumerGroupSettings {
   private static final Setting<Integer> ASSIGNMENT_INTERVAL_MS =
       DECLARE
           .ofInt("group.consumer.assignment.interval.ms", 1_000, between(0, 15_000))
-.nearest(given -> Math.min(given, 15_000))
+          .nearest(given -> Math.min(given, 15_000))
           .live()
           .doc(
               "The least time between two assignments of a consumer group's partitions, if the"

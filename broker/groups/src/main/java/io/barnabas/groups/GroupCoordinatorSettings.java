@@ -23,7 +23,7 @@ public final class GroupCoordinatorSettings {
   private static final Setting<Integer> MIN_SESSION_MS =
       DECLARE
           .ofInt("group.min.session.timeout.ms", 6_000, atLeast(1))
-.nearest(given -> Math.max(given, 1))
+          .nearest(given -> Math.max(given, 1))
           .doc("The shortest session timeout that a member of a classic group may ask for.");
   private static final Setting<Integer> MAX_SESSION_MS =
       DECLARE
@@ -34,7 +34,7 @@ public final class GroupCoordinatorSettings {
   private static final Setting<Integer> INITIAL_REBALANCE_DELAY_MS =
       DECLARE
           .ofInt("group.initial.rebalance.delay.ms", 3_000, atLeast(0))
-.nearest(given -> Math.max(given, 0))
+          .nearest(given -> Math.max(given, 0))
           .doc(
               "How long a classic group that was empty waits for more members after each join,"
                   + " before its first rebalance.");

@@ -1,19 +1,19 @@
 package io.barnabas.records;
 
-import io.barnabas.replica.manager.ReplicaLookup;
-import java.util.Optional;
 import io.barnabas.api.Countdown;
 import io.barnabas.api.Handler;
 import io.barnabas.api.LegacyErrors;
 import io.barnabas.control.FutureFailures;
 import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.net.Call;
+import io.barnabas.replica.manager.ReplicaLookup;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.World;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;

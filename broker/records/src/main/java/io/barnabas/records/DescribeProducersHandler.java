@@ -1,11 +1,11 @@
 package io.barnabas.records;
 
-import io.barnabas.replica.manager.ReplicaLookup;
 import io.barnabas.api.AccessChecks;
 import io.barnabas.api.Handler;
 import io.barnabas.log.producer.ActiveProducer;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
+import io.barnabas.replica.manager.ReplicaLookup;
 import io.barnabas.replica.manager.Replicas;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -54,7 +54,8 @@ final class DescribeProducersHandler extends Handler<DescribeProducersRequestDat
     call.answer(response);
   }
 
-  private static PartitionResponse describe(ReplicaLookup lookup, TopicPartition partition, Access access) {
+  private static PartitionResponse describe(
+      ReplicaLookup lookup, TopicPartition partition, Access access) {
     PartitionResponse response = new PartitionResponse().setPartitionIndex(partition.partition());
     try {
       Topic.validate(partition.topic());

@@ -1,6 +1,5 @@
 package io.barnabas.records;
 
-import io.barnabas.replica.manager.ReplicaLookup;
 import io.barnabas.api.Futures;
 import io.barnabas.api.Handler;
 import io.barnabas.api.LegacyErrors;
@@ -8,6 +7,7 @@ import io.barnabas.control.FutureFailures;
 import io.barnabas.log.partition.OffsetAndTimestamp;
 import io.barnabas.net.Call;
 import io.barnabas.replica.ReadLimit;
+import io.barnabas.replica.manager.ReplicaLookup;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.World;
 import java.io.IOException;
@@ -83,7 +83,8 @@ final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
     }
     // A broker asks for many partitions at once, and asks again.
     boolean isConsumer = request.replicaId() == ListOffsetsRequest.CONSUMER_REPLICA_ID;
-    ReplicaLookup lookup = replicas.lookup(isConsumer && call.client().hasConnection(), call::waited);
+    ReplicaLookup lookup =
+        replicas.lookup(isConsumer && call.client().hasConnection(), call::waited);
     List<CompletableFuture<?>> searches = new ArrayList<>();
     List<ListOffsetsTopicResponse> topics = new ArrayList<>(request.topics().size());
     for (ListOffsetsTopic topic : request.topics()) {
@@ -138,7 +139,8 @@ final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
     CompletableFuture<OffsetAndTimestamp> search;
     try {
       search =
-          lookup.require(name)
+          lookup
+              .require(name)
               .findOffset(
                   asked.timestamp(),
                   limit(request),

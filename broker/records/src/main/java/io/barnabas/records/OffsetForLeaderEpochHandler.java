@@ -1,9 +1,9 @@
 package io.barnabas.records;
 
-import io.barnabas.replica.manager.ReplicaLookup;
 import io.barnabas.api.Handler;
 import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.net.Call;
+import io.barnabas.replica.manager.ReplicaLookup;
 import io.barnabas.replica.manager.Replicas;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,11 +80,13 @@ final class OffsetForLeaderEpochHandler extends Handler<OffsetForLeaderEpochRequ
         || replicaId == DEBUGGING_REPLICA_ID;
   }
 
-  private static EpochEndOffset end(ReplicaLookup lookup, String topic, OffsetForLeaderPartition asked) {
+  private static EpochEndOffset end(
+      ReplicaLookup lookup, String topic, OffsetForLeaderPartition asked) {
     EpochEndOffset response = new EpochEndOffset().setPartition(asked.partition());
     try {
       EpochEnd end =
-          lookup.require(new TopicPartition(topic, asked.partition()))
+          lookup
+              .require(new TopicPartition(topic, asked.partition()))
               .endOffsetForEpoch(
                   asked.leaderEpoch(),
                   asked.currentLeaderEpoch() < 0

@@ -39,7 +39,7 @@ final class ConnectionSettings {
               DEFAULT_QUEUED_BYTES,
               number(
                   "-1 or [1024,...]", bytes -> bytes == -1 || bytes >= 1024, "-1 or at least 1024"))
-.nearest(given -> given <= 0 ? -1 : given)
+          .nearest(given -> given <= 0 ? -1 : given)
           .doc(
               "How much memory all requests that are being received or handled may take together;"
                   + " no less than socket.request.max.bytes. -1 means the default, or"

@@ -30,7 +30,7 @@ final class LogSettings {
   private static final Setting<Long> RECOVERY_CHECKPOINT_MS =
       DECLARE
           .ofLong("log.flush.offset.checkpoint.interval.ms", 60_000, atLeast(1))
-.nearest(given -> given == 0 ? 1 : given)
+          .nearest(given -> given == 0 ? 1 : given)
           .doc(LOW, "How often the recovery points are checkpointed.");
   private static final Setting<Long> WATERMARK_CHECKPOINT_MS =
       DECLARE
@@ -61,7 +61,7 @@ final class LogSettings {
   private static final Setting<Long> DEDUPE_BYTES =
       DECLARE
           .ofLong("log.cleaner.dedupe.buffer.size", 128 * MIB, atLeast(MIB))
-.nearest(given -> given > 0 ? Math.max(given, MIB) : given)
+          .nearest(given -> given > 0 ? Math.max(given, MIB) : given)
           .live()
           .doc(
               "The most memory for the keys of a partition that is being compacted, at 24 bytes a"

@@ -1,6 +1,5 @@
 package io.barnabas.server;
 
-import static org.apache.kafka.common.config.ConfigDef.Range.between;
 import static io.barnabas.settings.Declarations.number;
 import static java.util.concurrent.TimeUnit.HOURS;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
@@ -8,6 +7,7 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.apache.kafka.common.config.ConfigDef.Importance.HIGH;
 import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
 import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
+import static org.apache.kafka.common.config.ConfigDef.Range.between;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
@@ -164,7 +164,7 @@ final class TopicDefaultSettings {
         .doc(HIGH, "How long records are kept, in hours; -1 for ever.");
     DECLARE
         .ofLong("log.retention.bytes", -1, atLeast(-1))
-.nearest(given -> Math.max(given, -1))
+        .nearest(given -> Math.max(given, -1))
         .defaultOfTopics("retention.bytes")
         .doc(HIGH, "How much of a partition is kept; -1 means all.");
     DECLARE

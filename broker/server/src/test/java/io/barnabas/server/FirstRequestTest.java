@@ -249,7 +249,10 @@ class FirstRequestTest {
             .setTopics(List.of(new MetadataRequestData.MetadataRequestTopic().setName(TOPIC)));
     while (true) {
       var topic =
-          client.call(ApiKeys.METADATA, 12, request, MetadataResponseData.class).topics().find(TOPIC);
+          client
+              .call(ApiKeys.METADATA, 12, request, MetadataResponseData.class)
+              .topics()
+              .find(TOPIC);
       if (!topic.partitions().isEmpty()) {
         return topic.topicId();
       }
@@ -303,7 +306,9 @@ class FirstRequestTest {
             .setIndex(partition)
             .setRecords(MemoryRecords.withRecords(Compression.NONE, record));
     var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(10_000);
-    request.topicData().add(new TopicProduceData().setTopicId(topic).setPartitionData(List.of(data)));
+    request
+        .topicData()
+        .add(new TopicProduceData().setTopicId(topic).setPartitionData(List.of(data)));
     return request;
   }
 

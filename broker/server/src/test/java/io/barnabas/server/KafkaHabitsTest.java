@@ -1,6 +1,5 @@
 package io.barnabas.server;
 
-import org.apache.kafka.common.config.ConfigResource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.world.simulated.fixtures.Certificates;
@@ -8,6 +7,7 @@ import io.barnabas.world.simulated.fixtures.NodeLanguage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;

@@ -75,7 +75,7 @@ public record ClusterSettings(
   static final Setting<Integer> ELECTION_TIMEOUT_MS =
       DECLARE
           .ofInt("controller.quorum.election.timeout.ms", 300, atLeast(50))
-.nearest(given -> given >= 0 ? Math.max(given, 50) : given)
+          .nearest(given -> given >= 0 ? Math.max(given, 50) : given)
           .doc(
               LOW,
               "How long voters hear nothing from the active controller before they elect another."

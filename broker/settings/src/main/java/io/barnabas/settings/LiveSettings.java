@@ -1,6 +1,5 @@
 package io.barnabas.settings;
 
-import org.apache.kafka.common.config.ConfigDef;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.config.ClusterDefaults;
 import io.barnabas.settings.SettingDescriptions.Description;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**

@@ -119,7 +119,11 @@ public final class SettingCatalog {
           atStart.add(setting.name());
         }
       }
-      known = new BrokerSettings(changeable, atStart, (name, value) -> find(name).flatMap(it -> it.nearest(value)).orElse(value));
+      known =
+          new BrokerSettings(
+              changeable,
+              atStart,
+              (name, value) -> find(name).flatMap(it -> it.nearest(value)).orElse(value));
       ofBrokers = known;
     }
     return known;

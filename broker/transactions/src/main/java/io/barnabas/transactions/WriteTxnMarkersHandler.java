@@ -1,6 +1,5 @@
 package io.barnabas.transactions;
 
-import io.barnabas.replica.manager.ReplicaLookup;
 import io.barnabas.api.Countdown;
 import io.barnabas.api.Handler;
 import io.barnabas.control.FutureFailures;
@@ -9,6 +8,7 @@ import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.net.Call;
 import io.barnabas.replica.AppendListener;
 import io.barnabas.replica.Replica;
+import io.barnabas.replica.manager.ReplicaLookup;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.World;
 import java.util.ArrayList;
@@ -98,14 +98,20 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
           all.add(writing);
           ofTopic.partitions().add(writing.result);
           countdown.add();
-          write(lookup, new TopicPartition(topic.name(), partition), marker, writing, deadlineNanos);
+          write(
+              lookup, new TopicPartition(topic.name(), partition), marker, writing, deadlineNanos);
         }
       }
     }
     countdown.start(world.clock(), TIMEOUT_MS);
   }
 
-  private void write(ReplicaLookup lookup, TopicPartition partition, WritableTxnMarker marker, Writing writing, long deadlineNanos) {
+  private void write(
+      ReplicaLookup lookup,
+      TopicPartition partition,
+      WritableTxnMarker marker,
+      Writing writing,
+      long deadlineNanos) {
     TransactionEnd end =
         new TransactionEnd(
             marker.producerId(),

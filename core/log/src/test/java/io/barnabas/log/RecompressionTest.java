@@ -1,12 +1,10 @@
 package io.barnabas.log;
 
-import static java.util.stream.Collectors.joining;
-import java.util.stream.IntStream;
-import java.util.concurrent.atomic.AtomicLong;
 import static io.barnabas.log.Samples.CLIENT;
 import static io.barnabas.log.Samples.ID;
 import static io.barnabas.log.Samples.config;
 import static io.barnabas.log.Samples.open;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,6 +20,8 @@ import io.barnabas.world.simulated.SimulationOptions;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.header.internals.RecordHeader;

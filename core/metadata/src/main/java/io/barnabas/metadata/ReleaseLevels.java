@@ -80,7 +80,8 @@ public final class ReleaseLevels {
     Optional<String> tuned = level < STORAGE_TUNING ? tuningOfATopic(image) : Optional.empty();
     if (tuned.isPresent()) {
       return Optional.of(
-          "Delete the setting %s first: nodes of level %s refuse it.".formatted(tuned.get(), level));
+          "Delete the setting %s first: nodes of level %s refuse it."
+              .formatted(tuned.get(), level));
     }
     if (level < 1 && TransactionTopic.find(image).isPresent()) {
       return Optional.of(

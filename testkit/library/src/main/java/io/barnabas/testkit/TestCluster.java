@@ -154,6 +154,15 @@ public final class TestCluster implements AutoCloseable {
     return node(Integer.parseInt(callAny("coordinator", group, ids(reachable()))));
   }
 
+  /**
+   * The coordinator of a transactional id, also before a producer has used it. Waits as {@link
+   * #leader} does.
+   */
+  public TestNode transactionCoordinator(String transactionalId) {
+    return node(
+        Integer.parseInt(callAll("transaction-coordinator", transactionalId, ids(reachable()))));
+  }
+
   /** Makes one of a partition's replicas its leader, once that replica is in sync. */
   public void moveLeader(String topic, int partition, TestNode target) {
     callAny("move-leader", topic, partition, target.id());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,5 +38,30 @@ class ClusterFaultsTest {
     }
     assertThat(log.resolveSibling("")).doesNotExist();
     assertThat(ProcessHandle.current().descendants()).isEmpty();
+  }
+
+  @Test
+  void aFaultOnATransactionsCoordinatorIsHitAlsoAfterAFailover() {
+    try (TestCluster cluster = TestCluster.start(3)) {
+      TestNode first = cluster.transactionCoordinator("payments");
+      beginWithAFault(cluster, first);
+
+      cluster.awaitFullIsr();
+      first.kill();
+      TestNode next = cluster.transactionCoordinator("payments");
+
+      assertThat(next).isNotSameAs(first);
+      beginWithAFault(cluster, next);
+    }
+  }
+
+  private static void beginWithAFault(TestCluster cluster, TestNode coordinator) {
+    coordinator.failNextRequests("InitProducerId", 1, "COORDINATOR_LOAD_IN_PROGRESS");
+    Map<String, Object> config = cluster.clientConfig();
+    config.put("transactional.id", "payments");
+    try (var producer = Clients.producer(config)) {
+      producer.initTransactions();
+    }
+    coordinator.awaitFaultsHit();
   }
 }

@@ -1,16 +1,16 @@
 package io.barnabas.admin.mirror;
 
-import java.util.LinkedHashMap;
-import io.barnabas.admin.units.Amounts;
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.security.Users;
 import io.barnabas.admin.topics.TopicConfigs;
+import io.barnabas.admin.units.Amounts;
 import io.barnabas.metadata.mirroring.MirrorRules;
 import io.barnabas.reports.mirror.MirrorsReport.Kind;
 import io.barnabas.reports.mirror.MirrorsReport.Note;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -78,7 +78,8 @@ record LeftOut(Admin source, Admin here) {
             && each.value() != null) {
           MirrorRules.whyLeftOut(each.name(), each.value())
               .map(why -> new Note(Kind.SETTING, each.name(), why))
-.ifPresent(note -> topicsWith.computeIfAbsent(note, _ -> new ArrayList<>()).add(topic));
+              .ifPresent(
+                  note -> topicsWith.computeIfAbsent(note, _ -> new ArrayList<>()).add(topic));
         }
       }
     }

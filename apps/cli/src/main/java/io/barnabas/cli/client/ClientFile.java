@@ -1,14 +1,15 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.options.PropertiesFile.Entry;
-import java.io.File;
-import java.io.FileInputStream;
-import java.io.InputStream;
-import java.io.IOException;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.barnabas.admin.AdminException;
 import io.barnabas.cli.options.PropertiesFile;
+import io.barnabas.cli.options.PropertiesFile.Entry;
 import io.barnabas.metadata.settings.SimilarName;
+import java.io.File;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,7 +58,8 @@ record ClientFile(Map<String, String> settings, List<String> warnings) {
   /**
    * Reads a file for Kafka's Java clients or for librdkafka.
    *
-   * @throws AdminException if the file has a value that cannot work, or asks for a protection that the clients would not give
+   * @throws AdminException if the file has a value that cannot work, or asks for a protection that
+   *     the clients would not give
    */
   static ClientFile read(Path file) {
     Map<String, String> given = new HashMap<>();

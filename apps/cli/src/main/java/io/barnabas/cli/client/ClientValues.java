@@ -24,9 +24,7 @@ record ClientValues(Path file, Map<String, Entry> entries) {
   private static final String JAAS = "sasl.jaas.config";
 
   private static final List<String> FILES =
-      List.of(
-          "ssl.truststore.location",
-          "ssl.keystore.location");
+      List.of("ssl.truststore.location", "ssl.keystore.location");
 
   /**
    * Returns if none is found.

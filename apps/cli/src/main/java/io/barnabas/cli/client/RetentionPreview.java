@@ -1,13 +1,13 @@
 package io.barnabas.cli.client;
 
 import io.barnabas.admin.AdminException;
-import io.barnabas.admin.units.Amounts;
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.changes.SettingsChange;
-import io.barnabas.admin.config.ResourceSettings;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.config.ResourceSettings;
 import io.barnabas.admin.topics.TopicConfigs;
+import io.barnabas.admin.units.Amounts;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -33,7 +33,8 @@ public record RetentionPreview(Admin admin, Reports reports) {
   /** Whether one of these settings of a topic or of nodes decides which records are kept. */
   public static boolean concerns(Map<String, String> set, Collection<String> unset) {
     return Stream.concat(set.keySet().stream(), unset.stream())
-        .anyMatch(name -> name.equals(TIERED) || INHERITED.contains(name.replaceFirst("^log\\.", "")));
+        .anyMatch(
+            name -> name.equals(TIERED) || INHERITED.contains(name.replaceFirst("^log\\.", "")));
   }
 
   /** For a topic's own settings. Fails as the change would, if it is invalid. */
@@ -62,7 +63,8 @@ public record RetentionPreview(Admin admin, Reports reports) {
     TopicConfigs.read(admin, Blocking.await(admin.listTopics().names()))
         .byTopic()
         .forEach(
-            (topic, config) -> alike.computeIfAbsent(own(config), _ -> new ArrayList<>()).add(topic));
+            (topic, config) ->
+                alike.computeIfAbsent(own(config), _ -> new ArrayList<>()).add(topic));
     return alike;
   }
 
@@ -88,10 +90,13 @@ public record RetentionPreview(Admin admin, Reports reports) {
                 .formatted(Amounts.some(topics), name));
       }
     }
-    List<String> ofFirst = after.isEmpty() ? List.of() : losses(topics.getFirst(), after, List.of());
+    List<String> ofFirst =
+        after.isEmpty() ? List.of() : losses(topics.getFirst(), after, List.of());
     losses.addAll(ofFirst);
     if (!ofFirst.isEmpty() && topics.size() > 1) {
-      losses.add("  The same rule applies to %s.".formatted(Amounts.some(topics.subList(1, topics.size()))));
+      losses.add(
+          "  The same rule applies to %s."
+              .formatted(Amounts.some(topics.subList(1, topics.size()))));
     }
     return losses;
   }

@@ -1,14 +1,13 @@
 package io.barnabas.cli.cluster;
 
-import io.barnabas.cli.options.Confirmation;
-import picocli.CommandLine.Mixin;
-import io.barnabas.cli.client.ClientFactory;
-import io.barnabas.cli.client.RetentionPreview;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.config.ResourceSettings;
 import io.barnabas.cli.client.ClientCommand;
+import io.barnabas.cli.client.ClientFactory;
+import io.barnabas.cli.client.RetentionPreview;
 import io.barnabas.cli.client.SettingsPrinter;
 import io.barnabas.cli.options.CommandGroup;
+import io.barnabas.cli.options.Confirmation;
 import io.barnabas.cli.text.Output;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -18,6 +17,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -67,7 +67,8 @@ final class ClusterConfig extends CommandGroup {
   private abstract static class Change extends OfNodes {
     @Mixin private Confirmation confirmation = new Confirmation();
 
-    final void change(ClientFactory cluster, Map<String, String> set, List<String> unset, Output out) {
+    final void change(
+        ClientFactory cluster, Map<String, String> set, List<String> unset, Output out) {
       try (Admin admin = cluster.admin()) {
         ResourceSettings nodes = settings(admin);
         if (RetentionPreview.concerns(set, unset) && confirmation.isNeeded(out)) {

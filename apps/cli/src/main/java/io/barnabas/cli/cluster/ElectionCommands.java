@@ -1,16 +1,16 @@
 package io.barnabas.cli.cluster;
 
-import io.barnabas.cli.options.Confirmation;
-import picocli.CommandLine.Mixin;
 import io.barnabas.admin.balance.LeaderElections;
 import io.barnabas.admin.topics.PartitionChoice;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.client.ClientCommand;
+import io.barnabas.cli.options.Confirmation;
 import io.barnabas.cli.text.Output;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** The subcommands of {@code barnabas cluster} that elect the leaders of partitions. */
@@ -83,7 +83,9 @@ final class ElectionCommands {
     protected void run(Admin admin, Output out) {
       var chosen = PartitionChoice.read(admin, choices);
       confirmation.askIfNeeded(
-          out, "Each of these partitions that has no leader loses the acknowledged records that its new leader lacks.");
+          out,
+          "Each of these partitions that has no leader loses the acknowledged records that its new"
+              + " leader lacks.");
       LeaderElections.unclean(
           admin,
           chosen,

@@ -1,6 +1,5 @@
 package io.barnabas.cli.cluster;
 
-import io.barnabas.cli.options.Confirmation;
 import io.barnabas.admin.balance.BrokerRemoval;
 import io.barnabas.admin.balance.MoveExecutor;
 import io.barnabas.admin.client.Reports;
@@ -9,6 +8,7 @@ import io.barnabas.admin.cluster.StopCheck;
 import io.barnabas.admin.cluster.Voters;
 import io.barnabas.cli.client.ClientCommand;
 import io.barnabas.cli.client.ClientFactory;
+import io.barnabas.cli.options.Confirmation;
 import io.barnabas.cli.options.ThrottleOption;
 import io.barnabas.cli.text.Output;
 import java.util.Map;

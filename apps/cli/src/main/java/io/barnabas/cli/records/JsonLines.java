@@ -101,7 +101,9 @@ final class JsonLines implements LineFormat {
       throw new AdminException(
           "Line %s is malformed%s: it must be one JSON object, with each field once."
               .formatted(
-                  place == null || !hasLineFeed(bytes) ? firstLine : firstLine + place.getLineNr() - 1,
+                  place == null || !hasLineFeed(bytes)
+                      ? firstLine
+                      : firstLine + place.getLineNr() - 1,
                   place == null ? "" : " near column " + place.getColumnNr()),
           e);
     } catch (IllegalArgumentException e) {
@@ -162,7 +164,8 @@ final class JsonLines implements LineFormat {
   /** Whether valid JSON has such a character as an escape of four digits. */
   private static boolean hasEscape(String json, IntPredicate character) {
     for (int at = json.indexOf('\\'); at >= 0; at = json.indexOf('\\', at + 2)) {
-      if (json.charAt(at + 1) == 'u' && character.test(Integer.parseInt(json, at + 2, at + 6, 16))) {
+      if (json.charAt(at + 1) == 'u'
+          && character.test(Integer.parseInt(json, at + 2, at + 6, 16))) {
         return true;
       }
     }

@@ -29,7 +29,16 @@ final class JsonRecord {
   /** rpk's fields are among these. */
   private static final Set<String> OWN =
       Set.of(
-          "topic", "partition", "offset", "timestamp", "timestampType", "headers", "key", "keyBase64", "value", "valueBase64");
+          "topic",
+          "partition",
+          "offset",
+          "timestamp",
+          "timestampType",
+          "headers",
+          "key",
+          "keyBase64",
+          "value",
+          "valueBase64");
 
   private static final Set<String> OF_KCAT =
       Set.of("topic", "partition", "offset", "tstype", "ts", "broker", "headers", "key", "payload");

@@ -35,7 +35,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Write lines to a topic, one record for each.",
       "The bytes of a line become the record's value unchanged, without the line feed.",
-      "With --format json, each line is a record as 'consume --json', 'kcat -J' or 'rpk topic consume' prints it."
+      "With --format json, each line is a record as 'consume --json', 'kcat -J' or 'rpk topic"
+          + " consume' prints it."
     })
 public final class ProduceCommand extends ClientCommand {
   private static final int MAX_RECORD_BYTES = 32 << 20;

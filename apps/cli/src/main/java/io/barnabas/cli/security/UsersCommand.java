@@ -11,13 +11,10 @@ import io.barnabas.cli.client.ClientFactory;
 import io.barnabas.cli.options.CommandGroup;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
-import java.io.BufferedReader;
 import java.io.Console;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +81,8 @@ public final class UsersCommand extends CommandGroup {
     }
 
     private String firstLine() {
-      try (InputStream in = passwordFile == null ? System.in : new FileInputStream(passwordFile.toString())) {
+      try (InputStream in =
+          passwordFile == null ? System.in : new FileInputStream(passwordFile.toString())) {
         return PasswordFile.firstLine(in);
       } catch (IOException e) {
         throw new AdminException("The password cannot be read: %s.".formatted(e.getMessage()), e);

@@ -1,11 +1,11 @@
 package io.barnabas.cli.topics;
 
 import io.barnabas.admin.AdminException;
-import io.barnabas.admin.units.Amounts;
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.changes.TopicDeletion;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.units.Amounts;
 import io.barnabas.metadata.RemoteSegmentsTopic;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,7 +39,7 @@ record DeletionPreview(List<String> losses, Map<String, Uuid> ids) {
         ids.put(name, plan.id());
       } catch (AdminException | KafkaException e) {
         losses.add(
-            "%s: all its records are deleted. They cannot be counted: %s"
+            "%s is deleted with all its records. They cannot be counted: %s"
                 .formatted(name, ErrorMessages.of(e)));
       }
     }
@@ -49,7 +49,7 @@ record DeletionPreview(List<String> losses, Map<String, Uuid> ids) {
   private static List<String> sentences(TopicDeletion plan) {
     List<String> sentences = new ArrayList<>();
     sentences.add(
-        "%s: %s%s in %s are deleted."
+        "%s is deleted with %s%s in %s."
             .formatted(
                 plan.topic(),
                 (plan.offsets() > 0 ? "up to " : "") + Amounts.count(plan.offsets(), "record"),
@@ -59,7 +59,8 @@ record DeletionPreview(List<String> losses, Map<String, Uuid> ids) {
     if (plan.groupCount() > 0) {
       sentences.add(
           "  These groups read it, and lose their offsets for it: %s%s."
-              .formatted(String.join(", ", plan.groups()), more > 0 ? " and " + more + " more" : ""));
+              .formatted(
+                  String.join(", ", plan.groups()), more > 0 ? " and " + more + " more" : ""));
     }
     if (plan.unknownPartitions() > 0) {
       sentences.add(

@@ -1,14 +1,13 @@
 package io.barnabas.cli.topics;
 
-import io.barnabas.cli.options.Confirmation;
-import picocli.CommandLine.Mixin;
-import io.barnabas.cli.client.ClientFactory;
-import io.barnabas.cli.client.RetentionPreview;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.config.ResourceSettings;
 import io.barnabas.cli.client.ClientCommand;
+import io.barnabas.cli.client.ClientFactory;
+import io.barnabas.cli.client.RetentionPreview;
 import io.barnabas.cli.client.SettingsPrinter;
 import io.barnabas.cli.options.CommandGroup;
+import io.barnabas.cli.options.Confirmation;
 import io.barnabas.cli.text.Output;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -64,7 +64,8 @@ final class TopicsConfig extends CommandGroup {
 
     @Mixin private Confirmation confirmation = new Confirmation();
 
-    final void change(ClientFactory cluster, Map<String, String> set, List<String> unset, Output out) {
+    final void change(
+        ClientFactory cluster, Map<String, String> set, List<String> unset, Output out) {
       try (Admin admin = cluster.admin()) {
         if (RetentionPreview.concerns(set, unset) && confirmation.isNeeded(out)) {
           try (Reports reports = cluster.reports()) {

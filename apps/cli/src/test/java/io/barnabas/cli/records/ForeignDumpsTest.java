@@ -38,7 +38,8 @@ class ForeignDumpsTest {
   @Test
   void kcatsLineKeepsAllParts() {
     var record =
-        read(KCAT + "\"headers\":[\"h\",\"1\",\"h\",null],\"key\":\"\",\"payload\":\"\u00c3\u00bc\"}")
+        read(KCAT
+                + "\"headers\":[\"h\",\"1\",\"h\",null],\"key\":\"\",\"payload\":\"\u00c3\u00bc\"}")
             .getFirst();
 
     assertThat(record.partition()).isEqualTo(2);
@@ -107,7 +108,8 @@ class ForeignDumpsTest {
 
   @Test
   void aReplacementCharacterIsTextUnlessRpkHasEscapedIt() {
-    String ofRpk = "{\"topic\":\"a\",\"value\":\"%s\",\"timestamp\":1,\"partition\":0,\"offset\":0}";
+    String ofRpk =
+        "{\"topic\":\"a\",\"value\":\"%s\",\"timestamp\":1,\"partition\":0,\"offset\":0}";
 
     assertThat(read("{\"value\":\"\\ufffd\"}\n" + ofRpk.formatted("\u00ef\u00bf\u00bd")))
         .hasSize(2)

@@ -240,7 +240,8 @@ final class TopicFollower {
               && !value.equals(TopicSettings.valueOf(name, Map.of(), defaults.settings())))) {
         MirrorRules.whyLeftOut(name, value)
             .ifPresentOrElse(
-                why -> leaveOut(name, why + " The first such topic is " + result.resourceName() + "."),
+                why ->
+                    leaveOut(name, why + " The first such topic is " + result.resourceName() + "."),
                 () -> copied.put(name, TopicSettings.plain(name, value)));
       }
     }

@@ -1,6 +1,5 @@
 package io.barnabas.queues.fetch;
 
-import io.barnabas.replica.manager.ReplicaLookup;
 import io.barnabas.api.Futures;
 import io.barnabas.api.Handler;
 import io.barnabas.api.quotas.Quota;
@@ -9,6 +8,7 @@ import io.barnabas.api.quotas.Quotas;
 import io.barnabas.coordinator.share.SharePartitionKey;
 import io.barnabas.net.Call;
 import io.barnabas.queues.window.Acquisition;
+import io.barnabas.replica.manager.ReplicaLookup;
 import io.barnabas.world.Clock;
 import java.util.ArrayList;
 import java.util.List;

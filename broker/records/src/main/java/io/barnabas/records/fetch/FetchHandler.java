@@ -152,7 +152,9 @@ public final class FetchHandler extends Handler<FetchRequestData> {
     FetchSource<FetchResult> source = sources.apply(reader);
     FetchResult result = source.readFirst();
     // A follower asks again, and its other partitions must not wait.
-    if (!follower && result.lacksReplicas() && result.awaitReplicas(replicas.lookup(call.client().hasConnection(), call::waited))) {
+    if (!follower
+        && result.lacksReplicas()
+        && result.awaitReplicas(replicas.lookup(call.client().hasConnection(), call::waited))) {
       result.close();
       result = source.readFirst();
     }

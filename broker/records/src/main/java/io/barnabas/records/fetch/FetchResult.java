@@ -1,8 +1,5 @@
 package io.barnabas.records.fetch;
 
-import io.barnabas.replica.manager.ReplicaLookup;
-import java.util.Set;
-import org.apache.kafka.common.TopicPartition;
 import io.barnabas.api.fetch.FetchSource;
 import io.barnabas.log.segment.LogSlice;
 import io.barnabas.net.ClientActivity;
@@ -11,8 +8,11 @@ import io.barnabas.replica.ReadLimit;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.ReplicaRead;
 import io.barnabas.replica.TrafficCounters;
+import io.barnabas.replica.manager.ReplicaLookup;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchResponse;
@@ -27,7 +27,10 @@ final class FetchResult implements FetchSource.Result {
   static final int NONE_NEARER = FetchResponse.INVALID_PREFERRED_REPLICA_ID;
 
   private static final Set<Errors> LACKING =
-      Set.of(Errors.UNKNOWN_TOPIC_ID, Errors.UNKNOWN_TOPIC_OR_PARTITION, Errors.NOT_LEADER_OR_FOLLOWER);
+      Set.of(
+          Errors.UNKNOWN_TOPIC_ID,
+          Errors.UNKNOWN_TOPIC_OR_PARTITION,
+          Errors.NOT_LEADER_OR_FOLLOWER);
 
   private final List<FetchedPartition> partitions;
   private final ReadLimit upTo;

@@ -1,6 +1,5 @@
 package io.barnabas.records.produce;
 
-import io.barnabas.replica.manager.ReplicaLookup;
 import io.barnabas.api.AccessChecks;
 import io.barnabas.api.CurrentLeaders;
 import io.barnabas.api.Handler;
@@ -17,6 +16,7 @@ import io.barnabas.replica.Acks;
 import io.barnabas.replica.AppendTicket;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.TrafficCounters;
+import io.barnabas.replica.manager.ReplicaLookup;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.World;
 import java.nio.ByteBuffer;
@@ -67,7 +67,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A producer may learn of a new leader before that leader does. So a request to an in-sync
  * follower waits for a moment. The producer would take a refusal for outdated news, and pause. The
- * connection's next requests wait too, so that they cannot overtake. A request for a new partition waits as {@link ReplicaLookup} describes.
+ * connection's next requests wait too, so that they cannot overtake. A request for a new partition
+ * waits as {@link ReplicaLookup} describes.
  *
  * <p>Before a batch begins a transaction in its partition, the transaction's coordinator confirms
  * that the partition is in it, or adds it from version 12 on (KIP-890). The connection is not read
@@ -107,7 +108,10 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
 
   @Override
   public void handle(ProduceRequestData request, Call call) {
-    Waits waits = new Waits(replicas.lookup(call.client().hasConnection(), call::waited), world.clock().nanoTime() + NEWS_NANOS);
+    Waits waits =
+        new Waits(
+            replicas.lookup(call.client().hasConnection(), call::waited),
+            world.clock().nanoTime() + NEWS_NANOS);
     if (!isTransactional(request)) {
       append(request, call, call::afterBurst, waits, _ -> Optional.empty());
     } else if (!mayWriteAs(request.transactionalId(), call)) {

@@ -41,7 +41,7 @@ public final class ReplicationSettings {
   static final Setting<Integer> FETCH_MIN_BYTES =
       DECLARE
           .ofInt("replica.fetch.min.bytes", 1, atLeast(0))
-.nearest(given -> Math.max(given, 0))
+          .nearest(given -> Math.max(given, 0))
           .doc(
               HIGH, "How many bytes complete a follower's fetch before replica.fetch.wait.max.ms.");
   static final Setting<Integer> FETCH_PARTITION_BYTES =
@@ -83,7 +83,7 @@ public final class ReplicationSettings {
   private static final Setting<Integer> WINDOWS =
       DECLARE
           .ofInt("replication.quota.window.num", 11, between(1, 1_000))
-.nearest(given -> Math.min(given, 1_000))
+          .nearest(given -> Math.min(given, 1_000))
           .doc(
               LOW,
               "How many windows the replication throttles are averaged over, the present one among"
@@ -91,7 +91,7 @@ public final class ReplicationSettings {
   private static final Setting<Integer> WINDOW_SECONDS =
       DECLARE
           .ofInt("replication.quota.window.size.seconds", 1, between(1, 3_600))
-.nearest(given -> Math.min(given, 3_600))
+          .nearest(given -> Math.min(given, 3_600))
           .doc(LOW, "The length of one window of the replication throttles.");
 
   /** For the node's catalog. */

@@ -83,7 +83,7 @@ record ListenerSasl(
   static final Setting<Long> MAX_SESSION_MS =
       DECLARE
           .ofLong("connections.max.reauth.ms", 0, atLeast(0))
-.nearest(given -> Math.max(given, 0))
+          .nearest(given -> Math.max(given, 0))
           .per(Scope.LISTENER, Scope.MECHANISM)
           .doc(
               "A client with SASL must re-authenticate after this time, which Kafka's clients do by"

@@ -80,7 +80,7 @@ final class OAuthSettings {
   private static final Setting<Long> RETRY_MS =
       DECLARE
           .ofLong("sasl.oauthbearer.jwks.endpoint.retry.backoff.ms", 100, atLeast(1))
-.nearest(given -> given == 0 ? 1 : given)
+          .nearest(given -> given == 0 ? 1 : given)
           .per(Scope.LISTENER)
           .doc(
               LOW,
@@ -89,7 +89,7 @@ final class OAuthSettings {
   private static final Setting<Long> MAX_RETRY_MS =
       DECLARE
           .ofLong("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms", 10_000, atLeast(1))
-.nearest(given -> given == 0 ? 1 : given)
+          .nearest(given -> given == 0 ? 1 : given)
           .per(Scope.LISTENER)
           .doc(LOW, "The longest pause after a failed read.");
 

@@ -1,11 +1,11 @@
 package io.barnabas.log.batch;
 
-import java.util.OptionalInt;
 import io.barnabas.log.settings.LogConfig;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.OptionalInt;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.RecordTooLargeException;

@@ -1,12 +1,12 @@
 package io.barnabas.metadata.mirroring;
 
-import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.ErrorMessages;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MirrorChange;
+import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.mirror.MirrorStatus;

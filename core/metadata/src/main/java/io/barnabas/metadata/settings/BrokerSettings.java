@@ -1,10 +1,10 @@
 package io.barnabas.metadata.settings;
 
-import java.util.function.BinaryOperator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 import org.apache.kafka.common.config.ConfigDef;
 
 /**
@@ -12,9 +12,11 @@ import org.apache.kafka.common.config.ConfigDef;
  *
  * @param changeable the settings that can be changed while brokers run
  * @param atStart the names of all other settings
- * @param nearest gives, for a name and a value that Kafka takes and nodes do not, the value that counts instead; else the same value
+ * @param nearest gives, for a name and a value that Kafka takes and nodes do not, the value that
+ *     counts instead; else the same value
  */
-public record BrokerSettings(ConfigDef changeable, Set<String> atStart, BinaryOperator<String> nearest) {
+public record BrokerSettings(
+    ConfigDef changeable, Set<String> atStart, BinaryOperator<String> nearest) {
   private static final String LISTENER = "listener.name.";
 
   /** A response names at most so many settings, and only counts the rest. */

@@ -153,7 +153,10 @@ class CreateTopicsTest {
             new TopicSetting("segment.ms", "77", TopicSetting.Source.TOPIC),
             new TopicSetting("retention.ms", "1234", TopicSetting.Source.NODE),
             new TopicSetting("flush.messages", "1", TopicSetting.Source.DEFAULT))
-        .hasSameSizeAs(TopicSettings.definitions().configKeys().values().stream().filter(key -> !key.internalConfig).toList());
+        .hasSameSizeAs(
+            TopicSettings.definitions().configKeys().values().stream()
+                .filter(key -> !key.internalConfig)
+                .toList());
     ClusterImage after = image.apply(decision.records());
     TopicImage topic = after.topicById(created.id().orElseThrow()).orElseThrow();
     assertThat(topic.name()).isEqualTo("t");

@@ -1,7 +1,7 @@
 package io.barnabas.replica.manager;
 
-import java.util.Optional;
 import io.barnabas.replica.Replica;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;

@@ -1,7 +1,5 @@
 package io.barnabas.replica.manager;
 
-import java.util.function.Supplier;
-import java.util.function.LongConsumer;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.LogMove;
@@ -34,6 +32,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -270,7 +270,10 @@ public final class Replicas implements AutoCloseable {
   }
 
   private boolean isOpening(TopicIdPartition id) {
-    return image.partition(id.topicId(), id.partition()).filter(it -> it.leader() == nodeId).isPresent()
+    return image
+            .partition(id.topicId(), id.partition())
+            .filter(it -> it.leader() == nodeId)
+            .isPresent()
         && roles.replica(id).isEmpty()
         && reconciler.whyOffline(id).isEmpty();
   }

@@ -53,6 +53,8 @@ final class HostedNode {
     return switch (command) {
       case "leader" -> "" + partitions.leader(partition(words), ids(words.get(2)));
       case "coordinator" -> "" + groups.coordinator(words.get(0), ids(words.get(1)));
+      case "transaction-coordinator" ->
+          "" + partitions.transactionCoordinator(words.get(0), ids(words.get(1)));
       default -> {
         act(command, words);
         yield "";

@@ -30,10 +30,13 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicCon
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ElectLeadersRequest;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,6 +110,21 @@ final class PartitionCommands {
       throw new NotYetException("The leader of %s is still node %s.".formatted(id, leader));
     }
     return leader;
+  }
+
+  /** The coordinator of a transactional id, once it is one of the given nodes. */
+  int transactionCoordinator(String transactionalId, List<Integer> expected) {
+    var request =
+        new FindCoordinatorRequestData()
+            .setKeyType(CoordinatorType.TRANSACTION.id())
+            .setCoordinatorKeys(List.of(transactionalId));
+    var found = ((FindCoordinatorResponseData) send(request)).coordinators().getFirst();
+    check(found.errorCode(), found.errorMessage());
+    if (!expected.contains(found.nodeId())) {
+      throw new NotYetException(
+          "The coordinator of %s is still node %s.".formatted(transactionalId, found.nodeId()));
+    }
+    return found.nodeId();
   }
 
   private int servedLeader(TopicPartition id) {
