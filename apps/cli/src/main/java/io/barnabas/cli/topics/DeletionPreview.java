@@ -39,7 +39,7 @@ record DeletionPreview(List<String> losses, Map<String, Uuid> ids) {
         ids.put(name, plan.id());
       } catch (AdminException | KafkaException e) {
         losses.add(
-            "%s is deleted with all its records. They cannot be counted: %s"
+            "Deleting %s loses all its records. They cannot be counted: %s"
                 .formatted(name, ErrorMessages.of(e)));
       }
     }
@@ -49,7 +49,7 @@ record DeletionPreview(List<String> losses, Map<String, Uuid> ids) {
   private static List<String> sentences(TopicDeletion plan) {
     List<String> sentences = new ArrayList<>();
     sentences.add(
-        "%s is deleted with %s%s in %s."
+        "Deleting %s loses %s%s in %s."
             .formatted(
                 plan.topic(),
                 (plan.offsets() > 0 ? "up to " : "") + Amounts.count(plan.offsets(), "record"),
