@@ -148,12 +148,12 @@ class ClientFileCommandsTest {
   @ParameterizedTest
   @CsvSource({"UTF-8, true", "UTF-16LE, true", "UTF-16BE, true", "ISO-8859-1, false"})
   void aPasswordFileMayHaveAnyUsualEncoding(String charset, boolean marked) throws Exception {
-    String text = (marked ? "\uFEFF" : "") + "s3cret\r\nsecond line\r\n";
+    String text = (marked ? "\uFEFF" : "") + "s3cr\u00e9t\r\nsecond line\r\n";
     Path password =
         Files.writeString(directory.resolve("password"), text, Charset.forName(charset));
     at(plain, "").output("users create %s --password-file %s".formatted(charset, password));
 
-    at(secured, librdkafkaFile(charset, "s3cret")).output("topics list");
+    at(secured, librdkafkaFile(charset, "s3cr\u00e9t")).output("topics list");
   }
 
   @Test
@@ -162,6 +162,14 @@ class ClientFileCommandsTest {
 
     assertThat(at(plain, "").errors(1, "users create bob --password-file " + password))
         .contains("Save it as UTF-8");
+  }
+
+  @Test
+  void aBlankBehindAPasswordGetsAWarning() throws Exception {
+    Path password = Files.writeString(directory.resolve("password"), "s3cret \n");
+
+    assertThat(at(plain, "").errors(0, "users create eve --password-file " + password))
+        .contains("ends with a blank");
   }
 
   @Test

@@ -123,6 +123,9 @@ final class JsonRecord {
 
   /** The forms are not mixed. */
   private void check() {
+    require(
+        isOfKcat() || bytes.containsKey("value") || !fields.contains("tstype"),
+        "it has no payload. A tombstone has \"payload\":null");
     Set<String> known = isOfKcat() ? OF_KCAT : OWN;
     for (String field : fields) {
       if (!known.contains(field)) {

@@ -64,7 +64,11 @@ public final class UsersCommand extends CommandGroup {
     @Override
     protected void run(ClientFactory cluster, Output out) {
       try (Admin admin = cluster.admin()) {
-        Users.setPassword(admin, user, password());
+        String password = password();
+        Users.setPassword(admin, user, password);
+        if (!password.equals(password.strip())) {
+          out.warn("The password begins or ends with a blank, which is part of it.");
+        }
       }
       out.show(Map.of("user", user), "%s can authenticate with the new password.".formatted(user));
       if (!cluster.usesSasl()) {

@@ -130,6 +130,7 @@ class ForeignDumpsTest {
           {"value":"a","payload":"b"} | unknown field "value"
           {"value":"a","ts":5} | unknown field "ts"
           {"value":"a","headers":["h","1"]} | each header must be an object
+          {"tstype":"create","key":"a"} | it has no payload
           {"payload":"a","headers":["h"]} | names and values in turn
           {"payload":"a","value_schema_id":7} | "value_schema_id"
           {"payload":null,"payload_error":"no schema"} | "payload_error"
