@@ -139,7 +139,6 @@ public final class Node implements AutoCloseable {
             new Replicas(world, directories, nodeId(), live::topicDefaults, links(self)));
     Reconciler reconciler = new Reconciler(replicas, settings.get(StoreSettings.ENABLED));
     controller.onImage(reconciler::accept);
-    replicas.useReadBarrier(controller::readBarrier);
     quotas = new Quotas(world.clock(), controller::image);
     controller.onImage(new ChangedSettings(world, lifecycle, live, directories, server)::accept);
     controller.onImage(new DeferredFsyncWarning(live::topicDefaults)::accept);

@@ -73,6 +73,7 @@ record NodeFeatures(
     InternalClient client = client(settings);
     int nodeId = settings.nodeId();
     Supplier<ClusterImage> images = controller::image;
+    replicas.useReadBarrier(controller::readBarrier);
     MetadataWriter writer =
         new MetadataWriter(world, controller, () -> replicas.reconciled(DiskHealth.HUNG_NANOS));
     TransactionCoordinators coordinators =

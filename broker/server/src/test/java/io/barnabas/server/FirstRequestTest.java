@@ -210,10 +210,26 @@ class FirstRequestTest {
           int alone = cluster.other();
           cluster.silence(alone);
           try (TestClient client = cluster.client(alone)) {
-            Uuid unknown = new Uuid(7, 7);
-
-            assertThat(msUntil(Errors.UNKNOWN_TOPIC_ID, cluster, client, unknown, 0))
+            assertThat(msUntil(Errors.UNKNOWN_TOPIC_ID, cluster, client, new Uuid(7, 7), 0))
                 .isLessThan(520);
+            assertThat(msUntil(Errors.UNKNOWN_TOPIC_ID, cluster, client, new Uuid(8, 9), 0))
+                .isLessThan(20);
+          }
+        });
+  }
+
+  @Test
+  void theQuorumIsNotAskedAgainAtOnceAboutTheSamePartition() {
+    SimulatedCluster.run(
+        1,
+        3,
+        cluster -> {
+          int asked = cluster.other();
+          try (TestClient client = cluster.client(asked)) {
+            Uuid unknown = new Uuid(7, 7);
+            assertThat(ask(Kind.PRODUCE, client, unknown, 0)).isEqualTo(Errors.UNKNOWN_TOPIC_ID);
+            cluster.silence(asked);
+
             assertThat(msUntil(Errors.UNKNOWN_TOPIC_ID, cluster, client, unknown, 0))
                 .isLessThan(20);
           }

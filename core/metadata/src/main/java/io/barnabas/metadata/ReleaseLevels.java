@@ -1,6 +1,6 @@
 package io.barnabas.metadata;
 
-import io.barnabas.metadata.settings.StorageTuning;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -31,8 +31,20 @@ public final class ReleaseLevels {
   /** The level from which on topics may use tiered storage. */
   public static final short TIERED_STORAGE = 2;
 
-  /** The level from which on a topic stores all values of {@link StorageTuning}. */
-  public static final short STORAGE_TUNING = 3;
+  /** The level from which on a topic stores any compression level, and the like. */
+  private static final short STORAGE_TUNING = 3;
+
+  /**
+   * The only values of these settings below that level; none if the name was unknown. Controllers
+   * of earlier releases refuse every change of a topic that has another value.
+   */
+  private static final Map<String, Set<String>> EARLIER_TUNING =
+      Map.of(
+          "compression.gzip.level", Set.of("-1"),
+          "compression.lz4.level", Set.of("9"),
+          "compression.zstd.level", Set.of("3"),
+          "preallocate", Set.of("false"),
+          "internal.segment.bytes", Set.of());
 
   /**
    * Settings of topics since level 1. At that level each has only its default, so nothing is lost
@@ -66,7 +78,7 @@ public final class ReleaseLevels {
       topicSettings.keySet().removeAll(TOPIC_SETTINGS);
     }
     if (Features.release(image) < STORAGE_TUNING) {
-      topicSettings.entrySet().removeIf(StorageTuning::isNewer);
+      topicSettings.entrySet().removeIf(ReleaseLevels::isNewerTuning);
     }
   }
 
@@ -109,13 +121,18 @@ public final class ReleaseLevels {
                 .formatted(new TreeSet<>(TOPIC_SETTINGS), topics.iterator().next()));
   }
 
+  private static boolean isNewerTuning(Map.Entry<String, String> setting) {
+    Set<String> earlier = EARLIER_TUNING.get(setting.getKey());
+    return earlier != null && !earlier.contains(setting.getValue().trim().toLowerCase(Locale.ROOT));
+  }
+
   private static Optional<String> tuningOfATopic(ClusterImage image) {
     return image.configs().entrySet().stream()
         .filter(each -> each.getKey().type() == ConfigResource.Type.TOPIC)
         .flatMap(
             topic ->
                 topic.getValue().entrySet().stream()
-                    .filter(StorageTuning::isNewer)
+                    .filter(ReleaseLevels::isNewerTuning)
                     .map(it -> "%s of the topic %s".formatted(it.getKey(), topic.getKey().name())))
         .min(String::compareTo);
   }

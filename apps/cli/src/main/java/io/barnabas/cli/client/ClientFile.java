@@ -6,10 +6,9 @@ import io.barnabas.admin.AdminException;
 import io.barnabas.cli.options.PropertiesFile;
 import io.barnabas.cli.options.PropertiesFile.Entry;
 import io.barnabas.metadata.settings.SimilarName;
-import java.io.File;
-import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -85,10 +84,10 @@ record ClientFile(Map<String, String> settings, List<String> warnings) {
 
   /** False for a pipe, which can be read only once, and if the clients will report a failure. */
   private static boolean isPem(String location) {
-    if (!new File(location).isFile()) {
+    if (!Files.isRegularFile(Path.of(location))) {
       return false;
     }
-    try (InputStream in = new FileInputStream(location)) {
+    try (InputStream in = Files.newInputStream(Path.of(location))) {
       return new String(in.readNBytes(PEM_SEARCH_BYTES), ISO_8859_1).contains("-----BEGIN ");
     } catch (IOException _) {
       return false;

@@ -3,7 +3,7 @@ package io.barnabas.cli.client;
 import io.barnabas.admin.AdminException;
 import io.barnabas.cli.options.PropertiesFile.Entry;
 import io.barnabas.settings.ValueTypos;
-import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -48,7 +48,7 @@ record ClientValues(Path file, Map<String, Entry> entries) {
     }
     if (protocol.endsWith("SSL")) {
       for (String name : FILES) {
-        require(name, value -> new File(value).exists(), "must name a file that exists");
+        require(name, value -> Files.exists(Path.of(value)), "must name a file that exists");
       }
     }
   }

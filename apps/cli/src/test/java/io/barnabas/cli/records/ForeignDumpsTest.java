@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The JSON that kcat and rpk print. */
 class ForeignDumpsTest {
   private static final String KCAT =
-      "{\"topic\":\"a\",\"partition\":2,\"offset\":9,\"tstype\":\"create\",\"ts\":1500,\"broker\":1,";
+      "{\"topic\":\"a\",\"partition\":2,\"offset\":9,\"tstype\":\"create\","
+          + "\"ts\":1500,\"broker\":1,";
 
   /** Each character of the text is one byte of the input. */
   private static List<ProducerRecord<byte[], byte[]>> read(String text) {

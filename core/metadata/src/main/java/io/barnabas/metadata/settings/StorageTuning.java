@@ -6,7 +6,6 @@ import static org.apache.kafka.common.config.ConfigDef.Type.BOOLEAN;
 import static org.apache.kafka.common.config.ConfigDef.Type.INT;
 
 import java.util.List;
-import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.record.internal.CompressionType;
 
@@ -14,35 +13,18 @@ import org.apache.kafka.common.record.internal.CompressionType;
  * A topic's settings that only tune how its records are stored. Tools copy them from Kafka with all
  * the others, and a refusal would lose those too. So every value that Kafka takes is taken.
  */
-public final class StorageTuning {
+final class StorageTuning {
   private static final String NO_EFFECT = " Stored only: it changes nothing here.";
-  private static final String SMALL_SEGMENTS = "internal.segment.bytes";
-  private static final String PREALLOCATE = "preallocate";
 
   private static final List<CompressionType> WITH_LEVELS =
       List.of(CompressionType.GZIP, CompressionType.LZ4, CompressionType.ZSTD);
 
   private StorageTuning() {}
 
-  /** Whether controllers below level 3 refuse every change of a topic that has this setting. */
-  public static boolean isNewer(Map.Entry<String, String> setting) {
-    String name = setting.getKey();
-    boolean hadOneValue =
-        name.equals(PREALLOCATE) || WITH_LEVELS.stream().anyMatch(it -> levelOf(it).equals(name));
-    return name.equals(SMALL_SEGMENTS)
-        || (hadOneValue
-            && !TopicSettings.plain(name, setting.getValue())
-                .equals(TopicSettings.valueOf(name, Map.of(), Map.of())));
-  }
-
-  private static String levelOf(CompressionType codec) {
-    return "compression.%s.level".formatted(codec.name);
-  }
-
   static void define(ConfigDef d) {
     for (CompressionType codec : WITH_LEVELS) {
       d.define(
-          levelOf(codec),
+          "compression.%s.level".formatted(codec.name),
           INT,
           codec.defaultLevel(),
           codec.levelValidator(),
@@ -51,9 +33,9 @@ public final class StorageTuning {
               .formatted(
                   codec.name, codec == CompressionType.ZSTD ? " More than 9 counts as 9." : ""));
     }
-    d.define(PREALLOCATE, BOOLEAN, false, LOW, "Whether segments are preallocated." + NO_EFFECT);
+    d.define("preallocate", BOOLEAN, false, LOW, "Whether segments are preallocated." + NO_EFFECT);
     d.defineInternal(
-        SMALL_SEGMENTS,
+        "internal.segment.bytes",
         INT,
         1 << 30,
         atLeast(1),

@@ -58,24 +58,29 @@ public final class ReplicaLookup {
 
   /** Waits if the replica may be about to lead here. Returns whether it is open. */
   public boolean await(TopicPartition partition) {
-    return await(() -> replicas.id(partition));
+    return await(partition.hashCode(), () -> replicas.id(partition));
   }
 
   /** The same for a request with a topic id. */
   public boolean await(Uuid topicId, int partition) {
-    return await(() -> replicas.id(topicId, partition));
+    return await(31 * topicId.hashCode() + partition, () -> replicas.id(topicId, partition));
   }
 
-  private boolean await(Supplier<Optional<TopicIdPartition>> known) {
+  private boolean await(int hash, Supplier<Optional<TopicIdPartition>> known) {
     if (mayWait && known.get().flatMap(replicas::get).isEmpty()) {
       long beginNanos = waits.nanoTime();
       if (!hasDeadline) {
         hasDeadline = true;
         deadlineNanos = beginNanos + ReplicaWaits.REQUEST_NANOS;
       }
-      if (!hasCaughtUp && known.get().isEmpty()) {
-        hasCaughtUp = true;
-        waits.awaitMetadata(deadlineNanos);
+      if (known.get().isEmpty() && !waits.wasUnknownLately(hash)) {
+        if (!hasCaughtUp) {
+          hasCaughtUp = true;
+          waits.awaitMetadata(deadlineNanos);
+        }
+        if (known.get().isEmpty()) {
+          waits.noteUnknown(hash);
+        }
       }
       known.get().ifPresent(id -> waits.awaitOpening(id, replicas::hurry, deadlineNanos));
       waited.accept(waits.nanoTime() - beginNanos);

@@ -3,6 +3,7 @@ package io.barnabas.replica.manager;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,12 +28,21 @@ final class ReplicaWaits {
   /** How long requests do not ask a quorum that has failed to respond. */
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  /** How long requests for a partition that the cluster lacked are refused without asking. */
+  private static final long UNKNOWN_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** A client can invent any number of partitions. */
+  private static final int MAX_UNKNOWN = 1_000;
+
   private final Clock clock;
   private final Monitor monitor;
   private final AtomicInteger waiting = new AtomicInteger();
 
   /** Replicas that took too long for a request, and are still being opened. */
   private final Set<TopicIdPartition> slow = ConcurrentHashMap.newKeySet();
+
+  /** When partitions were found unknown. A name may be long, so a hash stands for it. */
+  private final Map<Integer, Long> unknownAtNanos = new ConcurrentHashMap<>();
 
   private volatile Supplier<CompletableFuture<Void>> readBarrier =
       () -> CompletableFuture.completedFuture(null);
@@ -51,6 +61,18 @@ final class ReplicaWaits {
 
   void useReadBarrier(Supplier<CompletableFuture<Void>> barrier) {
     readBarrier = barrier;
+  }
+
+  boolean wasUnknownLately(int partitionHash) {
+    Long atNanos = unknownAtNanos.get(partitionHash);
+    return atNanos != null && clock.nanoTime() - atNanos < UNKNOWN_NANOS;
+  }
+
+  void noteUnknown(int partitionHash) {
+    if (unknownAtNanos.size() >= MAX_UNKNOWN) {
+      unknownAtNanos.clear();
+    }
+    unknownAtNanos.put(partitionHash, clock.nanoTime());
   }
 
   /** Waits until this node has all metadata that another node may have told a client. */
