@@ -7,6 +7,7 @@ import io.barnabas.control.FutureFailures;
 import io.barnabas.log.partition.OffsetAndTimestamp;
 import io.barnabas.net.Call;
 import io.barnabas.replica.ReadLimit;
+import io.barnabas.replica.manager.ReplicaLookup;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.World;
 import java.io.IOException;
@@ -80,6 +81,10 @@ final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
         }
       }
     }
+    // A broker asks for many partitions at once, and asks again.
+    boolean isConsumer = request.replicaId() == ListOffsetsRequest.CONSUMER_REPLICA_ID;
+    ReplicaLookup lookup =
+        replicas.lookup(isConsumer && call.client().hasConnection(), call::waited);
     List<CompletableFuture<?>> searches = new ArrayList<>();
     List<ListOffsetsTopicResponse> topics = new ArrayList<>(request.topics().size());
     for (ListOffsetsTopic topic : request.topics()) {
@@ -93,7 +98,7 @@ final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
                 ? Errors.INVALID_REQUEST
                 : check(name, partition, request, call);
         if (refusal == Errors.NONE) {
-          searches.add(find(name, partition, request, call.version(), response));
+          searches.add(find(lookup, name, partition, request, call.version(), response));
         } else {
           refuse(response, refusal, call.version());
         }
@@ -125,6 +130,7 @@ final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
 
   /** Completes when the response is filled in: at once, unless tiered storage is searched. */
   private CompletableFuture<?> find(
+      ReplicaLookup lookup,
       TopicPartition name,
       ListOffsetsPartition asked,
       ListOffsetsRequestData request,
@@ -133,7 +139,7 @@ final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
     CompletableFuture<OffsetAndTimestamp> search;
     try {
       search =
-          replicas
+          lookup
               .require(name)
               .findOffset(
                   asked.timestamp(),

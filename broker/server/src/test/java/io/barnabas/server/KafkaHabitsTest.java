@@ -7,6 +7,7 @@ import io.barnabas.world.simulated.fixtures.NodeLanguage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -42,6 +43,21 @@ class KafkaHabitsTest {
             assertThat(Requests.alterBroker(client, id, KEY_STORE, path + ".new"))
                 .isNotEqualTo(Errors.NONE);
           }
+        });
+  }
+
+  @Test
+  void aTuningValueBeyondTheBoundsIsStoredAsTheNearest() {
+    SimulatedCluster.run(
+        1,
+        1,
+        cluster -> {
+          try (TestClient client = cluster.client(1)) {
+            assertThat(Requests.alterBroker(client, "", "log.cleaner.backoff.ms", "0"))
+                .isEqualTo(Errors.NONE);
+          }
+          assertThat(cluster.image(1).configsOf(new ConfigResource(ConfigResource.Type.BROKER, "")))
+              .containsEntry("log.cleaner.backoff.ms", "1");
         });
   }
 

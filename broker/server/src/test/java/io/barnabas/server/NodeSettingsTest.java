@@ -122,8 +122,7 @@ class NodeSettingsTest {
         "log.dirs                       | /a,                     | a comma without",
         "cordoned.log.dirs              | /nowhere                | /nowhere, which is not in",
         "queued.max.request.bytes       | 2048                    | socket.request.max.bytes",
-        "queued.max.request.bytes       | 0                       | -1 or at least 1024",
-        "queued.max.request.bytes       | -2                      | -1 or at least 1024",
+        "queued.max.request.bytes       | 5                       | -1 or at least 1024",
         "log.retention.hours            | 0                       | -1 or at least 1",
         "log.retention.minutes          | 0                       | -1 or at least 1",
         "log.retention.ms               | 0                       | -1 or at least 1",
@@ -143,6 +142,7 @@ class NodeSettingsTest {
       value = {
         "log.dirs           | '\"/data\"'      | quotation marks",
         "log.dirs           | /data #1        | a comment",
+        "log.dirs           | /a,~/data       | not the home directory",
         "broker.rack        | ${RACK}         | a placeholder",
         "log.cleanup.policy | compact,compact | ''",
         "log.flush.offset.checkpoint.interval.ms | 2147483648 | ''",

@@ -1,5 +1,6 @@
 package io.barnabas.metadata;
 
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -29,6 +30,21 @@ public final class ReleaseLevels {
 
   /** The level from which on topics may use tiered storage. */
   public static final short TIERED_STORAGE = 2;
+
+  /** The level from which on a topic stores any compression level, and the like. */
+  private static final short STORAGE_TUNING = 3;
+
+  /**
+   * The only values of these settings below that level; none if the name was unknown. Controllers
+   * of earlier releases refuse every change of a topic that has another value.
+   */
+  private static final Map<String, Set<String>> EARLIER_TUNING =
+      Map.of(
+          "compression.gzip.level", Set.of("-1"),
+          "compression.lz4.level", Set.of("9"),
+          "compression.zstd.level", Set.of("3"),
+          "preallocate", Set.of("false"),
+          "internal.segment.bytes", Set.of());
 
   /**
    * Settings of topics since level 1. At that level each has only its default, so nothing is lost
@@ -61,6 +77,9 @@ public final class ReleaseLevels {
     if (Features.release(image) < 1) {
       topicSettings.keySet().removeAll(TOPIC_SETTINGS);
     }
+    if (Features.release(image) < STORAGE_TUNING) {
+      topicSettings.entrySet().removeIf(ReleaseLevels::isNewerTuning);
+    }
   }
 
   /** Why a cluster cannot go back to a level, as a sentence for the operator. */
@@ -69,6 +88,12 @@ public final class ReleaseLevels {
       return Optional.of(
           "The cluster's metadata may have records that nodes of level %s cannot read."
               .formatted(level));
+    }
+    Optional<String> tuned = level < STORAGE_TUNING ? tuningOfATopic(image) : Optional.empty();
+    if (tuned.isPresent()) {
+      return Optional.of(
+          "Delete the setting %s first: nodes of level %s refuse it."
+              .formatted(tuned.get(), level));
     }
     if (level < 1 && TransactionTopic.find(image).isPresent()) {
       return Optional.of(
@@ -94,5 +119,21 @@ public final class ReleaseLevels {
         : Optional.of(
             "Delete the settings %s of the topic %s first: nodes of level 0 do not know them."
                 .formatted(new TreeSet<>(TOPIC_SETTINGS), topics.iterator().next()));
+  }
+
+  private static boolean isNewerTuning(Map.Entry<String, String> setting) {
+    Set<String> earlier = EARLIER_TUNING.get(setting.getKey());
+    return earlier != null && !earlier.contains(setting.getValue().trim().toLowerCase(Locale.ROOT));
+  }
+
+  private static Optional<String> tuningOfATopic(ClusterImage image) {
+    return image.configs().entrySet().stream()
+        .filter(each -> each.getKey().type() == ConfigResource.Type.TOPIC)
+        .flatMap(
+            topic ->
+                topic.getValue().entrySet().stream()
+                    .filter(ReleaseLevels::isNewerTuning)
+                    .map(it -> "%s of the topic %s".formatted(it.getKey(), topic.getKey().name())))
+        .min(String::compareTo);
   }
 }

@@ -4,11 +4,13 @@ import io.barnabas.admin.balance.LeaderElections;
 import io.barnabas.admin.topics.PartitionChoice;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.client.ClientCommand;
+import io.barnabas.cli.options.Confirmation;
 import io.barnabas.cli.text.Output;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** The subcommands of {@code barnabas cluster} that elect the leaders of partitions. */
@@ -75,11 +77,18 @@ final class ElectionCommands {
         description = "The partitions, such as words:0,3. Those with a leader stay as they are.")
     private List<String> choices = new ArrayList<>();
 
+    @Mixin private Confirmation confirmation = new Confirmation();
+
     @Override
     protected void run(Admin admin, Output out) {
+      var chosen = PartitionChoice.read(admin, choices);
+      confirmation.askIfNeeded(
+          out,
+          "Each of these partitions that has no leader loses the acknowledged records that its new"
+              + " leader lacks.");
       LeaderElections.unclean(
           admin,
-          PartitionChoice.read(admin, choices),
+          chosen,
           each ->
               out.show(
                   each,

@@ -8,6 +8,7 @@ import io.barnabas.admin.cluster.StopCheck;
 import io.barnabas.admin.cluster.Voters;
 import io.barnabas.cli.client.ClientCommand;
 import io.barnabas.cli.client.ClientFactory;
+import io.barnabas.cli.options.Confirmation;
 import io.barnabas.cli.options.ThrottleOption;
 import io.barnabas.cli.text.Output;
 import java.util.Map;
@@ -128,8 +129,11 @@ final class MembershipCommands {
     @Parameters(paramLabel = "NODE", description = "The node.id of the node.")
     private int id;
 
+    @Mixin private Confirmation confirmation = new Confirmation();
+
     @Override
     protected void run(Admin admin, Output out) {
+      confirmation.askIfNeeded(out, "Records that only node %s has are lost.".formatted(id));
       BrokerRemoval.unregister(admin, id);
       out.show(Map.of("node", id), "Node %s is unregistered.".formatted(id));
     }

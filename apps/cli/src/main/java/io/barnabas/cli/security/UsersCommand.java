@@ -11,13 +11,10 @@ import io.barnabas.cli.client.ClientFactory;
 import io.barnabas.cli.options.CommandGroup;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
-import java.io.BufferedReader;
 import java.io.Console;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +64,11 @@ public final class UsersCommand extends CommandGroup {
     @Override
     protected void run(ClientFactory cluster, Output out) {
       try (Admin admin = cluster.admin()) {
-        Users.setPassword(admin, user, password());
+        String password = password();
+        Users.setPassword(admin, user, password);
+        if (!password.equals(password.strip())) {
+          out.warn("The password begins or ends with a blank, which is part of it.");
+        }
       }
       out.show(Map.of("user", user), "%s can authenticate with the new password.".formatted(user));
       if (!cluster.usesSasl()) {
@@ -85,11 +86,8 @@ public final class UsersCommand extends CommandGroup {
 
     private String firstLine() {
       try (InputStream in =
-              passwordFile == null ? System.in : new FileInputStream(passwordFile.toString());
-          BufferedReader reader =
-              new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8))) {
-        String line = reader.readLine();
-        return line == null ? "" : line;
+          passwordFile == null ? System.in : new FileInputStream(passwordFile.toString())) {
+        return PasswordFile.firstLine(in);
       } catch (IOException e) {
         throw new AdminException("The password cannot be read: %s.".formatted(e.getMessage()), e);
       }

@@ -6,6 +6,7 @@ import io.barnabas.admin.Outcomes;
 import io.barnabas.admin.PerName;
 import io.barnabas.admin.balance.MoveExecutor;
 import io.barnabas.admin.balance.ReplicationChange;
+import io.barnabas.admin.changes.TopicDeletion;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.topic.LeaderChanges;
@@ -23,16 +24,19 @@ import io.barnabas.cli.client.ClientCommand;
 import io.barnabas.cli.client.ClientFactory;
 import io.barnabas.cli.client.SettingsPrinter;
 import io.barnabas.cli.options.CommandGroup;
+import io.barnabas.cli.options.Confirmation;
 import io.barnabas.cli.options.ThrottleOption;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
 import io.barnabas.reports.json.Json;
+import io.barnabas.metadata.RemoteSegmentsTopic;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
@@ -346,7 +350,7 @@ public final class TopicsCommand extends CommandGroup {
   }
 
   @Command(name = "delete", description = "Delete topics with all their records.")
-  static final class Delete extends ClientCommand.WithAdmin {
+  static final class Delete extends ClientCommand {
     @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "The topics.")
     private List<String> names = List.of();
 
@@ -358,9 +362,37 @@ public final class TopicsCommand extends CommandGroup {
         description = "Also delete internal topics, such as __consumer_offsets.")
     private boolean force;
 
+    @Mixin private Confirmation confirmation = new Confirmation();
+
     @Override
-    protected void run(Admin admin, Output out) {
-      Outcomes<String> deleted = Topics.delete(admin, names, force);
+    protected void run(ClientFactory cluster, Output out) {
+      try (Admin admin = cluster.admin()) {
+        boolean isRefused = !force && names.stream().anyMatch(RemoteSegmentsTopic::isInternal);
+        report(
+            confirmation.isNeeded(out) && !isRefused
+                ? deleteIfAgreed(cluster, admin, out)
+                : Topics.delete(admin, names, force),
+            out);
+      }
+    }
+
+    private Outcomes<String> deleteIfAgreed(ClientFactory cluster, Admin admin, Output out) {
+      DeletionPreview preview;
+      try (Reports reports = cluster.reports()) {
+        preview = DeletionPreview.of(admin, reports, names);
+      }
+      confirmation.ask(out, preview.losses());
+      return name -> {
+        Uuid id = preview.ids().get(name);
+        if (id == null) {
+          return Topics.delete(admin, List.of(name), force).await(name);
+        }
+        TopicDeletion.confirm(admin, name, id);
+        return name;
+      };
+    }
+
+    private void report(Outcomes<String> deleted, Output out) {
       PerName.run(
           names,
           name -> {

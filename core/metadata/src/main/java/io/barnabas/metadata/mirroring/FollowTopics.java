@@ -6,6 +6,7 @@ import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.ErrorMessages;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MirrorChange;
+import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.mirror.MirrorStatus;
@@ -167,6 +168,7 @@ public record FollowTopics(
     Map<String, String> wanted = new TreeMap<>(before);
     wanted.keySet().removeIf(name -> !MirrorRules.isLocal(name));
     wanted.putAll(copied);
+    ReleaseLevels.removeNewer(image, wanted);
     if (wanted.equals(before)) {
       return;
     }
