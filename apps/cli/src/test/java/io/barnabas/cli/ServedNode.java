@@ -11,6 +11,7 @@ import io.barnabas.world.World;
 import io.barnabas.world.real.RealWorld;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.Socket;
 import java.net.URI;
 import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +22,10 @@ import java.util.Map;
 /** A standalone node with its console, in this JVM. */
 record ServedNode(Node node, Console console, NodeWatch watch) implements AutoCloseable {
   static ServedNode start(Path data, Map<String, String> more) throws Exception {
+    return start(RealWorld.create(), data, more);
+  }
+
+  static ServedNode start(World world, Path data, Map<String, String> more) throws Exception {
     Map<String, String> given =
         new HashMap<>(
             Map.of(
@@ -35,7 +40,6 @@ record ServedNode(Node node, Console console, NodeWatch watch) implements AutoCl
                 "group.initial.rebalance.delay.ms",
                 "0"));
     given.putAll(more);
-    World world = RealWorld.create();
     NodeSettings settings = ConsoleSettings.CATALOG.parse(given);
     NodeWatch watch = new NodeWatch();
     Console console = Console.start(world, settings, watch);
@@ -54,6 +58,21 @@ record ServedNode(Node node, Console console, NodeWatch watch) implements AutoCl
 
   String get(String path) throws IOException {
     return read(connect(path));
+  }
+
+  void awaitMetric(String part) throws IOException {
+    Terminal.Polling polling = new Terminal.Polling();
+    while (!get("/metrics").contains(part)) {
+      polling.pause(part);
+    }
+  }
+
+  /** Makes its first listener fail, as without file descriptors. */
+  void refuseConnections(FaultyWorld faults) throws IOException {
+    int port = node.addresses().getFirst().getPort();
+    faults.refuse("Listener.accept", "^" + port + "$", new IOException("Too many open files"));
+    // The call that is waiting now takes one more.
+    new Socket("127.0.0.1", port).close();
   }
 
   String post(String path, String json) throws IOException {

@@ -2,13 +2,14 @@ package io.barnabas.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.world.Clock;
+import io.barnabas.world.World;
 import io.barnabas.world.real.RealWorld;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Runs commands in this JVM.
@@ -16,7 +17,8 @@ import java.util.function.Predicate;
  * @param options added to each command, such as the cluster's address
  */
 record Terminal(String options) {
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration PAUSE = Duration.ofMillis(100);
 
   /** The end of a command. */
   record Result(int exitCode, String output, String errors) {}
@@ -55,12 +57,35 @@ record Terminal(String options) {
 
   /** Asks until the cluster is in the wanted state. Each question waits for its answer. */
   void await(String command, Predicate<String> wanted) {
-    Clock clock = RealWorld.create().clock();
-    long beganNanos = clock.nanoTime();
-    for (Result result = run(command); !wanted.test(result.output()); result = run(command)) {
-      assertThat(Duration.ofNanos(clock.nanoTime() - beganNanos))
-          .as("%s: %s", command, result)
+    awaitResult(command, result -> wanted.test(result.output()));
+  }
+
+  /** Asks until a command ends with this code, and its output has all these parts. */
+  void await(int exitCode, String command, String... parts) {
+    awaitResult(
+        command,
+        result ->
+            result.exitCode() == exitCode && Stream.of(parts).allMatch(result.output()::contains));
+  }
+
+  private void awaitResult(String command, Predicate<Result> wanted) {
+    Polling polling = new Polling();
+    for (Result result = run(command); !wanted.test(result); result = run(command)) {
+      polling.pause(command + ": " + result);
+    }
+  }
+
+  /** The pauses between the looks at a node, which leave it the processor. */
+  static final class Polling {
+    private final World world = RealWorld.create();
+    private final long beganNanos = world.clock().nanoTime();
+
+    /** Fails with this state once the patience is over. */
+    void pause(String state) {
+      assertThat(Duration.ofNanos(world.clock().nanoTime() - beganNanos))
+          .as("%s", state)
           .isLessThan(PATIENCE);
+      world.threads().sleep(PAUSE.toNanos());
     }
   }
 }

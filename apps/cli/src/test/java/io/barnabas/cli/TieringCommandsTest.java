@@ -22,10 +22,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class TieringCommandsTest {
   private static final String RESTORE = "restore --from-bucket";
-  private static final String TIERED = " --config remote.storage.enable=true --config segment.ms=1";
+  static final String TIERED = " --config remote.storage.enable=true --config segment.ms=1";
   private static final String KAFKA = "kafka_server_brokertopicmetrics_remote";
 
-  private static Map<String, String> settings(Path store) {
+  static Map<String, String> settings(Path store) {
     return Map.of(
         "remote.log.storage.system.enable", "true",
         "remote.storage.directory", store.toString(),
@@ -171,8 +171,7 @@ class TieringCommandsTest {
   }
 
   /** Writes the record with this offset, and waits for its upload. */
-  private static void upload(ServedNode node, Path directory, String topic, int offset)
-      throws Exception {
+  static void upload(ServedNode node, Path directory, String topic, int offset) throws Exception {
     Path line = Files.writeString(directory.resolve("line"), "remembered\n");
     node.terminal().output("produce %s %s".formatted(topic, line));
     node.terminal().await("explain topic " + topic, it -> it.contains("offsets 0 to " + offset));
@@ -185,7 +184,7 @@ class TieringCommandsTest {
   }
 
   /** A folder and all below it, as far as their names have an ending. Files may go meanwhile. */
-  private static List<Path> files(Path path, String ending) {
+  static List<Path> files(Path path, String ending) {
     File[] children = Objects.requireNonNullElse(path.toFile().listFiles(), new File[0]);
     return Stream.concat(
             Stream.of(path).filter(it -> it.toString().endsWith(ending)),

@@ -62,6 +62,9 @@ final class NamedHosts implements AutoCloseable {
     try {
       limits = next;
       found.keySet().retainAll(next.ofHosts().mostOf().keySet());
+      missing.stream()
+          .filter(name -> !next.ofHosts().mostOf().containsKey(name))
+          .forEach(name -> world.tasks().of(BackgroundTask.HOST_LOOKUPS).isNotDue(name));
       missing.retainAll(next.ofHosts().mostOf().keySet());
       pass();
       look();

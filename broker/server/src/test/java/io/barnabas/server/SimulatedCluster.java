@@ -51,6 +51,7 @@ final class SimulatedCluster {
   private final Map<String, String> inFile;
   private final Map<Integer, CompletableFuture<Node>> nodes = new HashMap<>();
   private final Map<Integer, NodeWatch> watches = new HashMap<>();
+  private boolean refusesMetadata;
 
   /** For tests that need the world's disks or network; {@link #run} is for the others. */
   SimulatedCluster(SimulatedWorld world, int count) {
@@ -138,6 +139,11 @@ final class SimulatedCluster {
     return quorum;
   }
 
+  /** While true, the metadata cannot be changed, although a controller is active. */
+  void refuseMetadata(boolean refuses) {
+    refusesMetadata = refuses;
+  }
+
   /** Changes a setting in the files of all nodes, which counts for those that start later. */
   void change(String setting, String value) {
     inFile.put(setting, value);
@@ -165,7 +171,9 @@ final class SimulatedCluster {
                         settings(id),
                         (w, settings, identity) ->
                             new QuorumFactory.Opened(
-                                quorum.open(on, member(id)), firstId == 1 ? ID : OTHER_ID),
+                                new RefusingQuorum(
+                                    quorum.open(on, member(id)), () -> refusesMetadata),
+                                firstId == 1 ? ID : OTHER_ID),
                         watch));
               } catch (Exception e) {
                 started.completeExceptionally(e);

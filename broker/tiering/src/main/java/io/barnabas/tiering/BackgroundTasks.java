@@ -27,6 +27,9 @@ final class BackgroundTasks {
   /** A sweep lists the whole bucket. */
   private static final long HUNG_SWEEP_NANOS = TimeUnit.HOURS.toNanos(12);
 
+  /** The longest pause after a failure, which may be that of a failover. */
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
+
   interface Task {
     /** Returns false if nothing was due. */
     boolean run() throws IOException;
@@ -65,14 +68,15 @@ final class BackgroundTasks {
         () -> {
           signal.pause(pauseNanos.getAsLong());
           while (!signal.isClosed()) {
-            attempt(name, kind, signal, task);
-            signal.pause(pauseNanos.getAsLong());
+            long limitNanos = attempt(name, kind, signal, task) ? Long.MAX_VALUE : RETRY_NANOS;
+            signal.pause(Math.min(pauseNanos.getAsLong(), limitNanos));
           }
         };
     threads.add(world.threads().startPlatform("barnabas-tiering-" + name, repeat));
   }
 
-  private void attempt(String name, BackgroundTask kind, Signal signal, Task task) {
+  /** Returns false if it has failed. */
+  private boolean attempt(String name, BackgroundTask kind, Signal signal, Task task) {
     TaskStatus status = world.tasks().of(kind);
     status.began(name, kind == BackgroundTask.SWEEP ? HUNG_SWEEP_NANOS : HUNG_NANOS);
     try {
@@ -81,6 +85,7 @@ final class BackgroundTasks {
       } else {
         status.isNotDue(name);
       }
+      return true;
     } catch (IOException e) {
       status.failed(name, Outcomes.reason(e));
       if (!signal.isClosed() && failures.isDue(name)) {
@@ -92,6 +97,7 @@ final class BackgroundTasks {
         LOG.error("A defect in tiered storage's {} task, which is repeated", name, e);
       }
     }
+    return false;
   }
 
   void stop() {

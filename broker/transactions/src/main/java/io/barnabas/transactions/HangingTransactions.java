@@ -114,8 +114,12 @@ public final class HangingTransactions implements AutoCloseable {
   private void run() {
     TaskStatus status = world.tasks().of(BackgroundTask.HANGING_TRANSACTIONS);
     try {
-      look();
-      status.succeeded();
+      if (look()) {
+        status.succeeded();
+      } else {
+        status.failed(
+            "A partition of %s has no leader.".formatted(Topic.TRANSACTION_STATE_TOPIC_NAME));
+      }
     } catch (CompletionException e) {
       status.failed("Not all coordinators respond: " + e.getCause());
       LOG.warn(
@@ -135,12 +139,13 @@ public final class HangingTransactions implements AutoCloseable {
     unknown = Set.of();
   }
 
-  private void look() {
+  /** Returns false if there are suspects, and a coordinator is missing. */
+  private boolean look() {
     Map<Suspect, Supplier<CompletableFuture<?>>> suspects = suspects();
     Optional<Map<Integer, Integer>> before = coordinators();
     if (suspects.isEmpty() || before.isEmpty()) {
       forget();
-      return;
+      return suspects.isEmpty();
     }
     Set<Long> producers =
         suspects.keySet().stream().map(Suspect::producerId).collect(Collectors.toSet());
@@ -161,6 +166,7 @@ public final class HangingTransactions implements AutoCloseable {
         });
     unknown = stillUnknown;
     coordinators = before;
+    return true;
   }
 
   private static void end(Suspect suspect, Supplier<CompletableFuture<?>> end) {

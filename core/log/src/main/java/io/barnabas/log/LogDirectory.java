@@ -492,15 +492,19 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   private void makeRecoverable() throws IOException {
+    List<NotWrittenException> postponed = new ArrayList<>();
     onEach(
         logs.all(),
         log -> {
           // What was put off when the disk was full.
-          log.seal();
+          log.seal().ifPresent(postponed::add);
           log.makeRecoverable();
         });
     services.checkpoint();
     replenishReserve();
+    if (!postponed.isEmpty()) {
+      throw postponed.getFirst();
+    }
   }
 
   private void replenishReserve() throws IOException {

@@ -12,6 +12,8 @@ import io.barnabas.log.recovery.Opening;
 import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.world.TooManyFilesException;
+import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -318,24 +320,48 @@ final class OpenLogs {
 
   /** Returns false if the deletion has to be tried again. The caller does not ask twice. */
   private boolean deleteClosed(TopicIdPartition id, long delayMs) throws IOException {
+    String subject = files.folders().of(id).toString();
     try {
       Path gone = files.folders().renamed(files.folders().of(id), unique() + DELETED);
       if (takeAway(id, gone)) {
-        directory.later(delayMs, () -> files.folders().remove(gone));
+        directory.later(delayMs, () -> remove(gone));
         if (logs.keySet().stream().noneMatch(other -> other.topicId().equals(id.topicId()))) {
           files.unforced().forget(id.topicId());
         }
       } else if (files.bounds().has(id) && !files.disk().exists(files.folders().future(id))) {
         forget(id);
       }
+      deletions().succeeded(subject);
       return true;
     } catch (TooManyFilesException e) {
+      deletions().failed(subject, String.valueOf(e.getMessage()));
       LOG.warn("{} is deleted later: {}", id, e.getMessage());
-      // Unless it has come back meanwhile.
-      directory.later(
-          RETRY_MS, () -> alone(() -> !logs.containsKey(id) && deleteClosed(id, delayMs)));
+      directory.later(RETRY_MS, () -> alone(() -> deleteUnlessBack(id, delayMs)));
       return false;
     }
+  }
+
+  private boolean deleteUnlessBack(TopicIdPartition id, long delayMs) throws IOException {
+    if (logs.containsKey(id)) {
+      deletions().isNotDue(files.folders().of(id).toString());
+      return false;
+    }
+    return deleteClosed(id, delayMs);
+  }
+
+  /** The housekeeper repeats this if it fails for lack of files. */
+  private void remove(Path deleted) throws IOException {
+    try {
+      files.folders().remove(deleted);
+      deletions().succeeded(deleted.toString());
+    } catch (TooManyFilesException e) {
+      deletions().failed(deleted.toString(), String.valueOf(e.getMessage()));
+      throw e;
+    }
+  }
+
+  private TaskStatus deletions() {
+    return directory.world().tasks().of(BackgroundTask.REPLICA_DELETIONS);
   }
 
   /** As {@link LogDirectory#setCorruptAside}. */
@@ -424,7 +450,7 @@ final class OpenLogs {
   void removeDeletedFolders() throws IOException {
     for (Path name : files.disk().list(directory.path())) {
       if (name.toString().endsWith(DELETED)) {
-        files.folders().remove(directory.path().resolve(name));
+        remove(directory.path().resolve(name));
       }
     }
   }

@@ -147,8 +147,8 @@ public final class PartitionLog {
   }
 
   /** Writes the indexes and the producers of segments that are full. */
-  void seal() throws IOException {
-    parts.maintenance().seal();
+  Optional<NotWrittenException> seal() throws IOException {
+    return parts.maintenance().seal();
   }
 
   /** Writes the files that spare a recovery from reading the whole log. */

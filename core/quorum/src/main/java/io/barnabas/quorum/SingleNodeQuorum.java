@@ -9,8 +9,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +25,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class SingleNodeQuorum implements Quorum {
   private static final Logger LOG = LoggerFactory.getLogger(SingleNodeQuorum.class);
+
+  private static final long SNAPSHOT_RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final String ALONE =
       "This node keeps the cluster's metadata alone; set controller.quorum.voters for a quorum of"
@@ -56,6 +60,9 @@ public final class SingleNodeQuorum implements Quorum {
 
   // Of the thread.
   private long snapshotAtBytes;
+
+  /** When a failed snapshot is tried again, even if no entry comes. */
+  private OptionalLong snapshotAtNanos = OptionalLong.empty();
 
   private SingleNodeQuorum(
       World world, QuorumMember self, SingleNodeOptions options, QuorumDirectory directory) {
@@ -203,7 +210,8 @@ public final class SingleNodeQuorum implements Quorum {
   }
 
   private void run(CommitListener listener) {
-    for (List<Proposal> batch = next(); !batch.isEmpty(); batch = next()) {
+    while (awaitWork()) {
+      List<Proposal> batch = takeQueue();
       try {
         carryOut(batch, listener);
         snapshotIfDue(listener);
@@ -214,13 +222,26 @@ public final class SingleNodeQuorum implements Quorum {
     }
   }
 
-  /** All that waits; nothing once closed. */
-  private List<Proposal> next() {
+  /** Returns false once the quorum is closed, and no proposal waits. */
+  private boolean awaitWork() {
     monitor.lock();
     try {
-      while (queue.isEmpty() && !closed) {
-        monitor.await();
+      while (queue.isEmpty() && !closed && !isSnapshotRetryDue()) {
+        snapshotAtNanos.ifPresentOrElse(monitor::awaitUntil, monitor::await);
       }
+      return !queue.isEmpty() || !closed;
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  private boolean isSnapshotRetryDue() {
+    return snapshotAtNanos.stream().anyMatch(due -> world.clock().nanoTime() - due >= 0);
+  }
+
+  private List<Proposal> takeQueue() {
+    monitor.lock();
+    try {
       List<Proposal> batch = queue;
       queue = new ArrayList<>();
       return batch;
@@ -257,7 +278,7 @@ public final class SingleNodeQuorum implements Quorum {
   }
 
   private void snapshotIfDue(CommitListener listener) throws IOException {
-    if (directory.logBytes() < snapshotAtBytes) {
+    if (directory.logBytes() < snapshotAtBytes && !isSnapshotRetryDue()) {
       return;
     }
     byte[] state;
@@ -269,11 +290,13 @@ public final class SingleNodeQuorum implements Quorum {
     try {
       directory.snapshot(state);
       snapshotAtBytes = Math.max(options.snapshotAfterBytes(), state.length);
+      snapshotAtNanos = OptionalLong.empty();
       world.tasks().of(BackgroundTask.METADATA_SNAPSHOTS).succeeded();
     } catch (NotAppendedException e) {
       world.tasks().of(BackgroundTask.METADATA_SNAPSHOTS).failed(String.valueOf(e.getMessage()));
       LOG.warn("The metadata log goes on without a snapshot for now: {}", e.getMessage());
       snapshotAtBytes = directory.logBytes() + options.snapshotAfterBytes();
+      snapshotAtNanos = OptionalLong.of(world.clock().nanoTime() + SNAPSHOT_RETRY_NANOS);
     }
   }
 

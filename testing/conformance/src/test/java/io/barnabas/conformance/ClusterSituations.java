@@ -73,7 +73,7 @@ interface ClusterSituations {
         .containsExactly("BROKER_FENCED");
 
     situation.restartNodes();
-    assertThat(problems(situation.explain(Explanation::isHealthy, "cluster"))).isEmpty();
+    situation.explain(it -> problems(it).isEmpty() && it.unknowns().isEmpty(), "cluster");
     situation.admin().deleteTopics(List.of(single)).all().get();
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.admin.explain.Cause;
 import io.barnabas.admin.explain.Explanation;
 import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.cluster.ClusterCause;
 import io.barnabas.cli.Commands;
 import io.barnabas.harness.ClassPaths;
 import io.barnabas.harness.ClientAccess;
@@ -125,14 +126,20 @@ record Situation(ClusterProcess cluster, Admin admin, Path transcript, List<Stri
     }
     CommandLine.Result result = Objects.requireNonNull(last.get());
     Explanation explanation = parse(result);
-    assertThat(result.exitCode()).isEqualTo(explanation.isHealthy() ? 0 : 3);
+    assertThat(result.exitCode())
+        .isEqualTo(
+            switch (explanation.verdict()) {
+              case WELL -> 0;
+              case NOT_WELL -> 3;
+              case CANNOT_TELL -> 4;
+            });
     for (Finding finding : explanation.findings()) {
       for (String suggested : commands(finding)) {
         Commands.parser(words(suggested)).parseArgs(words(suggested));
       }
     }
     CommandLine.Result forPeople = runProcess(command);
-    assertThat(forPeople.exitCode()).as(forPeople.errors()).isIn(0, 3);
+    assertThat(forPeople.exitCode()).as(forPeople.errors()).isIn(0, 3, 4);
     assertThat(forPeople.output()).startsWith(explanation.subject());
     return explanation;
   }
@@ -141,9 +148,15 @@ record Situation(ClusterProcess cluster, Admin admin, Path transcript, List<Stri
     return Json.read(result.output(), Explanation.class);
   }
 
-  /** The causes of the errors and warnings, worst first. */
+  /**
+   * The causes of the errors and warnings, worst first. Whether a node flaps depends on which nodes
+   * the earlier tests have killed.
+   */
   static List<String> problems(Explanation explanation) {
-    return explanation.findings().stream().filter(Finding::isProblem).map(Finding::cause).toList();
+    return explanation.findings().stream()
+        .filter(it -> it.isProblem() && !it.is(ClusterCause.NODE_FLAPPING))
+        .map(Finding::cause)
+        .toList();
   }
 
   static Finding finding(Explanation explanation, Cause cause) {

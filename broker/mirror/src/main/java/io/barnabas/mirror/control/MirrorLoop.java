@@ -79,12 +79,16 @@ final class MirrorLoop {
       }
       target.signal().pause(promoter.hasWork() ? PROMOTING_ROUND_NANOS : ROUND_NANOS);
     }
+    status.isNotDue(name);
+    notes.stepsAreNotDue();
   }
 
   private void round() throws IOException {
     Leaders leaders = Leaders.ask(target);
     isComplete = false;
-    if (!target.mirror().isPaused() && target.nowNanos() - sourceDueNanos >= 0) {
+    if (target.mirror().isPaused()) {
+      notes.stepsAreNotDue();
+    } else if (target.nowNanos() - sourceDueNanos >= 0) {
       isSourceUsable = notes.take(Kind.SOURCE, _ -> follow(source.metadata(), leaders));
       // The timeouts of a dead source must not hold up every round of a forced promotion.
       sourceDueNanos = target.nowNanos() + (isSourceUsable ? 0 : ROUND_NANOS);

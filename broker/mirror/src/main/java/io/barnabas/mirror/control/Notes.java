@@ -95,6 +95,11 @@ final class Notes {
         new Note(kind, "", isRepeated ? MirrorStatus.STEP_FAILS + ": " + reason : reason));
   }
 
+  /** Ends the reports of failed steps, which are no longer repeated on this node. */
+  void stepsAreNotDue() {
+    failing.forEach(kind -> status.isNotDue(subject(kind)));
+  }
+
   private String subject(Kind kind) {
     return "%s, step %s".formatted(target.mirror().name(), kind);
   }

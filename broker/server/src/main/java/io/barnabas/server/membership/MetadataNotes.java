@@ -8,6 +8,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.world.Clock;
+import io.barnabas.world.RareLog;
 import io.barnabas.world.World;
 import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
@@ -17,7 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.slf4j.Logger;
@@ -30,9 +33,16 @@ import org.slf4j.LoggerFactory;
 public final class MetadataNotes implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataNotes.class);
 
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private final World world;
   private final List<Writer> writers;
   private Optional<ClusterImage> previous = Optional.empty();
+
+  /** A timer repeats failed writes, so the writers' turns need a lock. */
+  private final ReentrantLock lock = new ReentrantLock();
+
+  private boolean closed;
 
   public MetadataNotes(World world, LogDirectories directories) {
     this.world = world;
@@ -44,7 +54,7 @@ public final class MetadataNotes implements AutoCloseable {
    * image does not: it gives out no ID, and a log that takes records in its epochs shows them.
    */
   public void accept(ClusterImage image) {
-    writers.forEach(writer -> writer.note(image));
+    locked(() -> writers.forEach(writer -> writer.note(image)));
     if (previous.filter(before -> givesOutNumbers(before, image)).isPresent()) {
       awaitWrites();
     }
@@ -76,15 +86,27 @@ public final class MetadataNotes implements AutoCloseable {
   /** Must follow the close of the controller, so that no write begins later. */
   @Override
   public void close() {
+    locked(() -> closed = true);
     awaitWrites();
+  }
+
+  private void locked(Runnable change) {
+    lock.lock();
+    try {
+      change.run();
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** Writes one directory's notes in turn. Of the images that wait, only the newest is written. */
   private final class Writer {
     private final LogDirectory directory;
+    private final TaskStatus status = world.tasks().of(BackgroundTask.METADATA_NOTES);
+    private final RareLog warnings = new RareLog(world.clock(), TimeUnit.MINUTES.toNanos(5), 1);
     private final AtomicReference<Optional<ClusterImage>> due =
         new AtomicReference<>(Optional.empty());
-    private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
+    private volatile CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
     private CompletableFuture<Void> awaited = last;
 
     // Of the thread that writes.
@@ -105,20 +127,31 @@ public final class MetadataNotes implements AutoCloseable {
       }
     }
 
+    /** Unless a later write has begun, which has the newest image. */
+    private void repeat(CompletableFuture<Void> failed, ClusterImage image) {
+      if (directory.failure().isPresent()) {
+        status.isNotDue(directory.path().toString());
+      } else if (!closed && last.equals(failed)) {
+        note(image);
+      }
+    }
+
     private void write(CompletableFuture<Void> done) {
       ClusterImage image = due.getAndSet(Optional.empty()).orElseThrow();
-      TaskStatus status = world.tasks().of(BackgroundTask.METADATA_NOTES);
       try {
         scan(image.topics());
         directory.seeMetadata(new SeenMetadata(image.version(), highestEpoch));
         status.succeeded(directory.path().toString());
       } catch (IOException | KafkaStorageException e) {
         status.failed(directory.path().toString(), String.valueOf(e.getMessage()));
-        LOG.warn(
-            "If the metadata loses entry {}, {} cannot reveal that: {}",
-            image.version(),
-            directory.path(),
-            e.getMessage());
+        if (warnings.isDue("")) {
+          LOG.warn(
+              "If the metadata loses entry {}, {} cannot reveal that: {}",
+              image.version(),
+              directory.path(),
+              e.getMessage());
+        }
+        world.clock().schedule(RETRY_NANOS, () -> locked(() -> repeat(done, image)));
       } finally {
         done.complete(null);
       }

@@ -8,6 +8,7 @@ import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationException;
 import io.barnabas.world.simulated.SimulationOptions;
 import io.barnabas.world.simulated.seeds.Seeds;
+import io.barnabas.world.tasks.BackgroundTask;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -171,7 +172,12 @@ abstract class ClusterRun {
    */
   final void carryOut() {
     try {
-      RunEnd end = world.run(this::runAll);
+      RunEnd end =
+          world.run(
+              () -> {
+                runAll();
+                awaitNoAlarm();
+              });
       if (end != RunEnd.FINISHED) {
         throw new AssertionError("the first machine crashed");
       }
@@ -182,6 +188,27 @@ abstract class ClusterRun {
               .formatted(seed, e.getMessage(), seenUntilThen(), Seeds.replayOptions(seed)),
           e);
     }
+  }
+
+  /** After the faults no task may stay failing, and no object may count as missing. */
+  void awaitNoAlarm() {
+    await("no alarm is left", () -> alarms().isEmpty(), () -> alarms().toString());
+  }
+
+  /** These disks are too small for a whole journal. */
+  private List<String> alarms() {
+    List<String> alarms = new ArrayList<>();
+    for (int id : nodes.running()) {
+      nodes.on(id).tasks().outcomes().stream()
+          .filter(it -> it.isFailing() && it.task() != BackgroundTask.JOURNAL_FILES)
+          .forEach(it -> alarms.add(id + ": " + it));
+      nodes.parts(id).tiering().stream()
+          .flatMap(stats -> stats.partitions().stream())
+          .flatMap(partition -> partition.failure().stream())
+          .filter(failure -> failure.reason().startsWith("The store lacks objects"))
+          .forEach(it -> alarms.add(id + ": " + it));
+    }
+    return alarms;
   }
 
   /** All that happens, and all that is checked. */

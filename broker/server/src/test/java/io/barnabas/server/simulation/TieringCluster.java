@@ -181,6 +181,7 @@ class TieringCluster extends ClusterRun {
         "no orphan stays and no object is lost",
         () -> state().filter(state -> objects().size() == 3 * state.remoteSegments()).isPresent(),
         () -> state() + " " + objects());
+    awaitNoAlarm();
   }
 
   /** Reads the partition, which must have these writes from its log start on, and nothing twice. */

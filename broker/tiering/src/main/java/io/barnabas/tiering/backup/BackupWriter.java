@@ -52,6 +52,10 @@ public final class BackupWriter {
     }
     Map<String, Value> values = values(image);
     written.keySet().retainAll(values.keySet());
+    if (!values.containsKey(Backups.METADATA)) {
+      // Only the metadata is written in each interval. Its writer goes on reporting.
+      backups.forgetFailedDeletions();
+    }
     Optional<IOException> failure = Optional.empty();
     boolean hasWritten = false;
     for (Map.Entry<String, Value> entry : values.entrySet()) {

@@ -96,6 +96,11 @@ public final class Backups {
     deleteAll(versions.stream().filter(version -> version.compareTo(key) < 0).toList());
   }
 
+  /** For a node that may never write again, and so would never repeat a failed deletion. */
+  void forgetFailedDeletions() {
+    deletions.isNotDue(OLD_BACKUPS);
+  }
+
   /** A version that stays does no harm, and the next write tries again. */
   private void deleteAll(List<String> versions) {
     int failures = 0;

@@ -26,6 +26,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.apache.kafka.common.errors.UnknownServerException;
 import org.jspecify.annotations.Nullable;
@@ -171,7 +172,10 @@ final class PartitionCoordinator<S, C> {
       load(threads, replica.get());
     } catch (ApiException e) {
       // This node no longer leads, or its disk has failed: the next image says so. Or the log is
-      // being opened anew.
+      // being opened anew, or no file can be opened.
+      if (e instanceof KafkaStorageException) {
+        loads().failed(partition.toString(), String.valueOf(e.getMessage()));
+      }
       if (failures.isDue(e.toString())) {
         LOG.info("{} cannot be loaded for now: {}", partition, e.getMessage());
       }

@@ -6,6 +6,7 @@ import io.barnabas.metadata.PartitionImage;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.World;
 import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.TaskStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -48,6 +49,7 @@ public final class MarkerTasks
   private final Supplier<CompletableFuture<ClusterImage>> confirmedImages;
   private final MarkerQueues queues;
   private final RareLog reminders;
+  private final TaskStatus status;
 
   /**
    * Has no tasks yet.
@@ -65,6 +67,7 @@ public final class MarkerTasks
     this.world = world;
     this.images = images;
     this.queues = queues;
+    status = world.tasks().of(BackgroundTask.TRANSACTION_MARKERS);
     reminders = new RareLog(world.clock(), REMINDER_NANOS, MAX_REMINDERS);
   }
 
@@ -105,6 +108,7 @@ public final class MarkerTasks
       throw new NotLeaderOrFollowerException(
           "No partition has accepted its transaction marker: " + answers);
     }
+    status.succeeded(ending.id());
     return new TransactionCommand.Marked(ending, Partitions.of(done));
   }
 
@@ -172,10 +176,7 @@ public final class MarkerTasks
   private void remind(PendingMarkers ending, Map<TopicPartition, Errors> answers) {
     long sinceMs = world.clock().wallTimeMillis() - ending.decidedMs();
     if (sinceMs >= LONG_MS) {
-      world
-          .tasks()
-          .of(BackgroundTask.TRANSACTION_MARKERS)
-          .failed(ending.id(), "%s have no marker.".formatted(ending.partitions().list()));
+      status.failed(ending.id(), "%s have no marker.".formatted(ending.partitions().list()));
     }
     if (sinceMs >= LONG_MS && reminders.isDue(ending.id())) {
       LOG.warn(

@@ -181,7 +181,11 @@ public final class Cleaner {
         }
       }
     } catch (CleaningAbortedException e) {
-      LOG.debug("{} is not compacted now: {}", log.context().id, e.getMessage());
+      if (e.getCause() == null) {
+        LOG.debug("{} is not compacted now: {}", log.context().id, e.getMessage());
+      } else {
+        postpone(log, e);
+      }
     } catch (NotWrittenException | TooManyFilesException e) {
       postpone(log, e);
     } catch (UncleanableException e) {

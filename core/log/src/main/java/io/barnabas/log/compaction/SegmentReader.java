@@ -8,15 +8,12 @@ import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads a log's segments for the cleaner, at its pace. Takes no lock: the log checks for truncated
  * or removed segments before it takes the result.
  */
 final class SegmentReader {
-  private static final Logger LOG = LoggerFactory.getLogger(SegmentReader.class);
 
   private final LogParts log;
   private final CleanerThrottle pace;
@@ -108,7 +105,7 @@ final class SegmentReader {
         throw new CleaningAbortedException("a segment was removed");
       }
     } catch (IOException e) {
-      throw new CleaningAbortedException("a segment cannot be opened: " + e.getMessage());
+      throw new CleaningAbortedException("a segment cannot be opened", e);
     }
   }
 
@@ -118,8 +115,7 @@ final class SegmentReader {
       return cursor.advance();
     } catch (IOException e) {
       verify(segment, next, Integer.MAX_VALUE);
-      LOG.warn("{} is compacted later, after a read error: {}", log.context().id, e.getMessage());
-      throw new CleaningAbortedException("a read has failed");
+      throw new CleaningAbortedException("a read has failed", e);
     }
   }
 

@@ -5,9 +5,11 @@ import io.barnabas.log.segment.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,28 +71,35 @@ public final class LogMaintenance {
     return now.activeBytes() - (now.active() == recoverable ? recoverableBytes : 0);
   }
 
-  /** Writes the indexes and the producers of segments that are full. */
-  public void seal() throws IOException {
+  /**
+   * Writes the indexes and the producers of segments that are full.
+   *
+   * @return why some are left for the next call
+   */
+  public Optional<NotWrittenException> seal() throws IOException {
     log.maintenance.lock();
     try {
+      List<NotWrittenException> postponed = new ArrayList<>();
       List<LogSegments.Unsealed> full = log.locked(segments::takeUnsealed);
       if (lifecycle.isUsable()) {
         for (LogSegments.Unsealed one : full) {
-          sealOne(one);
+          sealOne(one, postponed);
         }
-        saveOutdatedTransactions();
+        saveOutdatedTransactions(postponed);
       }
+      return postponed.stream().findFirst();
     } finally {
       log.maintenance.unlock();
     }
   }
 
-  private void saveOutdatedTransactions() throws IOException {
+  private void saveOutdatedTransactions(List<NotWrittenException> postponed) throws IOException {
     try {
       if (transactions.isOutdated()) {
         transactions.saveWith(Map.of());
       }
     } catch (NotWrittenException e) {
+      postponed.add(e);
       LOG.warn("The transaction indexes are written later: {}", e.getMessage());
     }
   }
@@ -100,7 +109,8 @@ public final class LogMaintenance {
     log.directory.later(0, () -> lifecycle.attempt(this::seal));
   }
 
-  private void sealOne(LogSegments.Unsealed one) throws IOException {
+  private void sealOne(LogSegments.Unsealed one, List<NotWrittenException> postponed)
+      throws IOException {
     try {
       writeIndexes(one.segment(), Long.MAX_VALUE, one.nextOffset(), one.producers());
       one.segment().thinIndexes();
@@ -111,6 +121,7 @@ public final class LogMaintenance {
       } finally {
         log.lock.unlock();
       }
+      postponed.add(e);
       LOG.warn(
           "The indexes and the producer snapshot of a full segment are written later: {}",
           e.getMessage());

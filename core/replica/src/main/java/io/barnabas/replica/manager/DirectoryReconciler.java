@@ -285,7 +285,6 @@ final class DirectoryReconciler {
     try {
       if (directory.failure().isEmpty()) {
         directory.delete(id);
-        status(BackgroundTask.REPLICA_DELETIONS).succeeded();
       }
     } catch (IOException | RuntimeException e) {
       LOG.error("{} cannot be deleted", id, e);

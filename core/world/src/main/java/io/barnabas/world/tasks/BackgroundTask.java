@@ -43,7 +43,7 @@ public enum BackgroundTask {
       RARELY,
       "deletes the replicas that the node no longer has",
       "Their files stay on the disk.",
-      "Restart the node, which sets these files aside."),
+      "Raise the process's limit of open files, or restart the node."),
   DIRECTORY_MOVES(
       whileDue(10, 15),
       "moves replicas between data directories",
@@ -145,7 +145,7 @@ public enum BackgroundTask {
       "The restore does not advance.",
       Remedy.STORE),
   SWEEP(
-      RARELY,
+      AT_INTERVALS,
       "compares the object store with the list of remote segments",
       "Orphans stay in the store, and missing objects go unnoticed.",
       Remedy.STORE),
