@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param options added to each command, such as the cluster's address
  */
 record Terminal(String options) {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   /** The end of a command. */

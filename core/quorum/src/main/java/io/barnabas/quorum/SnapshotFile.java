@@ -1,5 +1,6 @@
 package io.barnabas.quorum;
 
+import io.barnabas.world.TooManyFilesException;
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
 import io.barnabas.world.DiskFile.DiskFullException;
@@ -35,6 +36,8 @@ final class SnapshotFile {
     } catch (NotAppendedException e) {
       disk.delete(temporary);
       throw e;
+    } catch (TooManyFilesException e) {
+      throw new NotAppendedException(String.valueOf(e.getMessage()), e);
     }
     disk.rename(temporary, target);
     disk.forceDirectory(directory);
