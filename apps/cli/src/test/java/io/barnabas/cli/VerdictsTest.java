@@ -44,7 +44,7 @@ class VerdictsTest {
       TieringCommandsTest.upload(node, directory, "t", 0);
 
       terminal.await(
-          3, "cluster status", "offsets and the list of remote segments", "Access Denied");
+          3, "cluster status", "writes backups", "Access Denied");
       terminal.await(3, EXPLAIN, "A restore from the bucket would lack", "No node has");
       Alerts.assertFiring(node, directory, "BarnabasBackgroundTaskFails", "BarnabasBackupIsOld");
 

@@ -136,7 +136,7 @@ public enum BackgroundTask {
       "Bring the leaders and in-sync replicas of __remote_segments back."),
   BACKUPS(
       quickly(5),
-      "copies the metadata, the offsets and the list of remote segments to the object store",
+      "writes backups to the object store",
       "A restore from the bucket would lack recent records, or be impossible.",
       Remedy.STORE),
   RESTORE(
@@ -190,6 +190,7 @@ public enum BackgroundTask {
         "Check the object store, and that the nodes may list, read, write and delete in it.";
   }
 
+  @SuppressWarnings("ImmutableEnumChecker") // A record of two numbers.
   private final Retries retries;
   private final String duty;
   private final String consequence;
