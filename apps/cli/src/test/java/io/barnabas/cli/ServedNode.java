@@ -11,6 +11,7 @@ import io.barnabas.world.World;
 import io.barnabas.world.real.RealWorld;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.URLConnection;
@@ -72,7 +73,7 @@ record ServedNode(Node node, Console console, NodeWatch watch) implements AutoCl
     int port = node.addresses().getFirst().getPort();
     faults.refuse("Listener.accept", "^" + port + "$", new IOException("Too many open files"));
     // The call that is waiting now takes one more.
-    new Socket("127.0.0.1", port).close();
+    new Socket(InetAddress.getLoopbackAddress(), port).close();
   }
 
   String post(String path, String json) throws IOException {

@@ -43,8 +43,7 @@ class VerdictsTest {
       Terminal terminal = node.terminal();
       TieringCommandsTest.upload(node, directory, "t", 0);
 
-      terminal.await(
-          3, "cluster status", "writes backups", "Access Denied");
+      terminal.await(3, "cluster status", "writes backups", "Access Denied");
       terminal.await(3, EXPLAIN, "A restore from the bucket would lack", "No node has");
       Alerts.assertFiring(node, directory, "BarnabasBackgroundTaskFails", "BarnabasBackupIsOld");
 

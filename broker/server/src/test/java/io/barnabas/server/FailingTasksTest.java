@@ -1,5 +1,17 @@
 package io.barnabas.server;
 
+import static io.barnabas.server.TaskFaults.LIMIT_MS;
+import static io.barnabas.server.TaskFaults.await;
+import static io.barnabas.server.TaskFaults.configure;
+import static io.barnabas.server.TaskFaults.createOnFourthNode;
+import static io.barnabas.server.TaskFaults.disk;
+import static io.barnabas.server.TaskFaults.failing;
+import static io.barnabas.server.TaskFaults.fails;
+import static io.barnabas.server.TaskFaults.leader;
+import static io.barnabas.server.TaskFaults.outcomes;
+import static io.barnabas.server.TaskFaults.recovers;
+import static io.barnabas.server.TaskFaults.run;
+import static io.barnabas.server.TaskFaults.sleep;
 import static io.barnabas.world.tasks.BackgroundTask.AUDIT_TOPIC;
 import static io.barnabas.world.tasks.BackgroundTask.CERTIFICATES;
 import static io.barnabas.world.tasks.BackgroundTask.CONTROLLER_REGISTRATION;
@@ -29,10 +41,7 @@ import io.barnabas.metadata.mirroring.MirrorRequest;
 import io.barnabas.reports.tiering.RestoreQuery;
 import io.barnabas.world.simulated.DiskOperation;
 import io.barnabas.world.simulated.SimulatedBucket;
-import io.barnabas.world.simulated.SimulatedDisk;
 import io.barnabas.world.simulated.fixtures.Certificates;
-import io.barnabas.world.tasks.BackgroundTask;
-import io.barnabas.world.tasks.TaskStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,12 +50,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDir;
@@ -67,7 +73,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("slow")
 class FailingTasksTest {
-  private static final long LIMIT_MS = 300_000;
   private static final Map<String, String> TWO_DIRECTORIES = Map.of("log.dirs", "/data,/more");
 
   private static final Map<String, String> COMPACTED = Map.of("cleanup.policy", "compact");
@@ -81,79 +86,6 @@ class FailingTasksTest {
           "remote.storage.s3.credentials", "environment",
           "remote.log.metadata.topic.num.partitions", "1",
           "remote.storage.sweep.interval.ms", "120000");
-
-  private static void run(int nodes, Map<String, String> settings, SimulatedCluster.Body body) {
-    Map<String, String> all =
-        new HashMap<>(
-            Map.of(
-                "offsets.topic.num.partitions", "1",
-                "transaction.state.log.num.partitions", "1",
-                "share.coordinator.state.topic.num.partitions", "1"));
-    all.putAll(settings);
-    SimulatedCluster.run(1, nodes, all, body);
-  }
-
-  private static Stream<TaskStatus.Outcomes> outcomes(SimulatedCluster cluster) {
-    return IntStream.rangeClosed(1, 4)
-        .mapToObj(id -> cluster.world().machine(SimulatedCluster.machine(id)))
-        .filter(machine -> !machine.isCrashed())
-        .flatMap(machine -> machine.tasks().outcomes().stream());
-  }
-
-  private static List<TaskStatus.Outcomes> failing(SimulatedCluster cluster) {
-    return outcomes(cluster).filter(TaskStatus.Outcomes::isFailing).toList();
-  }
-
-  private static void sleep(SimulatedCluster cluster, long ms) {
-    cluster.world().threads().sleep(TimeUnit.MILLISECONDS.toNanos(ms));
-  }
-
-  private static void await(
-      SimulatedCluster cluster, long limitMs, Predicate<List<TaskStatus.Outcomes>> condition) {
-    for (long ms = 0; !condition.test(failing(cluster)); ms += 200) {
-      assertThat(ms)
-          .as("%s", outcomes(cluster).filter(it -> it.failedAttempts() > 0).toList())
-          .isLessThan(limitMs);
-      sleep(cluster, 200);
-    }
-  }
-
-  /** Waits until a task fails for this reason, and checks that the report is steady. */
-  private static void fails(BackgroundTask task, SimulatedCluster cluster, String reason) {
-    Predicate<List<TaskStatus.Outcomes>> isReported =
-        all -> all.stream().anyMatch(it -> it.task() == task && it.toString().contains(reason));
-    await(cluster, LIMIT_MS, isReported);
-    for (int second = 0; second < 15; second++) {
-      sleep(cluster, 1_000);
-      assertThat(isReported.test(failing(cluster))).as("reported after %s s", second).isTrue();
-    }
-  }
-
-  private static void recovers(SimulatedCluster cluster, long withinSeconds) {
-    await(cluster, TimeUnit.SECONDS.toMillis(withinSeconds), List::isEmpty);
-  }
-
-  private static SimulatedDisk disk(SimulatedCluster cluster, int node) {
-    return cluster.world().machine(SimulatedCluster.machine(node)).disk();
-  }
-
-  private static int leader(SimulatedCluster cluster, String topic) {
-    return MirroredPair.partition(cluster, topic).leader();
-  }
-
-  private static void configure(SimulatedCluster cluster, String topic, String name, String value) {
-    var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-    MirroredPair.apply(
-        cluster, new MetadataRecord.ConfigChanged(resource, name, Optional.of(value)));
-  }
-
-  /** A topic whose only replica is on node 4, which is no voter. */
-  private static void createOnFourthNode(
-      SimulatedCluster cluster, String topic, Map<String, String> settings) throws IOException {
-    cluster.begin(4).join();
-    cluster.await("node 4 takes part", LIMIT_MS, () -> cluster.takesPart(4));
-    cluster.createTopic(Requests.topicOn(topic, List.of(4), settings));
-  }
 
   @Test
   void aDeadBrokerCannotBeFenced() {

@@ -1,9 +1,9 @@
 package io.barnabas.quorum;
 
-import io.barnabas.world.TooManyFilesException;
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
 import io.barnabas.world.DiskFile.DiskFullException;
+import io.barnabas.world.TooManyFilesException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

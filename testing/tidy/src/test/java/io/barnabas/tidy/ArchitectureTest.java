@@ -203,6 +203,7 @@ class ArchitectureTest {
           "log.directory.RestoredCopy",
           "log.directory.SeenMetadata",
           "log.directory.StoredPartition",
+          "log.directory.StrayCount",
           "log.journal.JournalContent",
           "log.journal.JournalMarker",
           "log.partition.AppendContext",

@@ -16,6 +16,7 @@ import io.barnabas.server.NodeWatch;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.Counters;
 import io.barnabas.world.World;
+import io.barnabas.world.tasks.TaskStatus.Outcomes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -72,7 +73,7 @@ public final class Metrics {
   public void write(Reply.Target target) throws IOException {
     MetricText text = new MetricText(target);
     node(text);
-    TaskMetrics.write(world.tasks(), text);
+    tasks(text);
     new ProcessMetrics(files).write(text);
     Optional<NodeParts> parts = watch.parts();
     if (parts.isPresent()) {
@@ -253,6 +254,30 @@ public final class Metrics {
         "1 for each partition without a leader.",
         cluster.offline(),
         0);
+  }
+
+  private void tasks(MetricText text) throws IOException {
+    List<Outcomes> tasks = world.tasks().outcomes();
+    text.begin(
+        "barnabas_task_failing", MetricType.GAUGE, "1 while a background task keeps failing.");
+    for (Outcomes each : tasks) {
+      text.sample(ofTask(each), each.isFailing() ? 1 : 0);
+    }
+    text.begin("barnabas_task_failures_total", MetricType.COUNTER, "Failed attempts of a task.");
+    for (Outcomes each : tasks) {
+      text.sample(ofTask(each), each.failedAttempts());
+    }
+    text.begin(
+        "barnabas_task_success_age_seconds", MetricType.GAUGE, "Time since a task last succeeded.");
+    for (Outcomes each : tasks) {
+      if (each.successAgeMs().isPresent()) {
+        text.sample(ofTask(each), each.successAgeMs().getAsLong() / 1e3);
+      }
+    }
+  }
+
+  private static Labels ofTask(Outcomes outcomes) {
+    return Labels.of("task", outcomes.task().name());
   }
 
   private void failures(ClusterHistory history, MetricText text) throws IOException {

@@ -128,10 +128,11 @@ public final class MetadataNotes implements AutoCloseable {
     }
 
     /** Unless a later write has begun, which has the newest image. */
+    @SuppressWarnings("ReferenceEquality") // Each write has a future of its own.
     private void repeat(CompletableFuture<Void> failed, ClusterImage image) {
       if (directory.failure().isPresent()) {
         status.isNotDue(directory.path().toString());
-      } else if (!closed && last.equals(failed)) {
+      } else if (!closed && last == failed) {
         note(image);
       }
     }

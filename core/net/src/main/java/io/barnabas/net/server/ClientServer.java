@@ -275,13 +275,12 @@ public final class ClientServer implements Closeable {
   // --- accepting
 
   private void acceptConnections(BoundListeners.Bound bound, ListenerApis serving) {
+    var status = world.tasks().of(BackgroundTask.ACCEPTING);
     boolean failing = false;
     while (!isClosed()) {
       try {
         Connection connection = bound.listener().accept();
-        if (failing) {
-          world.tasks().of(BackgroundTask.ACCEPTING).succeeded(bound.name());
-        }
+        status.succeeded(bound.name());
         failing = false;
         arrivals.awaitTurn(bound.name());
         admit(bound.name(), serving, connection);
@@ -294,10 +293,7 @@ public final class ClientServer implements Closeable {
               bound.name(),
               e.getMessage());
         }
-        world
-            .tasks()
-            .of(BackgroundTask.ACCEPTING)
-            .failed(bound.name(), String.valueOf(e.getMessage()));
+        status.failed(bound.name(), String.valueOf(e.getMessage()));
         failing = true;
         world.threads().sleep(ACCEPT_PAUSE_NANOS);
       }

@@ -192,6 +192,7 @@ public enum BackgroundTask {
 
   @SuppressWarnings("ImmutableEnumChecker") // A record of two numbers.
   private final Retries retries;
+
   private final String duty;
   private final String consequence;
   private final String remedy;

@@ -31,7 +31,7 @@ public enum TopicCause implements Cause {
   /** The ISR is below its minimum, and the leader has records above the high watermark. */
   HIGH_WATERMARK_STOPPED(ERROR),
   LEADER_SILENT(WARNING),
-  /** A node in the ISR does not respond, and nobody can replace it. */
+  /** A node in the ISR does not respond, and no controller can replace it. */
   NO_ACTIVE_CONTROLLER(ERROR),
   REASSIGNING(NOTE),
 
