@@ -3,6 +3,7 @@ package io.barnabas.quorum;
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
 import io.barnabas.world.DiskFile.DiskFullException;
+import io.barnabas.world.TooManyFilesException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -35,6 +36,8 @@ final class SnapshotFile {
     } catch (NotAppendedException e) {
       disk.delete(temporary);
       throw e;
+    } catch (TooManyFilesException e) {
+      throw new NotAppendedException(String.valueOf(e.getMessage()), e);
     }
     disk.rename(temporary, target);
     disk.forceDirectory(directory);

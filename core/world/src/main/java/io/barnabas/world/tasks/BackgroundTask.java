@@ -43,7 +43,7 @@ public enum BackgroundTask {
       RARELY,
       "deletes the replicas that the node no longer has",
       "Their files stay on the disk.",
-      "Restart the node, which sets these files aside."),
+      "Raise the process's limit of open files, or restart the node."),
   DIRECTORY_MOVES(
       whileDue(10, 15),
       "moves replicas between data directories",
@@ -136,7 +136,7 @@ public enum BackgroundTask {
       "Bring the leaders and in-sync replicas of __remote_segments back."),
   BACKUPS(
       quickly(5),
-      "copies the metadata, the offsets and the list of remote segments to the object store",
+      "writes backups to the object store",
       "A restore from the bucket would lack recent records, or be impossible.",
       Remedy.STORE),
   RESTORE(
@@ -145,7 +145,7 @@ public enum BackgroundTask {
       "The restore does not advance.",
       Remedy.STORE),
   SWEEP(
-      RARELY,
+      AT_INTERVALS,
       "compares the object store with the list of remote segments",
       "Orphans stay in the store, and missing objects go unnoticed.",
       Remedy.STORE),
@@ -190,7 +190,9 @@ public enum BackgroundTask {
         "Check the object store, and that the nodes may list, read, write and delete in it.";
   }
 
+  @SuppressWarnings("ImmutableEnumChecker") // A record of two numbers.
   private final Retries retries;
+
   private final String duty;
   private final String consequence;
   private final String remedy;
