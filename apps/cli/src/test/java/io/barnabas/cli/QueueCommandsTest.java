@@ -6,6 +6,7 @@ import io.barnabas.admin.changes.OffsetsChange;
 import io.barnabas.admin.changes.TopicDeletion;
 import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.explain.group.GroupSurvey;
 import io.barnabas.admin.groups.GroupList;
 import io.barnabas.admin.topics.OffsetReset;
 import io.barnabas.console.ConsoleSettings;
@@ -440,7 +441,9 @@ class QueueCommandsTest {
               Optional.of(GroupList.Order.NAME),
               OptionalInt.empty(),
               OptionalInt.empty());
-      assertThat(GroupList.read(admin, nodes, reports, page).groups())
+      assertThat(
+              GroupList.read(admin, nodes, reports, page, GroupSurvey.ofList(admin, reports))
+                  .groups())
           .extracting(row -> row.group() + " " + row.lag().orElseThrow())
           .containsExactly("both 2", "readers 3");
       assertThat(TopicDeletion.plan(admin, reports, "both").groups())

@@ -76,6 +76,11 @@ public final class GroupsFeature implements Feature {
     return groups.coordinator();
   }
 
+  /** For metrics; see {@link LagSampler#overduePartitions}. */
+  public Map<String, Long> overduePartitions() {
+    return lags.overduePartitions();
+  }
+
   @Override
   public List<Route<?>> routes() {
     List<Route<?>> routes = new ArrayList<>(ownRoutes());

@@ -23,6 +23,7 @@ import io.barnabas.reports.groups.GroupsQuery;
 import io.barnabas.reports.groups.GroupsReport;
 import io.barnabas.reports.groups.LagSample;
 import io.barnabas.reports.groups.RecordTimesQuery;
+import io.barnabas.reports.groups.SuspectsQuery;
 import io.barnabas.reports.json.Json;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingCatalog;
@@ -36,6 +37,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
@@ -53,6 +55,9 @@ import org.junit.jupiter.api.Test;
 class GroupReportsTest {
   private static final Access NO_SECRETS = (_, _, name) -> !name.contains("secret");
   private static final GroupsQuery ALL = new GroupsQuery(Optional.empty(), Optional.empty());
+
+  private static final SuspectsQuery WITH_UNUSED =
+      new SuspectsQuery(Optional.empty(), Optional.empty(), true);
 
   record Fixture(DataNode node, Groups groups, List<Reporter<?, ?>> reporters) {
     <R> R ask(Query<R> query, Access access) {
@@ -80,6 +85,28 @@ class GroupReportsTest {
           .coordinator()
           .submit(group, new GroupCommand.Commit(request, 9, Optional.empty(), admin))
           .join();
+    }
+
+    /** Lets a member join, or renew its session. It never commits. */
+    void join(String group, String... topics) {
+      var join =
+          new ConsumerGroupHeartbeatRequestData()
+              .setGroupId(group)
+              .setMemberId("m")
+              .setRebalanceTimeoutMs(300_000)
+              .setSubscribedTopicNames(List.of(topics))
+              .setTopicPartitions(List.of());
+      var client = new GroupCommand.Client("c", "/127.0.0.1");
+      var command =
+          new GroupCommand.ConsumerHeartbeat(
+              join, 1, client, "", node.image(), Optional.empty(), _ -> true);
+      groups.coordinator().submit(group, command).join();
+    }
+
+    List<String> suspects(Access access) {
+      return ask(SuspectsQuery.ALL, access).suspects().stream()
+          .map(it -> it.group() + " " + it.signs() + " " + it.marks())
+          .toList();
     }
 
     void pass(int seconds) {
@@ -167,10 +194,54 @@ class GroupReportsTest {
                   at.ask(new GroupsQuery(Optional.empty(), Optional.of("secret")), NO_SECRETS)
                       .groups())
               .isEmpty();
+          assertThat(Json.of(at.ask(WITH_UNUSED, Access.UNLIMITED))).contains("secret");
+          assertThat(Json.of(at.ask(WITH_UNUSED, NO_SECRETS))).doesNotContain("secret");
+          assertThat(at.ask(WITH_UNUSED, NO_SECRETS).hidden()).isOne();
+          Access nothing = (_, _, _) -> false;
+          assertThat(at.ask(WITH_UNUSED, nothing).hidden()).isZero();
           GroupsQuery rebalancing = new GroupsQuery(Optional.empty(), Optional.empty(), 2);
           assertThat(at.ask(rebalancing, Access.UNLIMITED).groups()).isEmpty();
           assertThatThrownBy(() -> at.ask(new GroupQuery("secret-group"), NO_SECRETS))
               .isInstanceOf(GroupAuthorizationException.class);
+        });
+  }
+
+  @Test
+  void ofManyGroupsOnlyThoseWithSignsOfAProblemAreSuspects() {
+    run(
+        8 << 20,
+        at -> {
+          IntStream.range(0, 500).forEach(i -> at.reset("idle-" + i, "secret", i % 4));
+          at.reset("abandoned", "open", 3);
+          at.join("misspelled", "typo");
+          var open = new TopicIdPartition(at.node().image().topicIds().get("open"), 0, "open");
+          for (int round = 0; round < 8; round++) {
+            at.join("silent", "secret");
+            append(at.node(), open, 1);
+            at.pass(10);
+            if (round == 3) {
+              assertThat(at.suspects(Access.UNLIMITED))
+                  .containsExactly("misspelled [MISSING_TOPIC] {}", "abandoned [ABANDONED] {}");
+            }
+          }
+          assertThat(at.suspects(Access.UNLIMITED))
+              .containsExactly("abandoned [ABANDONED] {}", "silent [UNCOMMITTED] {secret={0=3}}");
+          assertThat(at.suspects(NO_SECRETS))
+              .containsExactly("abandoned [ABANDONED] {}", "silent [HIDDEN] {}");
+        });
+  }
+
+  @Test
+  void aGroupWithMembersAndWithoutSamplesIsASuspect() {
+    run(
+        0,
+        at -> {
+          for (int round = 0; round < 7; round++) {
+            assertThat(at.suspects(Access.UNLIMITED)).hasSize(round < 6 ? 0 : 1);
+            at.join("g", "open");
+            at.pass(11);
+          }
+          assertThat(at.suspects(Access.UNLIMITED)).containsExactly("g [UNSAMPLED] {}");
         });
   }
 
@@ -200,7 +271,7 @@ class GroupReportsTest {
   @Test
   void groupsBeyondTheLimitHaveNoSamples() {
     run(
-        1_000,
+        1_200,
         at -> {
           List.of("a", "b", "c", "d").forEach(group -> at.reset(group, "open", 0));
           at.pass(25);
@@ -215,18 +286,7 @@ class GroupReportsTest {
     run(
         0,
         at -> {
-          var join =
-              new ConsumerGroupHeartbeatRequestData()
-                  .setGroupId("g")
-                  .setMemberId("m")
-                  .setRebalanceTimeoutMs(60_000)
-                  .setSubscribedTopicNames(List.of("open", "typo"))
-                  .setTopicPartitions(List.of());
-          var client = new GroupCommand.Client("c", "/127.0.0.1");
-          var command =
-              new GroupCommand.ConsumerHeartbeat(
-                  join, 1, client, "", at.node().image(), Optional.empty(), _ -> true);
-          at.groups().coordinator().submit("g", command).join();
+          at.join("g", "open", "typo");
           at.pass(7);
           GroupReport report = at.ask(new GroupQuery("g"), Access.UNLIMITED);
           assertThat(report.timeMs() - report.members().getFirst().lastHeartbeatMs().orElseThrow())

@@ -35,12 +35,20 @@ final class QueueReports implements QueueStats {
     this.node = node;
   }
 
+  private static boolean needsLook(SharePartition partition, World world) {
+    return partition
+        .report()
+        .filter(it -> it.needsLook(world.clock().wallTimeMillis()))
+        .isPresent();
+  }
+
   CompletableFuture<QueuesReport> report(World world, QueuesQuery query, Access access) {
     List<SharePartition> asked =
         loaded()
             .filter(each -> query.group().map(each.key().group()::equals).orElse(true))
             .filter(
                 each -> access.shows(AclOperation.DESCRIBE, ResourceType.GROUP, each.key().group()))
+            .filter(each -> !query.suspectsOnly() || needsLook(each, world))
             .toList();
     CompletableFuture<Void> started = new CompletableFuture<>();
     CompletableFuture<QueuesReport> report =

@@ -123,6 +123,7 @@ record NodeFeatures(
             replicas,
             directories,
             groups.coordinator(),
+            groups::overduePartitions,
             queues.stats(),
             server,
             quotas,

@@ -13,6 +13,7 @@ import io.barnabas.reports.queues.QueueStats;
 import io.barnabas.reports.tiering.TieringStats;
 import io.barnabas.security.NodeSecurity;
 import io.barnabas.server.membership.DiskHealth;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -22,6 +23,7 @@ import java.util.function.Supplier;
  * @param groups the coordinator of groups
  * @param clients the connections of clients
  * @param quotas what clients have taken of theirs
+ * @param overduePartitions how many partitions are overdue for a commit, by group
  * @param tiering empty while tiered storage is off
  */
 public record NodeParts(
@@ -29,6 +31,7 @@ public record NodeParts(
     Replicas replicas,
     LogDirectories directories,
     Coordinator<GroupsState, GroupCommand> groups,
+    Supplier<Map<String, Long>> overduePartitions,
     QueueStats queues,
     ClientServer clients,
     Quotas quotas,

@@ -80,6 +80,11 @@ public final class Reports implements AutoCloseable {
     return known;
   }
 
+  /** A client for Kafka's own requests with the same settings, to be closed by the caller. */
+  public NodeClient nodeClient() {
+    return new NodeClient(config, true);
+  }
+
   /** Asks all brokers at the same time. */
   public <R> Answers<R> askAll(Query<R> query) {
     List<Integer> asked = brokers().stream().map(Node::id).toList();

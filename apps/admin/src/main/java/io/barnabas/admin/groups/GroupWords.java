@@ -6,6 +6,7 @@ import io.barnabas.admin.units.Amounts;
 import io.barnabas.reports.groups.GroupReport;
 import io.barnabas.reports.groups.LagTrend;
 import java.util.Locale;
+import java.util.Optional;
 
 /** Sentences about a group, for its description and its explanation. */
 public final class GroupWords {
@@ -44,6 +45,17 @@ public final class GroupWords {
                     .formatted(Amounts.countIs(queue.pendingDeadLetters(), "dead letter")));
   }
 
+  public static Optional<String> withoutCommit(GroupView group) {
+    return Optional.of(group.recordsWithoutCommit())
+        .filter(records -> records > 0)
+        .map(
+            records ->
+                "The lag leaves out %s in partitions without a %s offset."
+                    .formatted(
+                        Amounts.count(records, "record"),
+                        group.queue().isPresent() ? "start" : "committed"));
+  }
+
   public static String oldestUnread(long lagMs) {
     return "The oldest unread record is %s old.".formatted(Amounts.duration(lagMs));
   }
@@ -55,7 +67,8 @@ public final class GroupWords {
           case SHRINKING ->
               "The lag shrinks, and is gone in about "
                   + Amounts.duration(trend.catchUpMs().orElse(0));
-          case STEADY, UNKNOWN -> "The lag is steady";
+          case STEADY -> "The lag is steady";
+          case UNKNOWN -> "The lag has risen, but it is too early for a trend";
         };
     return "%s: %s over the last %s."
         .formatted(

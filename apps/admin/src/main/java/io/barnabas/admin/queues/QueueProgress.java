@@ -35,7 +35,7 @@ public record QueueProgress(
 
   public static QueueProgress read(Admin admin, Reports reports, String group) {
     Outcomes<ShareOffsets> stored = ShareOffsets.ask(admin, List.of(group));
-    Answers<QueuesReport> answers = reports.askAll(new QueuesQuery(Optional.of(group)));
+    Answers<QueuesReport> answers = reports.askAll(new QueuesQuery(Optional.of(group), false));
     // While a leader moves, two nodes may report a partition.
     Map<TopicPartition, QueuePartition> loaded =
         answers.byNode().values().stream()

@@ -66,7 +66,7 @@ public final class ExplainCommand extends CommandGroup {
 
   @Command(
       name = "cluster",
-      description = "The problems of nodes, disks and partitions, with their causes.")
+      description = "The problems of nodes, disks, partitions and groups, with their causes.")
   static final class OfCluster extends Subject {
     @Override
     Explanation explain(ClientFactory cluster, Reports reports) {
@@ -150,7 +150,9 @@ public final class ExplainCommand extends CommandGroup {
 
     @Override
     Explanation explain(ClientFactory cluster, Reports reports) {
-      return ClientExplainer.explain(reports, client);
+      try (Admin admin = cluster.admin()) {
+        return ClientExplainer.explain(admin, reports, client);
+      }
     }
   }
 }

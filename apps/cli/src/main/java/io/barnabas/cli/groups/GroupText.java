@@ -26,13 +26,7 @@ final class GroupText {
     } else if (!group.partitions().isEmpty()) {
       out.line(partitions(group));
     }
-    if (group.recordsWithoutCommit() > 0) {
-      out.line(
-          "The lag leaves out %s in partitions without a %s offset."
-              .formatted(
-                  Amounts.count(group.recordsWithoutCommit(), "record"),
-                  group.queue().isPresent() ? "start" : "committed"));
-    }
+    GroupWords.withoutCommit(group).ifPresent(out::line);
     if (group.lagMs().orElse(0) > 0 && group.queue().isEmpty()) {
       out.line(GroupWords.oldestUnread(group.lagMs().getAsLong()));
     }

@@ -5,7 +5,13 @@ import io.barnabas.admin.Outcomes;
 import io.barnabas.admin.PerName;
 import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.Verdict;
+import io.barnabas.admin.explain.group.GroupSurvey;
+import io.barnabas.admin.groups.GroupHealth;
+import io.barnabas.admin.groups.GroupJudge;
 import io.barnabas.admin.groups.GroupReset;
+import io.barnabas.admin.groups.GroupTable;
 import io.barnabas.admin.groups.GroupView;
 import io.barnabas.admin.groups.Groups;
 import io.barnabas.admin.topics.LogPosition;
@@ -19,6 +25,7 @@ import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -46,8 +53,8 @@ import picocli.CommandLine.Parameters;
     })
 public final class GroupsCommand extends CommandGroup {
 
-  @Command(name = "list", description = "List the groups.")
-  static final class Show extends ClientCommand.WithAdmin {
+  @Command(name = "list", description = "List the groups, each with its lag and its worst problem.")
+  static final class Show extends ClientCommand {
     @Option(
         names = "--state",
         paramLabel = "STATE",
@@ -65,24 +72,45 @@ public final class GroupsCommand extends CommandGroup {
     @Mixin private WatchOption watch = new WatchOption();
 
     @Override
-    protected void run(Admin admin, Output out) {
+    protected void run(ClientFactory cluster, Output out) {
       Set<GroupState> inStates =
           chosen("state", states, EnumSet.complementOf(EnumSet.of(GroupState.UNKNOWN)));
       Set<GroupType> ofTypes =
           chosen("type", types, EnumSet.complementOf(EnumSet.of(GroupType.UNKNOWN)));
-      watch.run(out, () -> show(Groups.list(admin, inStates, ofTypes), out));
+      try (Admin admin = cluster.admin();
+          Reports reports = cluster.reports()) {
+        GroupJudge.Source judges = GroupSurvey.ofList(admin, reports);
+        watch.run(
+            out,
+            () ->
+                show(
+                    GroupTable.of(admin, reports, Groups.list(admin, inStates, ofTypes), judges),
+                    out));
+      }
     }
 
-    private static void show(List<Groups.Summary> groups, Output out) {
-      Table table = new Table("GROUP", "TYPE", "PROTOCOL", "STATE");
-      for (Groups.Summary each : groups) {
+    private static void show(List<GroupTable.Row> rows, Output out) {
+      Table table = new Table("GROUP", "TYPE", "PROTOCOL", "STATE", ">LAG", "PROBLEM");
+      for (GroupTable.Row row : rows) {
+        Groups.Summary each = row.summary();
         table.add(
             each.group(),
             each.type(),
             each.protocol().isEmpty() ? "-" : each.protocol(),
-            each.state());
+            each.state(),
+            row.lag(),
+            problem(row.health()));
       }
-      out.show(groups, table, "There are no such groups.");
+      out.show(rows, table, "There are no such groups.");
+    }
+
+    /** The cause in words, such as {@code Partition stuck}. */
+    private static String problem(GroupHealth health) {
+      return health
+          .finding()
+          .map(Finding::cause)
+          .map(it -> it.charAt(0) + it.substring(1).toLowerCase(Locale.ROOT).replace('_', ' '))
+          .orElse(health.verdict() == Verdict.WELL ? "-" : "Cannot tell");
     }
 
     /** The constants of an enumeration that the user named, in upper or lower case. */

@@ -67,7 +67,7 @@ final class ExplainEndpoints {
             "client",
             "the clients with an id, or at an address",
             ExplainedClient.class,
-            (caller, in) -> ClientExplainer.explain(caller.reports(), in.client())),
+            (caller, in) -> ClientExplainer.explain(caller.admin(), caller.reports(), in.client())),
         explain("group", "a group", ExplainedGroup.class, ExplainEndpoints::group),
         explain(
             "topic",

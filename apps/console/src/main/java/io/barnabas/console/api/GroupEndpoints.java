@@ -1,6 +1,7 @@
 package io.barnabas.console.api;
 
 import io.barnabas.admin.client.NodeClient;
+import io.barnabas.admin.explain.group.GroupSurvey;
 import io.barnabas.admin.groups.GroupList;
 import io.barnabas.admin.groups.GroupView;
 import io.barnabas.console.endpoint.Caller;
@@ -17,7 +18,8 @@ final class GroupEndpoints {
     return List.of(
         Endpoint.state(
             "/groups",
-            "Lists a page of groups with their lag: all, or those of one topic.",
+            "Lists a page of groups with their lag and their worst finding: all, or those of one"
+                + " topic.",
             GroupList.Page.class,
             GroupList.class,
             GroupEndpoints::list),
@@ -32,7 +34,12 @@ final class GroupEndpoints {
 
   private static GroupList list(Caller caller, GroupList.Page page) {
     try (NodeClient client = new NodeClient(caller.clientProperties(), true)) {
-      return GroupList.read(caller.admin(), client, caller.reports(), page);
+      return GroupList.read(
+          caller.admin(),
+          client,
+          caller.reports(),
+          page,
+          GroupSurvey.ofList(caller.admin(), caller.reports()));
     }
   }
 

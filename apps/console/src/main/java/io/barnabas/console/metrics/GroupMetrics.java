@@ -68,6 +68,7 @@ final class GroupMetrics {
     metrics.writeOffsets(text);
     metrics.askLeaders();
     metrics.writeLags(text);
+    metrics.writeOverdue(text);
     metrics.writeStates(text);
   }
 
@@ -145,6 +146,16 @@ final class GroupMetrics {
             text.sample(labels, Math.max(0, end - offset));
           }
         });
+  }
+
+  private void writeOverdue(MetricText text) throws IOException {
+    text.begin(
+        "barnabas_group_stuck_partitions",
+        MetricType.GAUGE,
+        "Partitions in which a group's members have stopped committing while records keep coming.");
+    for (Map.Entry<String, Long> each : parts.overduePartitions().get().entrySet()) {
+      text.sample(labels(each.getKey()), each.getValue());
+    }
   }
 
   private interface OffsetWriter {

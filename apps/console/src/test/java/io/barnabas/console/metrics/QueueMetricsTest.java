@@ -47,7 +47,8 @@ class QueueMetricsTest {
         false,
         Optional.empty(),
         1,
-        problem);
+        problem,
+        Optional.empty());
   }
 
   private static List<String> samples(List<QueuePartition> partitions) throws IOException {

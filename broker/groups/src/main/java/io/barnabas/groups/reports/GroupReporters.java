@@ -8,6 +8,7 @@ import io.barnabas.coordinator.group.state.Group;
 import io.barnabas.coordinator.group.state.GroupTimer;
 import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.metadata.PartitionImage;
 import io.barnabas.net.Access;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.reports.Query;
@@ -21,6 +22,9 @@ import io.barnabas.reports.groups.GroupsReport;
 import io.barnabas.reports.groups.LagSample;
 import io.barnabas.reports.groups.LagTrend;
 import io.barnabas.reports.groups.RecordTimesQuery;
+import io.barnabas.reports.groups.SuspectsQuery;
+import io.barnabas.reports.groups.SuspectsReport;
+import io.barnabas.reports.groups.SuspectsReport.Suspect;
 import io.barnabas.reports.json.Json;
 import io.barnabas.world.World;
 import java.util.ArrayList;
@@ -28,6 +32,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -39,6 +44,8 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Makes the reports about groups from the coordinator's replicated state. */
@@ -65,6 +72,7 @@ public final class GroupReporters {
     return List.of(
         Reporter.of(GroupQuery.class, (query, call) -> reports.group(query.group(), call.access())),
         Reporter.of(GroupsQuery.class, (query, call) -> reports.groups(query, call.access())),
+        Reporter.of(SuspectsQuery.class, (query, call) -> reports.suspects(query, call.access())),
         Reporter.of(GroupEventsQuery.class, (query, call) -> reports.events(query, call.access())),
         Reporter.async(
             RecordTimesQuery.class,
@@ -107,7 +115,8 @@ public final class GroupReporters {
         samples(state, id, isVisible),
         state.histories().of(id).events().stream().map(it -> it.showing(isVisible)).toList(),
         (allTopics.size() + allMembers.size() + allCommits.size())
-            - (topics.size() + members.size() + commits.size()));
+            - (topics.size() + members.size() + commits.size()),
+        lags.of(id).samples().stream().mapToLong(LagSample::timeMs).findFirst());
   }
 
   /** Each heartbeat sets the timer of its session, so its time needs no bookkeeping. */
@@ -134,7 +143,8 @@ public final class GroupReporters {
         .forEach(
             (topic, all) ->
                 all.keySet().forEach(n -> partitions.add(new TopicPartition(topic, n))));
-    LagSeries series = lags.of(group);
+    Map<TopicPartition, GroupReport.Backlog> backlogs = lags.of(group).backlogs();
+    partitions.addAll(backlogs.keySet());
     List<GroupReport.Commit> commits = new ArrayList<>();
     for (TopicPartition id : partitions) {
       if (isVisible.test(id.topic())) {
@@ -145,7 +155,7 @@ public final class GroupReporters {
                 id.topic(),
                 id.partition(),
                 offset.stream().mapToLong(CommittedOffset::committedMs).findAny(),
-                Optional.ofNullable(series.backlogs().get(id)),
+                Optional.ofNullable(backlogs.get(id)),
                 state.pending().sinceMs(group, id)));
       }
     }
@@ -165,7 +175,58 @@ public final class GroupReporters {
     return topics;
   }
 
+  private static NavigableSet<String> topics(GroupsState state, Group group) {
+    NavigableSet<String> topics = topicsWithOffsets(state, group.id());
+    group.subscribedTopics().ifPresent(topics::addAll);
+    return topics;
+  }
+
   // --- all groups
+
+  private SuspectsReport suspects(SuspectsQuery query, Access access) {
+    Predicate<String> isVisibleGroup = visible(access, ResourceType.GROUP);
+    Predicate<String> isVisibleTopic = visible(access, ResourceType.TOPIC);
+    String search = query.search().orElse("").toLowerCase(Locale.ROOT);
+    long nowMs = world.clock().wallTimeMillis();
+    List<Suspect> shown = new ArrayList<>();
+    int hidden = 0;
+    for (GroupsState state : coordinator.readAll(each -> each)) {
+      for (Suspect each : suspects(state, search, nowMs)) {
+        if (query.withUnused() || each.signs().getFirst() != SuspectsReport.Sign.UNUSED) {
+          Set<String> topics = topics(state, state.group(each.group()).orElseThrow());
+          if (!isVisibleGroup.test(each.group())) {
+            hidden++;
+          } else if (query
+              .topic()
+              .map(it -> isVisibleTopic.test(it) && topics.contains(it))
+              .orElse(true)) {
+            shown.add(topics.stream().allMatch(isVisibleTopic) ? each : each.hidingTopics());
+          }
+        }
+      }
+    }
+    shown.sort(Suspect.WORST_FIRST);
+    List<Suspect> fitting = Json.fitting(shown, 3 * MAX_LIST_BYTES);
+    boolean seesCluster = visible(access, ResourceType.CLUSTER).test(Resource.CLUSTER_NAME);
+    return new SuspectsReport(
+        nowMs, fitting, shown.size() - fitting.size(), seesCluster ? hidden : 0, leaderless());
+  }
+
+  private List<Suspect> suspects(GroupsState state, String search, long nowMs) {
+    return state.ids().stream()
+        .filter(id -> id.toLowerCase(Locale.ROOT).contains(search))
+        .map(id -> new GroupSigns(state, state.group(id).orElseThrow(), lags.of(id), nowMs))
+        .flatMap(signs -> signs.suspect(coordinator.image()).stream())
+        .toList();
+  }
+
+  private int leaderless() {
+    return (int)
+        coordinator.image().topicByName(Topic.GROUP_METADATA_TOPIC_NAME).stream()
+            .flatMap(topic -> topic.partitions().values().stream())
+            .filter(partition -> partition.leader() == PartitionImage.NO_LEADER)
+            .count();
+  }
 
   private GroupsReport groups(GroupsQuery query, Access access) {
     Predicate<String> isVisibleGroup = visible(access, ResourceType.GROUP);
@@ -178,8 +239,7 @@ public final class GroupReporters {
             && isVisibleGroup.test(id)
             && recentRebalances(state, id) >= query.minRecentRebalances()) {
           Group group = state.group(id).orElseThrow();
-          NavigableSet<String> topics = topicsWithOffsets(state, id);
-          group.subscribedTopics().ifPresent(topics::addAll);
+          NavigableSet<String> topics = topics(state, group);
           topics.removeIf(isVisibleTopic.negate());
           if (query.topic().map(topics::contains).orElse(true)) {
             all.add(summary(state, group, topics, samples(state, id, isVisibleTopic)));

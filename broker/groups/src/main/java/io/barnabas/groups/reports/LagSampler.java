@@ -1,18 +1,26 @@
 package io.barnabas.groups.reports;
 
+import static io.barnabas.groups.reports.PartitionTrack.NONE;
+
+import io.barnabas.coordinator.group.GroupProgress;
 import io.barnabas.coordinator.group.offset.DeletedTopics;
 import io.barnabas.coordinator.group.share.ShareGroup;
 import io.barnabas.coordinator.group.share.ShareReads;
-import io.barnabas.coordinator.group.state.CommittedOffsets;
+import io.barnabas.coordinator.group.state.CommittedOffset;
+import io.barnabas.coordinator.group.state.Group;
 import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.coordinator.share.ShareStateStore;
+import io.barnabas.groups.reports.PartitionTrack.Owners;
+import io.barnabas.groups.reports.PartitionTrack.Seen;
 import io.barnabas.groups.share.SharePositions;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.TopicImage;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.manager.Replicas;
-import io.barnabas.reports.groups.GroupReport.Backlog;
+import io.barnabas.reports.groups.GroupEvent;
+import io.barnabas.reports.groups.GroupReport.Course;
 import io.barnabas.reports.groups.LagSample;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
@@ -24,15 +32,15 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.ObjLongConsumer;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ApiException;
 
 /**
@@ -58,8 +66,15 @@ public final class LagSampler {
 
   /** The offsets from which the lag of one group counts. */
   private interface Positions {
-    void forEach(ObjLongConsumer<TopicIdPartition> reader);
+    void forEach(PositionReader reader);
   }
+
+  /** The offset and its time may be {@link PartitionTrack#NONE}. */
+  private interface PositionReader {
+    void accept(TopicIdPartition id, long offset, long committedMs);
+  }
+
+  private record Sampled(Positions positions, Owners owners) {}
 
   /**
    * Takes no sample before {@link #start}.
@@ -96,6 +111,20 @@ public final class LagSampler {
     return byGroup.getOrDefault(group, LagSeries.NONE);
   }
 
+  /** How many partitions are overdue for a commit, for each group with members that has some. */
+  public Map<String, Long> overduePartitions() {
+    Map<String, Long> counts = new TreeMap<>();
+    byGroup.forEach(
+        (group, series) -> {
+          if (series.owners().pollIntervalMs().isPresent()) {
+            series.backlogs().values().stream()
+                .filter(backlog -> backlog.is(Course.OVERDUE))
+                .forEach(_ -> counts.merge(group, 1L, Long::sum));
+          }
+        });
+    return counts;
+  }
+
   private void run(Signal signal) {
     long pauseMs = MIN_PAUSE_MS;
     while (signal.goesOnAfter(TimeUnit.MILLISECONDS.toNanos(pauseMs))) {
@@ -111,27 +140,33 @@ public final class LagSampler {
   /** Returns the number of offsets that it looked at. */
   private long sample(Signal signal) {
     Map<String, Positions> shares = sharePositions(signal);
-    List<CommittedOffsets> all = coordinator.readAll(GroupsState::offsets);
+    List<GroupsState> states = coordinator.readAll(state -> state);
     ClusterImage image = coordinator.image();
     Set<TopicIdPartition> partitions = new LinkedHashSet<>();
-    Map<String, Positions> groups = new LinkedHashMap<>();
-    for (CommittedOffsets offsets : all) {
-      for (String id : offsets.byGroup().keySet()) {
-        groups.put(id, reader -> forEach(offsets, id, image, reader));
+    Map<String, Sampled> groups = new LinkedHashMap<>();
+    for (GroupsState state : states) {
+      for (String id : new TreeSet<>(state.ids())) {
+        Group group = state.group(id).orElseThrow();
+        Positions positions =
+            shares.getOrDefault(id, reader -> forEach(state, group, image, reader));
+        long changedMs = GroupEvent.membersChangedMs(state.histories().of(id).newestFirst());
+        Owners owners = new Owners(changedMs, GroupProgress.pollIntervalMs(group));
+        groups.put(id, new Sampled(positions, owners));
+        positions.forEach((each, _, _) -> partitions.add(each));
       }
     }
-    groups.putAll(shares);
-    groups.values().forEach(group -> group.forEach((each, _) -> partitions.add(each)));
     Map<TopicIdPartition, Long> ends = highWatermarks(partitions, image, signal);
     Map<String, LagSeries> next = new HashMap<>();
     long bytes = 0;
     long count = 0;
-    for (Map.Entry<String, Positions> group : groups.entrySet()) {
-      Sum sum = new Sum(of(group.getKey()), ends, world.clock().wallTimeMillis());
-      group.getValue().forEach(sum::add);
+    for (Map.Entry<String, Sampled> group : groups.entrySet()) {
+      Sum sum =
+          new Sum(
+              of(group.getKey()), group.getValue().owners(), ends, world.clock().wallTimeMillis());
+      group.getValue().positions().forEach(sum::add);
       LagSeries series =
           sum.partitions == 0 && shares.containsKey(group.getKey()) ? sum.before : sum.series();
-      count += sum.partitions;
+      count += sum.looks;
       if (bytes + series.heapBytes(group.getKey()) <= maxBytes) {
         bytes += series.heapBytes(group.getKey());
         next.put(group.getKey(), series);
@@ -158,22 +193,37 @@ public final class LagSampler {
                   LEADER_WAIT_NANOS)
               : Optional.empty();
       late += read.isEmpty() ? 1 : 0;
-      groups.put(group.id(), reader -> read.ifPresent(it -> it.forEach(reader)));
+      groups.put(
+          group.id(),
+          reader ->
+              read.ifPresent(it -> it.forEach((id, offset) -> reader.accept(id, offset, NONE))));
     }
     return groups;
   }
 
+  /** The committed offsets, and the partitions that members subscribe to without one. */
   private static void forEach(
-      CommittedOffsets offsets,
-      String group,
-      ClusterImage image,
-      ObjLongConsumer<TopicIdPartition> reader) {
-    for (var topic : offsets.of(group).entrySet()) {
-      Uuid id = image.topicIds().get(topic.getKey());
-      for (var each : topic.getValue().entrySet()) {
-        long offset = each.getValue().offset();
-        if (id != null && offset >= 0 && !DeletedTopics.isOther(each.getValue().topicId(), id)) {
-          reader.accept(new TopicIdPartition(id, each.getKey(), topic.getKey()), offset);
+      GroupsState state, Group group, ClusterImage image, PositionReader reader) {
+    var offsets = state.offsets().of(group.id());
+    Set<String> subscribed =
+        group.members().isEmpty() || !group.takesOffsets()
+            ? Set.of()
+            : group.subscribedTopics().orElse(Set.of());
+    Set<String> names = new TreeSet<>(offsets.keySet());
+    names.addAll(subscribed);
+    for (TopicImage topic : names.stream().flatMap(it -> image.topicByName(it).stream()).toList()) {
+      Map<Integer, CommittedOffset> committed =
+          Objects.requireNonNullElse(offsets.get(topic.name()), Map.of());
+      boolean isSubscribed = subscribed.contains(topic.name());
+      for (int number : isSubscribed ? topic.partitions().keySet() : committed.keySet()) {
+        TopicIdPartition id = new TopicIdPartition(topic.id(), number, topic.name());
+        CommittedOffset offset = committed.get(number);
+        if (offset != null
+            && offset.offset() >= 0
+            && !DeletedTopics.isOther(offset.topicId(), topic.id())) {
+          reader.accept(id, offset.offset(), offset.committedMs());
+        } else if (isSubscribed) {
+          reader.accept(id, NONE, NONE);
         }
       }
     }
@@ -205,36 +255,49 @@ public final class LagSampler {
   /** The next sample of one group, while it is summed up. */
   private static final class Sum {
     private final LagSeries before;
+    private final Owners owners;
     private final Map<TopicIdPartition, Long> ends;
     private final long nowMs;
-    private final Map<TopicPartition, Backlog> backlogs = new HashMap<>();
+    private final Map<TopicPartition, PartitionTrack> tracks = new HashMap<>();
     private long lag;
     private long committed;
     private int partitions;
+    private int looks;
     private boolean lacksEnd;
 
-    Sum(LagSeries before, Map<TopicIdPartition, Long> ends, long nowMs) {
+    Sum(LagSeries before, Owners owners, Map<TopicIdPartition, Long> ends, long nowMs) {
       this.before = before;
+      this.owners = owners;
       this.ends = ends;
       this.nowMs = nowMs;
     }
 
-    void add(TopicIdPartition id, long offset) {
+    void add(TopicIdPartition id, long offset, long committedMs) {
       Long end = ends.get(id);
-      partitions++;
-      lacksEnd |= end == null;
-      committed += offset;
-      if (end != null && offset < end) {
-        lag += end - offset;
-        backlogs.put(id.topicPartition(), before.backlog(id.topicPartition(), offset, end, nowMs));
+      looks++;
+      if (offset != NONE) {
+        partitions++;
+        committed += offset;
+        lacksEnd |= end == null;
+        lag += end == null ? 0 : Math.max(0, end - offset);
+      }
+      if (end != null) {
+        Seen seen = new Seen(nowMs, offset, committedMs, end);
+        PartitionTrack last = before.tracks().get(id.topicPartition());
+        tracks.put(
+            id.topicPartition(),
+            last == null ? PartitionTrack.first(seen, owners) : last.next(seen, owners));
       }
     }
 
     /** A sum without some partitions would look like a drop of the lag. */
     LagSeries series() {
+      boolean isBusy =
+          !before.samples().isEmpty() && before.samples().getLast().committed() != committed;
+      tracks.values().removeIf(track -> !track.isWorthKeeping(isBusy));
       return lacksEnd
           ? before
-          : before.with(new LagSample(nowMs, lag, committed, partitions), backlogs);
+          : before.with(new LagSample(nowMs, lag, committed, partitions), tracks, owners);
     }
   }
 }

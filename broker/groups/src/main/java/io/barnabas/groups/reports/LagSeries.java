@@ -1,30 +1,36 @@
 package io.barnabas.groups.reports;
 
+import io.barnabas.groups.reports.PartitionTrack.Owners;
 import io.barnabas.reports.groups.GroupReport.Backlog;
 import io.barnabas.reports.groups.LagSample;
 import io.barnabas.world.HeapShare;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 
 /**
  * The last hour of one group's lag: its newest samples, and one of each minute before them.
  *
  * @param samples oldest first
- * @param backlogs the partitions that were behind at the last sample
+ * @param tracks the partitions that were behind at the last sample, or had a recent commit
+ * @param owners at the last sample
  */
-record LagSeries(List<LagSample> samples, Map<TopicPartition, Backlog> backlogs) {
-  static final LagSeries NONE = new LagSeries(List.of(), Map.of());
+record LagSeries(
+    List<LagSample> samples, Map<TopicPartition, PartitionTrack> tracks, Owners owners) {
+  static final LagSeries NONE =
+      new LagSeries(List.of(), Map.of(), new Owners(0, OptionalLong.empty()));
 
   private static final long KEPT_MS = 3_600_000;
   private static final long OLD_INTERVAL_MS = 60_000;
   private static final int NEWEST_SAMPLES = 6;
-  private static final int SERIES_BYTES = 160;
+  private static final int SERIES_BYTES = 208;
   private static final int SAMPLE_BYTES = 48;
-  private static final int BACKLOG_BYTES = 112;
+  private static final int TRACK_BYTES = 192;
 
-  LagSeries with(LagSample sample, Map<TopicPartition, Backlog> behind) {
+  LagSeries with(LagSample sample, Map<TopicPartition, PartitionTrack> tracked, Owners present) {
     List<LagSample> all = new ArrayList<>(samples);
     // The clock may have been set back.
     all.removeIf(each -> each.timeMs() >= sample.timeMs());
@@ -47,23 +53,19 @@ record LagSeries(List<LagSample> samples, Map<TopicPartition, Backlog> backlogs)
     if (first.timeMs() < startMs) {
       all.set(0, new LagSample(startMs, first.lag(), first.committed(), first.partitions()));
     }
-    return new LagSeries(List.copyOf(all), Map.copyOf(behind));
+    return new LagSeries(List.copyOf(all), Map.copyOf(tracked), present);
   }
 
-  /** A partition's backlog at the next sample. Older rates fade by half with each sample. */
-  Backlog backlog(TopicPartition id, long offset, long end, long nowMs) {
-    Backlog last = backlogs.get(id);
-    if (last == null || offset < last.offset() || nowMs <= samples.getLast().timeMs()) {
-      return new Backlog(offset, nowMs, end, 0, 0);
-    }
-    double seconds = (nowMs - samples.getLast().timeMs()) / 1000.0;
-    double weight = last.producedPerSecond() + last.consumedPerSecond() == 0 ? 1 : 0.5;
-    return new Backlog(
-        offset,
-        offset == last.offset() ? last.sinceMs() : nowMs,
-        end,
-        weight * Math.max(0, end - last.end()) / seconds + (1 - weight) * last.producedPerSecond(),
-        weight * (offset - last.offset()) / seconds + (1 - weight) * last.consumedPerSecond());
+  /** The partitions that were behind at the last sample. */
+  Map<TopicPartition, Backlog> backlogs() {
+    Map<TopicPartition, Backlog> all = new HashMap<>();
+    tracks.forEach((id, track) -> track.backlog(owners).ifPresent(it -> all.put(id, it)));
+    return all;
+  }
+
+  /** At the last sample; 0 if there is none. */
+  long lag() {
+    return samples.isEmpty() ? 0 : samples.getLast().lag();
   }
 
   /** An upper estimate of the heap that the series takes. */
@@ -71,6 +73,6 @@ record LagSeries(List<LagSample> samples, Map<TopicPartition, Backlog> backlogs)
     return SERIES_BYTES
         + HeapShare.bytesOf(group)
         + (long) SAMPLE_BYTES * samples.size()
-        + (long) BACKLOG_BYTES * backlogs.size();
+        + (long) TRACK_BYTES * tracks.size();
   }
 }

@@ -2,11 +2,9 @@ package io.barnabas.groups.reports;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.reports.groups.GroupReport.Backlog;
 import io.barnabas.reports.groups.LagSample;
 import java.util.Map;
 import java.util.function.LongUnaryOperator;
-import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 class LagSeriesTest {
@@ -15,7 +13,7 @@ class LagSeriesTest {
   private static LagSeries ofThreeHours(LongUnaryOperator lag) {
     LagSeries series = LagSeries.NONE;
     for (long ms = 0; ms <= 3 * HOUR_MS; ms += 10_000) {
-      series = series.with(new LagSample(ms, lag.applyAsLong(ms), 0, 1), Map.of());
+      series = series.with(new LagSample(ms, lag.applyAsLong(ms), 0, 1), Map.of(), series.owners());
     }
     return series;
   }
@@ -32,15 +30,5 @@ class LagSeriesTest {
     assertThat(ofThreeHours(_ -> 7).samples())
         .map(LagSample::timeMs)
         .containsExactly(2 * HOUR_MS, 3 * HOUR_MS);
-  }
-
-  @Test
-  void aBacklogKnowsItsRatesAndSinceWhenItsOffsetStands() {
-    TopicPartition id = new TopicPartition("t", 0);
-    LagSeries first =
-        LagSeries.NONE.with(
-            new LagSample(0, 5, 5, 1), Map.of(id, LagSeries.NONE.backlog(id, 5, 10, 0)));
-    assertThat(first.backlog(id, 5, 110, 10_000)).isEqualTo(new Backlog(5, 0, 110, 10, 0));
-    assertThat(first.backlog(id, 25, 110, 10_000)).isEqualTo(new Backlog(25, 10_000, 110, 10, 2));
   }
 }

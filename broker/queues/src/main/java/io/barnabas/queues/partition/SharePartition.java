@@ -300,7 +300,8 @@ public final class SharePartition {
                   window.isFull(settings),
                   window.oldestHolder(),
                   window.oldestDeliveryCount(),
-                  writer.problem().or(sender::problem)));
+                  writer.problem().or(sender::problem),
+                  window.delay(settings)));
         });
   }
 

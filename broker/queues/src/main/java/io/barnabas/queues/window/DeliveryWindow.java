@@ -6,6 +6,7 @@ import io.barnabas.coordinator.share.StateRange;
 import io.barnabas.coordinator.share.StateWrite;
 import io.barnabas.coordinator.share.StoredState;
 import io.barnabas.queues.window.Range.Status;
+import io.barnabas.reports.queues.QueuePartition;
 import io.barnabas.settings.ShareGroupConfig;
 import java.util.List;
 import java.util.Optional;
@@ -64,6 +65,9 @@ public final class DeliveryWindow {
 
   /** While the batch at the end offset is delayed, when to examine it again. */
   private long delayedUntilMs = NEVER;
+
+  /** The last batch that a fetch found too young. */
+  private Optional<LogBatch> delayed = Optional.empty();
 
   private long affordableRecords = MAX_UNFINISHED;
   private long redelivered;
@@ -133,6 +137,7 @@ public final class DeliveryWindow {
           && range.first() == endOffset) {
         long waitMs = Math.min(config.deliveryDelayMs() - Math.max(0, ageMs), DELAY_CHECK_MS);
         delayedUntilMs = now.monotonicMs() + waitMs;
+        delayed = Optional.of(batch);
       } else {
         lock(into, range, now);
       }
@@ -299,6 +304,20 @@ public final class DeliveryWindow {
   /** Whether a bound stops the delivery of new records. */
   public boolean isFull(ShareGroupConfig config) {
     return freeLocks(config) <= 0 || freshRoom(config) == 0;
+  }
+
+  /** The batch at the end offset, if the delivery delay has stopped a fetch there. */
+  public Optional<QueuePartition.Delay> delay(ShareGroupConfig config) {
+    return delayed
+        .filter(batch -> config.deliveryDelayMs() > 0 && endOffset <= batch.lastOffset())
+        .map(
+            batch ->
+                new QueuePartition.Delay(
+                    endOffset,
+                    batch.lastOffset() - endOffset + 1,
+                    batch.maxTimestampMs(),
+                    Math.min(batch.maxTimestampMs(), NEVER - config.deliveryDelayMs())
+                        + config.deliveryDelayMs()));
   }
 
   /** The member that holds the record at the start offset. */

@@ -1,10 +1,14 @@
 package io.barnabas.coordinator.group;
 
 import io.barnabas.coordinator.group.epoch.EpochGroup;
+import io.barnabas.coordinator.group.epoch.EpochMember;
 import io.barnabas.coordinator.group.state.ClassicGroup;
+import io.barnabas.coordinator.group.state.ClassicMember;
 import io.barnabas.coordinator.group.state.Group;
 import io.barnabas.reports.groups.GroupReport.Awaited;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /** How far a group of any type has come with its rebalance. */
 public final class GroupProgress {
@@ -15,6 +19,27 @@ public final class GroupProgress {
     return group instanceof EpochGroup<?, ?, ?> withEpochs
         ? withEpochs.epoch()
         : ((ClassicGroup) group).generation();
+  }
+
+  /** The longest max.poll.interval.ms of the members; empty if there are none. */
+  public static OptionalLong pollIntervalMs(Group group) {
+    return group.members().values().stream()
+        .mapToLong(
+            member ->
+                member instanceof EpochMember<?, ?> withEpochs
+                    ? withEpochs.rebalanceTimeoutMs()
+                    : ((ClassicMember) member).rebalanceTimeoutMs())
+        .max();
+  }
+
+  /** The client id of each member. */
+  public static Stream<String> clientIds(Group group) {
+    return group.members().values().stream()
+        .map(
+            member ->
+                member instanceof EpochMember<?, ?> withEpochs
+                    ? withEpochs.name().client()
+                    : ((ClassicMember) member).clientId());
   }
 
   /** What the other members wait for from this one. */

@@ -10,6 +10,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * One change of a group, with its cause.
@@ -73,6 +74,38 @@ public record GroupEvent(
 
   public boolean startsRebalance() {
     return kind == Kind.REBALANCE_STARTED || kind == Kind.EPOCH_BUMPED;
+  }
+
+  /** Whether the event is a change of the members or their topics, and not the end of one. */
+  public boolean isTrigger() {
+    return kind != Kind.STABILIZED && kind != Kind.OFFSETS_CHANGED;
+  }
+
+  /** Whether a member left because it had exceeded max.poll.interval.ms. */
+  public boolean isSlowPoll() {
+    return clientReason.filter(own -> own.contains("poll timeout")).isPresent();
+  }
+
+  public static Optional<GroupEvent> lastTrigger(Stream<GroupEvent> newestFirst) {
+    return newestFirst.filter(GroupEvent::isTrigger).findFirst();
+  }
+
+  /** When partitions last got new owners; 0 if no event says so. */
+  public static long membersChangedMs(Stream<GroupEvent> newestFirst) {
+    return newestFirst
+        .filter(event -> event.kind != Kind.OFFSETS_CHANGED)
+        .mapToLong(GroupEvent::timeMs)
+        .findFirst()
+        .orElse(0);
+  }
+
+  /**
+   * Whether the last commit of a group without members may be that of a consumer that assigns its
+   * own partitions.
+   */
+  public static boolean isByOutsider(long commitMs, Optional<GroupEvent> newest) {
+    return commitMs > newest.map(GroupEvent::timeMs).orElse(0L)
+        || newest.filter(event -> event.cause == GroupCause.NON_MEMBER_COMMITTED).isPresent();
   }
 
   /** The event without the names of topics that a caller may not see. */

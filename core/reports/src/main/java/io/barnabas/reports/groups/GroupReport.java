@@ -17,6 +17,7 @@ import java.util.Set;
  * @param samples oldest first; none if the caller may not describe all topics of the group
  * @param events oldest first. A group that has expired still has the event of that
  * @param omitted the members, topics and commits that did not fit into the report
+ * @param sampledSinceMs the time of the oldest sample, also if none is reported
  */
 public record GroupReport(
     long timeMs,
@@ -27,7 +28,8 @@ public record GroupReport(
     List<Commit> commits,
     List<LagSample> samples,
     List<GroupEvent> events,
-    int omitted) {
+    int omitted,
+    OptionalLong sampledSinceMs) {
   /** What a rebalance waits for from a member. */
   public enum Awaited {
     REJOIN,
@@ -45,16 +47,41 @@ public record GroupReport(
    */
   public record Member(String id, OptionalLong lastHeartbeatMs, Optional<Awaited> awaited) {}
 
+  /** Whether a consumer that commits nothing in a partition is still within its habits. */
+  public enum Course {
+    /** Its commits are as rare as this, or it has outlasted its max.poll.interval.ms. */
+    EXPECTED,
+    /** The coordinator cannot tell a rare commit from a consumer that hangs. */
+    UNPROVEN,
+    /** It used to commit sooner, and records keep coming. */
+    OVERDUE,
+    UNKNOWN
+  }
+
   /**
    * A partition with lag, as the samples saw it.
    *
-   * @param offset the committed one
+   * @param offset the committed one; -1 if members subscribe to the partition without one
    * @param sinceMs the first sample that saw this offset behind the high watermark
    * @param end the high watermark
    * @param producedPerSecond 0 after the first sample, as is the other rate
+   * @param earlierEnd the high watermark one sample earlier
+   * @param trails whether the last commits have left records that were there a sample before them
+   * @param course empty from an older release, which also reports neither of the two before
    */
   public record Backlog(
-      long offset, long sinceMs, long end, double producedPerSecond, double consumedPerSecond) {}
+      long offset,
+      long sinceMs,
+      long end,
+      double producedPerSecond,
+      double consumedPerSecond,
+      OptionalLong earlierEnd,
+      boolean trails,
+      Optional<Course> course) {
+    public boolean is(Course wanted) {
+      return course.equals(Optional.of(wanted));
+    }
+  }
 
   /**
    * The commits for a partition.

@@ -3,6 +3,7 @@ package io.barnabas.reports.groups;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.IntStream;
 
 /**
  * How a group's lag has developed in the last minutes.
@@ -30,6 +31,7 @@ public record LagTrend(
     GROWING,
     SHRINKING,
     STEADY,
+    /** The lag has risen only once so far. */
     UNKNOWN
   }
 
@@ -50,7 +52,29 @@ public record LagTrend(
     while (from < count - 2 && samples.get(from).isLike(samples.get(from + 1))) {
       from++;
     }
-    return Optional.of(between(samples.get(from), samples.get(count - 2), last));
+    LagSample previous = samples.get(count - 2);
+    LagTrend trend = between(samples.get(from), previous, last);
+    return Optional.of(
+        peak(samples.subList(from, count))
+            .filter(_ -> trend.direction == Direction.GROWING)
+            .map(peak -> between(peak, previous, last))
+            .orElse(trend));
+  }
+
+  /** The sample before the last two commits, if both have lowered the lag, as after a burst. */
+  private static Optional<LagSample> peak(List<LagSample> samples) {
+    List<LagSample> commits =
+        IntStream.range(1, samples.size())
+            .filter(i -> samples.get(i).committed() > samples.get(i - 1).committed())
+            .mapToObj(samples::get)
+            .toList()
+            .reversed();
+    boolean falls =
+        commits.size() >= 3
+            && commits.get(0).lag() < commits.get(1).lag()
+            && commits.get(1).lag() < commits.get(2).lag()
+            && samples.getLast().lag() < commits.get(2).lag();
+    return falls ? Optional.of(commits.get(2)) : Optional.empty();
   }
 
   /**
@@ -69,8 +93,8 @@ public record LagTrend(
     long produced = Math.max(0, consumed + growth);
     double noise = produced * Math.max(MIN_DIFFERENCE, (double) COMMIT_INTERVAL_MS / overMs);
     Direction direction = Direction.STEADY;
-    if (growth > noise && previous.lag() > first.lag()) {
-      direction = Direction.GROWING;
+    if (growth > noise) {
+      direction = previous.lag() > first.lag() ? Direction.GROWING : Direction.UNKNOWN;
     } else if (-growth > noise && last.lag() > 0) {
       direction = Direction.SHRINKING;
     }

@@ -1,5 +1,6 @@
 package io.barnabas.reports.queues;
 
+import io.barnabas.reports.groups.Patience;
 import java.util.Optional;
 
 /**
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param oldestHolder the member that holds the record at the start offset
  * @param oldestDeliveryCount of the record at the start offset
  * @param problem why dead letters or state writes fail
+ * @param delay the next batch, if a fetch has found it too young for the delivery delay
  */
 public record QueuePartition(
     String group,
@@ -35,4 +37,31 @@ public record QueuePartition(
     boolean full,
     Optional<String> oldestHolder,
     int oldestDeliveryCount,
-    Optional<String> problem) {}
+    Optional<String> problem,
+    Optional<Delay> delay) {
+
+  /**
+   * A batch that waits out share.delivery.delay.ms, and all later records with it.
+   *
+   * @param timestampMs its highest timestamp, from which the delay counts
+   */
+  public record Delay(long offset, long records, long timestampMs, long dueMs) {}
+
+  /** Whether records are held up or lost, so that the group is worth an examination. */
+  public boolean needsLook(long nowMs) {
+    return problem.isPresent() || discarded > 0 || isBlocked() || isHeldByTimestamp(nowMs);
+  }
+
+  /** Whether members wait for records that a bound keeps from them. */
+  public boolean isBlocked() {
+    return full && members > 0 && waiting > 0;
+  }
+
+  /** Whether other records wait behind a batch whose timestamp is well in the future. */
+  public boolean isHeldByTimestamp(long nowMs) {
+    return delay
+        .filter(it -> it.timestampMs() - nowMs >= Patience.STUCK_MS)
+        .filter(it -> waiting - backingOff > it.records())
+        .isPresent();
+  }
+}

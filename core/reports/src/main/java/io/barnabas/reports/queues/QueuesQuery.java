@@ -8,8 +8,10 @@ import java.util.Optional;
  * caller may not describe are left out.
  *
  * @param group empty for all share groups
+ * @param suspectsOnly selects by {@link QueuePartition#needsLook}. An older release ignores it
  */
-public record QueuesQuery(Optional<String> group) implements Query<QueuesReport> {
+public record QueuesQuery(Optional<String> group, boolean suspectsOnly)
+    implements Query<QueuesReport> {
   @Override
   public Class<QueuesReport> reportType() {
     return QueuesReport.class;

@@ -37,7 +37,18 @@ class LagTrendTest {
   @Test
   void theLagBetweenCommitsAndASingleBurstAreNoTrend() {
     assertThat(trend(0, 0, 1_000, 800, 2_000, 1_500).direction()).isEqualTo(Direction.STEADY);
-    assertThat(trend(0, 0, 0, 0, 5_000, 0).direction()).isEqualTo(Direction.STEADY);
+    assertThat(trend(0, 0, 0, 0, 5_000, 0).direction()).isEqualTo(Direction.UNKNOWN);
+  }
+
+  @Test
+  void theFirstTwoSamplesOfAGroupThatConsumesNothingAreNotSteady() {
+    assertThat(trend(3_300, 0, 3_585, 0).direction()).isEqualTo(Direction.UNKNOWN);
+  }
+
+  @Test
+  void theLagOfABurstShrinksWhileTheGroupWorksItOff() {
+    assertThat(trend(0, 0, 9_000, 1_000, 9_000, 2_000, 9_000, 3_000))
+        .isEqualTo(new LagTrend(Direction.SHRINKING, 0, 100, 20_000, OptionalLong.of(60_000)));
   }
 
   @Test

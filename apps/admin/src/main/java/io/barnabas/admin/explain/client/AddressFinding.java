@@ -17,7 +17,8 @@ import java.util.stream.Collectors;
 
 /**
  * Finds a client that got metadata and never came to the addresses in it. An idle client looks the
- * same, so this is a warning only if the addresses give a reason for doubt.
+ * same, so this is a warning only if the addresses give a reason for doubt, and the client still
+ * tries.
  */
 final class AddressFinding {
   /** A client needs less time from its metadata to its first request for records. */
@@ -34,8 +35,6 @@ final class AddressFinding {
             .collect(Collectors.toSet());
     return seen.stream()
         .filter(each -> !arrived.contains(each.key()))
-        .filter(
-            each -> each.report().connections() > 0 || each.isRecent(each.report().lastRequestMs()))
         .filter(each -> each.nowMs() - each.report().firstSeenMs() >= PATIENCE_MS)
         .max(Comparator.comparingLong(each -> each.report().lastRequestMs()))
         .flatMap(
@@ -49,17 +48,21 @@ final class AddressFinding {
       return Optional.empty();
     }
     Optional<String> doubt = doubt(client, unproven);
+    boolean isGone =
+        client.report().connections() == 0 && !client.isRecent(client.report().lastRequestMs());
     return Optional.of(
         Finding.of(
                 ClientCause.ADVERTISED_ADDRESS,
                 ("The client at %s got metadata from node %s, but has sent no request to a leader"
                         + " or a coordinator.")
                     .formatted(client.key().host(), client.node()))
-            .as(doubt.isPresent() ? Severity.WARNING : Severity.NOTE)
+            .as(doubt.isPresent() && !isGone ? Severity.WARNING : Severity.NOTE)
             .since(client.report().firstSeenMs())
             .because(
                 doubt.map(sentence -> sentence + " ").orElse("")
-                    + "Unless the client is idle, it cannot reach the advertised addresses.")
+                    + (isGone
+                        ? "Unless the client was idle, it gave up on the advertised addresses."
+                        : "Unless the client is idle, it cannot reach the advertised addresses."))
             .details(
                 unproven.entrySet().stream()
                     .map(each -> "Node %s advertises %s.".formatted(each.getKey(), each.getValue()))

@@ -1,6 +1,7 @@
 package io.barnabas.admin.explain.client;
 
 import io.barnabas.admin.client.Answers;
+import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.clients.ClientView;
 import io.barnabas.admin.clients.ClientsView;
@@ -8,6 +9,7 @@ import io.barnabas.admin.explain.Explanation;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Severity;
 import io.barnabas.admin.explain.Unknown;
+import io.barnabas.admin.explain.group.GroupSurvey;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.reports.clients.ClientsQuery;
 import io.barnabas.reports.clients.ClientsReport;
@@ -15,7 +17,9 @@ import io.barnabas.reports.clients.TopicTraffic;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
 
 /** Explains the clients with one client id, or those at one address. */
 public final class ClientExplainer {
@@ -29,11 +33,14 @@ public final class ClientExplainer {
    *
    * @param name a client id, or an IP address if no client has that id
    */
-  public static Explanation explain(Reports reports, String name) {
-    return explain(reports::askAll, name);
+  public static Explanation explain(Admin admin, Reports reports, String name) {
+    return explain(reports::askAll, () -> GroupSurvey.ofClient(admin, reports, name), name);
   }
 
-  static Explanation explain(Function<ClientsQuery, Answers<ClientsReport>> ask, String name) {
+  static Explanation explain(
+      Function<ClientsQuery, Answers<ClientsReport>> ask,
+      Supplier<GroupSurvey.Result> groups,
+      String name) {
     Answers<ClientsReport> answers = ask.apply(ClientsQuery.all().ofClients(List.of(name)));
     boolean isAddress = !isNamedIn(answers) && Addresses.parse(name).isPresent();
     if (isAddress) {
@@ -50,14 +57,25 @@ public final class ClientExplainer {
     explanation.findings(failures).findings(refusals).findings(SpeedFindings.of(seen));
     if (!isNamedIn(answers) && (!isAddress || failures.isEmpty())) {
       Finding notSeen = notSeen(view.ownOnly(), isAddress);
-      explanation.finding(failures.isEmpty() ? notSeen : notSeen.as(Severity.NOTE));
+      explanation.finding(
+          failures.isEmpty() && !isBlind(answers) ? notSeen : notSeen.as(Severity.NOTE));
     }
     if (refusals.stream().noneMatch(Finding::isProblem)) {
       AddressFinding.of(seen, ask).ifPresent(explanation::finding);
     }
+    if (!isAddress && seen.stream().anyMatch(each -> each.report().connections() > 0)) {
+      GroupSurvey.Result ofGroups = groups.get();
+      explanation.findings(ofGroups.findings()).cannotTell(ofGroups.gaps());
+    }
     view.clients().forEach(client -> explanation.fact(describe(client, nowMs)));
     SpeedFindings.facts(seen).forEach(explanation::fact);
     return withUnknowns(explanation, answers, view).build();
+  }
+
+  /** The partitions of a few silent nodes move to the others, which then see the client. */
+  private static boolean isBlind(Answers<ClientsReport> answers) {
+    return answers.missing().size() >= answers.byNode().size()
+        || !answers.missing().stream().allMatch(MissingNode::isSilent);
   }
 
   private static boolean isNamedIn(Answers<ClientsReport> answers) {
@@ -87,6 +105,9 @@ public final class ClientExplainer {
   private static Explanation.Builder withUnknowns(
       Explanation.Builder explanation, Answers<ClientsReport> answers, ClientsView view) {
     explanation.unknowns(Unknown.of(answers.missing()));
+    if (isBlind(answers)) {
+      explanation.cannotTell(Unknown.of(answers.missing()));
+    }
     if (view.ownOnly()) {
       explanation.unknown(
           Unknown.Reason.NOT_AUTHORIZED,

@@ -95,8 +95,12 @@ record RefusalTexts(ClientOnNode client, Refusal refusal, Errors error) {
 
   private Finding of(ClientCause cause) {
     String sentence = refusal.message().orElseGet(error::message);
-    return Finding.of(cause, "%s fail with %s.".formatted(requests(), refusal.error()))
-        .because(sentence.endsWith(".") ? sentence : sentence + ".");
+    String what =
+        client.isRecent(refusal.lastMs())
+            ? "%s fail with %s.".formatted(requests(), refusal.error())
+            : "%s failed with %s, last %s."
+                .formatted(requests(), refusal.error(), client.ago(refusal.lastMs()));
+    return Finding.of(cause, what).because(sentence.endsWith(".") ? sentence : sentence + ".");
   }
 
   private String requests() {

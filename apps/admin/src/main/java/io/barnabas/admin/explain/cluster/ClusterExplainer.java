@@ -18,7 +18,7 @@ import io.barnabas.admin.explain.Severity;
 import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.explain.Unknown;
 import io.barnabas.admin.explain.balancer.BalancerFindings;
-import io.barnabas.admin.explain.group.GroupExplainer;
+import io.barnabas.admin.explain.group.GroupSurvey;
 import io.barnabas.admin.explain.mirror.MirrorFindings;
 import io.barnabas.admin.explain.topic.BrokerStates;
 import io.barnabas.admin.explain.topic.ClientFindings;
@@ -53,8 +53,8 @@ import org.apache.kafka.common.errors.ApiException;
 
 /**
  * Asks the nodes about the cluster or one node, and puts the findings together. The cluster's
- * problems are those of {@link ClusterHealth} and of its mirrors. What clients do wrong is only
- * noted.
+ * problems are those of {@link ClusterHealth} and of its mirrors and groups. What clients do wrong
+ * is only noted.
  */
 public final class ClusterExplainer {
   private static final int TRANSACTIONS_LIMIT_MS = 2_000;
@@ -133,7 +133,8 @@ public final class ClusterExplainer {
     if (!nodes.byNode().isEmpty()) {
       notes.addAll(
           ClientFindings.refusedWrites(reports.askAll(ClientsQuery.all().refused()), _ -> true));
-      notes.addAll(GroupExplainer.rebalancing(reports, Optional.empty()));
+      GroupSurvey.Result groups = GroupSurvey.ofCluster(admin, reports);
+      out.findings(groups.findings()).cannotTell(groups.gaps());
       SetAsideFindings.of(reports.ask(nodes.byNode().keySet(), SetAsideQuery.ALL))
           .ifPresent(notes::add);
     }

@@ -2,6 +2,7 @@ package io.barnabas.admin.explain.group;
 
 import io.barnabas.admin.clients.ClientView;
 import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.Severity;
 import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.groups.GroupView;
 import io.barnabas.admin.groups.GroupWords;
@@ -10,23 +11,25 @@ import io.barnabas.admin.queues.Redrive;
 import io.barnabas.admin.transactions.HeldUpPartition;
 import io.barnabas.admin.transactions.TransactionSummary;
 import io.barnabas.admin.units.Amounts;
-import io.barnabas.reports.clients.PartitionFetch;
 import io.barnabas.reports.clients.Refusal;
 import io.barnabas.reports.groups.GroupEvent;
 import io.barnabas.reports.groups.GroupReport;
+import io.barnabas.reports.groups.GroupReport.Course;
+import io.barnabas.reports.groups.Patience;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.GroupType;
 
 /** Why the consumers of a group get no records. */
 final class DeliveryFindings {
-  /** A client that has not repeated a refused request, or a commit, for so long has stopped. */
+  /** A client that has not repeated a refused request for so long has stopped. */
   private static final long RECENT_MS = 120_000;
 
   private DeliveryFindings() {}
@@ -60,11 +63,22 @@ final class DeliveryFindings {
 
   /** The recent refusals of clients that may not join a group, or not commit for it. */
   static List<Finding> groupDenials(String group, List<ClientView> clients, long nowMs) {
-    Optional<Refusal.Resource> wanted = Optional.of(new Refusal.Resource("GROUP", group));
-    return denials(
-        clients,
-        it -> it.resource().equals(wanted) && !it.api().matches(".*(Describe|Delete).*"),
-        nowMs);
+    return denials(clients, it -> deniedGroup(it).equals(Optional.of(group)), nowMs);
+  }
+
+  /** The groups that have such refusals. */
+  static Stream<String> deniedGroups(List<ClientView> clients, long nowMs) {
+    return clients.stream()
+        .flatMap(client -> client.refusals().stream())
+        .filter(it -> it.denial().isPresent() && nowMs - it.lastMs() < RECENT_MS)
+        .flatMap(it -> deniedGroup(it).stream());
+  }
+
+  private static Optional<String> deniedGroup(Refusal refusal) {
+    return refusal
+        .resource()
+        .filter(it -> it.type().equals("GROUP") && !refusal.api().matches(".*(Describe|Delete).*"))
+        .map(Refusal.Resource::name);
   }
 
   private static List<Finding> denials(
@@ -123,13 +137,19 @@ final class DeliveryFindings {
     return evidence
         .partition(held.id())
         .filter(it -> it.committed().orElse(0) <= stable)
-        .filter(it -> evidence.fetch(it).map(PartitionFetch::offset).orElse(0L) <= stable)
+        .filter(it -> evidence.fetch(it).map(at -> at.last().offset()).orElse(0L) <= stable)
         .isPresent();
+  }
+
+  /** Some producers keep each transaction open for many seconds. */
+  private static Severity ofTransaction(long openForMs) {
+    return openForMs < Patience.TRANSACTION_MS ? Severity.NOTE : Severity.WARNING;
   }
 
   private static Finding held(TransactionSummary transaction) {
     Finding finding =
         Finding.of(GroupProblem.HELD_BY_TRANSACTION, GroupWords.heldUp(transaction))
+            .as(ofTransaction(transaction.openForMs().orElse(0)))
             .since(transaction.sinceMs())
             .because(
                 "These consumers read no further than the first record of an open transaction.");
@@ -160,6 +180,8 @@ final class DeliveryFindings {
     if (pending.isEmpty()) {
       return Optional.empty();
     }
+    long sinceMs =
+        pending.stream().flatMapToLong(it -> it.pendingSinceMs().stream()).min().orElseThrow();
     return Optional.of(
         Finding.of(
                 GroupProblem.PENDING_OFFSETS,
@@ -169,7 +191,8 @@ final class DeliveryFindings {
                             pending.stream()
                                 .map(it -> it.topic() + "-" + it.partition())
                                 .toList())))
-            .since(pending.stream().flatMapToLong(it -> it.pendingSinceMs().stream()).min())
+            .as(ofTransaction(evidence.nowMs() - sinceMs))
+            .since(sinceMs)
             .because(
                 "A member that is assigned these partitions waits until the transaction ends"
                     + " (UNSTABLE_OFFSET_COMMIT).")
@@ -178,41 +201,63 @@ final class DeliveryFindings {
 
   private static Optional<Finding> noMembers(GroupEvidence evidence) {
     GroupView group = evidence.group();
-    long changedMs = evidence.events().stream().mapToLong(GroupEvent::timeMs).max().orElse(0);
-    OptionalLong commitMs =
-        group.partitions().stream().flatMapToLong(it -> it.lastCommitMs().stream()).max();
-    // Consumers that assign their own partitions commit without being members.
-    boolean hasOutsiders = commitMs.orElse(0) > Math.max(changedMs, evidence.nowMs() - RECENT_MS);
-    long unread = group.queue().map(QueueView::waiting).orElse(group.lag());
-    if (!group.members().isEmpty() || unread == 0 || hasOutsiders) {
+    if (!group.members().isEmpty() || hasOutsiders(evidence)) {
       return Optional.empty();
     }
-    Optional<String> redriven = group.queue().flatMap(_ -> Redrive.ownerOf(group.group()));
-    if (redriven.isPresent()) {
-      return Optional.of(
-          Finding.of(
-                  GroupProblem.DEAD_LETTERS_WRITTEN,
-                  "This group keeps the progress of redrives, and %s newer than the last one."
-                      .formatted(Amounts.countIs(unread, "dead letter")))
-              .step(
-                  "See which can be sent back.",
-                  ShellCommand.of("groups redrive", redriven.get())));
+    Optional<GroupEvent> last = GroupEvent.lastTrigger(evidence.events().reversed().stream());
+    long unread = group.queue().map(QueueView::waiting).orElse(group.lag());
+    boolean hungEarly =
+        group.partitions().isEmpty() && last.filter(GroupEvent::isSlowPoll).isPresent();
+    if (unread == 0 && !hungEarly) {
+      return Optional.empty();
     }
     Finding finding =
-        Finding.of(
-                GroupProblem.NO_MEMBERS,
-                "The group has no members, and %s to read."
-                    .formatted(Amounts.count(unread, "record")))
-            .step("Start its consumers, or delete the group if it is no longer needed.");
+        hungEarly
+            ? Finding.of(
+                    GroupProblem.NO_MEMBERS,
+                    "The group has no members. The last one stopped polling before its first"
+                        + " commit.")
+                .step("Read that consumer's log, and restart it.")
+            : unused(group.group(), group.type(), unread);
     return Optional.of(
-        evidence.events().reversed().stream()
-            .filter(
-                it ->
-                    it.kind() != GroupEvent.Kind.STABILIZED
-                        && it.kind() != GroupEvent.Kind.OFFSETS_CHANGED)
-            .findFirst()
-            .map(last -> finding.since(last.timeMs()).because(last.reason(group.group()) + "."))
+        last.filter(_ -> finding.isProblem())
+            .map(it -> finding.since(it.timeMs()).because(it.reason(group.group()) + "."))
             .orElse(finding));
+  }
+
+  /** Consumers that assign their own partitions commit without being members. */
+  private static boolean hasOutsiders(GroupEvidence evidence) {
+    long commitMs =
+        evidence.group().partitions().stream()
+            .flatMapToLong(it -> it.lastCommitMs().stream())
+            .max()
+            .orElse(0);
+    boolean isRecent = evidence.nowMs() - commitMs < Patience.RARE_COMMIT_MS;
+    return GroupEvent.isByOutsider(commitMs, evidence.events().reversed().stream().findFirst())
+        && evidence.unread().stream()
+            .filter(it -> it.waitedMs() >= Patience.STUCK_MS)
+            .allMatch(it -> it.is(Course.EXPECTED) || (isRecent && !it.is(Course.OVERDUE)));
+  }
+
+  /** The finding about a group that has records to read, and no consumer. */
+  static Finding unused(String group, GroupType type, long unread) {
+    return Redrive.ownerOf(group)
+        .filter(_ -> type == GroupType.SHARE)
+        .map(
+            redriven ->
+                Finding.of(
+                        GroupProblem.DEAD_LETTERS_WRITTEN,
+                        "This group keeps the progress of redrives, and %s newer than the last one."
+                            .formatted(Amounts.countIs(unread, "dead letter")))
+                    .step(
+                        "See which can be sent back.", ShellCommand.of("groups redrive", redriven)))
+        .orElseGet(
+            () ->
+                Finding.of(
+                        GroupProblem.NO_MEMBERS,
+                        "The group has no members, and %s to read."
+                            .formatted(Amounts.count(unread, "record")))
+                    .step("Start its consumers, or delete the group if it is no longer needed."));
   }
 
   /** Why members get nothing although nothing is in their way. */
@@ -225,6 +270,11 @@ final class DeliveryFindings {
                   GroupProblem.TOPIC_MISSING,
                   "The group subscribes to topics that do not exist: %s."
                       .formatted(Amounts.some(List.copyOf(missingTopics(group)))))
+              // Kafka Streams subscribes to its own topics before it creates them.
+              .as(
+                  evidence.nowMs() - evidence.changedMs() < Patience.REBALANCE_MS
+                      ? Severity.NOTE
+                      : Severity.WARNING)
               .step("Check the names, or create the topics.", ShellCommand.of("topics list")));
     }
     if (group.state() == GroupState.STABLE && !group.partitions().isEmpty()) {
@@ -268,7 +318,10 @@ final class DeliveryFindings {
             .filter(it -> it.committed().isEmpty() && it.start().orElse(0) < it.end().orElse(0))
             .filter(
                 it ->
-                    evidence.fetch(it).filter(at -> at.offset() >= it.end().orElse(0)).isPresent())
+                    evidence
+                        .fetch(it)
+                        .filter(at -> at.last().offset() >= it.end().orElse(0))
+                        .isPresent())
             .toList();
     String reread = "To read the earlier records, stop the members and reset the group.";
     ShellCommand reset = ShellCommand.of("groups reset", group.group()).option("--to", "beginning");
@@ -276,13 +329,16 @@ final class DeliveryFindings {
       return Optional.of(
           Finding.of(
                   GroupProblem.STARTED_AT_END,
-                  "The group has no committed offset for %s, and its members wait at the end."
+                  "The group has no committed offset for %s, and its members have fetched up to the end."
                       .formatted(
                           Amounts.some(uncommitted.stream().map(GroupView.Partition::id).toList())))
               .because(
-                  "With auto.offset.reset=latest, the default, a consumer without a committed"
+                  "Either they have not committed what they got, or they skipped it: with"
+                      + " auto.offset.reset=latest, the default, a consumer without a committed"
                       + " offset gets only records that arrive after its start.")
-              .step(reread, reset.option("--topic", uncommitted.getFirst().id().topic())));
+              .step(
+                  "If they have skipped records that they need, stop them and reset the group.",
+                  reset.option("--topic", uncommitted.getFirst().id().topic())));
     }
     long records =
         group.partitions().stream()

@@ -3,15 +3,16 @@ package io.barnabas.admin.explain.group;
 import io.barnabas.admin.clients.ClientView;
 import io.barnabas.admin.groups.GroupView;
 import io.barnabas.reports.clients.ClientsQuery;
-import io.barnabas.reports.clients.PartitionFetch;
 import io.barnabas.reports.groups.GroupEvent;
 import io.barnabas.reports.groups.GroupReport;
+import io.barnabas.reports.groups.Patience;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BinaryOperator;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /** What the nodes have reported of a group and of its members' clients, joined by partition. */
@@ -22,7 +23,9 @@ final class GroupEvidence {
   private final Map<String, GroupView.Member> members = new HashMap<>();
   private final Map<TopicPartition, GroupView.Partition> partitions = new HashMap<>();
   private final Map<TopicPartition, GroupReport.Commit> commits = new HashMap<>();
-  private final Map<TopicPartition, PartitionFetch> fetches = new HashMap<>();
+  private final Map<TopicPartition, OwnerFetch> fetches = new HashMap<>();
+  private final Set<TopicPartition> held = new HashSet<>();
+  private final long changedMs;
 
   /**
    * Joins the reports.
@@ -40,18 +43,18 @@ final class GroupEvidence {
       commits.put(new TopicPartition(each.topic(), each.partition()), each);
     }
     this.clients.forEach(this::addFetches);
+    group.transactions().forEach(each -> each.holdsUp().forEach(it -> held.add(it.id())));
+    changedMs = GroupEvent.membersChangedMs(events().reversed().stream());
   }
 
   private void addFetches(ClientView client) {
-    var newer = BinaryOperator.maxBy(Comparator.comparingLong(PartitionFetch::lastMs));
-    for (var topic : client.fetched()) {
-      for (PartitionFetch fetch : topic.partitions()) {
-        TopicPartition id = new TopicPartition(topic.topic(), fetch.partition());
-        if (partition(id).flatMap(this::owner).filter(it -> is(it, client)).isPresent()) {
-          fetches.merge(id, fetch, newer);
-        }
-      }
-    }
+    OwnerFetch.allOf(client)
+        .forEach(
+            (id, fetch) -> {
+              if (partition(id).flatMap(this::owner).filter(it -> is(it, client)).isPresent()) {
+                fetches.merge(id, fetch, OwnerFetch.NEWER);
+              }
+            });
   }
 
   private static boolean is(GroupView.Member member, ClientView client) {
@@ -81,6 +84,53 @@ final class GroupEvidence {
     return group.report().map(GroupReport::events).orElse(List.of());
   }
 
+  /** When partitions last got new owners; 0 if that is not known. */
+  long changedMs() {
+    return changedMs;
+  }
+
+  /** Since when the coordinator samples the lag; now if it has reported no sample. */
+  long sampledSinceMs() {
+    long firstMs = group.samples().isEmpty() ? nowMs : group.samples().getFirst().timeMs();
+    return group.report().map(it -> it.sampledSinceMs().orElse(firstMs)).orElse(firstMs);
+  }
+
+  /** Whether the coordinator would have noticed that the group is too slow. */
+  boolean hasTrend() {
+    return !group.samples().isEmpty()
+        && nowMs - sampledSinceMs() >= Patience.TREND_MS
+        && commits.values().stream()
+            .flatMap(each -> each.backlog().stream())
+            .allMatch(each -> each.course().isPresent());
+  }
+
+  /**
+   * The partitions with records to read, the most first. Those that no member owns count only for a
+   * group without members, and only if they have a committed offset.
+   */
+  List<Progress> unread() {
+    return group.partitions().stream()
+        .filter(it -> members.isEmpty() ? it.committed().isPresent() : it.member().isPresent())
+        .map(each -> new Progress(this, each))
+        .filter(each -> each.unread() > 0)
+        .sorted(Comparator.comparingLong(each -> -each.unread()))
+        .toList();
+  }
+
+  /** Whether the nodes have long known the member's client, and seen no fetch in that time. */
+  boolean hasStoppedFetching(GroupView.Member member) {
+    List<ClientView> own = clients.stream().filter(it -> is(member, it)).toList();
+    return !own.isEmpty()
+        && own.stream()
+            .mapToLong(it -> Math.max(it.firstSeenMs(), OwnerFetch.lastFetchMs(it)))
+            .allMatch(lastMs -> nowMs - lastMs >= Patience.STUCK_MS);
+  }
+
+  /** Whether an open transaction keeps records of the partition from read_committed consumers. */
+  boolean isHeld(GroupView.Partition partition) {
+    return held.contains(partition.id());
+  }
+
   Optional<GroupView.Partition> partition(TopicPartition id) {
     return Optional.ofNullable(partitions.get(id));
   }
@@ -98,7 +148,7 @@ final class GroupEvidence {
   }
 
   /** The last fetch by the client of the partition's owner. */
-  Optional<PartitionFetch> fetch(GroupView.Partition partition) {
+  Optional<OwnerFetch> fetch(GroupView.Partition partition) {
     return Optional.ofNullable(fetches.get(partition.id()));
   }
 }

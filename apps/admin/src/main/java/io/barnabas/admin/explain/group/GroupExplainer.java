@@ -2,6 +2,7 @@ package io.barnabas.admin.explain.group;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.client.Answers;
+import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.clients.ClientView;
@@ -25,14 +26,18 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.internals.Topic;
 
 /** Asks the cluster about a group and its clients, and explains the group. */
 public final class GroupExplainer {
   /** Keeps the query for the members' clients within its limit. */
-  private static final int MAX_CLIENT_IDS = 200;
+  static final int MAX_CLIENT_IDS = 200;
 
   private static final int MAX_REBALANCING_GROUPS = 5;
+  private static final int MAX_DETAILS = 3;
 
   private GroupExplainer() {}
 
@@ -47,6 +52,8 @@ public final class GroupExplainer {
         throw e;
       }
       return withoutConsumers(reports, name, isMissing);
+    } catch (TimeoutException | CoordinatorNotAvailableException e) {
+      return withoutCoordinator(reports, name).orElseThrow(() -> e);
     }
     long nowMs = group.report().map(GroupReport::timeMs).orElseGet(Times::nowMs);
     Explanation.Builder explanation = Explanation.of("Group " + name, nowMs);
@@ -62,12 +69,42 @@ public final class GroupExplainer {
             ? List.of()
             : clients(
                 reports, ClientsQuery.all().ofClients(ids).includingPartitions(), explanation);
-    GroupEvidence evidence = new GroupEvidence(group, clients, nowMs);
+    return judge(new GroupEvidence(group, clients, nowMs), explanation.findings(denials));
+  }
+
+  static Explanation judge(GroupEvidence evidence, Explanation.Builder explanation) {
+    GroupView group = evidence.group();
     List<Finding> findings = findings(evidence);
-    explanation.findings(denials).findings(findings);
-    addHistory(explanation, name, evidence.events(), nowMs);
+    explanation.findings(findings);
+    if (group.report().isEmpty()) {
+      explanation.cannotTell(
+          Unknown.Reason.NO_HISTORY,
+          "Without the coordinator's report, rebalances and a growing lag cannot be seen.");
+    } else if (group.queue().isEmpty() && findings.stream().noneMatch(Finding::isProblem)) {
+      explanation.cannotTell(StuckFindings.unclear(evidence));
+    }
+    addHistory(explanation, group.group(), evidence.events(), evidence.nowMs());
     addFacts(explanation, group, findings);
     return explanation.build();
+  }
+
+  /** Empty if a coordinator responds, so that something else has failed. */
+  private static Optional<Explanation> withoutCoordinator(Reports reports, String name) {
+    Answers<GroupReport> answers = reports.askAll(new GroupQuery(name));
+    if (answers.first().isPresent()
+        || answers.missing().stream().anyMatch(it -> it.reason() == MissingNode.Reason.TOO_OLD)) {
+      return Optional.empty();
+    }
+    Finding finding =
+        Finding.of(
+                GroupProblem.COORDINATOR_UNAVAILABLE,
+                "No node coordinates the group, so its consumers can neither join nor commit.")
+            .details(
+                answers.missing().stream().map(MissingNode::message).limit(MAX_DETAILS).toList())
+            .step(
+                "Check the topic that stores the groups.",
+                ShellCommand.of("explain topic", Topic.GROUP_METADATA_TOPIC_NAME));
+    return Optional.of(Explanation.of("Group " + name, Times.nowMs()).finding(finding).build());
   }
 
   /** Lag has a finding of its own only if nothing else explains it. */
@@ -79,8 +116,9 @@ public final class GroupExplainer {
     } else {
       RebalanceFindings.waiting(evidence).ifPresent(findings::add);
       if (findings.stream().noneMatch(Finding::isProblem)) {
-        LagFindings.stuck(evidence)
+        StuckFindings.stuck(evidence)
             .or(() -> LagFindings.growing(evidence))
+            .or(() -> StuckFindings.rareCommits(evidence))
             .ifPresent(findings::add);
       }
       OffsetFindings.outOfRange(evidence).ifPresent(findings::add);
@@ -109,7 +147,7 @@ public final class GroupExplainer {
         .ifPresentOrElse(
             report -> addHistory(explanation, name, report.events(), nowMs),
             () ->
-                explanation.unknown(
+                explanation.cannotTell(
                     Unknown.Reason.NO_HISTORY, "No coordinator reported the group's history."));
     return explanation.build();
   }
@@ -148,13 +186,15 @@ public final class GroupExplainer {
     explanation.fact(GroupWords.summary(group) + ".").unknowns(Unknown.of(group.missing()));
     group.queue().map(GroupWords::unfinished).ifPresent(explanation::fact);
     if (group.queue().filter(queue -> !queue.isComplete()).isPresent()) {
-      explanation.unknown(Unknown.Reason.NO_RESPONSE, GroupWords.INCOMPLETE_QUEUE);
+      explanation.cannotTell(Unknown.Reason.NO_RESPONSE, GroupWords.INCOMPLETE_QUEUE);
     }
+    GroupWords.withoutCommit(group).ifPresent(explanation::fact);
     if (group.lagMs().orElse(0) > 0) {
       explanation.fact(GroupWords.oldestUnread(group.lagMs().getAsLong()));
     }
     Optional<String> trend = group.trend().map(GroupWords::trend);
     if (group.lag() > 0
+        && findings.stream().noneMatch(it -> it.is(GroupProblem.RARE_COMMITS))
         && findings.stream().noneMatch(it -> trend.equals(Optional.of(it.what())))) {
       trend.ifPresentOrElse(
           explanation::fact,
@@ -191,7 +231,6 @@ public final class GroupExplainer {
     return reports
         .ask(node, new GroupQuery(name))
         .first()
-        .flatMap(report -> RebalanceFindings.history(name, report.events(), report.timeMs()))
-        .filter(Finding::isProblem);
+        .flatMap(report -> RebalanceFindings.problem(name, report));
   }
 }

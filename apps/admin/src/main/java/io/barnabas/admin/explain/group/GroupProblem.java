@@ -6,6 +6,7 @@ import io.barnabas.admin.explain.Severity;
 /** The causes of the findings about a group. */
 public enum GroupProblem implements Cause {
   NO_SUCH_GROUP(Severity.WARNING),
+  COORDINATOR_UNAVAILABLE(Severity.ERROR),
   NO_MEMBERS(Severity.WARNING),
   CONSUMER_NOT_AUTHORIZED(Severity.ERROR),
   TOPIC_MISSING(Severity.WARNING),
@@ -15,6 +16,7 @@ public enum GroupProblem implements Cause {
   IDLE_MEMBERS(Severity.NOTE),
   STARTED_AT_END(Severity.NOTE),
   CAUGHT_UP(Severity.NOTE),
+  RARE_COMMITS(Severity.NOTE),
   PARTITION_STUCK(Severity.WARNING),
   CONSUMER_THROTTLED(Severity.WARNING),
   PARTITION_SKEW(Severity.WARNING),
@@ -30,6 +32,8 @@ public enum GroupProblem implements Cause {
   DEAD_LETTERS_FAILING(Severity.ERROR),
   SHARE_STATE_FAILING(Severity.ERROR),
   WINDOW_FULL(Severity.WARNING),
+  HELD_BY_TIMESTAMP(Severity.WARNING),
+  RECORDS_DELAYED(Severity.NOTE),
   RECORDS_DISCARDED(Severity.WARNING),
   SLOW_RECORD(Severity.NOTE),
   DEAD_LETTERS_WRITTEN(Severity.NOTE);

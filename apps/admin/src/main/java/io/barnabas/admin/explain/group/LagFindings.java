@@ -6,29 +6,16 @@ import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.groups.GroupView;
 import io.barnabas.admin.groups.GroupWords;
 import io.barnabas.admin.units.Amounts;
-import io.barnabas.reports.clients.PartitionFetch;
 import io.barnabas.reports.clients.Throttling;
 import io.barnabas.reports.groups.GroupReport.Backlog;
 import io.barnabas.reports.groups.LagTrend;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
-import java.util.stream.Collectors;
 
-/** Why a partition is stuck, and why the lag of a group grows. */
+/** Why the lag of a group grows. */
 final class LagFindings {
-  /** Twice the commit interval of Kafka Streams. */
-  private static final long STUCK_MS = 60_000;
-
-  /** A member that commits so long after an offset has stopped has left that partition behind. */
-  private static final long LEFT_BEHIND_MS = 15_000;
-
-  /** A member that keeps up commits its records sooner. */
-  private static final long BEHIND_MS = 10_000;
-
-  private static final long RECENT_FETCH_MS = 10_000;
   private static final long RECENT_THROTTLE_MS = 30_000;
 
   /** A partition is hot if it gets this share of the records, and twice its even share. */
@@ -38,137 +25,20 @@ final class LagFindings {
 
   private LagFindings() {}
 
-  /** The partitions whose owner does not advance them. */
-  static Optional<Finding> stuck(GroupEvidence evidence) {
-    Set<String> busy = busyMembers(evidence);
-    List<GroupView.Partition> stuck =
-        byLag(evidence).stream()
-            .filter(each -> each.member().filter(busy::contains).isEmpty())
-            .filter(each -> stuckSinceMs(evidence, each).isPresent())
-            .toList();
-    if (stuck.isEmpty()) {
-      return Optional.empty();
-    }
-    GroupView.Partition worst = stuck.getFirst();
-    GroupView.Member owner = evidence.owner(worst).orElseThrow();
-    long committed = worst.committed().orElseThrow();
-    return Optional.of(
-        Finding.of(
-                GroupProblem.PARTITION_STUCK,
-                "%s is stuck at offset %s, with %s to read.%s"
-                    .formatted(
-                        worst.id(),
-                        committed,
-                        Amounts.count(worst.lag().orElse(0), "record"),
-                        stuck.size() == 1
-                            ? ""
-                            : " Also stuck: %s."
-                                .formatted(
-                                    Amounts.some(
-                                        stuck.stream()
-                                            .skip(1)
-                                            .map(GroupView.Partition::id)
-                                            .toList()))))
-            .since(stuckSinceMs(evidence, worst))
-            .because(
-                "Its owner, %s, %s".formatted(GroupWords.name(owner), behavior(evidence, worst)))
-            .details(
-                List.of(
-                    "Last heartbeat: %s. Last fetch: %s. Last commit: %s."
-                        .formatted(
-                            ago(evidence, owner.lastHeartbeatMs()),
-                            ago(
-                                evidence,
-                                evidence.fetch(worst).stream()
-                                    .mapToLong(PartitionFetch::lastMs)
-                                    .findAny()),
-                            ago(evidence, worst.lastCommitMs()))))
-            .step(
-                "Read that consumer's log, and look at the record at which it stopped.",
-                ShellCommand.of("consume", worst.id().topic())
-                    .option("--partition", worst.id().partition())
-                    .option("--from", committed)
-                    .option("--max", 1)));
-  }
-
-  private static OptionalLong stuckSinceMs(GroupEvidence evidence, GroupView.Partition partition) {
-    Optional<GroupView.Member> owner = evidence.owner(partition);
-    Optional<Backlog> backlog =
-        evidence
-            .backlog(partition)
-            .filter(it -> partition.committed().equals(OptionalLong.of(it.offset())));
-    if (owner.isEmpty() || backlog.isEmpty()) {
-      return OptionalLong.empty();
-    }
-    long sinceMs = backlog.get().sinceMs();
-    // A new owner needs time for its first commit.
-    long ownedMs =
-        evidence.group().rebalances().stream()
-            .findFirst()
-            .map(it -> it.timeMs() + it.durationMs().orElse(0))
-            .orElse(0L);
-    long fromMs = Math.max(sinceMs, ownedMs);
-    boolean isStuck =
-        evidence.nowMs() - fromMs >= STUCK_MS
-            || owner.get().lastCommitMs().orElse(0) - fromMs >= LEFT_BEHIND_MS;
-    return isStuck ? OptionalLong.of(sinceMs) : OptionalLong.empty();
-  }
-
-  /** A slow consumer works through one partition's fetch at a time, while its others wait. */
-  private static Set<String> busyMembers(GroupEvidence evidence) {
-    return evidence.group().partitions().stream()
-        .filter(each -> each.lagMs().orElse(0) >= BEHIND_MS)
-        .filter(
-            each -> evidence.backlog(each).filter(it -> isMoving(evidence, each, it)).isPresent())
-        .flatMap(each -> each.member().stream())
-        .collect(Collectors.toSet());
-  }
-
-  private static boolean isMoving(
-      GroupEvidence evidence, GroupView.Partition partition, Backlog backlog) {
-    return partition.committed().orElse(0) > backlog.offset()
-        || (backlog.consumedPerSecond() > 0 && evidence.nowMs() - backlog.sinceMs() < STUCK_MS);
-  }
-
-  private static String behavior(GroupEvidence evidence, GroupView.Partition partition) {
-    Optional<PartitionFetch> fetch = evidence.fetch(partition);
-    if (fetch.isEmpty()) {
-      return "commits no progress there, and no leader reports a fetch of it.";
-    }
-    long offset = fetch.get().offset();
-    boolean isRecent = evidence.nowMs() - fetch.get().lastMs() < RECENT_FETCH_MS;
-    if (!isRecent && !(fetch.get().wasAtEnd() && offset >= partition.end().orElse(0))) {
-      return "has stopped fetching it. It has paused the partition, or its processing is blocked.";
-    }
-    return offset > partition.committed().orElse(0)
-        ? "has fetched up to offset %s, but commits no progress.".formatted(offset)
-        : "fetches the same offset again and again, as after a record that it cannot process.";
-  }
-
-  private static String ago(GroupEvidence evidence, OptionalLong timeMs) {
-    return timeMs.isEmpty()
-        ? "unknown"
-        : Amounts.duration(evidence.nowMs() - timeMs.getAsLong()) + " ago";
-  }
-
-  private static List<GroupView.Partition> byLag(GroupEvidence evidence) {
-    return evidence.group().partitions().stream()
-        .filter(each -> each.lag().orElse(0) > 0)
-        .sorted(Comparator.comparingLong(each -> -each.lag().orElse(0)))
-        .toList();
-  }
-
   /** Why the lag grows, although the group reads on. */
   static Optional<Finding> growing(GroupEvidence evidence) {
-    List<GroupView.Partition> behind = byLag(evidence);
+    List<Progress> unread =
+        evidence.unread().stream().filter(it -> it.partition().committed().isPresent()).toList();
+    List<GroupView.Partition> behind = unread.stream().map(Progress::partition).toList();
     return evidence
         .group()
         .trend()
-        .filter(trend -> trend.direction() == LagTrend.Direction.GROWING && !behind.isEmpty())
+        .filter(trend -> trend.direction() == LagTrend.Direction.GROWING)
+        .filter(_ -> unread.stream().anyMatch(Progress::trails))
         .map(
             trend ->
                 throttled(evidence, trend)
-                    .or(() -> skewed(evidence, trend, behind.getFirst()))
+                    .or(() -> skewed(evidence, trend, hottest(evidence, behind)))
                     .orElseGet(() -> tooSlow(evidence.group(), trend))
                     .since(growingSinceMs(evidence, trend))
                     .details(
@@ -217,20 +87,33 @@ final class LagFindings {
     return Optional.empty();
   }
 
+  private static GroupView.Partition hottest(
+      GroupEvidence evidence, List<GroupView.Partition> behind) {
+    return Collections.max(behind, Comparator.comparingDouble(it -> produced(evidence, it)));
+  }
+
+  private static double produced(GroupEvidence evidence, GroupView.Partition partition) {
+    return evidence.backlog(partition).map(Backlog::producedPerSecond).orElse(0.0);
+  }
+
   private static Optional<Finding> skewed(
       GroupEvidence evidence, LagTrend trend, GroupView.Partition worst) {
     List<GroupView.Partition> ofTopic =
         evidence.group().partitions().stream()
             .filter(it -> it.id().topic().equals(worst.id().topic()))
             .toList();
-    double produced = evidence.backlog(worst).map(Backlog::producedPerSecond).orElse(0.0);
-    double ofBacklogs =
-        ofTopic.stream()
-            .flatMap(it -> evidence.backlog(it).stream())
-            .mapToDouble(Backlog::producedPerSecond)
-            .sum();
+    // An older coordinator has no rates for partitions without a committed offset.
+    if (ofTopic.stream()
+        .anyMatch(
+            it ->
+                it.committed().isEmpty()
+                    && it.end().orElse(0) > 0
+                    && evidence.backlog(it).isEmpty())) {
+      return Optional.empty();
+    }
+    double ofBacklogs = ofTopic.stream().mapToDouble(it -> produced(evidence, it)).sum();
     // Only partitions with lag have rates of their own, so the group's rate bounds the share.
-    double share = produced / Math.max(ofBacklogs, trend.producedPerSecond());
+    double share = produced(evidence, worst) / Math.max(ofBacklogs, trend.producedPerSecond());
     if (share < Math.max(HOT_SHARE, Math.min(0.9, 2.0 / ofTopic.size())) || ofTopic.size() < 2) {
       return Optional.empty();
     }

@@ -4,10 +4,12 @@ import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Severity;
 import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.admin.groups.GroupView;
 import io.barnabas.admin.groups.GroupWords;
 import io.barnabas.admin.queues.DeadLetterTopic;
 import io.barnabas.admin.queues.QueueView;
 import io.barnabas.admin.units.Amounts;
+import io.barnabas.reports.groups.Patience;
 import io.barnabas.reports.queues.QueuePartition;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +43,11 @@ final class QueueFindings {
                 .map(this::failingDeadLetters),
             where(it -> it.problem().isPresent() && it.pendingDeadLetters() == 0)
                 .map(QueueFindings::failingState),
-            where(it -> it.full() && it.members() > 0 && it.waiting() > 0).map(this::full),
+            where(QueuePartition::isBlocked).map(this::full),
+            where(it -> it.isHeldByTimestamp(evidence.nowMs()))
+                .map(this::heldByTimestamp)
+                .or(() -> where(this::isDelayed).map(this::delayed)),
+            where(this::isUntouched).map(this::untouched),
             where(it -> it.discarded() > 0).map(this::discarded),
             where(this::hasSlowRecord).map(all -> slowRecord(all.getFirst())),
             where(it -> it.deadLetters() > 0).map(this::deadLetters))
@@ -94,14 +100,92 @@ final class QueueFindings {
                         Amounts.count(first.maxInFlight(), "record"),
                         Amounts.count(first.backingOff()),
                         Amounts.count(first.pendingDeadLetters(), "pending dead letter")));
+    // Workers that finish their records in time fill the window in any burst.
+    boolean stands = partitions.stream().anyMatch(it -> hasStood(it, SLOW_MS));
+    Finding rated = finding.as(stands ? Severity.WARNING : Severity.NOTE);
     return first.inFlight() < first.maxInFlight()
         ? finding.step(
             "Find out why the records from offset %s on are not finished."
                 .formatted(first.startOffset()),
             showOldest(first))
-        : finding.step(
+        : rated.step(
             "Acknowledge sooner, add partitions, or raise share.partition.max.record.locks.",
             ShellCommand.of("groups config get", group, "share.partition.max.record.locks"));
+  }
+
+  /** Whether the coordinator's samples have seen no record finished for so long. */
+  private boolean hasStood(QueuePartition partition, long durationMs) {
+    return evidence
+        .partition(id(partition))
+        .flatMap(evidence::backlog)
+        .filter(it -> evidence.nowMs() - Math.max(it.sinceMs(), evidence.changedMs()) >= durationMs)
+        .isPresent();
+  }
+
+  private Finding heldByTimestamp(List<QueuePartition> partitions) {
+    QueuePartition first = partitions.getFirst();
+    QueuePartition.Delay delay = first.delay().orElseThrow();
+    return Finding.of(
+            GroupProblem.HELD_BY_TIMESTAMP,
+            "%s of %s wait%s behind offset %s, which is not due for another %s.%s"
+                .formatted(
+                    Amounts.count(behind(first), "record"),
+                    id(first),
+                    behind(first) == 1 ? "s" : "",
+                    delay.offset(),
+                    Amounts.duration(delay.dueMs() - evidence.nowMs()),
+                    partitions.size() == 1
+                        ? ""
+                        : " Also held up: %s."
+                            .formatted(names(partitions.subList(1, partitions.size())))))
+        .because(
+            ("Its batch has a timestamp in the future, %s. share.delivery.delay.ms counts from"
+                    + " there, and later records do not overtake it.")
+                .formatted(Amounts.second(delay.timestampMs())))
+        .step("Look at the record, and correct its producer's clock.", show(first, delay.offset()))
+        .step(
+            "To deliver the records now, turn the delay off for a moment.",
+            ShellCommand.of("groups config set", group, "share.delivery.delay.ms=0"))
+        .step(
+            "To keep it from happening again, let the leader set the timestamps.",
+            ShellCommand.of(
+                "topics config set", first.topic(), "message.timestamp.type=LogAppendTime"));
+  }
+
+  private static long behind(QueuePartition delayed) {
+    return delayed.waiting() - delayed.backingOff() - delayed.delay().orElseThrow().records();
+  }
+
+  private boolean isDelayed(QueuePartition partition) {
+    return partition.delay().filter(it -> it.dueMs() > evidence.nowMs()).isPresent();
+  }
+
+  private Finding delayed(List<QueuePartition> partitions) {
+    long dueMs =
+        partitions.stream().mapToLong(it -> it.delay().orElseThrow().dueMs()).min().orElseThrow();
+    return Finding.of(
+        GroupProblem.RECORDS_DELAYED,
+        "Records of %s wait out share.delivery.delay.ms. The next is due in %s."
+            .formatted(names(partitions), Amounts.duration(dueMs - evidence.nowMs())));
+  }
+
+  /** Records are ready, and no member asks for any. */
+  private boolean isUntouched(QueuePartition partition) {
+    List<GroupView.Member> members = evidence.group().members();
+    return partition.waiting() > partition.backingOff()
+        && partition.inFlight() == 0
+        && !isDelayed(partition)
+        && hasStood(partition, Patience.STUCK_MS)
+        && !members.isEmpty()
+        && members.stream().allMatch(evidence::hasStoppedFetching);
+  }
+
+  private Finding untouched(List<QueuePartition> partitions) {
+    return Finding.of(
+            GroupProblem.PARTITION_STUCK,
+            "Records of %s are ready, but no member takes them.".formatted(names(partitions)))
+        .because("The members send heartbeats, but none has taken a record for more than a minute.")
+        .step("Read the consumers' logs. Their processing may be blocked.");
   }
 
   private Finding discarded(List<QueuePartition> partitions) {
@@ -171,9 +255,13 @@ final class QueueFindings {
   }
 
   private static ShellCommand showOldest(QueuePartition partition) {
+    return show(partition, partition.startOffset());
+  }
+
+  private static ShellCommand show(QueuePartition partition, long offset) {
     return ShellCommand.of("consume", partition.topic())
         .option("--partition", partition.partition())
-        .option("--from", partition.startOffset())
+        .option("--from", offset)
         .option("--max", 1);
   }
 

@@ -9,8 +9,10 @@ import io.barnabas.admin.groups.GroupWords;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.reports.groups.GroupCause;
 import io.barnabas.reports.groups.GroupEvent;
+import io.barnabas.reports.groups.GroupReport;
 import io.barnabas.reports.groups.GroupsReport;
 import io.barnabas.reports.groups.MemberName;
+import io.barnabas.reports.groups.Patience;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,14 +23,7 @@ import java.util.stream.Stream;
 
 /** Why a group keeps rebalancing, and which member it waits for. */
 final class RebalanceFindings {
-  /** Several times the default of max.poll.interval.ms, after which a slow member drops out. */
-  private static final long WINDOW_MS = 1_800_000;
-
-  /** A start of many members is no problem, and neither is one restart of each. */
-  private static final int MIN_FAILURES = 3;
-
   private static final int MIN_REJOINS = 10;
-  private static final long LONG_REBALANCE_MS = 10_000;
   private static final int MAX_DETAILS = 3;
 
   private RebalanceFindings() {}
@@ -36,7 +31,7 @@ final class RebalanceFindings {
   /** Repeated rebalances, or else the last removal of a member. */
   static Optional<Finding> history(String group, List<GroupEvent> events, long nowMs) {
     List<GroupEvent> recent =
-        events.stream().filter(it -> nowMs - it.timeMs() < WINDOW_MS).toList();
+        events.stream().filter(it -> nowMs - it.timeMs() < Patience.FAILURES_MS).toList();
     List<GroupEvent> timeouts = recent.stream().filter(it -> it.cause().isTimeout()).toList();
     List<GroupEvent> failures =
         Stream.concat(timeouts.stream(), repeatedLeaves(recent).stream())
@@ -44,12 +39,17 @@ final class RebalanceFindings {
             .toList();
     List<GroupEvent> rejoins = recent.stream().filter(RebalanceFindings::isRejoin).toList();
     long rebalances = recent.stream().filter(GroupEvent::startsRebalance).count();
-    if (failures.size() >= MIN_FAILURES && joinsBetween(recent, failures)) {
+    if (failures.size() >= Patience.MIN_FAILURES && joinsBetween(recent, failures)) {
       return Optional.of(repeated(group, rebalances, failures, nowMs));
     } else if (rejoins.size() >= MIN_REJOINS && rejoins.size() > 3 * rebalances / 4) {
       return Optional.of(repeated(group, rebalances, rejoins, nowMs));
     }
     return timeouts.reversed().stream().findFirst().map(last -> removed(group, last));
+  }
+
+  /** Empty unless the group keeps rebalancing. */
+  static Optional<Finding> problem(String group, GroupReport report) {
+    return history(group, report.events(), report.timeMs()).filter(Finding::isProblem);
   }
 
   /** The departures of clients that left more than once. */
@@ -69,7 +69,7 @@ final class RebalanceFindings {
 
   /** A job that runs now and then leaves its group empty, and disturbs no other member. */
   private static boolean endsRun(List<GroupEvent> events, int leave) {
-    return !isSlowPoll(events.get(leave))
+    return !events.get(leave).isSlowPoll()
         && leave + 1 < events.size()
         && events.get(leave + 1).kind() == GroupEvent.Kind.STABILIZED
         && events.get(leave + 1).count() == 0;
@@ -117,7 +117,7 @@ final class RebalanceFindings {
     return Finding.of(
             GroupProblem.KEEPS_REBALANCING,
             "The group %s has rebalanced %s in the last %s minutes."
-                .formatted(group, Amounts.count(rebalances, "time"), WINDOW_MS / 60_000))
+                .formatted(group, Amounts.count(rebalances, "time"), Patience.FAILURES_MS / 60_000))
         .as(goesOn ? Severity.WARNING : Severity.NOTE)
         .since(firstMs)
         .because(habit(main))
@@ -138,15 +138,11 @@ final class RebalanceFindings {
             ShellCommand.of("events").option("--group", group).flag("--follow"));
   }
 
-  private static boolean isSlowPoll(GroupEvent event) {
-    return event.clientReason().filter(own -> own.contains("poll timeout")).isPresent();
-  }
-
   private static String habit(GroupEvent event) {
     String client = "The " + client(event);
     return switch (event.cause()) {
       case MEMBER_LEFT ->
-          isSlowPoll(event)
+          event.isSlowPoll()
               ? client + " exceeds max.poll.interval.ms between two polls, leaves, and joins again."
               : client
                   + " leaves and joins again. A client does so when it is restarted, or when it"
@@ -165,7 +161,7 @@ final class RebalanceFindings {
     String pollMore = "Lower max.poll.records or raise max.poll.interval.ms in that consumer.";
     return switch (event.cause()) {
       case MEMBER_LEFT ->
-          isSlowPoll(event)
+          event.isSlowPoll()
               ? pollMore
               : pollMore + " If it is restarted often, give it a group.instance.id.";
       case SESSION_TIMEOUT ->
@@ -206,7 +202,10 @@ final class RebalanceFindings {
         Finding.of(
                 GroupProblem.WAITING_FOR_MEMBER,
                 GroupWords.waitsFor(first, first.awaited().orElseThrow()))
-            .as(evidence.nowMs() - sinceMs < LONG_REBALANCE_MS ? Severity.NOTE : Severity.WARNING)
+            .as(
+                evidence.nowMs() - sinceMs < Patience.REBALANCE_MS
+                    ? Severity.NOTE
+                    : Severity.WARNING)
             .since(sinceMs)
             .because(
                 ("A consumer takes part in a rebalance only when it polls. Its last heartbeat was"

@@ -3,7 +3,11 @@ package io.barnabas.admin.explain.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.admin.client.Answers;
+import io.barnabas.admin.client.MissingNode;
+import io.barnabas.admin.explain.Explanation;
 import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.Verdict;
+import io.barnabas.admin.explain.group.GroupSurvey;
 import io.barnabas.reports.clients.ClientKey;
 import io.barnabas.reports.clients.ClientReport;
 import io.barnabas.reports.clients.ClientsReport;
@@ -17,6 +21,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Which reports are a problem, and which are not. All times are seconds before now. */
@@ -62,20 +68,29 @@ class ClientExplainerTest {
     return client("app", Optional.of(QUICK), List.of(refusal));
   }
 
+  private static Explanation explain(String advertised, int silent, ClientReport... clients) {
+    List<MissingNode> missing =
+        IntStream.range(2, 2 + silent)
+            .mapToObj(
+                id -> new MissingNode(id, MissingNode.Reason.SILENT, "", "", OptionalLong.empty()))
+            .toList();
+    return ClientExplainer.explain(
+        query -> {
+          List<ClientReport> asked =
+              Stream.of(clients).limit(query.clientIds().isEmpty() ? clients.length : 1).toList();
+          ClientsReport report =
+              new ClientsReport(
+                  NOW_MS, asked, List.of(), Map.of("CLIENTS", advertised), false, 0, 0);
+          return new Answers<>(new TreeMap<>(Map.of(1, report)), missing);
+        },
+        () -> new GroupSurvey.Result(List.of(), List.of()),
+        "app");
+  }
+
   private static List<String> findings(String advertised, ClientReport... clients) {
-    List<Finding> findings =
-        ClientExplainer.explain(
-                query -> {
-                  List<ClientReport> asked =
-                      query.clientIds().isEmpty() ? List.of(clients) : List.of(clients[0]);
-                  ClientsReport report =
-                      new ClientsReport(
-                          NOW_MS, asked, List.of(), Map.of("CLIENTS", advertised), false, 0, 0);
-                  return new Answers<>(new TreeMap<>(Map.of(1, report)), List.of());
-                },
-                "app")
-            .findings();
-    return findings.stream().map(each -> each.severity() + " " + each.cause()).toList();
+    return explain(advertised, 0, clients).findings().stream()
+        .map(each -> each.severity() + " " + each.cause())
+        .toList();
   }
 
   private static List<String> findings(ClientReport client) {
@@ -118,6 +133,47 @@ class ClientExplainerTest {
     assertThat(commandsToAllow("billing"))
         .containsExactly("barnabas acls create read --user User:bob --group billing");
     assertThat(commandsToAllow("*")).isEmpty();
+  }
+
+  @Test
+  void withMostNodesSilentAClientIsNeitherWellNorUnseen() {
+    ClientReport writer = client("app", Optional.of(QUICK), List.of());
+    assertThat(explain("", 0, writer).verdict()).isEqualTo(Verdict.WELL);
+    assertThat(explain("", 2, writer).verdict()).isEqualTo(Verdict.CANNOT_TELL);
+    assertThat(explain("", 0).verdict()).isEqualTo(Verdict.NOT_WELL);
+    assertThat(explain("", 2).verdict()).isEqualTo(Verdict.CANNOT_TELL);
+  }
+
+  @Test
+  void anOldRefusalIsToldInThePast() {
+    assertThat(explain("", 0, refused("NOT_LEADER_OR_FOLLOWER", "", 400, 360)).findings())
+        .map(Finding::what)
+        .containsExactly(
+            "Writes to orders-0 failed with NOT_LEADER_OR_FOLLOWER, last 6 m 0 s ago.");
+  }
+
+  @Test
+  void aClientThatGaveUpWithoutReachingALeaderKeepsANote() {
+    ClientReport gone =
+        new ClientReport(
+            new ClientKey("app", "User:bob", "10.0.0.5", "CLIENTS"),
+            Optional.empty(),
+            "10.0.0.1:9092",
+            0,
+            0,
+            NOW_MS - 600_000,
+            OptionalLong.empty(),
+            true,
+            Rates.NONE,
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            Optional.empty(),
+            List.of(),
+            List.of(),
+            false);
+    assertThat(findings("localhost:9092", gone)).containsExactly("NOTE ADVERTISED_ADDRESS");
+    assertThat(findings("10.0.0.1:9092", gone)).isEmpty();
   }
 
   @Test

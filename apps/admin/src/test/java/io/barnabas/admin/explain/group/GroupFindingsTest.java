@@ -7,22 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Severity;
-import io.barnabas.admin.groups.GroupView;
 import io.barnabas.reports.groups.GroupCause;
 import io.barnabas.reports.groups.GroupEvent;
-import io.barnabas.reports.groups.GroupReport;
-import io.barnabas.reports.groups.GroupReport.Backlog;
-import io.barnabas.reports.groups.LagTrend;
 import io.barnabas.reports.groups.MemberName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.Set;
-import org.apache.kafka.common.GroupState;
-import org.apache.kafka.common.GroupType;
-import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 /** The limits between findings about groups that look alike. */
@@ -102,94 +93,5 @@ class GroupFindingsTest {
     Finding finding = OffsetFindings.history("g", events).getFirst();
     assertThat(finding.is(GroupProblem.OFFSETS_EXPIRED)).isTrue();
     assertThat(finding.why().orElseThrow()).contains("offsets.retention.minutes");
-  }
-
-  /** A group whose lag grows, with one member that owns all partitions. */
-  private static GroupEvidence growing(Backlog... backlogs) {
-    List<GroupView.Partition> partitions = new ArrayList<>();
-    List<GroupReport.Commit> commits = new ArrayList<>();
-    OptionalLong now = OptionalLong.of(NOW_MS);
-    double produced = 0;
-    for (Backlog each : backlogs) {
-      long lag = each.end() - each.offset();
-      produced += each.producedPerSecond();
-      commits.add(new GroupReport.Commit("t", partitions.size(), now, Optional.of(each), NONE));
-      partitions.add(
-          new GroupView.Partition(
-              new TopicPartition("t", partitions.size()),
-              OptionalLong.of(each.offset()),
-              OptionalLong.of(each.end()),
-              OptionalLong.of(lag),
-              Optional.of("m"),
-              OptionalLong.of(0),
-              OptionalLong.of((long) (1_000 * lag / each.producedPerSecond())),
-              now,
-              false));
-    }
-    var owns = partitions.stream().map(GroupView.Partition::id).toList();
-    var member =
-        new GroupView.Member(
-            "m",
-            Optional.empty(),
-            "c",
-            "10.0.0.1",
-            Optional.empty(),
-            owns,
-            now,
-            now,
-            Optional.empty());
-    var report =
-        new GroupReport(
-            NOW_MS,
-            OptionalInt.of(1),
-            Set.of("t"),
-            Set.of(),
-            List.of(),
-            commits,
-            List.of(),
-            List.of(),
-            0);
-    var trend = new LagTrend(LagTrend.Direction.GROWING, produced, 1, 60_000, NONE);
-    return new GroupEvidence(
-        new GroupView(
-            "g",
-            GroupType.CLASSIC,
-            GroupState.STABLE,
-            "range",
-            1,
-            1,
-            List.of(member),
-            0,
-            partitions,
-            OptionalInt.of(1),
-            NONE,
-            Optional.of(trend),
-            List.of(),
-            List.of(),
-            List.of(),
-            List.of(),
-            Optional.empty(),
-            Optional.of(report)),
-        List.of(),
-        NOW_MS);
-  }
-
-  @Test
-  void aHotPartitionIsSkewAndEvenOnesAreASlowConsumer() {
-    Backlog hot = new Backlog(10, NOW_MS, 9_000, 100, 10);
-    Backlog quiet = new Backlog(10, NOW_MS, 11, 5, 5);
-    assertThat(LagFindings.growing(growing(quiet, hot, quiet)).flatMap(Finding::why).orElseThrow())
-        .startsWith("t-1 gets 91 % of the records");
-    assertThat(LagFindings.growing(growing(hot, hot, hot)).map(Finding::cause))
-        .contains("CONSUMERS_TOO_SLOW");
-  }
-
-  @Test
-  void aPartitionThatWaitsForItsBusyOwnerIsNotStuck() {
-    Backlog standing = new Backlog(10, NOW_MS - 90_000, 9_000, 100, 0);
-    assertThat(LagFindings.stuck(growing(standing, new Backlog(10, NOW_MS, 9_000, 100, 10))))
-        .isEmpty();
-    assertThat(LagFindings.stuck(growing(standing, new Backlog(10, NOW_MS, 20, 100, 100))))
-        .isPresent();
   }
 }

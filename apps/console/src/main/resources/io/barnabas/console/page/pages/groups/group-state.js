@@ -1,16 +1,17 @@
 import { Status, format, html } from '../../kit.js';
 
+/** Neither a state nor a trend is green: a stuck group is stable, and a healthy one's lag grows between its commits. */
 const REBALANCING = { tone: 'warn', icon: 'restart' };
 const STATES = {
-  Stable: { tone: 'ok' },
+  Stable: { icon: 'play' },
   'Preparing rebalance': REBALANCING,
   'Completing rebalance': REBALANCING,
   Assigning: REBALANCING,
   Reconciling: REBALANCING,
 };
 const TRENDS = {
-  GROWING: { tone: 'warn', icon: 'up' },
-  SHRINKING: { tone: 'ok', icon: 'down' },
+  GROWING: { icon: 'up' },
+  SHRINKING: { icon: 'down' },
   STEADY: { icon: 'steady' },
 };
 
@@ -18,6 +19,17 @@ const TRENDS = {
 export function GroupState({ state, as = Status }) {
   const words = format.words(state);
   return html`<${as} ...${STATES[words] ?? { icon: 'pause' }}>${words}<//>`;
+}
+
+/** The worst finding of a row. Its sentence is the tooltip. */
+export function Health({ verdict, finding }) {
+  if (finding) {
+    const tone = finding.severity === 'ERROR' ? 'bad' : 'warn';
+    return html`<span title=${finding.what}><${Status} tone=${tone}>${format.words(finding.cause)}<//></span>`;
+  }
+  return verdict === 'WELL'
+    ? html`<${Status} tone="ok">No problem<//>`
+    : html`<span title="The group's page says more."><${Status} icon="info">Cannot tell<//></span>`;
 }
 
 export function Trend({ trend }) {

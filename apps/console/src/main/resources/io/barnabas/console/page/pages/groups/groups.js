@@ -18,15 +18,22 @@ import {
   useApi,
   useQuery,
 } from '../../kit.js';
-import { GroupState, Trend } from './group-state.js';
+import { GroupState, Health, Trend } from './group-state.js';
 
 const PAGE_SIZE = 50;
 const SHOWN_TOPICS = 3;
 /** This many rebalances in ten minutes are worth a look. */
 const MANY_REBALANCES = 3;
 
+const ORDERS = [
+  ['problems', 'Problems first'],
+  ['lag', 'By lag'],
+  ['name', 'By name'],
+];
+
 const COLUMNS = [
   { key: 'group', title: 'Group', cell: ({ group }) => html`<${GroupLink} group=${group} />` },
+  { key: 'health', title: 'Health', cell: (row) => html`<${Health} ...${row} />` },
   { key: 'state', title: 'State', cell: ({ state }) => html`<${GroupState} state=${state} />` },
   { key: 'members', title: 'Members', numeric: true },
   { key: 'lag', title: 'Lag', numeric: true, cell: ({ lag }) => format.number(lag) },
@@ -57,7 +64,7 @@ export const GroupsPage = () => html`<${Page} title="Groups"><${TopicGroups} /><
 /** The groups that read a topic, with their lag in it, or else all groups. The API filters, sorts and pages them. */
 export function TopicGroups({ topic }) {
   const [query, setQuery] = useQuery();
-  const sort = query.sort === 'name' ? 'name' : 'lag';
+  const sort = ORDERS.some(([key]) => key === query.sort) ? query.sort : 'problems';
   const page = pageOf(query.page, Infinity, PAGE_SIZE);
   const list = useApi(
     'groups',
@@ -73,10 +80,7 @@ export function TopicGroups({ topic }) {
         label="Order"
         value=${sort}
         onChange=${(next) => setQuery({ sort: next, page: '' })}
-        options=${[
-          ['lag', 'By lag'],
-          ['name', 'By name'],
-        ]}
+        options=${ORDERS}
       />
     <//>
     <${Loaded} from=${list}>

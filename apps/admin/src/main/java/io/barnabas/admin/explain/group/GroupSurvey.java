@@ -1,0 +1,226 @@
+package io.barnabas.admin.explain.group;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.client.Answers;
+import io.barnabas.admin.client.MissingNode;
+import io.barnabas.admin.client.NodeClient;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.clients.ClientsView;
+import io.barnabas.admin.explain.Explanation;
+import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.Unknown;
+import io.barnabas.admin.explain.Verdict;
+import io.barnabas.admin.groups.GroupHealth;
+import io.barnabas.admin.groups.GroupJudge;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.reports.clients.ClientsQuery;
+import io.barnabas.reports.groups.SuspectsQuery;
+import io.barnabas.reports.groups.SuspectsReport;
+import io.barnabas.reports.groups.SuspectsReport.Sign;
+import io.barnabas.reports.groups.SuspectsReport.Suspect;
+import io.barnabas.reports.queues.QueuePartition;
+import io.barnabas.reports.queues.QueuesQuery;
+import io.barnabas.reports.queues.QueuesReport;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.ApiException;
+
+/**
+ * Looks at all groups at a bounded cost. The nodes pick suspects, and {@link GroupExplainer} judges
+ * the worst of them, so a survey says what {@code explain group} says.
+ */
+public final class GroupSurvey implements GroupJudge {
+  private static final int MAX_EXAMINED = 20;
+
+  /** No further examination begins after this time. */
+  private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  private final Reports reports;
+  private final Answers<SuspectsReport> answers;
+  private final Set<String> suspects = new LinkedHashSet<>();
+  private final Set<String> unused = new HashSet<>();
+  private final Map<String, Explanation> examined = new LinkedHashMap<>();
+  private final List<Unknown> gaps = new ArrayList<>();
+
+  /**
+   * What is wrong with groups.
+   *
+   * @param gaps each could hide a problem
+   */
+  public record Result(List<Finding> findings, List<Unknown> gaps) {}
+
+  private GroupSurvey(Reports reports, SuspectsQuery query) {
+    this.reports = reports;
+    answers = reports.askAll(query);
+  }
+
+  /** The problems of all groups and queues, one finding for each cause. */
+  public static Result ofCluster(Admin admin, Reports reports) {
+    GroupSurvey survey = new GroupSurvey(reports, SuspectsQuery.ALL);
+    survey.addLeadersSuspects(_ -> true);
+    survey.addCoordinatorsSuspects(_ -> true);
+    survey.examine(admin);
+    List<Finding> findings = new ArrayList<>(survey.coordinatorFindings());
+    findings.addAll(SurveyFindings.of(survey.examined));
+    if (survey.answers.missing().stream()
+        .anyMatch(it -> it.reason() == MissingNode.Reason.TOO_OLD)) {
+      findings.addAll(GroupExplainer.rebalancing(reports, Optional.empty()));
+    }
+    survey.addOmissions();
+    return new Result(findings, survey.allGaps());
+  }
+
+  /** The problems of the groups in which a client is a member. */
+  public static Result ofClient(Admin admin, Reports reports, String clientId) {
+    GroupSurvey survey = new GroupSurvey(reports, SuspectsQuery.ALL);
+    String kept = ClientsQuery.keptPartOf(clientId);
+    survey.addCoordinatorsSuspects(each -> each.clients().contains(kept));
+    survey.examine(admin);
+    return new Result(SurveyFindings.of(survey.examined), survey.allGaps());
+  }
+
+  /** Judges the groups of a list. */
+  public static GroupJudge.Source ofList(Admin admin, Reports reports) {
+    return (query, groups) -> {
+      GroupSurvey survey =
+          new GroupSurvey(reports, new SuspectsQuery(query.search(), query.topic(), true));
+      survey.addLeadersSuspects(groups::contains);
+      survey.addCoordinatorsSuspects(each -> groups.contains(each.group()));
+      survey.examine(admin);
+      return survey;
+    };
+  }
+
+  /** Only leaders know of queues, and only the nodes that refuse a client know of that. */
+  private void addLeadersSuspects(Predicate<String> isWanted) {
+    long nowMs = answers.first().map(SuspectsReport::timeMs).orElse(0L);
+    Answers<QueuesReport> queues = reports.askAll(new QueuesQuery(Optional.empty(), true));
+    addMissing(queues);
+    for (QueuesReport report : queues.byNode().values()) {
+      report.partitions().stream()
+          .filter(each -> each.needsLook(nowMs))
+          .sorted(SurveyFindings.FAILING_FIRST)
+          .map(QueuePartition::group)
+          .filter(isWanted)
+          .forEach(suspects::add);
+      if (report.truncated()) {
+        gaps.add(new Unknown(Unknown.Reason.TRUNCATED, "A node could not report all its queues."));
+      }
+    }
+    ClientsView refused = ClientsView.read(reports, ClientsQuery.all().refused());
+    DeliveryFindings.deniedGroups(refused.clients(), nowMs).filter(isWanted).forEach(suspects::add);
+  }
+
+  /** The leaders' suspects keep the first half of the examinations. */
+  private void addCoordinatorsSuspects(Predicate<Suspect> isWanted) {
+    List<String> ofLeaders = List.copyOf(suspects);
+    suspects.clear();
+    ofLeaders.stream().limit(MAX_EXAMINED / 2).forEach(suspects::add);
+    for (Suspect each : SuspectList.of(reports, answers, isWanted)) {
+      (each.signs().getFirst() == Sign.UNUSED ? unused : suspects).add(each.group());
+    }
+    suspects.addAll(ofLeaders);
+  }
+
+  private void examine(Admin admin) {
+    // Kafka's admin client would wait for a silent broker.
+    if (suspects.isEmpty() || unfenced(answers).stream().anyMatch(MissingNode::isSilent)) {
+      return;
+    }
+    long beganNanos = System.nanoTime();
+    try (NodeClient client = reports.nodeClient()) {
+      for (String group : suspects.stream().limit(MAX_EXAMINED).toList()) {
+        if (System.nanoTime() - beganNanos < LIMIT_NANOS) {
+          examine(admin, client, group);
+        }
+      }
+    }
+  }
+
+  private void examine(Admin admin, NodeClient client, String group) {
+    try {
+      examined.put(group, GroupExplainer.explain(admin, client, reports, group));
+    } catch (ApiException e) {
+      gaps.add(Unknown.of("The group %s cannot be examined.".formatted(group), e));
+    } catch (AdminException e) {
+      String sentence = "The group %s cannot be examined. %s".formatted(group, e.getMessage());
+      gaps.add(new Unknown(Unknown.Reason.NO_RESPONSE, sentence));
+    }
+  }
+
+  /** A fenced broker has no groups or queues any more. */
+  private List<MissingNode> unfenced(Answers<?> some) {
+    Set<Integer> fenced =
+        reports.brokers().stream().filter(Node::isFenced).map(Node::id).collect(Collectors.toSet());
+    return some.missing().stream().filter(each -> !fenced.contains(each.node())).toList();
+  }
+
+  private void addMissing(Answers<?> some) {
+    gaps.addAll(Unknown.of(unfenced(some)));
+  }
+
+  private List<Finding> coordinatorFindings() {
+    int leaderless =
+        answers.byNode().values().stream().mapToInt(SuspectsReport::leaderless).max().orElse(0);
+    return leaderless == 0 ? List.of() : List.of(SurveyFindings.withoutCoordinator(leaderless));
+  }
+
+  private void addOmissions() {
+    addMissing(answers);
+    int omitted = answers.byNode().values().stream().mapToInt(SuspectsReport::omitted).sum();
+    int hidden = answers.byNode().values().stream().mapToInt(SuspectsReport::hidden).sum();
+    if (omitted > 0) {
+      gaps.add(
+          new Unknown(
+              Unknown.Reason.TRUNCATED,
+              "The coordinators had no room to report %s that may have a problem."
+                  .formatted(Amounts.count(omitted, "further group"))));
+    }
+    if (hidden > 0) {
+      gaps.add(
+          new Unknown(
+              Unknown.Reason.NOT_AUTHORIZED,
+              "%s may have a problem. An examination needs Describe on the group."
+                  .formatted(Amounts.count(hidden, "group"))));
+    }
+  }
+
+  private List<Unknown> allGaps() {
+    List<Unknown> all = new ArrayList<>(gaps);
+    all.addAll(
+        SurveyFindings.gaps(
+            examined, suspects.stream().filter(it -> !examined.containsKey(it)).toList()));
+    return all;
+  }
+
+  @Override
+  public GroupHealth of(String group, GroupType type, int coordinator, OptionalLong lag) {
+    Explanation explanation = examined.get(group);
+    if (explanation != null) {
+      return new GroupHealth(explanation.verdict(), SurveyFindings.worst(explanation));
+    }
+    SuspectsReport report = answers.byNode().get(coordinator);
+    if (suspects.contains(group) || report == null) {
+      return GroupHealth.UNKNOWN;
+    } else if (unused.contains(group) && lag.orElse(0) > 0) {
+      Optional<Finding> finding =
+          Optional.of(DeliveryFindings.unused(group, type, lag.getAsLong()))
+              .filter(Finding::isProblem);
+      return new GroupHealth(finding.isPresent() ? Verdict.NOT_WELL : Verdict.WELL, finding);
+    }
+    return report.omitted() > 0 ? GroupHealth.UNKNOWN : GroupHealth.WELL;
+  }
+}

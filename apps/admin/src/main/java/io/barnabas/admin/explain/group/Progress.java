@@ -1,0 +1,164 @@
+package io.barnabas.admin.explain.group;
+
+import io.barnabas.admin.groups.GroupView;
+import io.barnabas.reports.groups.GroupReport.Backlog;
+import io.barnabas.reports.groups.GroupReport.Course;
+import io.barnabas.reports.groups.Patience;
+import java.util.Optional;
+
+/**
+ * Whether a group gets on in a partition with unread records. Commits alone cannot show that,
+ * because a healthy consumer may commit rarely or never. Fetches alone cannot either, because some
+ * clients fetch for an application that hangs.
+ */
+final class Progress {
+  enum State {
+    FINE,
+    UNCLEAR,
+    STUCK
+  }
+
+  /** What the owner's fetches show. */
+  enum Reading {
+    UNKNOWN,
+    STOPPED,
+    REPEATS,
+    BEHIND,
+    KEEPS_UP
+  }
+
+  private final GroupEvidence evidence;
+  private final GroupView.Partition partition;
+  private final long nowMs;
+  private final Optional<OwnerFetch> fetch;
+
+  /** Empty if the offset has moved since the last sample. */
+  private final Optional<Backlog> backlog;
+
+  Progress(GroupEvidence evidence, GroupView.Partition partition) {
+    this.evidence = evidence;
+    this.partition = partition;
+    nowMs = evidence.nowMs();
+    fetch = evidence.fetch(partition);
+    backlog =
+        evidence.backlog(partition).filter(it -> it.offset() == partition.committed().orElse(-1));
+  }
+
+  GroupView.Partition partition() {
+    return partition;
+  }
+
+  /** The first offset that is not committed. */
+  long position() {
+    return partition.committed().orElse(partition.start().orElse(0));
+  }
+
+  /** The records from the position on. */
+  long unread() {
+    return partition.committed().isPresent()
+        ? partition.lag().orElse(0)
+        : partition.end().orElse(0) - position();
+  }
+
+  /**
+   * Since when records wait at this offset. Where the samples do not reach back far enough, as
+   * after a failover, the last commit and the age of the first unread record tell.
+   */
+  long sinceMs() {
+    long sampledMs = backlog.map(Backlog::sinceMs).orElse(nowMs);
+    if (evidence.sampledSinceMs() < sampledMs) {
+      return sampledMs;
+    }
+    long writtenMs = partition.committed().isEmpty() ? 0 : nowMs - partition.lagMs().orElse(0);
+    long fromMs = Math.max(writtenMs, partition.lastCommitMs().orElse(evidence.changedMs()));
+    return fromMs == 0 ? sampledMs : Math.min(sampledMs, fromMs);
+  }
+
+  /** A new owner needs time for its first commit. */
+  long waitedMs() {
+    return nowMs - Math.max(sinceMs(), evidence.changedMs());
+  }
+
+  boolean is(Course course) {
+    return backlog.filter(it -> it.is(course)).isPresent();
+  }
+
+  Reading reading() {
+    if (fetch.isEmpty()) {
+      return evidence.owner(partition).filter(evidence::hasStoppedFetching).isPresent()
+          ? Reading.STOPPED
+          : Reading.UNKNOWN;
+    }
+    OwnerFetch last = fetch.get();
+    boolean waitsAtEnd = last.last().wasAtEnd() && (evidence.isHeld(partition) || !isSampled());
+    if (last.hasStopped(nowMs)) {
+      return Reading.STOPPED;
+    } else if (waitsAtEnd || last.keepsUp(mark(), nowMs)) {
+      return Reading.KEEPS_UP;
+    } else if (last.last().offset() > position()) {
+      return Reading.BEHIND;
+    }
+    return last.isRecent(nowMs) ? Reading.REPEATS : Reading.STOPPED;
+  }
+
+  /** Without a sample, the unread records may have come a moment ago. */
+  private boolean isSampled() {
+    return evidence.backlog(partition).isPresent();
+  }
+
+  private long mark() {
+    return evidence
+        .backlog(partition)
+        .flatMap(it -> it.earlierEnd().stream().boxed().findAny())
+        .orElse(position() + 1);
+  }
+
+  /** Whether the application itself is known to get the newest records. */
+  boolean isSeenToKeepUp() {
+    return reading() == Reading.KEEPS_UP && fetch.filter(OwnerFetch::provesPoll).isPresent();
+  }
+
+  /** Whether the group's commits stay behind the records, and not merely between two commits. */
+  boolean trails() {
+    return evidence
+        .backlog(partition)
+        .filter(it -> it.course().isPresent() ? it.trails() : reading() != Reading.KEEPS_UP)
+        .filter(_ -> !isSeenToKeepUp())
+        .filter(_ -> reading() != Reading.KEEPS_UP || !evidence.isHeld(partition))
+        .isPresent();
+  }
+
+  State state() {
+    Reading reading = reading();
+    if (waitedMs() < Patience.STUCK_MS) {
+      return isLeftBehind(reading) ? State.STUCK : State.FINE;
+    }
+    State byCommits =
+        is(Course.OVERDUE) ? State.STUCK : is(Course.EXPECTED) ? State.FINE : State.UNCLEAR;
+    return switch (reading) {
+      // A consumer may need minutes for each poll. Its commits are then late, but regular.
+      case STOPPED -> trails() && is(Course.EXPECTED) ? State.FINE : State.STUCK;
+      case REPEATS -> isSampled() ? State.STUCK : State.UNCLEAR;
+      case KEEPS_UP -> isSeenToKeepUp() ? whilePolling() : byCommits;
+      case BEHIND, UNKNOWN -> ownerCommits() ? byCommits : State.UNCLEAR;
+    };
+  }
+
+  /** It may commit after so many records, and so less often when fewer come. */
+  private State whilePolling() {
+    return is(Course.OVERDUE) && waitedMs() >= Patience.RARE_COMMIT_MS ? State.STUCK : State.FINE;
+  }
+
+  private boolean ownerCommits() {
+    return partition.lastCommitMs().orElse(-1) >= evidence.changedMs();
+  }
+
+  /** Whether the owner commits on, and does not read on here. */
+  private boolean isLeftBehind(Reading reading) {
+    long commitMs = evidence.owner(partition).map(it -> it.lastCommitMs().orElse(0)).orElse(0L);
+    long fromMs = Math.max(backlog.map(Backlog::sinceMs).orElse(nowMs), evidence.changedMs());
+    return (reading == Reading.STOPPED || reading == Reading.REPEATS)
+        && partition.committed().isPresent()
+        && commitMs - fromMs >= Patience.LEFT_BEHIND_MS;
+  }
+}

@@ -1,0 +1,182 @@
+package io.barnabas.admin.explain.group;
+
+import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.admin.explain.Unknown;
+import io.barnabas.admin.groups.GroupView;
+import io.barnabas.admin.groups.GroupWords;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.reports.groups.GroupReport.Backlog;
+import io.barnabas.reports.groups.Patience;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Words the {@link Progress} of a group: where it is stuck, and where that cannot be told. */
+final class StuckFindings {
+  /** A member that keeps up commits its records sooner. */
+  private static final long BEHIND_MS = 10_000;
+
+  private StuckFindings() {}
+
+  /** The partitions whose owner does not advance them. */
+  static Optional<Finding> stuck(GroupEvidence evidence) {
+    List<Progress> stuck =
+        ofIdleOwners(
+            evidence,
+            it -> it.partition().member().isPresent() && it.state() == Progress.State.STUCK);
+    if (stuck.isEmpty()) {
+      return Optional.empty();
+    }
+    Progress worst = stuck.getFirst();
+    GroupView.Partition partition = worst.partition();
+    GroupView.Member owner = evidence.owner(partition).orElseThrow();
+    Optional<OwnerFetch> fetch = evidence.fetch(partition);
+    long stoppedAt =
+        partition.committed().orElse(fetch.map(it -> it.last().offset()).orElse(worst.position()));
+    String others =
+        stuck.size() == 1
+            ? ""
+            : " Also stuck: %s.".formatted(names(stuck.subList(1, stuck.size())));
+    return Optional.of(
+        Finding.of(GroupProblem.PARTITION_STUCK, what(worst) + others)
+            .since(worst.sinceMs())
+            .because("Its owner, %s, %s".formatted(GroupWords.name(owner), behavior(worst, fetch)))
+            .details(
+                List.of(
+                    "Last heartbeat: %s. Last fetch: %s. Last commit: %s."
+                        .formatted(
+                            ago(evidence, owner.lastHeartbeatMs()),
+                            ago(evidence, fetch.stream().mapToLong(it -> it.last().lastMs()).max()),
+                            partition.committed().isEmpty()
+                                ? "none"
+                                : ago(evidence, partition.lastCommitMs()))))
+            .step(
+                "Read that consumer's log, and look at the record at which it stopped.",
+                ShellCommand.of("consume", partition.id().topic())
+                    .option("--partition", partition.id().partition())
+                    .option("--from", stoppedAt)
+                    .option("--max", 1)));
+  }
+
+  private static String what(Progress stuck) {
+    String records = Amounts.count(stuck.unread(), "record");
+    return stuck.partition().committed().isPresent()
+        ? "%s is stuck at offset %s, with %s to read."
+            .formatted(stuck.partition().id(), stuck.position(), records)
+        : "%s is stuck before its first commit, with up to %s to read."
+            .formatted(stuck.partition().id(), records);
+  }
+
+  private static String behavior(Progress stuck, Optional<OwnerFetch> fetch) {
+    return switch (stuck.reading()) {
+      case UNKNOWN -> "commits no progress there, and no leader reports a fetch of it.";
+      case STOPPED ->
+          "has stopped fetching it. It has paused the partition, its processing is blocked, or it"
+              + " cannot deserialize a record.";
+      case REPEATS ->
+          "fetches the same offset again and again, as after a record that it cannot process.";
+      case BEHIND, KEEPS_UP ->
+          "has fetched up to offset %s, but commits no progress."
+              .formatted(fetch.orElseThrow().last().offset());
+    };
+  }
+
+  /** The partitions that may be stuck, or in which the group may be too slow. */
+  static List<Unknown> unclear(GroupEvidence evidence) {
+    List<Progress> unclear = ofIdleOwners(evidence, it -> it.state() == Progress.State.UNCLEAR);
+    if (!unclear.isEmpty()) {
+      Progress worst = unclear.getFirst();
+      String sentence =
+          "Records of %s have waited %s for a commit. %s"
+              .formatted(names(unclear), Amounts.duration(worst.waitedMs()), doubt(worst));
+      return List.of(new Unknown(Unknown.Reason.NO_HISTORY, sentence));
+    }
+    boolean hasOldRecords =
+        evidence.unread().stream()
+            .filter(it -> it.partition().lagMs().orElse(0) >= Patience.STUCK_MS)
+            .anyMatch(it -> !it.isSeenToKeepUp());
+    if (hasOldRecords
+        && evidence.nowMs() - evidence.changedMs() >= Patience.STUCK_MS
+        && !evidence.hasTrend()) {
+      return List.of(
+          new Unknown(
+              Unknown.Reason.NO_HISTORY,
+              "The coordinator's samples cannot show yet whether the group catches up. A new"
+                  + " coordinator needs a minute, and Describe on all of the group's topics."));
+    }
+    return List.of();
+  }
+
+  private static String doubt(Progress unclear) {
+    return switch (unclear.reading()) {
+      case KEEPS_UP ->
+          "The consumer fetches them, but its library may do so for an application that hangs. The"
+              + " next commit will tell, or else the end of its max.poll.interval.ms.";
+      case UNKNOWN ->
+          "No fetch shows whether the consumer hangs or commits rarely. The next commit will tell.";
+      case BEHIND, REPEATS, STOPPED ->
+          "The consumer has not fetched all of them, and may be too slow. The next commits will"
+              + " tell.";
+    };
+  }
+
+  /** Why a group that keeps up has a lag nevertheless. */
+  static Optional<Finding> rareCommits(GroupEvidence evidence) {
+    List<Progress> fetched =
+        evidence.unread().stream()
+            .filter(it -> it.partition().committed().isPresent() && it.waitedMs() >= BEHIND_MS)
+            .filter(it -> it.reading() == Progress.Reading.KEEPS_UP)
+            .filter(it -> it.state() == Progress.State.FINE && !evidence.isHeld(it.partition()))
+            .toList();
+    return fetched.stream()
+        .findFirst()
+        .map(
+            first ->
+                Finding.of(
+                        GroupProblem.RARE_COMMITS,
+                        "The members have fetched the records of %s, but not committed them yet."
+                            .formatted(names(fetched)))
+                    .because(
+                        "The lag counts from the last commit, which was %s."
+                            .formatted(ago(evidence, first.partition().lastCommitMs()))));
+  }
+
+  /** A slow consumer works through one partition's fetch at a time, while its others wait. */
+  private static List<Progress> ofIdleOwners(GroupEvidence evidence, Predicate<Progress> matches) {
+    Set<String> busy =
+        evidence.group().partitions().stream()
+            .filter(each -> each.lagMs().orElse(0) >= BEHIND_MS)
+            .filter(
+                each ->
+                    evidence.backlog(each).filter(it -> isMoving(evidence, each, it)).isPresent())
+            .flatMap(each -> each.member().stream())
+            .collect(Collectors.toSet());
+    return evidence.unread().stream()
+        .filter(each -> each.partition().member().filter(busy::contains).isEmpty())
+        .filter(matches)
+        .toList();
+  }
+
+  private static boolean isMoving(
+      GroupEvidence evidence, GroupView.Partition partition, Backlog backlog) {
+    boolean hasMoved =
+        partition.committed().orElse(0) > backlog.offset()
+            || (backlog.consumedPerSecond() > 0
+                && evidence.nowMs() - backlog.sinceMs() < Patience.STUCK_MS);
+    return hasMoved && !new Progress(evidence, partition).isSeenToKeepUp();
+  }
+
+  private static String names(List<Progress> partitions) {
+    return Amounts.some(partitions.stream().map(it -> it.partition().id()).toList());
+  }
+
+  private static String ago(GroupEvidence evidence, OptionalLong timeMs) {
+    return timeMs.isEmpty()
+        ? "unknown"
+        : Amounts.duration(evidence.nowMs() - timeMs.getAsLong()) + " ago";
+  }
+}

@@ -1,0 +1,89 @@
+package io.barnabas.admin.groups;
+
+import io.barnabas.admin.client.Answers;
+import io.barnabas.admin.client.MissingNode;
+import io.barnabas.admin.client.NodeClient;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.reports.groups.GroupsQuery;
+import io.barnabas.reports.groups.GroupsReport;
+import io.barnabas.reports.json.Json;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.errors.ApiException;
+
+/** Adds the lag and the health to Kafka's list of groups, as far as the nodes tell them. */
+public final class GroupTable {
+  private GroupTable() {}
+
+  /**
+   * A group.
+   *
+   * @param lag as in {@link GroupList.Row}
+   */
+  public record Row(
+      @Json.Inline Groups.Summary summary, OptionalLong lag, @Json.Inline GroupHealth health) {}
+
+  public static List<Row> of(
+      Admin admin, Reports reports, List<Groups.Summary> groups, GroupJudge.Source judges) {
+    if (groups.isEmpty()) {
+      return List.of();
+    }
+    GroupsQuery all = new GroupsQuery(Optional.empty(), Optional.empty());
+    Answers<GroupsReport> answers = reports.askAll(all);
+    Map<String, Integer> coordinators = new HashMap<>();
+    answers
+        .byNode()
+        .forEach(
+            (node, report) -> report.groups().forEach(it -> coordinators.put(it.group(), node)));
+    // Kafka lists groups that the caller may not describe. A request for their offsets would be
+    // refused, and audited as a refusal.
+    boolean reportsAll =
+        answers.missing().stream().noneMatch(it -> it.reason() == MissingNode.Reason.TOO_OLD)
+            && answers.byNode().values().stream().allMatch(it -> it.omitted() == 0);
+    Map<String, OptionalLong> lags =
+        lags(
+            admin,
+            reports,
+            groups.stream()
+                .filter(each -> !reportsAll || coordinators.containsKey(each.group()))
+                .toList());
+    GroupJudge judge =
+        judges.examine(all, groups.stream().map(Groups.Summary::group).collect(Collectors.toSet()));
+    List<Row> rows = new ArrayList<>();
+    for (Groups.Summary each : groups) {
+      OptionalLong lag = lags.getOrDefault(each.group(), OptionalLong.empty());
+      Integer node = coordinators.get(each.group());
+      rows.add(
+          new Row(
+              each,
+              lag,
+              node == null ? GroupHealth.UNKNOWN : judge.of(each.group(), each.type(), node, lag)));
+    }
+    return rows;
+  }
+
+  private static Map<String, OptionalLong> lags(
+      Admin admin, Reports reports, List<Groups.Summary> groups) {
+    Map<String, OptionalLong> lags = new HashMap<>();
+    try (NodeClient client = reports.nodeClient()) {
+      for (int from = 0; from < groups.size(); from += GroupLags.MAX_GROUPS) {
+        Map<String, GroupType> some = new HashMap<>();
+        groups
+            .subList(from, Math.min(groups.size(), from + GroupLags.MAX_GROUPS))
+            .forEach(each -> some.put(each.group(), each.type()));
+        GroupLags read = new GroupLags(admin, client, some, Optional.empty());
+        some.keySet().forEach(group -> lags.put(group, read.of(group)));
+      }
+    } catch (ApiException e) {
+      // The names are worth showing without the lag, of which the remaining rows show a dash.
+    }
+    return lags;
+  }
+}

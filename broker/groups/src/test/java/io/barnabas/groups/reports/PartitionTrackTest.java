@@ -1,0 +1,102 @@
+package io.barnabas.groups.reports;
+
+import static io.barnabas.groups.reports.PartitionTrack.NONE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.barnabas.groups.reports.PartitionTrack.Owners;
+import io.barnabas.groups.reports.PartitionTrack.Seen;
+import io.barnabas.reports.groups.GroupReport.Backlog;
+import io.barnabas.reports.groups.GroupReport.Course;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.LongUnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A partition that is sampled every ten seconds. Its owner has joined at second 1. */
+class PartitionTrackTest {
+  private static final Owners OWNERS = new Owners(1_000, OptionalLong.of(300_000));
+  private static final LongUnaryOperator STEADY = second -> 10 * second;
+
+  /**
+   * The backlog at each sample that saw one.
+   *
+   * @param lastCommit the second of the last commit before each second; 0 for none
+   * @param read the offset that a commit has at each second
+   */
+  private static List<Backlog> backlogs(
+      int seconds, LongUnaryOperator end, LongUnaryOperator lastCommit, LongUnaryOperator read) {
+    List<Backlog> all = new ArrayList<>();
+    PartitionTrack track = null;
+    for (long second = 5; second <= seconds; second += 10) {
+      long commit = lastCommit.applyAsLong(second);
+      Seen seen =
+          new Seen(
+              second * 1_000,
+              commit == 0 ? NONE : read.applyAsLong(commit),
+              commit == 0 ? NONE : commit * 1_000,
+              end.applyAsLong(second));
+      track = track == null ? PartitionTrack.first(seen, OWNERS) : track.next(seen, OWNERS);
+      track.backlog(OWNERS).ifPresent(all::add);
+    }
+    return all;
+  }
+
+  private static LongUnaryOperator every(int seconds) {
+    return second -> (second - 1) / seconds * seconds;
+  }
+
+  @Test
+  void aBacklogKnowsItsRatesAndSinceWhenItsOffsetStands() {
+    assertThat(backlogs(25, STEADY, second -> second < 20 ? 2 : 20, commit -> commit))
+        .map(it -> List.of(it.sinceMs(), it.producedPerSecond(), it.consumedPerSecond()).toString())
+        .containsExactly("[5000, 0.0, 0.0]", "[5000, 10.0, 0.0]", "[25000, 10.0, 0.9]");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {5, 30, 60, 300})
+  void aConsumerThatKeepsUpIsNeverLateHoweverRarelyItCommits(int interval) {
+    List<Backlog> all = backlogs(1_800, STEADY, every(interval), STEADY);
+    assertThat(all).noneMatch(it -> it.trails() || it.is(Course.OVERDUE));
+    assertThat(all.subList(interval / 10 + 1, all.size())).allMatch(it -> it.is(Course.EXPECTED));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {5, 30, 60, 300})
+  void aSlowConsumerTrails(int interval) {
+    assertThat(backlogs(3 * interval + 40, STEADY, every(interval), commit -> commit).getLast())
+        .matches(Backlog::trails);
+  }
+
+  @Test
+  void aConsumerThatStopsIsOverdueAfterTwiceItsInterval() {
+    LongUnaryOperator untilSecond240 = second -> Math.min(240, every(60).applyAsLong(second));
+    assertThat(backlogs(355, STEADY, untilSecond240, STEADY).getLast().course())
+        .contains(Course.EXPECTED);
+    assertThat(backlogs(365, STEADY, untilSecond240, STEADY).getLast().course())
+        .contains(Course.OVERDUE);
+  }
+
+  @Test
+  void aMarkerAtTheEndIsNeverOverdue() {
+    LongUnaryOperator last = second -> Math.min(100, every(5).applyAsLong(second));
+    assertThat(backlogs(1_800, second -> Math.min(100, second) + 1, last, commit -> commit))
+        .noneMatch(it -> it.is(Course.OVERDUE));
+  }
+
+  @Test
+  void aMemberWithoutCommitsIsProvenByOutlastingItsPollInterval() {
+    assertThat(backlogs(295, STEADY, _ -> 0, STEADY)).allMatch(it -> it.is(Course.UNPROVEN));
+    assertThat(backlogs(305, STEADY, _ -> 0, STEADY).getLast().course()).contains(Course.EXPECTED);
+  }
+
+  @Test
+  void newOwnersAreNotHeldToTheHabitsOfTheOldOnes() {
+    PartitionTrack.Rhythm quick = new PartitionTrack.Rhythm(50_000, 10_000, 10_000);
+    assertThat(quick.of(OWNERS)).isEqualTo(quick);
+    assertThat(quick.of(new Owners(60_000, OptionalLong.of(300_000))).movedAt(360_000))
+        .isEqualTo(new PartitionTrack.Rhythm(360_000, 300_000, 0));
+  }
+}
