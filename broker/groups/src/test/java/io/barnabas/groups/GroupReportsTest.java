@@ -59,7 +59,7 @@ class GroupReportsTest {
   private static final SuspectsQuery WITH_UNUSED =
       new SuspectsQuery(Optional.empty(), Optional.empty(), true);
 
-  record Fixture(DataNode node, Groups groups, List<Reporter<?, ?>> reporters) {
+  record Fixture(DataNode node, Groups groups, LagSampler lags, List<Reporter<?, ?>> reporters) {
     <R> R ask(Query<R> query, Access access) {
       Reporter<?, ?> reporter =
           reporters.stream().filter(it -> it.queryType().isInstance(query)).findAny().orElseThrow();
@@ -74,21 +74,35 @@ class GroupReportsTest {
     }
 
     void reset(String group, String topic, long offset) {
+      var admin = Optional.of(new GroupCommand.Client("adminclient-1", "/127.0.0.1"));
+      groups
+          .coordinator()
+          .submit(
+              group,
+              new GroupCommand.Commit(request(group, topic, offset), 9, Optional.empty(), admin))
+          .join();
+    }
+
+    void commit(String group, int memberEpoch, String topic, long offset) {
+      var request =
+          request(group, topic, offset).setMemberId("m").setGenerationIdOrMemberEpoch(memberEpoch);
+      groups
+          .coordinator()
+          .submit(group, new GroupCommand.Commit(request, 9, Optional.empty(), Optional.empty()))
+          .join();
+    }
+
+    private static OffsetCommitRequestData request(String group, String topic, long offset) {
       OffsetCommitRequestTopic committed =
           new OffsetCommitRequestTopic()
               .setName(topic)
               .setPartitions(
                   List.of(new OffsetCommitRequestPartition().setCommittedOffset(offset)));
-      var request = new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(committed));
-      var admin = Optional.of(new GroupCommand.Client("adminclient-1", "/127.0.0.1"));
-      groups
-          .coordinator()
-          .submit(group, new GroupCommand.Commit(request, 9, Optional.empty(), admin))
-          .join();
+      return new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(committed));
     }
 
-    /** Lets a member join, or renew its session. It never commits. */
-    void join(String group, String... topics) {
+    /** Lets a member join, or renew its session. Returns its epoch. */
+    int join(String group, String... topics) {
       var join =
           new ConsumerGroupHeartbeatRequestData()
               .setGroupId(group)
@@ -101,6 +115,7 @@ class GroupReportsTest {
           new GroupCommand.ConsumerHeartbeat(
               join, 1, client, "", node.image(), Optional.empty(), _ -> true);
       groups.coordinator().submit(group, command).join();
+      return ask(new GroupQuery(group), Access.UNLIMITED).generation().orElseThrow();
     }
 
     List<String> suspects(Access access) {
@@ -145,6 +160,7 @@ class GroupReportsTest {
             new Fixture(
                 node,
                 new Groups(groups),
+                lags,
                 GroupReporters.of(node.world, groups, node.replicas, lags)));
       }
     }
@@ -228,6 +244,31 @@ class GroupReportsTest {
               .containsExactly("abandoned [ABANDONED] {}", "silent [UNCOMMITTED] {secret={0=3}}");
           assertThat(at.suspects(NO_SECRETS))
               .containsExactly("abandoned [ABANDONED] {}", "silent [HIDDEN] {}");
+        });
+  }
+
+  @Test
+  void aMemberThatStopsCommittingIsOverdueAndASlowOneFallsBehind() {
+    run(
+        1 << 20,
+        at -> {
+          var open = new TopicIdPartition(at.node().image().topicIds().get("open"), 0, "open");
+          for (int round = 1; round <= 13; round++) {
+            append(at.node(), open, 10);
+            long end = 3 + 10L * round;
+            at.commit("quick", at.join("quick", "open"), "open", end);
+            at.commit("slow", at.join("slow", "open"), "open", round);
+            int epoch = at.join("hung", "open");
+            if (round <= 5) {
+              at.commit("hung", epoch, "open", end);
+              assertThat(at.lags().overduePartitions()).isEmpty();
+            }
+            at.pass(10);
+          }
+          assertThat(at.lags().overduePartitions()).isEqualTo(Map.of("hung", 1L));
+          assertThat(at.ask(SuspectsQuery.ALL, Access.UNLIMITED).suspects())
+              .map(it -> it.group() + " " + it.signs().getFirst())
+              .containsExactly("hung OVERDUE", "slow FALLS_BEHIND");
         });
   }
 

@@ -22,6 +22,7 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Describes the node's share partitions to administrators and to the metrics. */
@@ -36,20 +37,33 @@ final class QueueReports implements QueueStats {
   }
 
   private static boolean needsLook(SharePartition partition, World world) {
-    return partition
-        .report()
-        .filter(it -> it.needsLook(world.clock().wallTimeMillis()))
-        .isPresent();
+    long nowMs = world.clock().wallTimeMillis();
+    return partition.report().filter(it -> it.needsLook(nowMs)).isPresent();
+  }
+
+  private static boolean hidesSome(List<SharePartition> partitions, Access access) {
+    return access.shows(AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
+        && !partitions.stream()
+            .flatMap(each -> each.report().stream())
+            .allMatch(
+                each ->
+                    showsGroup(access, each.group())
+                        && AccessChecks.showsTopic(access, each.topic()));
+  }
+
+  private static boolean showsGroup(Access access, String group) {
+    return access.shows(AclOperation.DESCRIBE, ResourceType.GROUP, group);
   }
 
   CompletableFuture<QueuesReport> report(World world, QueuesQuery query, Access access) {
-    List<SharePartition> asked =
+    List<SharePartition> selected =
         loaded()
             .filter(each -> query.group().map(each.key().group()::equals).orElse(true))
-            .filter(
-                each -> access.shows(AclOperation.DESCRIBE, ResourceType.GROUP, each.key().group()))
             .filter(each -> !query.suspectsOnly() || needsLook(each, world))
             .toList();
+    List<SharePartition> asked =
+        selected.stream().filter(each -> showsGroup(access, each.key().group())).toList();
+    boolean hidesSuspects = query.suspectsOnly() && hidesSome(selected, access);
     CompletableFuture<Void> started = new CompletableFuture<>();
     CompletableFuture<QueuesReport> report =
         started.thenApply(
@@ -61,7 +75,7 @@ final class QueueReports implements QueueStats {
                       .filter(each -> AccessChecks.showsTopic(access, each.topic()))
                       .toList();
               List<QueuePartition> fitting = Json.fitting(all, Query.MAX_REPORT_BYTES / 2);
-              return new QueuesReport(fitting, fitting.size() < all.size());
+              return new QueuesReport(fitting, fitting.size() < all.size(), hidesSuspects);
             });
     world.threads().startVirtual("barnabas-queue-report", () -> started.complete(null));
     return report;

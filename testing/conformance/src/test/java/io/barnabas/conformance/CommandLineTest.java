@@ -218,7 +218,7 @@ class CommandLineTest {
     assertThat(oneOfTwo.output()).startsWith("[{\"group\":\"" + group + "\",").endsWith("]\n");
 
     assertThat(good("groups", "list", "--state", "empty", "--type", "classic").lines())
-        .anyMatch(line -> line.matches(group + " +Classic +- +Empty"));
+        .anyMatch(line -> line.matches(group + " +Classic +- +Empty +\\d+ +(-|No members)"));
     assertThat(good("groups", "list", "--state", "stable,dead")).doesNotContain(group);
     assertThat(good("groups", "list", "--type", "consumer")).doesNotContain(group);
     assertThat(good("groups", "delete", group)).isEqualTo("Deleted " + group + ".\n");

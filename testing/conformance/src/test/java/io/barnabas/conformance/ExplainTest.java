@@ -1,6 +1,8 @@
 package io.barnabas.conformance;
 
+import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
@@ -8,6 +10,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * answers. The tests are in one interface per subject, and run as one class to share its cluster.
  */
 @Tag("slow")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ExplainTest implements ClientSituations, ClusterSituations, GroupSituations {
   @RegisterExtension static final Situation.Provider SITUATIONS = new Situation.Provider();
 }

@@ -30,11 +30,15 @@ import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /** Groups that fall behind, stand still, keep rebalancing, get nothing, or lose their position. */
 interface GroupSituations {
   long LIMIT_MS = 180_000;
+
+  /** These groups stay problems of the cluster, which other tests need healthy. */
+  int LAST = Integer.MAX_VALUE;
 
   /** A member with the group's name as its client id, which has all partitions. */
   private static KafkaConsumer<byte[], byte[]> member(
@@ -97,6 +101,7 @@ interface GroupSituations {
   }
 
   @Test
+  @Order(LAST)
   default void lagGrowsBecauseTheConsumerIsSlow(Situation situation) throws Exception {
     String name = situation.topic("slow-reader", 2, Map.of());
     try (var consumer = member(situation, name, Map.of("max.poll.records", "2"))) {
@@ -112,6 +117,7 @@ interface GroupSituations {
   }
 
   @Test
+  @Order(LAST)
   default void onePartitionIsStuckBecauseItIsPaused(Situation situation) throws Exception {
     String name = situation.topic("paused-reader", 2, Map.of());
     try (var consumer = member(situation, name, Map.of())) {
@@ -127,10 +133,20 @@ interface GroupSituations {
       assertThat(stuck.why().orElseThrow())
           .contains("client paused-reader", "has stopped fetching it");
       assertThat(situation.runSuggested(commands(stuck).getFirst()).exitCode()).isZero();
+      Finding ofCluster =
+          finding(
+              situation.explain(GroupProblem.PARTITION_STUCK, "cluster"),
+              GroupProblem.PARTITION_STUCK);
+      assertThat(ofCluster.what()).isEqualTo("1 group is stuck: paused-reader.");
+      assertThat(situation.runSuggested(commands(ofCluster).getFirst()).output())
+          .contains("paused-reader-1 is stuck");
+      assertThat(situation.run(List.of("groups", "list")).output())
+          .containsPattern("paused-reader .* Partition stuck");
     }
   }
 
   @Test
+  @Order(LAST)
   default void aGroupKeepsRebalancingBecauseAMemberPollsTooRarely(Situation situation)
       throws Exception {
     String name = situation.topic("rare-poller", 1, Map.of());
@@ -159,6 +175,7 @@ interface GroupSituations {
 
     situation.explain(GroupProblem.KEEPS_REBALANCING, "topic", name);
 
+    situation.explain(GroupProblem.KEEPS_REBALANCING, "cluster");
     int coordinator =
         situation
             .admin()
@@ -179,6 +196,7 @@ interface GroupSituations {
   }
 
   @Test
+  @Order(LAST)
   default void aConsumerGetsNothingBecauseOfAnOpenTransaction(Situation situation)
       throws Exception {
     String name = situation.topic("held-reader", 1, Map.of());
@@ -195,7 +213,10 @@ interface GroupSituations {
       fill(situation, name, 50);
       Explanation explanation = situation.explain(GroupProblem.PENDING_OFFSETS, "group", name);
 
-      assertThat(problems(explanation)).containsExactly("HELD_BY_TRANSACTION", "PENDING_OFFSETS");
+      assertThat(explanation.findings())
+          .as("a transaction of a few seconds is only noted")
+          .map(it -> it.severity() + " " + it.cause())
+          .containsExactly("NOTE HELD_BY_TRANSACTION", "NOTE PENDING_OFFSETS");
       assertThat(situation.run(List.of("groups", "describe", name)).output())
           .contains("held up by the transaction pay svc, open for", "51 records in held-reader-0");
       Finding held = finding(explanation, GroupProblem.HELD_BY_TRANSACTION);
@@ -205,6 +226,7 @@ interface GroupSituations {
   }
 
   @Test
+  @Order(LAST)
   default void consumersGetNothingBecauseTheyStartedAtTheEndOrAreTooMany(Situation situation)
       throws Exception {
     String name = situation.topic("late-readers", 1, Map.of());
@@ -227,6 +249,7 @@ interface GroupSituations {
   }
 
   @Test
+  @Order(LAST)
   default void aConsumerGetsNothingBecauseItMayNotJoin(Situation situation) throws Exception {
     String name = situation.topic("barred-reader", 1, Map.of());
     ResourcePattern group = new ResourcePattern(ResourceType.GROUP, name, PatternType.LITERAL);
@@ -242,9 +265,11 @@ interface GroupSituations {
 
     assertThat(explanation.findings().getFirst().why().orElseThrow())
         .endsWith("the operation READ on the group barred-reader.");
+    situation.explain(GroupProblem.CONSUMER_NOT_AUTHORIZED, "cluster");
   }
 
   @Test
+  @Order(LAST)
   default void recordsAreRepeatedAfterAResetAndSkippedAfterTheirDeletion(Situation situation)
       throws Exception {
     String name = situation.topic("moved-reader", 1, Map.of());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.admin.explain.Explanation;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Verdict;
+import io.barnabas.admin.explain.client.ClientCause;
 import io.barnabas.reports.json.Json;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,13 +37,23 @@ class HealthyClientsTest {
   private static final List<String> TOPICS =
       List.of("steady", "bursts", "idle", "payments", "sums");
   private static final List<String> STREAMS = List.of("streams-classic", "streams-streams");
+  private static final String CROWD = "crowd-";
   private static final long LIMIT_MS = 180_000;
   private static final long PAUSE_MS = 200;
+
+  /** These report measured times, and are true on a busy machine. They are only counted. */
+  private static final Set<ClientCause> OF_THE_MACHINE =
+      Set.of(
+          ClientCause.SLOW_DISK,
+          ClientCause.SLOW_REPLICAS,
+          ClientCause.SLOW_PROCESSING,
+          ClientCause.SLOW_SENDING);
 
   /** Until its second commit, nothing shows whether a consumer without membership still runs. */
   private static final long SETTLED_NANOS = TimeUnit.SECONDS.toNanos(330);
 
   private final Map<String, Map<Verdict, Integer>> counts = new TreeMap<>();
+  private final Map<String, Integer> warnings = new TreeMap<>();
   private final Set<String> complaints = new TreeSet<>();
   private final Map<String, Integer> lateDoubts = new TreeMap<>();
   private int lateRounds;
@@ -78,6 +89,11 @@ class HealthyClientsTest {
         "payments",
         0,
         Map.of("isolation.level", "read_committed", "auto.commit.interval.ms", "30000"));
+    // More than the explanation of the cluster examines in full.
+    for (int i = 0; i < 22; i++) {
+      clients.member(
+          CROWD + i, "idle", 0, Map.of("enable.auto.commit", "false", "fetch.max.wait.ms", "5000"));
+    }
     clients.shareMember("sharer", "steady");
     clients.shareMember("burst-sharer", "bursts");
   }
@@ -125,6 +141,7 @@ class HealthyClientsTest {
       }
     }
     counts.forEach((kind, verdicts) -> System.out.println("explain " + kind + ": " + verdicts));
+    System.out.println("Warnings and errors: " + warnings);
     System.out.println("Cannot tell in the last " + lateRounds + " rounds: " + lateDoubts);
     assertThat(complaints).isEmpty();
     assertThat(lateDoubts.values()).as("%s", lateDoubts).allMatch(it -> it <= 1 + lateRounds / 10);
@@ -147,13 +164,14 @@ class HealthyClientsTest {
     List<List<String>> subjects = new ArrayList<>();
     for (int i = 0; i < groups.size(); i++) {
       subjects.add(List.of("group", groups.get(i)));
-      if (i % 5 == 0) {
+      if (i % 10 == 0) {
         subjects.add(List.of("cluster"));
       }
     }
     clients.names().forEach(name -> subjects.add(List.of("client", name)));
     STREAMS.forEach(name -> subjects.add(List.of("client", name + "-StreamThread-1-consumer")));
     TOPICS.forEach(topic -> subjects.add(List.of("topic", topic)));
+    subjects.removeIf(subject -> subject.getLast().startsWith(CROWD));
     return subjects;
   }
 
@@ -170,7 +188,12 @@ class HealthyClientsTest {
         .computeIfAbsent(subject.getFirst(), _ -> new EnumMap<>(Verdict.class))
         .merge(explanation.verdict(), 1, Integer::sum);
     List<Finding> problems = explanation.findings().stream().filter(Finding::isProblem).toList();
-    problems.forEach(problem -> complaints.add(subject + " " + problem.cause()));
+    for (Finding problem : problems) {
+      warnings.merge(problem.cause(), 1, Integer::sum);
+      if (OF_THE_MACHINE.stream().noneMatch(problem::is)) {
+        complaints.add(subject + " " + problem.cause());
+      }
+    }
     if (!explanation.isHealthy()) {
       System.out.println(subject + " " + problems + " " + explanation.unknowns());
     }

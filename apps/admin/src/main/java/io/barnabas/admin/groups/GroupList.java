@@ -89,8 +89,11 @@ public record GroupList(int total, List<Row> groups, int omitted, List<MissingNo
       return GroupType.parse(summary.type());
     }
 
+    /** Groups that are no longer used must not bury those whose members have a problem. */
     int rank(GroupJudge judge) {
-      return judge.of(group(), type(), coordinator, OptionalLong.of(summary.sampledLag())).rank();
+      GroupHealth health =
+          judge.of(group(), type(), coordinator, OptionalLong.of(summary.sampledLag()));
+      return 2 * health.rank() + (health.finding().isPresent() && summary.members() == 0 ? 1 : 0);
     }
   }
 
@@ -121,7 +124,9 @@ public record GroupList(int total, List<Row> groups, int omitted, List<MissingNo
         order == Order.PROBLEMS ? all.stream() : all.stream().skip(offset).limit(limit);
     GroupJudge judge = judges.examine(query, judged.map(Listed::group).collect(Collectors.toSet()));
     if (order == Order.PROBLEMS) {
-      all.sort(Comparator.comparingInt(each -> each.rank(judge)));
+      Map<String, Integer> ranks = new HashMap<>();
+      all.forEach(each -> ranks.put(each.group(), each.rank(judge)));
+      all.sort(Comparator.comparingInt(each -> ranks.getOrDefault(each.group(), 0)));
     }
     List<Listed> shown = all.stream().skip(offset).limit(limit).toList();
     return new GroupList(

@@ -79,7 +79,7 @@ final class GroupSigns {
                 .limit(MAX_CLIENTS)
                 .collect(Collectors.toSet()),
             marks(),
-            uncommitted.values().stream().allMatch(it -> it.is(Course.EXPECTED))));
+            uncommitted.values().stream().allMatch(Backlog::isAlive)));
   }
 
   private void addIf(Sign sign, boolean isSeen) {

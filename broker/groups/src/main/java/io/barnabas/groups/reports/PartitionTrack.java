@@ -136,7 +136,7 @@ record PartitionTrack(
     if (seen.committedMs() < owners.sinceMs()) {
       // These owners have never committed. They poll, or else they would have left by now.
       long ownedMs = owners.sinceMs() == 0 ? waitedMs : seen.timeMs() - owners.sinceMs();
-      return ownedMs > pollIntervalMs ? Course.EXPECTED : Course.UNPROVEN;
+      return ownedMs > pollIntervalMs ? Course.POLLING : Course.UNPROVEN;
     }
     if (rhythm.lastMs() > 0 && waitedMs < rhythm.patienceMs()) {
       return Course.EXPECTED;
@@ -145,6 +145,6 @@ record PartitionTrack(
     if (isLate && grownMs - fromMs >= KEEPS_COMING_MS) {
       return Course.OVERDUE;
     }
-    return waitedMs > pollIntervalMs ? Course.EXPECTED : Course.UNPROVEN;
+    return waitedMs > pollIntervalMs ? Course.POLLING : Course.UNPROVEN;
   }
 }

@@ -89,7 +89,7 @@ class PartitionTrackTest {
   @Test
   void aMemberWithoutCommitsIsProvenByOutlastingItsPollInterval() {
     assertThat(backlogs(295, STEADY, _ -> 0, STEADY)).allMatch(it -> it.is(Course.UNPROVEN));
-    assertThat(backlogs(305, STEADY, _ -> 0, STEADY).getLast().course()).contains(Course.EXPECTED);
+    assertThat(backlogs(305, STEADY, _ -> 0, STEADY).getLast().course()).contains(Course.POLLING);
   }
 
   @Test

@@ -49,8 +49,10 @@ public record GroupReport(
 
   /** Whether a consumer that commits nothing in a partition is still within its habits. */
   public enum Course {
-    /** Its commits are as rare as this, or it has outlasted its max.poll.interval.ms. */
+    /** Its earlier commits were as rare as this. */
     EXPECTED,
+    /** It has outlasted its max.poll.interval.ms, so it polls. */
+    POLLING,
     /** The coordinator cannot tell a rare commit from a consumer that hangs. */
     UNPROVEN,
     /** It used to commit sooner, and records keep coming. */
@@ -78,6 +80,11 @@ public record GroupReport(
       OptionalLong earlierEnd,
       boolean trails,
       Optional<Course> course) {
+    /** Whether the coordinator knows that the consumer is alive, in spite of the wait. */
+    public boolean isAlive() {
+      return is(Course.EXPECTED) || is(Course.POLLING);
+    }
+
     public boolean is(Course wanted) {
       return course.equals(Optional.of(wanted));
     }

@@ -48,7 +48,7 @@ public record SuspectsReport(
    * @param clients the client ids of the first members
    * @param marks by topic and partition. Members that have fetched up to these offsets keep up, in
    *     spite of {@link Sign#UNCOMMITTED}. Empty if fetches cannot show that
-   * @param isExpected whether all these partitions are {@link GroupReport.Course#EXPECTED}
+   * @param isAlive whether {@link GroupReport.Backlog#isAlive} holds in all these partitions
    */
   public record Suspect(
       String group,
@@ -56,7 +56,7 @@ public record SuspectsReport(
       long sampledLag,
       Set<String> clients,
       Map<String, Map<Integer, Long>> marks,
-      boolean isExpected) {
+      boolean isAlive) {
     public static final Comparator<Suspect> WORST_FIRST =
         Comparator.comparing((Suspect each) -> each.signs().getFirst())
             .thenComparingLong(each -> -each.sampledLag())
@@ -69,7 +69,7 @@ public record SuspectsReport(
     }
 
     public Suspect with(List<Sign> others) {
-      return new Suspect(group, others, sampledLag, clients, marks, isExpected);
+      return new Suspect(group, others, sampledLag, clients, marks, isAlive);
     }
   }
 }

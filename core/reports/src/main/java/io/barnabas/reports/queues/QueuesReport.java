@@ -7,5 +7,8 @@ import java.util.List;
  * its last share session, and while dead letters are pending.
  *
  * @param truncated whether further ones did not fit into the report
+ * @param hidesSuspects whether a query for suspects leaves some out for lack of ACLs. Only a caller
+ *     with Describe on the cluster is told
  */
-public record QueuesReport(List<QueuePartition> partitions, boolean truncated) {}
+public record QueuesReport(
+    List<QueuePartition> partitions, boolean truncated, boolean hidesSuspects) {}

@@ -2,6 +2,7 @@ package io.barnabas.admin.explain.client;
 
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Severity;
+import io.barnabas.reports.clients.ClientReport;
 import io.barnabas.reports.clients.Refusal;
 import io.barnabas.reports.clients.TopicTraffic;
 import java.util.Arrays;
@@ -22,6 +23,9 @@ final class RefusalFindings {
 
   /** A client repeats a refused request sooner. */
   private static final long RETRY_MS = 5_000;
+
+  /** librdkafka waits up to ten seconds between two attempts. */
+  private static final long MAX_BACKOFF_MS = 15_000;
 
   /** An election or the creation of a topic takes less time. */
   private static final long TRANSIENT_MS = 5_000;
@@ -108,23 +112,31 @@ final class RefusalFindings {
         : finding;
   }
 
-  /** Whether the client went on with the topic, on any node, and was not refused again. */
+  /**
+   * Whether the client went on, with the same topic if there is one, on any node, and was not
+   * refused again.
+   */
   private static boolean isOver(OnNode each, List<ClientOnNode> seen) {
     Optional<String> topic = each.refusal().topic();
     String api = each.refusal().api();
     long afterMs = each.refusal().lastMs() + RETRY_MS;
-    return topic.isPresent()
-        && seen.stream()
+    Stream<ClientReport> own =
+        seen.stream()
             .filter(client -> client.key().equals(each.client().key()))
-            .map(ClientOnNode::report)
-            .anyMatch(
-                client ->
-                    (!api.equals(ApiKeys.FETCH.name)
-                            && uses(client.produced(), topic.get(), afterMs)
-                            && client.produceTimes().filter(t -> t.lastMs() > afterMs).isPresent())
-                        || (!api.equals(ApiKeys.PRODUCE.name)
-                            && uses(client.fetched(), topic.get(), each.refusal().lastMs())
-                            && client.lastFetchMs().orElse(0) > afterMs));
+            .map(ClientOnNode::report);
+    if (topic.isEmpty()) {
+      return each.error().exception() instanceof RetriableException
+          && own.anyMatch(
+              client -> client.lastRequestMs() > each.refusal().lastMs() + MAX_BACKOFF_MS);
+    }
+    return own.anyMatch(
+        client ->
+            (!api.equals(ApiKeys.FETCH.name)
+                    && uses(client.produced(), topic.get(), afterMs)
+                    && client.produceTimes().filter(t -> t.lastMs() > afterMs).isPresent())
+                || (!api.equals(ApiKeys.PRODUCE.name)
+                    && uses(client.fetched(), topic.get(), each.refusal().lastMs())
+                    && client.lastFetchMs().orElse(0) > afterMs));
   }
 
   private static boolean uses(List<TopicTraffic> topics, String topic, long afterMs) {

@@ -108,10 +108,10 @@ final class GroupEvidence {
    * The partitions with records to read, the most first. Those that no member owns count only for a
    * group without members, and only if they have a committed offset.
    */
-  List<Progress> unread() {
+  List<PartitionProgress> unread() {
     return group.partitions().stream()
         .filter(it -> members.isEmpty() ? it.committed().isPresent() : it.member().isPresent())
-        .map(each -> new Progress(this, each))
+        .map(each -> new PartitionProgress(this, each))
         .filter(each -> each.unread() > 0)
         .sorted(Comparator.comparingLong(each -> -each.unread()))
         .toList();

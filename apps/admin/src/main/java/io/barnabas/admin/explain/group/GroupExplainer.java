@@ -80,6 +80,12 @@ public final class GroupExplainer {
       explanation.cannotTell(
           Unknown.Reason.NO_HISTORY,
           "Without the coordinator's report, rebalances and a growing lag cannot be seen.");
+    } else if (group.members().isEmpty()
+        && group.partitions().stream().allMatch(it -> it.committed().isEmpty())) {
+      explanation.cannotTell(
+          Unknown.Reason.NO_HISTORY,
+          "The group has neither members nor offsets, so nothing shows whether records wait for"
+              + " it.");
     } else if (group.queue().isEmpty() && findings.stream().noneMatch(Finding::isProblem)) {
       explanation.cannotTell(StuckFindings.unclear(evidence));
     }

@@ -13,6 +13,7 @@ import io.barnabas.admin.explain.Verdict;
 import io.barnabas.admin.groups.GroupHealth;
 import io.barnabas.admin.groups.GroupJudge;
 import io.barnabas.admin.units.Amounts;
+import io.barnabas.admin.units.Times;
 import io.barnabas.reports.clients.ClientsQuery;
 import io.barnabas.reports.groups.SuspectsQuery;
 import io.barnabas.reports.groups.SuspectsReport;
@@ -106,7 +107,7 @@ public final class GroupSurvey implements GroupJudge {
 
   /** Only leaders know of queues, and only the nodes that refuse a client know of that. */
   private void addLeadersSuspects(Predicate<String> isWanted) {
-    long nowMs = answers.first().map(SuspectsReport::timeMs).orElse(0L);
+    long nowMs = answers.first().map(SuspectsReport::timeMs).orElseGet(Times::nowMs);
     Answers<QueuesReport> queues = reports.askAll(new QueuesQuery(Optional.empty(), true));
     addMissing(queues);
     for (QueuesReport report : queues.byNode().values()) {
@@ -116,6 +117,13 @@ public final class GroupSurvey implements GroupJudge {
           .map(QueuePartition::group)
           .filter(isWanted)
           .forEach(suspects::add);
+      if (report.hidesSuspects()) {
+        gaps.add(
+            new Unknown(
+                Unknown.Reason.NOT_AUTHORIZED,
+                "A queue may have a problem. An examination needs Describe on its group and its"
+                    + " topic."));
+      }
       if (report.truncated()) {
         gaps.add(new Unknown(Unknown.Reason.TRUNCATED, "A node could not report all its queues."));
       }
@@ -213,7 +221,7 @@ public final class GroupSurvey implements GroupJudge {
       return new GroupHealth(explanation.verdict(), SurveyFindings.worst(explanation));
     }
     SuspectsReport report = answers.byNode().get(coordinator);
-    if (suspects.contains(group) || report == null) {
+    if (suspects.contains(group) || report == null || (unused.contains(group) && lag.isEmpty())) {
       return GroupHealth.UNKNOWN;
     } else if (unused.contains(group) && lag.orElse(0) > 0) {
       Optional<Finding> finding =

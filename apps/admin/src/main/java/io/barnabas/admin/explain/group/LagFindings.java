@@ -27,14 +27,14 @@ final class LagFindings {
 
   /** Why the lag grows, although the group reads on. */
   static Optional<Finding> growing(GroupEvidence evidence) {
-    List<Progress> unread =
+    List<PartitionProgress> unread =
         evidence.unread().stream().filter(it -> it.partition().committed().isPresent()).toList();
-    List<GroupView.Partition> behind = unread.stream().map(Progress::partition).toList();
+    List<GroupView.Partition> behind = unread.stream().map(PartitionProgress::partition).toList();
     return evidence
         .group()
         .trend()
         .filter(trend -> trend.direction() == LagTrend.Direction.GROWING)
-        .filter(_ -> unread.stream().anyMatch(Progress::trails))
+        .filter(_ -> unread.stream().anyMatch(PartitionProgress::trails))
         .map(
             trend ->
                 throttled(evidence, trend)

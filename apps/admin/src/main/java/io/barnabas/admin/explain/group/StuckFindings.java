@@ -15,7 +15,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Words the {@link Progress} of a group: where it is stuck, and where that cannot be told. */
+/**
+ * Words the {@link PartitionProgress} of a group: where it is stuck, and where that cannot be told.
+ */
 final class StuckFindings {
   /** A member that keeps up commits its records sooner. */
   private static final long BEHIND_MS = 10_000;
@@ -24,14 +26,15 @@ final class StuckFindings {
 
   /** The partitions whose owner does not advance them. */
   static Optional<Finding> stuck(GroupEvidence evidence) {
-    List<Progress> stuck =
+    List<PartitionProgress> stuck =
         ofIdleOwners(
             evidence,
-            it -> it.partition().member().isPresent() && it.state() == Progress.State.STUCK);
+            it ->
+                it.partition().member().isPresent() && it.state() == PartitionProgress.State.STUCK);
     if (stuck.isEmpty()) {
       return Optional.empty();
     }
-    Progress worst = stuck.getFirst();
+    PartitionProgress worst = stuck.getFirst();
     GroupView.Partition partition = worst.partition();
     GroupView.Member owner = evidence.owner(partition).orElseThrow();
     Optional<OwnerFetch> fetch = evidence.fetch(partition);
@@ -62,7 +65,7 @@ final class StuckFindings {
                     .option("--max", 1)));
   }
 
-  private static String what(Progress stuck) {
+  private static String what(PartitionProgress stuck) {
     String records = Amounts.count(stuck.unread(), "record");
     return stuck.partition().committed().isPresent()
         ? "%s is stuck at offset %s, with %s to read."
@@ -71,7 +74,7 @@ final class StuckFindings {
             .formatted(stuck.partition().id(), records);
   }
 
-  private static String behavior(Progress stuck, Optional<OwnerFetch> fetch) {
+  private static String behavior(PartitionProgress stuck, Optional<OwnerFetch> fetch) {
     return switch (stuck.reading()) {
       case UNKNOWN -> "commits no progress there, and no leader reports a fetch of it.";
       case STOPPED ->
@@ -87,9 +90,10 @@ final class StuckFindings {
 
   /** The partitions that may be stuck, or in which the group may be too slow. */
   static List<Unknown> unclear(GroupEvidence evidence) {
-    List<Progress> unclear = ofIdleOwners(evidence, it -> it.state() == Progress.State.UNCLEAR);
+    List<PartitionProgress> unclear =
+        ofIdleOwners(evidence, it -> it.state() == PartitionProgress.State.UNCLEAR);
     if (!unclear.isEmpty()) {
-      Progress worst = unclear.getFirst();
+      PartitionProgress worst = unclear.getFirst();
       String sentence =
           "Records of %s have waited %s for a commit. %s"
               .formatted(names(unclear), Amounts.duration(worst.waitedMs()), doubt(worst));
@@ -111,14 +115,17 @@ final class StuckFindings {
     return List.of();
   }
 
-  private static String doubt(Progress unclear) {
+  private static String doubt(PartitionProgress unclear) {
     return switch (unclear.reading()) {
       case KEEPS_UP ->
           "The consumer fetches them, but its library may do so for an application that hangs. The"
               + " next commit will tell, or else the end of its max.poll.interval.ms.";
       case UNKNOWN ->
           "No fetch shows whether the consumer hangs or commits rarely. The next commit will tell.";
-      case BEHIND, REPEATS, STOPPED ->
+      case STOPPED ->
+          "The consumer has stopped fetching, but may still be at work. Its commit is not overdue"
+              + " yet.";
+      case BEHIND, REPEATS ->
           "The consumer has not fetched all of them, and may be too slow. The next commits will"
               + " tell.";
     };
@@ -126,11 +133,13 @@ final class StuckFindings {
 
   /** Why a group that keeps up has a lag nevertheless. */
   static Optional<Finding> rareCommits(GroupEvidence evidence) {
-    List<Progress> fetched =
+    List<PartitionProgress> fetched =
         evidence.unread().stream()
             .filter(it -> it.partition().committed().isPresent() && it.waitedMs() >= BEHIND_MS)
-            .filter(it -> it.reading() == Progress.Reading.KEEPS_UP)
-            .filter(it -> it.state() == Progress.State.FINE && !evidence.isHeld(it.partition()))
+            .filter(it -> it.reading() == PartitionProgress.Reading.KEEPS_UP)
+            .filter(
+                it ->
+                    it.state() == PartitionProgress.State.FINE && !evidence.isHeld(it.partition()))
             .toList();
     return fetched.stream()
         .findFirst()
@@ -146,7 +155,8 @@ final class StuckFindings {
   }
 
   /** A slow consumer works through one partition's fetch at a time, while its others wait. */
-  private static List<Progress> ofIdleOwners(GroupEvidence evidence, Predicate<Progress> matches) {
+  private static List<PartitionProgress> ofIdleOwners(
+      GroupEvidence evidence, Predicate<PartitionProgress> matches) {
     Set<String> busy =
         evidence.group().partitions().stream()
             .filter(each -> each.lagMs().orElse(0) >= BEHIND_MS)
@@ -167,10 +177,10 @@ final class StuckFindings {
         partition.committed().orElse(0) > backlog.offset()
             || (backlog.consumedPerSecond() > 0
                 && evidence.nowMs() - backlog.sinceMs() < Patience.STUCK_MS);
-    return hasMoved && !new Progress(evidence, partition).isSeenToKeepUp();
+    return hasMoved && !new PartitionProgress(evidence, partition).isSeenToKeepUp();
   }
 
-  private static String names(List<Progress> partitions) {
+  private static String names(List<PartitionProgress> partitions) {
     return Amounts.some(partitions.stream().map(it -> it.partition().id()).toList());
   }
 

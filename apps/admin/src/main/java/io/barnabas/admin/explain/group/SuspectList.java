@@ -92,7 +92,7 @@ final class SuspectList {
       for (var mark : topic.getValue().entrySet()) {
         if (fetch(suspect, new TopicPartition(topic.getKey(), mark.getKey()))
             .filter(it -> it.keepsUp(mark.getValue(), nowMs))
-            .filter(it -> it.provesPoll() || suspect.isExpected())
+            .filter(it -> it.provesPoll() || suspect.isAlive())
             .isEmpty()) {
           return false;
         }

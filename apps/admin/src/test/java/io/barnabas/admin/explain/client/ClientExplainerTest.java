@@ -145,6 +145,26 @@ class ClientExplainerTest {
   }
 
   @Test
+  void aRetriableErrorWithoutATopicIsOverOnceTheClientNoLongerGetsIt() {
+    for (int last : List.of(1, 60)) {
+      Refusal refusal =
+          new Refusal(
+              "OffsetFetch",
+              "NOT_COORDINATOR",
+              Optional.empty(),
+              OptionalInt.empty(),
+              OptionalLong.empty(),
+              Optional.empty(),
+              Optional.empty(),
+              4,
+              NOW_MS - 70_000,
+              NOW_MS - last * 1_000L);
+      assertThat(findings(client("app", Optional.of(QUICK), List.of(refusal))))
+          .containsExactly((last == 1 ? "WARNING" : "NOTE") + " REQUEST_REFUSED");
+    }
+  }
+
+  @Test
   void anOldRefusalIsToldInThePast() {
     assertThat(explain("", 0, refused("NOT_LEADER_OR_FOLLOWER", "", 400, 360)).findings())
         .map(Finding::what)

@@ -20,7 +20,7 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /** The limits between a consumer that hangs, a slow one, and one that only commits rarely. */
-class ProgressTest {
+class PartitionProgressTest {
   private static final OptionalLong EARLIER_END = OptionalLong.of(END - 100);
 
   private static Backlog standing(long offset, int seconds, Course course) {
@@ -62,8 +62,28 @@ class ProgressTest {
     assertThat(judged(ofJava().partition(0, unproven).fetched(END - 5, 0))).isEqualTo("WELL");
     assertThat(judged(ofLibrdkafka().partition(0, unproven).fetched(END - 5, 0)))
         .isEqualTo("CANNOT_TELL");
-    Backlog proven = standing(NO_COMMIT, 400, EXPECTED);
+    Backlog proven = standing(NO_COMMIT, 400, Course.POLLING);
     assertThat(judged(ofLibrdkafka().partition(0, proven).fetched(END - 5, 0))).isEqualTo("WELL");
+  }
+
+  @Test
+  void commitsInAnotherPartitionProveAnyConsumerToBeAlive() {
+    OneMemberGroup group =
+        ofLibrdkafka().partition(0, standing(NO_COMMIT, 120, UNPROVEN)).fetched(END, 0);
+    assertThat(judged(group.partition(END, 3, Optional.empty()))).isEqualTo("WELL");
+  }
+
+  @Test
+  void aRareCommitterThatPausesItsFetchesIsStuckOnlyOnceItsCommitIsLate() {
+    assertThat(judged(ofJava().partition(90, standing(10, 90, EXPECTED)).fetched(500, 90)))
+        .isEqualTo("CANNOT_TELL");
+    assertThat(judged(ofJava().partition(90, standing(10, 90, OVERDUE)).fetched(500, 90)))
+        .isEqualTo("PARTITION_STUCK");
+  }
+
+  @Test
+  void aGroupWithoutMembersAndOffsetsIsNotKnownToBeWell() {
+    assertThat(judged(ofOutsider())).isEqualTo("CANNOT_TELL");
   }
 
   @Test

@@ -11,7 +11,7 @@ import java.util.Optional;
  * because a healthy consumer may commit rarely or never. Fetches alone cannot either, because some
  * clients fetch for an application that hangs.
  */
-final class Progress {
+final class PartitionProgress {
   enum State {
     FINE,
     UNCLEAR,
@@ -35,7 +35,7 @@ final class Progress {
   /** Empty if the offset has moved since the last sample. */
   private final Optional<Backlog> backlog;
 
-  Progress(GroupEvidence evidence, GroupView.Partition partition) {
+  PartitionProgress(GroupEvidence evidence, GroupView.Partition partition) {
     this.evidence = evidence;
     this.partition = partition;
     nowMs = evidence.nowMs();
@@ -133,15 +133,31 @@ final class Progress {
     if (waitedMs() < Patience.STUCK_MS) {
       return isLeftBehind(reading) ? State.STUCK : State.FINE;
     }
-    State byCommits =
-        is(Course.OVERDUE) ? State.STUCK : is(Course.EXPECTED) ? State.FINE : State.UNCLEAR;
+    boolean isAlive = backlog.filter(Backlog::isAlive).isPresent();
+    State byCommits = is(Course.OVERDUE) ? State.STUCK : isAlive ? State.FINE : State.UNCLEAR;
     return switch (reading) {
-      // A consumer may need minutes for each poll. Its commits are then late, but regular.
-      case STOPPED -> trails() && is(Course.EXPECTED) ? State.FINE : State.STUCK;
+      case STOPPED -> whileNotFetching();
       case REPEATS -> isSampled() ? State.STUCK : State.UNCLEAR;
-      case KEEPS_UP -> isSeenToKeepUp() ? whilePolling() : byCommits;
+      case KEEPS_UP -> isSeenToKeepUp() || commitsElsewhere() ? whilePolling() : byCommits;
       case BEHIND, UNKNOWN -> ownerCommits() ? byCommits : State.UNCLEAR;
     };
+  }
+
+  /** A consumer may need minutes for what it has fetched. Its commits are then regular. */
+  private State whileNotFetching() {
+    if (!is(Course.EXPECTED) || isLeftBehind(Reading.STOPPED)) {
+      return State.STUCK;
+    }
+    return trails() ? State.FINE : State.UNCLEAR;
+  }
+
+  /** librdkafka commits nothing for a partition in which it has started at the end. */
+  private boolean commitsElsewhere() {
+    return !ownerCommits() && nowMs - ownersLastCommitMs() < Patience.STUCK_MS;
+  }
+
+  private long ownersLastCommitMs() {
+    return evidence.owner(partition).map(it -> it.lastCommitMs().orElse(0)).orElse(0L);
   }
 
   /** It may commit after so many records, and so less often when fewer come. */
@@ -155,10 +171,9 @@ final class Progress {
 
   /** Whether the owner commits on, and does not read on here. */
   private boolean isLeftBehind(Reading reading) {
-    long commitMs = evidence.owner(partition).map(it -> it.lastCommitMs().orElse(0)).orElse(0L);
     long fromMs = Math.max(backlog.map(Backlog::sinceMs).orElse(nowMs), evidence.changedMs());
     return (reading == Reading.STOPPED || reading == Reading.REPEATS)
         && partition.committed().isPresent()
-        && commitMs - fromMs >= Patience.LEFT_BEHIND_MS;
+        && ownersLastCommitMs() - fromMs >= Patience.LEFT_BEHIND_MS;
   }
 }
