@@ -26,11 +26,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Healthy but unusual clients get no warning, however often they are explained. The property {@code
- * healthy.minutes} sets the duration.
+ * healthy.minutes} sets the duration, and {@code healthy.nodes} the size of the cluster.
  */
 @Tag("soak")
 class HealthyClientsTest {
-  @RegisterExtension static final Situation.Provider SITUATIONS = new Situation.Provider();
+  @RegisterExtension static final Situation.Provider SITUATIONS = new Situation.Provider(Integer.getInteger("healthy.nodes", 3));
 
   private static final long DURATION_NANOS =
       TimeUnit.MINUTES.toNanos(Integer.getInteger("healthy.minutes", 20));

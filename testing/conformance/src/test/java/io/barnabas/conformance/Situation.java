@@ -63,9 +63,9 @@ record Situation(ClusterProcess cluster, Admin admin, Path transcript, List<Stri
     return cluster.clients();
   }
 
-  /** Creates a topic with three replicas, and waits until they are in sync. */
+  /** Creates a topic with a replica on each node, and waits until they are in sync. */
   String topic(String name, int partitions, Map<String, String> configs) throws Exception {
-    return topic(new NewTopic(name, partitions, (short) 3).configs(configs));
+    return topic(new NewTopic(name, partitions, (short) cluster.size()).configs(configs));
   }
 
   String topic(NewTopic topic) throws Exception {
@@ -231,7 +231,16 @@ record Situation(ClusterProcess cluster, Admin admin, Path transcript, List<Stri
             Map.entry("controller.quorum.election.timeout.ms", "1500"),
             Map.entry("log.retention.check.interval.ms", "86400000"));
 
+    private final int nodes;
     private @Nullable Situation shared;
+
+    Provider() {
+      this(3);
+    }
+
+    Provider(int nodes) {
+      this.nodes = nodes;
+    }
 
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
@@ -256,14 +265,14 @@ record Situation(ClusterProcess cluster, Admin admin, Path transcript, List<Stri
       }
     }
 
-    private static Situation start(Path transcript) throws IOException, InterruptedException {
+    private Situation start(Path transcript) throws IOException, InterruptedException {
       String classPath = ClassPaths.ofBuild().barnabas();
       List<String> jvm = StartCache.options(classPath, "-Xmx256m");
       ClusterProcess cluster =
           ClusterProcess.barnabas(
               JavaProcess.command(jvm, classPath, "io.barnabas.cli.Main", List.of()),
               TARGET.resolve("subjects").resolve("situations-" + System.nanoTime()),
-              3,
+              nodes,
               SETTINGS);
       return new Situation(
           cluster,

@@ -23,6 +23,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 /** Clients that work until they are closed. Each has its name as its client id and its group. */
 final class UnusualClients implements AutoCloseable {
   static final int PARTITIONS = 3;
+  private static final long TRANSACTION_NANOS = TimeUnit.SECONDS.toNanos(20);
   private static final Duration POLL = Duration.ofMillis(500);
 
   private final ClientAccess access;
@@ -84,7 +85,8 @@ final class UnusualClients implements AutoCloseable {
             producer.initTransactions();
             for (int number = 1; goesOnAfter(2_000); number++) {
               producer.beginTransaction();
-              for (int second = 0; second < 20 && goesOnAfter(1_000); second++) {
+              long beganNanos = System.nanoTime();
+              while (System.nanoTime() - beganNanos < TRANSACTION_NANOS && goesOnAfter(1_000)) {
                 send(producer, topic, PARTITIONS);
               }
               if (number % 3 == 0) {

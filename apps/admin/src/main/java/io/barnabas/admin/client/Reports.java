@@ -80,6 +80,11 @@ public final class Reports implements AutoCloseable {
     return known;
   }
 
+  /** Leaves out the fenced brokers, which neither lead nor coordinate anything. */
+  public List<MissingNode> unfenced(List<MissingNode> missing) {
+    return missing.stream().filter(it -> find(it.node()).filter(Node::isFenced).isEmpty()).toList();
+  }
+
   /** A client for Kafka's own requests with the same settings, to be closed by the caller. */
   public NodeClient nodeClient() {
     return new NodeClient(config, true);

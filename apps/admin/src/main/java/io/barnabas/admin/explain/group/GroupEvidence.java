@@ -19,6 +19,7 @@ import org.apache.kafka.common.TopicPartition;
 final class GroupEvidence {
   private final GroupView group;
   private final List<ClientView> clients;
+  private final boolean hasAllFetches;
   private final long nowMs;
   private final Map<String, GroupView.Member> members = new HashMap<>();
   private final Map<TopicPartition, GroupView.Partition> partitions = new HashMap<>();
@@ -31,8 +32,10 @@ final class GroupEvidence {
    * Joins the reports.
    *
    * @param clients may include others than those of the members
+   * @param hasAllFetches false if a node may have seen later fetches than those reported
    */
-  GroupEvidence(GroupView group, List<ClientView> clients, long nowMs) {
+  GroupEvidence(GroupView group, List<ClientView> clients, boolean hasAllFetches, long nowMs) {
+ this.hasAllFetches = hasAllFetches;
     this.group = group;
     this.clients =
         clients.stream().filter(it -> group.members().stream().anyMatch(m -> is(m, it))).toList();
@@ -42,7 +45,9 @@ final class GroupEvidence {
     for (GroupReport.Commit each : group.report().map(GroupReport::commits).orElse(List.of())) {
       commits.put(new TopicPartition(each.topic(), each.partition()), each);
     }
-    this.clients.forEach(this::addFetches);
+    if (hasAllFetches) {
+ this.clients.forEach(this::addFetches);
+}
     group.transactions().forEach(each -> each.holdsUp().forEach(it -> held.add(it.id())));
     changedMs = GroupEvent.membersChangedMs(events().reversed().stream());
   }
@@ -120,7 +125,7 @@ final class GroupEvidence {
   /** Whether the nodes have long known the member's client, and seen no fetch in that time. */
   boolean hasStoppedFetching(GroupView.Member member) {
     List<ClientView> own = clients.stream().filter(it -> is(member, it)).toList();
-    return !own.isEmpty()
+    return hasAllFetches && !own.isEmpty()
         && own.stream()
             .mapToLong(it -> Math.max(it.firstSeenMs(), OwnerFetch.lastFetchMs(it)))
             .allMatch(lastMs -> nowMs - lastMs >= Patience.STUCK_MS);

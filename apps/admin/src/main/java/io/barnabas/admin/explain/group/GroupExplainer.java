@@ -64,12 +64,14 @@ public final class GroupExplainer {
             .distinct()
             .limit(MAX_CLIENT_IDS)
             .toList();
-    List<ClientView> clients =
+    ClientsView clients =
         ids.isEmpty()
-            ? List.of()
+            ? new ClientsView(List.of(), List.of(), false, false, List.of())
             : clients(
                 reports, ClientsQuery.all().ofClients(ids).includingPartitions(), explanation);
-    return judge(new GroupEvidence(group, clients, nowMs), explanation.findings(denials));
+    boolean hasAllFetches = !clients.isTruncated() && reports.unfenced(clients.missing()).isEmpty();
+    return judge(
+        new GroupEvidence(group, clients.clients(), hasAllFetches, nowMs), explanation.findings(denials));
   }
 
   static Explanation judge(GroupEvidence evidence, Explanation.Builder explanation) {
@@ -94,10 +96,11 @@ public final class GroupExplainer {
     return explanation.build();
   }
 
-  /** Empty if a coordinator responds, so that something else has failed. */
+  /** Empty if a coordinator responds, or no node can say that there is none. */
   private static Optional<Explanation> withoutCoordinator(Reports reports, String name) {
     Answers<GroupReport> answers = reports.askAll(new GroupQuery(name));
     if (answers.first().isPresent()
+        || answers.missing().stream().allMatch(MissingNode::isSilent)
         || answers.missing().stream().anyMatch(it -> it.reason() == MissingNode.Reason.TOO_OLD)) {
       return Optional.empty();
     }
@@ -161,10 +164,10 @@ public final class GroupExplainer {
   private static List<Finding> groupDenials(
       Reports reports, String name, long nowMs, Explanation.Builder explanation) {
     return DeliveryFindings.groupDenials(
-        name, clients(reports, ClientsQuery.all().refused(), explanation), nowMs);
+        name, clients(reports, ClientsQuery.all().refused(), explanation).clients(), nowMs);
   }
 
-  private static List<ClientView> clients(
+  private static ClientsView clients(
       Reports reports, ClientsQuery query, Explanation.Builder explanation) {
     ClientsView view = ClientsView.read(reports, query);
     explanation.unknowns(Unknown.of(view.missing()));
@@ -176,7 +179,7 @@ public final class GroupExplainer {
     if (view.isTruncated()) {
       explanation.unknown(Unknown.Reason.TRUNCATED, "Only the busiest clients were looked at.");
     }
-    return view.clients();
+    return view;
   }
 
   private static void addHistory(

@@ -145,7 +145,7 @@ public final class GroupSurvey implements GroupJudge {
 
   private void examine(Admin admin) {
     // Kafka's admin client would wait for a silent broker.
-    if (suspects.isEmpty() || unfenced(answers).stream().anyMatch(MissingNode::isSilent)) {
+    if (suspects.isEmpty() || reports.unfenced(answers.missing()).stream().anyMatch(MissingNode::isSilent)) {
       return;
     }
     long beganNanos = System.nanoTime();
@@ -169,15 +169,8 @@ public final class GroupSurvey implements GroupJudge {
     }
   }
 
-  /** A fenced broker has no groups or queues any more. */
-  private List<MissingNode> unfenced(Answers<?> some) {
-    Set<Integer> fenced =
-        reports.brokers().stream().filter(Node::isFenced).map(Node::id).collect(Collectors.toSet());
-    return some.missing().stream().filter(each -> !fenced.contains(each.node())).toList();
-  }
-
   private void addMissing(Answers<?> some) {
-    gaps.addAll(Unknown.of(unfenced(some)));
+    gaps.addAll(Unknown.of(reports.unfenced(some.missing())));
   }
 
   private List<Finding> coordinatorFindings() {

@@ -36,6 +36,7 @@ final class OneMemberGroup {
   private final List<TransactionSummary> transactions = new ArrayList<>();
   private final Optional<String> software;
   private int sampled = 3_000;
+  private boolean hasAllFetches = true;
 
   private OneMemberGroup(Optional<String> software) {
     this.software = software;
@@ -57,6 +58,11 @@ final class OneMemberGroup {
   static long ago(int seconds) {
     return NOW_MS - seconds * 1_000L;
   }
+
+  OneMemberGroup withSilentNode() {
+ hasAllFetches = false;
+ return this;
+}
 
   OneMemberGroup sampledFor(int seconds) {
     sampled = seconds;
@@ -114,7 +120,7 @@ final class OneMemberGroup {
 
   Explanation explain() {
     return GroupExplainer.judge(
-        new GroupEvidence(view(), software.stream().map(this::client).toList(), NOW_MS),
+        new GroupEvidence(view(), software.stream().map(this::client).toList(), hasAllFetches, NOW_MS),
         Explanation.of("Group g", NOW_MS));
   }
 

@@ -50,6 +50,7 @@ class PartitionProgressTest {
     assertThat(problem(hung).what())
         .isEqualTo("t-0 is stuck before its first commit, with up to 9,000 records to read.");
     assertThat(hung.explain().facts()).anyMatch(it -> it.startsWith("The lag leaves out 9,000"));
+    assertThat(judged(hung.withSilentNode())).isEqualTo("CANNOT_TELL");
     assertThat(judged(ofJava().partition(0, standing(NO_COMMIT, 120, UNPROVEN)).fetched(0, 1)))
         .isEqualTo("PARTITION_STUCK");
     assertThat(judged(ofJava().partition(0, standing(NO_COMMIT, 30, UNPROVEN)).fetched(0, 30)))
