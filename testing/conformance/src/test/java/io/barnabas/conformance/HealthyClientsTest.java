@@ -30,7 +30,9 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("soak")
 class HealthyClientsTest {
-  @RegisterExtension static final Situation.Provider SITUATIONS = new Situation.Provider(Integer.getInteger("healthy.nodes", 3));
+  @RegisterExtension
+  static final Situation.Provider SITUATIONS =
+      new Situation.Provider(Integer.getInteger("healthy.nodes", 3));
 
   private static final long DURATION_NANOS =
       TimeUnit.MINUTES.toNanos(Integer.getInteger("healthy.minutes", 20));

@@ -1,6 +1,7 @@
 package io.barnabas.admin.groups;
 
 import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.Severity;
 import io.barnabas.admin.explain.Verdict;
 import java.util.Optional;
 
@@ -16,6 +17,8 @@ public record GroupHealth(Verdict verdict, Optional<Finding> finding) {
 
   /** Errors come first, then warnings, then what cannot be told. */
   int rank() {
-    return finding.map(it -> it.severity().ordinal()).orElse(verdict == Verdict.WELL ? 3 : 2);
+    return finding
+        .map(it -> it.severity() == Severity.ERROR ? 0 : 1)
+        .orElse(verdict == Verdict.WELL ? 3 : 2);
   }
 }

@@ -215,7 +215,9 @@ public final class GroupReporters {
   private List<Suspect> suspects(GroupsState state, String search, long nowMs) {
     return state.ids().stream()
         .filter(id -> id.toLowerCase(Locale.ROOT).contains(search))
-        .map(id -> new GroupSigns(state, state.group(id).orElseThrow(), lags.of(id), nowMs))
+        .map(id -> state.group(id).orElseThrow())
+        .filter(group -> !GroupSigns.isDone(state, group, lags.of(group.id()), nowMs))
+        .map(group -> new GroupSigns(state, group, lags.of(group.id()), nowMs))
         .flatMap(signs -> signs.suspect(coordinator.image()).stream())
         .toList();
   }
@@ -247,7 +249,11 @@ public final class GroupReporters {
         }
       }
     }
-    all.sort(Comparator.comparingLong(GroupsReport.Summary::sampledLag).reversed());
+    // A group that has not committed yet has no lag, and must not be the first to be left out.
+    all.sort(
+        Comparator.comparingLong(GroupsReport.Summary::sampledLag)
+            .thenComparingInt(GroupsReport.Summary::members)
+            .reversed());
     List<GroupsReport.Summary> fitting = Json.fitting(all, 3 * MAX_LIST_BYTES);
     return new GroupsReport(fitting, all.size() - fitting.size());
   }

@@ -58,13 +58,22 @@ final class GroupSigns {
     changedMs = GroupEvent.membersChangedMs(history.newestFirst());
   }
 
+  /** A quick test for the many groups that have read everything and gone. */
+  static boolean isDone(GroupsState state, Group group, LagSeries series, long nowMs) {
+    return group.members().isEmpty()
+        && !series.samples().isEmpty()
+        && series.samples().getLast().partitions() > 0
+        && series.lag() == 0
+        && !hasRebalanced(state.histories().of(group.id()), nowMs);
+  }
+
   Optional<Suspect> suspect(ClusterImage image) {
     if (group.members().isEmpty()) {
       withoutMembers();
     } else {
       withMembers(image);
     }
-    addIf(Sign.REBALANCES, hasRebalanced());
+    addIf(Sign.REBALANCES, hasRebalanced(history, nowMs));
     if (signs.isEmpty()) {
       return Optional.empty();
     }
@@ -177,7 +186,7 @@ final class GroupSigns {
             .anyMatch(sinceMs -> nowMs - sinceMs >= Patience.TRANSACTION_MS);
   }
 
-  private boolean hasRebalanced() {
+  private static boolean hasRebalanced(GroupHistory history, long nowMs) {
     List<GroupEvent> triggers =
         history
             .newestFirst()

@@ -18,7 +18,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A partition that is sampled every ten seconds. Its owner has joined at second 1. */
 class PartitionTrackTest {
   private static final Owners OWNERS = new Owners(1_000, OptionalLong.of(300_000));
-  private static final LongUnaryOperator STEADY = second -> 10 * second;
+
+  private static long steady(long second) {
+    return 10 * second;
+  }
 
   /**
    * The backlog at each sample that saw one.
@@ -50,7 +53,9 @@ class PartitionTrackTest {
 
   @Test
   void aBacklogKnowsItsRatesAndSinceWhenItsOffsetStands() {
-    assertThat(backlogs(25, STEADY, second -> second < 20 ? 2 : 20, commit -> commit))
+    assertThat(
+            backlogs(
+                25, PartitionTrackTest::steady, second -> second < 20 ? 2 : 20, commit -> commit))
         .map(it -> List.of(it.sinceMs(), it.producedPerSecond(), it.consumedPerSecond()).toString())
         .containsExactly("[5000, 0.0, 0.0]", "[5000, 10.0, 0.0]", "[25000, 10.0, 0.9]");
   }
@@ -58,7 +63,8 @@ class PartitionTrackTest {
   @ParameterizedTest
   @ValueSource(ints = {5, 30, 60, 300})
   void aConsumerThatKeepsUpIsNeverLateHoweverRarelyItCommits(int interval) {
-    List<Backlog> all = backlogs(1_800, STEADY, every(interval), STEADY);
+    List<Backlog> all =
+        backlogs(1_800, PartitionTrackTest::steady, every(interval), PartitionTrackTest::steady);
     assertThat(all).noneMatch(it -> it.trails() || it.is(Course.OVERDUE));
     assertThat(all.subList(interval / 10 + 1, all.size())).allMatch(it -> it.is(Course.EXPECTED));
   }
@@ -66,16 +72,28 @@ class PartitionTrackTest {
   @ParameterizedTest
   @ValueSource(ints = {5, 30, 60, 300})
   void aSlowConsumerTrails(int interval) {
-    assertThat(backlogs(3 * interval + 40, STEADY, every(interval), commit -> commit).getLast())
+    assertThat(
+            backlogs(
+                    3 * interval + 40,
+                    PartitionTrackTest::steady,
+                    every(interval),
+                    commit -> commit)
+                .getLast())
         .matches(Backlog::trails);
   }
 
   @Test
   void aConsumerThatStopsIsOverdueAfterTwiceItsInterval() {
     LongUnaryOperator untilSecond240 = second -> Math.min(240, every(60).applyAsLong(second));
-    assertThat(backlogs(355, STEADY, untilSecond240, STEADY).getLast().course())
+    assertThat(
+            backlogs(355, PartitionTrackTest::steady, untilSecond240, PartitionTrackTest::steady)
+                .getLast()
+                .course())
         .contains(Course.EXPECTED);
-    assertThat(backlogs(365, STEADY, untilSecond240, STEADY).getLast().course())
+    assertThat(
+            backlogs(365, PartitionTrackTest::steady, untilSecond240, PartitionTrackTest::steady)
+                .getLast()
+                .course())
         .contains(Course.OVERDUE);
   }
 
@@ -88,8 +106,13 @@ class PartitionTrackTest {
 
   @Test
   void aMemberWithoutCommitsIsProvenByOutlastingItsPollInterval() {
-    assertThat(backlogs(295, STEADY, _ -> 0, STEADY)).allMatch(it -> it.is(Course.UNPROVEN));
-    assertThat(backlogs(305, STEADY, _ -> 0, STEADY).getLast().course()).contains(Course.POLLING);
+    assertThat(backlogs(295, PartitionTrackTest::steady, _ -> 0, PartitionTrackTest::steady))
+        .allMatch(it -> it.is(Course.UNPROVEN));
+    assertThat(
+            backlogs(305, PartitionTrackTest::steady, _ -> 0, PartitionTrackTest::steady)
+                .getLast()
+                .course())
+        .contains(Course.POLLING);
   }
 
   @Test

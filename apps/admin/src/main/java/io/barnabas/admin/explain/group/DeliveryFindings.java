@@ -329,7 +329,7 @@ final class DeliveryFindings {
       return Optional.of(
           Finding.of(
                   GroupProblem.STARTED_AT_END,
-                  "The group has no committed offset for %s, and its members have fetched up to the end."
+                  "The group has no committed offset for %s, and its members are at the end."
                       .formatted(
                           Amounts.some(uncommitted.stream().map(GroupView.Partition::id).toList())))
               .because(

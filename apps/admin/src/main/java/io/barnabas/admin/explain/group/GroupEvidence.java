@@ -35,7 +35,7 @@ final class GroupEvidence {
    * @param hasAllFetches false if a node may have seen later fetches than those reported
    */
   GroupEvidence(GroupView group, List<ClientView> clients, boolean hasAllFetches, long nowMs) {
- this.hasAllFetches = hasAllFetches;
+    this.hasAllFetches = hasAllFetches;
     this.group = group;
     this.clients =
         clients.stream().filter(it -> group.members().stream().anyMatch(m -> is(m, it))).toList();
@@ -46,8 +46,8 @@ final class GroupEvidence {
       commits.put(new TopicPartition(each.topic(), each.partition()), each);
     }
     if (hasAllFetches) {
- this.clients.forEach(this::addFetches);
-}
+      this.clients.forEach(this::addFetches);
+    }
     group.transactions().forEach(each -> each.holdsUp().forEach(it -> held.add(it.id())));
     changedMs = GroupEvent.membersChangedMs(events().reversed().stream());
   }
@@ -125,7 +125,8 @@ final class GroupEvidence {
   /** Whether the nodes have long known the member's client, and seen no fetch in that time. */
   boolean hasStoppedFetching(GroupView.Member member) {
     List<ClientView> own = clients.stream().filter(it -> is(member, it)).toList();
-    return hasAllFetches && !own.isEmpty()
+    return hasAllFetches
+        && !own.isEmpty()
         && own.stream()
             .mapToLong(it -> Math.max(it.firstSeenMs(), OwnerFetch.lastFetchMs(it)))
             .allMatch(lastMs -> nowMs - lastMs >= Patience.STUCK_MS);

@@ -5,7 +5,6 @@ import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.client.Reports;
-import io.barnabas.admin.clients.ClientView;
 import io.barnabas.admin.clients.ClientsView;
 import io.barnabas.admin.explain.Explanation;
 import io.barnabas.admin.explain.Finding;
@@ -71,7 +70,8 @@ public final class GroupExplainer {
                 reports, ClientsQuery.all().ofClients(ids).includingPartitions(), explanation);
     boolean hasAllFetches = !clients.isTruncated() && reports.unfenced(clients.missing()).isEmpty();
     return judge(
-        new GroupEvidence(group, clients.clients(), hasAllFetches, nowMs), explanation.findings(denials));
+        new GroupEvidence(group, clients.clients(), hasAllFetches, nowMs),
+        explanation.findings(denials));
   }
 
   static Explanation judge(GroupEvidence evidence, Explanation.Builder explanation) {

@@ -31,12 +31,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.GroupType;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.ApiException;
 
 /**
@@ -47,7 +44,7 @@ public final class GroupSurvey implements GroupJudge {
   private static final int MAX_EXAMINED = 20;
 
   /** No further examination begins after this time. */
-  private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(3);
+  private static final long LIMIT_MS = 3_000;
 
   private final Reports reports;
   private final Answers<SuspectsReport> answers;
@@ -145,13 +142,14 @@ public final class GroupSurvey implements GroupJudge {
 
   private void examine(Admin admin) {
     // Kafka's admin client would wait for a silent broker.
-    if (suspects.isEmpty() || reports.unfenced(answers.missing()).stream().anyMatch(MissingNode::isSilent)) {
+    if (suspects.isEmpty()
+        || reports.unfenced(answers.missing()).stream().anyMatch(MissingNode::isSilent)) {
       return;
     }
-    long beganNanos = System.nanoTime();
+    long beganMs = Times.nowMs();
     try (NodeClient client = reports.nodeClient()) {
       for (String group : suspects.stream().limit(MAX_EXAMINED).toList()) {
-        if (System.nanoTime() - beganNanos < LIMIT_NANOS) {
+        if (Times.nowMs() - beganMs < LIMIT_MS) {
           examine(admin, client, group);
         }
       }

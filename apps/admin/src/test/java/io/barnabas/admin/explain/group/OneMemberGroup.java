@@ -60,9 +60,9 @@ final class OneMemberGroup {
   }
 
   OneMemberGroup withSilentNode() {
- hasAllFetches = false;
- return this;
-}
+    hasAllFetches = false;
+    return this;
+  }
 
   OneMemberGroup sampledFor(int seconds) {
     sampled = seconds;
@@ -120,7 +120,8 @@ final class OneMemberGroup {
 
   Explanation explain() {
     return GroupExplainer.judge(
-        new GroupEvidence(view(), software.stream().map(this::client).toList(), hasAllFetches, NOW_MS),
+        new GroupEvidence(
+            view(), software.stream().map(this::client).toList(), hasAllFetches, NOW_MS),
         Explanation.of("Group g", NOW_MS));
   }
 
