@@ -177,7 +177,12 @@ final class StuckFindings {
         partition.committed().orElse(0) > backlog.offset()
             || (backlog.consumedPerSecond() > 0
                 && evidence.nowMs() - backlog.sinceMs() < Patience.STUCK_MS);
-    return hasMoved && !new PartitionProgress(evidence, partition).isSeenToKeepUp();
+    long writtenMs = evidence.nowMs() - partition.lagMs().orElse(0);
+    boolean leftOldRecords =
+        backlog.trails() || partition.lastCommitMs().orElse(0) - writtenMs >= BEHIND_MS;
+    return hasMoved
+        && leftOldRecords
+        && !new PartitionProgress(evidence, partition).isSeenToKeepUp();
   }
 
   private static String names(List<PartitionProgress> partitions) {

@@ -165,6 +165,13 @@ class PartitionProgressTest {
   }
 
   @Test
+  void anOwnerThatKeptUpUntilItStoppedIsNotBusy() {
+    var lately = new Backlog(10, ago(20), END, 10, 10, EARLIER_END, false, Optional.of(EXPECTED));
+    OneMemberGroup group = ofJava().partition(90, standing(10, 90, UNPROVEN)).fetched(10, 90);
+    assertThat(judged(group.partition(20, lately).fetched(10, 20))).isEqualTo("PARTITION_STUCK");
+  }
+
+  @Test
   void aTransactionIsAProblemOnlyAfterAMinute() {
     OneMemberGroup brief = ofJava().partition(0, standing(10, 30, EXPECTED)).heldFor(30);
     assertThat(judged(brief)).isEqualTo("WELL");
