@@ -23,6 +23,7 @@ import io.barnabas.reports.groups.GroupsQuery;
 import io.barnabas.reports.groups.GroupsReport;
 import io.barnabas.reports.groups.LagSample;
 import io.barnabas.reports.groups.RecordTimesQuery;
+import io.barnabas.reports.groups.SuspectsQuery;
 import io.barnabas.reports.json.Json;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingCatalog;
@@ -36,6 +37,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
@@ -54,7 +56,10 @@ class GroupReportsTest {
   private static final Access NO_SECRETS = (_, _, name) -> !name.contains("secret");
   private static final GroupsQuery ALL = new GroupsQuery(Optional.empty(), Optional.empty());
 
-  record Fixture(DataNode node, Groups groups, List<Reporter<?, ?>> reporters) {
+  private static final SuspectsQuery WITH_UNUSED =
+      new SuspectsQuery(Optional.empty(), Optional.empty(), true);
+
+  record Fixture(DataNode node, Groups groups, LagSampler lags, List<Reporter<?, ?>> reporters) {
     <R> R ask(Query<R> query, Access access) {
       Reporter<?, ?> reporter =
           reporters.stream().filter(it -> it.queryType().isInstance(query)).findAny().orElseThrow();
@@ -69,17 +74,54 @@ class GroupReportsTest {
     }
 
     void reset(String group, String topic, long offset) {
+      var admin = Optional.of(new GroupCommand.Client("adminclient-1", "/127.0.0.1"));
+      groups
+          .coordinator()
+          .submit(
+              group,
+              new GroupCommand.Commit(request(group, topic, offset), 9, Optional.empty(), admin))
+          .join();
+    }
+
+    void commit(String group, int memberEpoch, String topic, long offset) {
+      var request =
+          request(group, topic, offset).setMemberId("m").setGenerationIdOrMemberEpoch(memberEpoch);
+      groups
+          .coordinator()
+          .submit(group, new GroupCommand.Commit(request, 9, Optional.empty(), Optional.empty()))
+          .join();
+    }
+
+    private static OffsetCommitRequestData request(String group, String topic, long offset) {
       OffsetCommitRequestTopic committed =
           new OffsetCommitRequestTopic()
               .setName(topic)
               .setPartitions(
                   List.of(new OffsetCommitRequestPartition().setCommittedOffset(offset)));
-      var request = new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(committed));
-      var admin = Optional.of(new GroupCommand.Client("adminclient-1", "/127.0.0.1"));
-      groups
-          .coordinator()
-          .submit(group, new GroupCommand.Commit(request, 9, Optional.empty(), admin))
-          .join();
+      return new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(committed));
+    }
+
+    /** Lets a member join, or renew its session. Returns its epoch. */
+    int join(String group, String... topics) {
+      var join =
+          new ConsumerGroupHeartbeatRequestData()
+              .setGroupId(group)
+              .setMemberId("m")
+              .setRebalanceTimeoutMs(300_000)
+              .setSubscribedTopicNames(List.of(topics))
+              .setTopicPartitions(List.of());
+      var client = new GroupCommand.Client("c", "/127.0.0.1");
+      var command =
+          new GroupCommand.ConsumerHeartbeat(
+              join, 1, client, "", node.image(), Optional.empty(), _ -> true);
+      groups.coordinator().submit(group, command).join();
+      return ask(new GroupQuery(group), Access.UNLIMITED).generation().orElseThrow();
+    }
+
+    List<String> suspects(Access access) {
+      return ask(SuspectsQuery.ALL, access).suspects().stream()
+          .map(it -> it.group() + " " + it.signs() + " " + it.marks())
+          .toList();
     }
 
     void pass(int seconds) {
@@ -118,6 +160,7 @@ class GroupReportsTest {
             new Fixture(
                 node,
                 new Groups(groups),
+                lags,
                 GroupReporters.of(node.world, groups, node.replicas, lags)));
       }
     }
@@ -167,10 +210,79 @@ class GroupReportsTest {
                   at.ask(new GroupsQuery(Optional.empty(), Optional.of("secret")), NO_SECRETS)
                       .groups())
               .isEmpty();
+          assertThat(Json.of(at.ask(WITH_UNUSED, Access.UNLIMITED))).contains("secret");
+          assertThat(Json.of(at.ask(WITH_UNUSED, NO_SECRETS))).doesNotContain("secret");
+          assertThat(at.ask(WITH_UNUSED, NO_SECRETS).hidden()).isOne();
+          Access nothing = (_, _, _) -> false;
+          assertThat(at.ask(WITH_UNUSED, nothing).hidden()).isZero();
           GroupsQuery rebalancing = new GroupsQuery(Optional.empty(), Optional.empty(), 2);
           assertThat(at.ask(rebalancing, Access.UNLIMITED).groups()).isEmpty();
           assertThatThrownBy(() -> at.ask(new GroupQuery("secret-group"), NO_SECRETS))
               .isInstanceOf(GroupAuthorizationException.class);
+        });
+  }
+
+  @Test
+  void ofManyGroupsOnlyThoseWithSignsOfAProblemAreSuspects() {
+    run(
+        8 << 20,
+        at -> {
+          IntStream.range(0, 500).forEach(i -> at.reset("idle-" + i, "secret", i % 4));
+          at.reset("abandoned", "open", 3);
+          at.join("misspelled", "typo");
+          var open = new TopicIdPartition(at.node().image().topicIds().get("open"), 0, "open");
+          for (int round = 0; round < 8; round++) {
+            at.join("silent", "secret");
+            append(at.node(), open, 1);
+            at.pass(10);
+            if (round == 3) {
+              assertThat(at.suspects(Access.UNLIMITED))
+                  .containsExactly("misspelled [MISSING_TOPIC] {}", "abandoned [ABANDONED] {}");
+            }
+          }
+          assertThat(at.suspects(Access.UNLIMITED))
+              .containsExactly("abandoned [ABANDONED] {}", "silent [UNCOMMITTED] {secret={0=3}}");
+          assertThat(at.suspects(NO_SECRETS))
+              .containsExactly("abandoned [ABANDONED] {}", "silent [HIDDEN] {}");
+        });
+  }
+
+  @Test
+  void aMemberThatStopsCommittingIsOverdueAndASlowOneFallsBehind() {
+    run(
+        1 << 20,
+        at -> {
+          var open = new TopicIdPartition(at.node().image().topicIds().get("open"), 0, "open");
+          for (int round = 1; round <= 13; round++) {
+            append(at.node(), open, 10);
+            long end = 3 + 10L * round;
+            at.commit("quick", at.join("quick", "open"), "open", end);
+            at.commit("slow", at.join("slow", "open"), "open", round);
+            int epoch = at.join("hung", "open");
+            if (round <= 5) {
+              at.commit("hung", epoch, "open", end);
+              assertThat(at.lags().overduePartitions()).isEmpty();
+            }
+            at.pass(10);
+          }
+          assertThat(at.lags().overduePartitions()).isEqualTo(Map.of("hung", 1L));
+          assertThat(at.ask(SuspectsQuery.ALL, Access.UNLIMITED).suspects())
+              .map(it -> it.group() + " " + it.signs().getFirst())
+              .containsExactly("hung OVERDUE", "slow FALLS_BEHIND");
+        });
+  }
+
+  @Test
+  void aGroupWithMembersAndWithoutSamplesIsASuspect() {
+    run(
+        0,
+        at -> {
+          for (int round = 0; round < 7; round++) {
+            assertThat(at.suspects(Access.UNLIMITED)).hasSize(round < 6 ? 0 : 1);
+            at.join("g", "open");
+            at.pass(11);
+          }
+          assertThat(at.suspects(Access.UNLIMITED)).containsExactly("g [UNSAMPLED] {}");
         });
   }
 
@@ -200,7 +312,7 @@ class GroupReportsTest {
   @Test
   void groupsBeyondTheLimitHaveNoSamples() {
     run(
-        1_000,
+        1_200,
         at -> {
           List.of("a", "b", "c", "d").forEach(group -> at.reset(group, "open", 0));
           at.pass(25);
@@ -215,18 +327,7 @@ class GroupReportsTest {
     run(
         0,
         at -> {
-          var join =
-              new ConsumerGroupHeartbeatRequestData()
-                  .setGroupId("g")
-                  .setMemberId("m")
-                  .setRebalanceTimeoutMs(60_000)
-                  .setSubscribedTopicNames(List.of("open", "typo"))
-                  .setTopicPartitions(List.of());
-          var client = new GroupCommand.Client("c", "/127.0.0.1");
-          var command =
-              new GroupCommand.ConsumerHeartbeat(
-                  join, 1, client, "", at.node().image(), Optional.empty(), _ -> true);
-          at.groups().coordinator().submit("g", command).join();
+          at.join("g", "open", "typo");
           at.pass(7);
           GroupReport report = at.ask(new GroupQuery("g"), Access.UNLIMITED);
           assertThat(report.timeMs() - report.members().getFirst().lastHeartbeatMs().orElseThrow())

@@ -124,6 +124,7 @@ record NodeFeatures(
             replicas,
             directories,
             groups.coordinator(),
+            groups::overduePartitions,
             queues.stats(),
             server,
             quotas,

@@ -20,6 +20,7 @@ import io.barnabas.admin.explain.Unknown;
 import io.barnabas.admin.explain.balancer.BalancerFindings;
 import io.barnabas.admin.explain.group.GroupExplainer;
 import io.barnabas.admin.explain.mirror.MirrorCause;
+import io.barnabas.admin.explain.group.GroupSurvey;
 import io.barnabas.admin.explain.mirror.MirrorFindings;
 import io.barnabas.admin.explain.topic.BrokerStates;
 import io.barnabas.admin.explain.topic.ClientFindings;
@@ -143,7 +144,8 @@ public final class ClusterExplainer {
     if (!nodes.byNode().isEmpty()) {
       notes.addAll(
           ClientFindings.refusedWrites(reports.askAll(ClientsQuery.all().refused()), _ -> true));
-      notes.addAll(GroupExplainer.rebalancing(reports, Optional.empty()));
+      GroupSurvey.Result groups = GroupSurvey.ofCluster(admin, reports);
+      out.findings(groups.findings()).cannotTell(groups.gaps());
       SetAsideFindings.of(reports.ask(nodes.byNode().keySet(), SetAsideQuery.ALL))
           .ifPresent(notes::add);
     }

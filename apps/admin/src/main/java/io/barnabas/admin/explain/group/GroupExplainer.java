@@ -2,9 +2,9 @@ package io.barnabas.admin.explain.group;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.client.Answers;
+import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.client.Reports;
-import io.barnabas.admin.clients.ClientView;
 import io.barnabas.admin.clients.ClientsView;
 import io.barnabas.admin.explain.Explanation;
 import io.barnabas.admin.explain.Finding;
@@ -25,14 +25,18 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.internals.Topic;
 
 /** Asks the cluster about a group and its clients, and explains the group. */
 public final class GroupExplainer {
   /** Keeps the query for the members' clients within its limit. */
-  private static final int MAX_CLIENT_IDS = 200;
+  static final int MAX_CLIENT_IDS = 200;
 
   private static final int MAX_REBALANCING_GROUPS = 5;
+  private static final int MAX_DETAILS = 3;
 
   private GroupExplainer() {}
 
@@ -47,6 +51,8 @@ public final class GroupExplainer {
         throw e;
       }
       return withoutConsumers(reports, name, isMissing);
+    } catch (TimeoutException | CoordinatorNotAvailableException e) {
+      return withoutCoordinator(reports, name).orElseThrow(() -> e);
     }
     long nowMs = group.report().map(GroupReport::timeMs).orElseGet(Times::nowMs);
     Explanation.Builder explanation = Explanation.of("Group " + name, nowMs);
@@ -57,17 +63,57 @@ public final class GroupExplainer {
             .distinct()
             .limit(MAX_CLIENT_IDS)
             .toList();
-    List<ClientView> clients =
+    ClientsView clients =
         ids.isEmpty()
-            ? List.of()
+            ? new ClientsView(List.of(), List.of(), false, false, List.of())
             : clients(
                 reports, ClientsQuery.all().ofClients(ids).includingPartitions(), explanation);
-    GroupEvidence evidence = new GroupEvidence(group, clients, nowMs);
+    boolean hasAllFetches = !clients.isTruncated() && reports.unfenced(clients.missing()).isEmpty();
+    return judge(
+        new GroupEvidence(group, clients.clients(), hasAllFetches, nowMs),
+        explanation.findings(denials));
+  }
+
+  static Explanation judge(GroupEvidence evidence, Explanation.Builder explanation) {
+    GroupView group = evidence.group();
     List<Finding> findings = findings(evidence);
-    explanation.findings(denials).findings(findings);
-    addHistory(explanation, name, evidence.events(), nowMs);
+    explanation.findings(findings);
+    if (group.report().isEmpty()) {
+      explanation.cannotTell(
+          Unknown.Reason.NO_HISTORY,
+          "Without the coordinator's report, rebalances and a growing lag cannot be seen.");
+    } else if (group.members().isEmpty()
+        && group.partitions().stream().allMatch(it -> it.committed().isEmpty())) {
+      explanation.cannotTell(
+          Unknown.Reason.NO_HISTORY,
+          "The group has neither members nor offsets, so nothing shows whether records wait for"
+              + " it.");
+    } else if (group.queue().isEmpty() && findings.stream().noneMatch(Finding::isProblem)) {
+      explanation.cannotTell(StuckFindings.unclear(evidence));
+    }
+    addHistory(explanation, group.group(), evidence.events(), evidence.nowMs());
     addFacts(explanation, group, findings);
     return explanation.build();
+  }
+
+  /** Empty if a coordinator responds, or no node can say that there is none. */
+  private static Optional<Explanation> withoutCoordinator(Reports reports, String name) {
+    Answers<GroupReport> answers = reports.askAll(new GroupQuery(name));
+    if (answers.first().isPresent()
+        || answers.missing().stream().allMatch(MissingNode::isSilent)
+        || answers.missing().stream().anyMatch(it -> it.reason() == MissingNode.Reason.TOO_OLD)) {
+      return Optional.empty();
+    }
+    Finding finding =
+        Finding.of(
+                GroupProblem.COORDINATOR_UNAVAILABLE,
+                "No node coordinates the group, so its consumers can neither join nor commit.")
+            .details(
+                answers.missing().stream().map(MissingNode::message).limit(MAX_DETAILS).toList())
+            .step(
+                "Check the topic that stores the groups.",
+                ShellCommand.of("explain topic", Topic.GROUP_METADATA_TOPIC_NAME));
+    return Optional.of(Explanation.of("Group " + name, Times.nowMs()).finding(finding).build());
   }
 
   /** Lag has a finding of its own only if nothing else explains it. */
@@ -79,8 +125,9 @@ public final class GroupExplainer {
     } else {
       RebalanceFindings.waiting(evidence).ifPresent(findings::add);
       if (findings.stream().noneMatch(Finding::isProblem)) {
-        LagFindings.stuck(evidence)
+        StuckFindings.stuck(evidence)
             .or(() -> LagFindings.growing(evidence))
+            .or(() -> StuckFindings.rareCommits(evidence))
             .ifPresent(findings::add);
       }
       OffsetFindings.outOfRange(evidence).ifPresent(findings::add);
@@ -109,7 +156,7 @@ public final class GroupExplainer {
         .ifPresentOrElse(
             report -> addHistory(explanation, name, report.events(), nowMs),
             () ->
-                explanation.unknown(
+                explanation.cannotTell(
                     Unknown.Reason.NO_HISTORY, "No coordinator reported the group's history."));
     return explanation.build();
   }
@@ -117,10 +164,10 @@ public final class GroupExplainer {
   private static List<Finding> groupDenials(
       Reports reports, String name, long nowMs, Explanation.Builder explanation) {
     return DeliveryFindings.groupDenials(
-        name, clients(reports, ClientsQuery.all().refused(), explanation), nowMs);
+        name, clients(reports, ClientsQuery.all().refused(), explanation).clients(), nowMs);
   }
 
-  private static List<ClientView> clients(
+  private static ClientsView clients(
       Reports reports, ClientsQuery query, Explanation.Builder explanation) {
     ClientsView view = ClientsView.read(reports, query);
     explanation.unknowns(Unknown.of(view.missing()));
@@ -132,7 +179,7 @@ public final class GroupExplainer {
     if (view.isTruncated()) {
       explanation.unknown(Unknown.Reason.TRUNCATED, "Only the busiest clients were looked at.");
     }
-    return view.clients();
+    return view;
   }
 
   private static void addHistory(
@@ -148,13 +195,15 @@ public final class GroupExplainer {
     explanation.fact(GroupWords.summary(group) + ".").unknowns(Unknown.of(group.missing()));
     group.queue().map(GroupWords::unfinished).ifPresent(explanation::fact);
     if (group.queue().filter(queue -> !queue.isComplete()).isPresent()) {
-      explanation.unknown(Unknown.Reason.NO_RESPONSE, GroupWords.INCOMPLETE_QUEUE);
+      explanation.cannotTell(Unknown.Reason.NO_RESPONSE, GroupWords.INCOMPLETE_QUEUE);
     }
+    GroupWords.withoutCommit(group).ifPresent(explanation::fact);
     if (group.lagMs().orElse(0) > 0) {
       explanation.fact(GroupWords.oldestUnread(group.lagMs().getAsLong()));
     }
     Optional<String> trend = group.trend().map(GroupWords::trend);
     if (group.lag() > 0
+        && findings.stream().noneMatch(it -> it.is(GroupProblem.RARE_COMMITS))
         && findings.stream().noneMatch(it -> trend.equals(Optional.of(it.what())))) {
       trend.ifPresentOrElse(
           explanation::fact,
@@ -191,7 +240,6 @@ public final class GroupExplainer {
     return reports
         .ask(node, new GroupQuery(name))
         .first()
-        .flatMap(report -> RebalanceFindings.history(name, report.events(), report.timeMs()))
-        .filter(Finding::isProblem);
+        .flatMap(report -> RebalanceFindings.problem(name, report));
   }
 }
