@@ -10,6 +10,7 @@ import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
+import io.barnabas.reports.node.HeapUse;
 import io.barnabas.reports.node.NodeQuery;
 import io.barnabas.reports.node.NodeReport;
 import io.barnabas.reports.node.NodeReport.Assignment;
@@ -27,6 +28,7 @@ import io.barnabas.settings.LiveSettings;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
+import io.barnabas.world.heap.HeapAllowance;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -103,6 +105,7 @@ public final class DiagnosticsFeature implements Feature {
     while (stop.goesOnAfter(untilNextSampleNanos())) {
       lastHour.sample();
       traffic.sample();
+      world.heap().recount();
       if (opened.isDone()) {
         disks.sample();
       }
@@ -146,7 +149,18 @@ public final class DiagnosticsFeature implements Feature {
             .sorted(byBytes.reversed().thenComparing(TopicRates::topic))
             .limit(MAX_BUSIEST_TOPICS)
             .toList(),
-        disks.report(image, shows));
+        disks.report(image, shows),
+        world.heap().all().stream().map(DiagnosticsFeature::useOf).toList());
+  }
+
+  private static HeapUse useOf(HeapAllowance heap) {
+    return new HeapUse(
+        heap.share().label(),
+        heap.share().contents(),
+        heap.usedBytes(),
+        heap.limitBytes(),
+        heap.maxBytes(),
+        heap.refusedMs());
   }
 
   private NodeReport.Cluster cluster(ClusterImage image) {

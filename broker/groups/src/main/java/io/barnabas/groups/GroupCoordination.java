@@ -15,8 +15,9 @@ import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.ShareGroupConfig;
 import io.barnabas.settings.ShareSettings;
 import io.barnabas.settings.Values;
-import io.barnabas.world.HeapShare;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapAccount;
+import io.barnabas.world.heap.HeapShare;
 import org.apache.kafka.common.internals.Topic;
 
 /** Makes the coordinator of groups from the settings. */
@@ -38,7 +39,7 @@ public final class GroupCoordination {
       NodeSettings settings,
       Replicas replicas,
       RemoteTasks<GroupsState, GroupCommand, ?> tasks) {
-    return of(world, settings, replicas, tasks, HeapShare.GROUPS.bytes());
+    return of(world, settings, replicas, tasks, world.heap());
   }
 
   static Coordinator<GroupsState, GroupCommand> of(
@@ -46,7 +47,8 @@ public final class GroupCoordination {
       NodeSettings settings,
       Replicas replicas,
       RemoteTasks<GroupsState, GroupCommand, ?> tasks,
-      long maxStateBytes) {
+      HeapAccount heap) {
+    long maxStateBytes = heap.of(HeapShare.GROUPS).maxBytes();
     Values values = settings.values();
     return new Coordinator<>(
         world,
@@ -66,7 +68,7 @@ public final class GroupCoordination {
             values.get(GroupCoordinatorSettings.LOAD_BUFFER_BYTES),
             MAX_QUEUED,
             MAX_BATCH_BYTES,
-            new StateMemory(world.clock(), "groups and offsets", maxStateBytes)));
+            new StateMemory(world.clock(), heap, HeapShare.GROUPS)));
   }
 
   private static ShareLimits shareLimits(NodeSettings settings, ClusterImage image, String group) {

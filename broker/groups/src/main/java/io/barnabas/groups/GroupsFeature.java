@@ -21,8 +21,8 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.settings.NewTopicSettings;
 import io.barnabas.settings.NodeSettings;
-import io.barnabas.world.HeapShare;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapShare;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,9 +31,6 @@ import org.apache.kafka.common.internals.Topic;
 
 /** Classic, consumer, streams and share groups, and committed offsets, also in transactions. */
 public final class GroupsFeature implements Feature {
-  /** Samples of the lag may take a tenth on top of the heap for groups. */
-  private static final int SAMPLES_DIVISOR = 10;
-
   private final World world;
   private final NodeSettings settings;
   private final Controller controller;
@@ -64,11 +61,7 @@ public final class GroupsFeature implements Feature {
     groups = new Groups(GroupCoordination.of(world, settings, replicas, tasks));
     lags =
         new LagSampler(
-            world,
-            coordinator(),
-            replicas,
-            shareStates,
-            HeapShare.GROUPS.bytes() / SAMPLES_DIVISOR);
+            world, coordinator(), replicas, shareStates, world.heap().of(HeapShare.LAG_TRENDS));
   }
 
   /** The group coordinator, for metrics and for the markers of transactions. */

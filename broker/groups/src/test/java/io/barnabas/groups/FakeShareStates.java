@@ -7,6 +7,7 @@ import io.barnabas.coordinator.share.StateWrite;
 import io.barnabas.coordinator.share.StoredState;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -53,7 +54,7 @@ final class FakeShareStates implements ShareStateStore {
   }
 
   @Override
-  public CompletableFuture<Void> write(SharePartitionKey key, StateWrite write) {
+  public CompletableFuture<OptionalInt> write(SharePartitionKey key, StateWrite write) {
     throw new AssertionError("only a partition's leader writes");
   }
 }

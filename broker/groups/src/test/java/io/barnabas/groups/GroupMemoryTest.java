@@ -10,9 +10,11 @@ import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingCatalog;
+import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.fixtures.Heaps;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,7 +63,12 @@ class GroupMemoryTest {
         SettingCatalog.of(GroupCoordinatorSettings.ALL)
             .parse(Map.of("log.dirs", "/data", "node.id", "1"));
     try (Coordinator<GroupsState, GroupCommand> coordinator =
-        GroupCoordination.of(node.world, settings, node.replicas, RemoteTasks.none(), maxBytes)) {
+        GroupCoordination.of(
+            node.world,
+            settings,
+            node.replicas,
+            RemoteTasks.none(),
+            Heaps.with(HeapShare.GROUPS, maxBytes))) {
       coordinator.accept(node.image());
       Groups groups = new Groups(coordinator);
       while (!isLoaded(groups)) {

@@ -26,9 +26,11 @@ import io.barnabas.reports.groups.RecordTimesQuery;
 import io.barnabas.reports.json.Json;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingCatalog;
+import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.fixtures.Heaps;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -112,7 +114,12 @@ class GroupReportsTest {
         node.world.threads().sleep(1_000_000);
       }
       LagSampler lags =
-          new LagSampler(node.world, groups, node.replicas, new FakeShareStates(), sampleBytes);
+          new LagSampler(
+              node.world,
+              groups,
+              node.replicas,
+              new FakeShareStates(),
+              Heaps.of(HeapShare.LAG_TRENDS, sampleBytes));
       try (var _ = lags.start()) {
         body.accept(
             new Fixture(

@@ -21,9 +21,11 @@ import io.barnabas.reports.groups.GroupQuery;
 import io.barnabas.reports.groups.LagSample;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingCatalog;
+import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.fixtures.Heaps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -228,7 +230,12 @@ class ShareGroupHandlersTest {
           it.store.states.put(it.key, new StateSummary(3, 0, 4, 1));
           assertThat(it.offset().lag()).isEqualTo(5);
           var lags =
-              new LagSampler(it.node.world, it.coordinator, it.node.replicas, it.store, 10_000);
+              new LagSampler(
+                  it.node.world,
+                  it.coordinator,
+                  it.node.replicas,
+                  it.store,
+                  Heaps.of(HeapShare.LAG_TRENDS, 10_000));
           try (var _ = lags.start()) {
             it.pass(15);
             it.store.isDown = true;

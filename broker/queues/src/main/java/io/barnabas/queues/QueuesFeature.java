@@ -24,9 +24,9 @@ import io.barnabas.reports.queues.QueuesQuery;
 import io.barnabas.settings.LiveSettings;
 import io.barnabas.settings.ShareGroupConfig;
 import io.barnabas.settings.ShareSettings;
-import io.barnabas.world.HeapShare;
 import io.barnabas.world.Memo;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapShare;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
@@ -130,7 +130,7 @@ public final class QueuesFeature implements Feature {
                 images,
                 store,
                 deadLetters,
-                new QueueMemory(HeapShare.QUEUES.bytes()),
+                new QueueMemory(world.heap().of(HeapShare.QUEUES)),
                 new QueueCounters());
         SharePartitions partitions = new SharePartitions(context, replicas);
         ShareSessions sessions =

@@ -55,7 +55,8 @@ final class ConnectionSettings {
           .per(Scope.LISTENER)
           .doc(
               "The most connections for producers and consumers; never more than half of the files"
-                  + " that the process may have open. Up to 200 more are reserved for other nodes"
+                  + " that the process may have open, or than its heap allows."
+                  + " Up to 200 more are reserved for other nodes"
                   + " and for administrators.");
   private static final Setting<Integer> CREATION_RATE =
       DECLARE

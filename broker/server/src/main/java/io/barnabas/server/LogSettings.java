@@ -12,6 +12,7 @@ import io.barnabas.metadata.settings.DecimalRange;
 import io.barnabas.settings.Declarations;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.Setting;
+import io.barnabas.world.heap.HeapShare;
 
 /** The settings of the work in each data directory: checkpoints, the journal, compaction. */
 final class LogSettings {
@@ -102,8 +103,7 @@ final class LogSettings {
         new CleanerOptions(
             settings.get(COMPACTS),
             // Each directory has a cleaner.
-            Math.min(settings.get(DEDUPE_BYTES), Runtime.getRuntime().maxMemory() / 8)
-                / directories,
+            Math.min(settings.get(DEDUPE_BYTES), HeapShare.COMPACTION.bytes()) / directories,
             settings.get(LOAD_FACTOR),
             settings.get(CLEANER_RATE),
             settings.get(CLEANER_BACKOFF_MS)),

@@ -129,6 +129,7 @@ public final class Node implements AutoCloseable {
     security.follow(controller::image);
     MetadataCatchUp.await(world, opened.quorum(), controller, ended);
     controller.logEventsFor(nodeId());
+    controller.countHeapFor(nodeId(), world.heap());
     data.checkAgainst(controller.image());
     progress.reached(Stage.TAKES_PART);
     OverriddenSettings.log(live, controller.image());

@@ -26,8 +26,8 @@ import io.barnabas.replica.Replica;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.settings.NewTopicSettings;
 import io.barnabas.settings.NodeSettings;
-import io.barnabas.world.HeapShare;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapShare;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -95,8 +95,7 @@ public final class TransactionsFeature implements Feature {
                 settings.get(TransactionSettings.LOAD_BUFFER_BYTES),
                 MAX_QUEUED,
                 MAX_BATCH_BYTES,
-                new StateMemory(
-                    world.clock(), "transactional ids", HeapShare.TRANSACTIONS.bytes())));
+                new StateMemory(world.clock(), world.heap(), HeapShare.TRANSACTIONS)));
   }
 
   private CompletableFuture<ClusterImage> confirmedImage() {

@@ -19,6 +19,7 @@ import io.barnabas.coordinator.transaction.TransactionsState;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.TransactionTopic;
 import io.barnabas.net.Access;
+import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
@@ -93,7 +94,7 @@ class TransactionRightsTest {
             1 << 20,
             100,
             1 << 20,
-            new StateMemory(node.world.clock(), "transactional ids", 1 << 20)));
+            new StateMemory(node.world.clock(), node.world.heap(), HeapShare.TRANSACTIONS)));
   }
 
   private static void open(DataNode node, Transactions transactions) {

@@ -7,7 +7,6 @@ import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.quorum.Leadership;
 import io.barnabas.quorum.NotAppendedException;
 import io.barnabas.quorum.Quorum;
-import io.barnabas.world.HeapShare;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import java.io.IOException;
@@ -110,7 +109,7 @@ final class ControlLoop {
     this.firstRecords = firstRecords;
     this.listeners = listeners;
     this.onFailure = onFailure;
-    memory = new ImageMemory(world.clock(), HeapShare::bytes, ImageBytes::of);
+    memory = new ImageMemory(world.clock(), world.heap()::of, ImageBytes::of);
   }
 
   /** As {@link Controller#leadership}. */

@@ -11,6 +11,7 @@ import io.barnabas.quorum.QuorumStatus;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
+import io.barnabas.world.heap.HeapAccount;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
@@ -129,6 +130,11 @@ public final class Controller implements AutoCloseable {
    */
   public void logEventsFor(int nodeId) {
     changeLog.follow(nodeId);
+  }
+
+  /** From now on counts the image, and the replicas that it gives this node, against the heap. */
+  public void countHeapFor(int nodeId, HeapAccount heap) {
+    ImageMemory.countOn(nodeId, heap, this::image);
   }
 
   /** Whether this node is the active controller, as far as it knows, and has announced that. */

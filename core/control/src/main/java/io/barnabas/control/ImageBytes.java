@@ -1,8 +1,8 @@
 package io.barnabas.control;
 
-import static io.barnabas.world.HeapShare.CONFIGS;
-import static io.barnabas.world.HeapShare.DELEGATION_TOKENS;
-import static io.barnabas.world.HeapShare.PARTITIONS;
+import static io.barnabas.world.heap.HeapShare.CONFIGS;
+import static io.barnabas.world.heap.HeapShare.DELEGATION_TOKENS;
+import static io.barnabas.world.heap.HeapShare.PARTITIONS;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.DelegationTokenImage;
@@ -11,7 +11,7 @@ import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.SecurityImage;
 import io.barnabas.metadata.SecurityImage.StoredScramCredential;
 import io.barnabas.metadata.TopicImage;
-import io.barnabas.world.HeapShare;
+import io.barnabas.world.heap.HeapShare;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +21,7 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
-/** Estimates of the heap that the metadata image takes on the active controller's node. */
+/** Estimates of the heap that the metadata image takes on a node. */
 final class ImageBytes {
   /** A partition, a config or the like with its entries in maps, without its texts. */
   private static final int ENTRY_BYTES = 400;
@@ -36,11 +36,15 @@ final class ImageBytes {
 
   private ImageBytes() {}
 
-  /** The bytes of all that counts against one share. */
+  /** The bytes of all that counts against one share on the active controller's node. */
   static long of(HeapShare share, ClusterImage image) {
+    return of(share, image, image.activeController().id());
+  }
+
+  static long of(HeapShare share, ClusterImage image, int node) {
     SecurityImage security = image.security();
     return switch (share) {
-      case PARTITIONS -> sum(image.topics(), (_, topic) -> ofTopic(topic, image));
+      case PARTITIONS -> sum(image.topics(), (_, topic) -> ofTopic(topic, node));
       case DELEGATION_TOKENS -> sum(security.delegationTokens(), (_, token) -> ofToken(token));
       case CONFIGS ->
           sum(image.configs(), ImageBytes::ofConfigs)
@@ -81,7 +85,8 @@ final class ImageBytes {
                       ofEntry(
                           topic.partitions(),
                           added.partition(),
-                          (_, partition) -> ofPartition(topic, partition, image)))
+                          (_, partition) ->
+                              ofPartition(topic, partition, image.activeController().id())))
               .orElse(0L);
       case MetadataRecord.ConfigChanged config ->
           ofEntry(
@@ -105,16 +110,16 @@ final class ImageBytes {
     };
   }
 
-  private static long ofTopic(TopicImage topic, ClusterImage image) {
-    return ofName(topic) + sum(topic.partitions(), (_, each) -> ofPartition(topic, each, image));
+  private static long ofTopic(TopicImage topic, int node) {
+    return ofName(topic) + sum(topic.partitions(), (_, each) -> ofPartition(topic, each, node));
   }
 
   private static long ofName(TopicImage topic) {
     return ENTRY_BYTES + ofText(topic.name());
   }
 
-  private static long ofPartition(TopicImage topic, PartitionImage partition, ClusterImage image) {
-    boolean isHere = partition.replicas().contains(image.activeController().id());
+  private static long ofPartition(TopicImage topic, PartitionImage partition, int node) {
+    boolean isHere = partition.replicas().contains(node);
     return ENTRY_BYTES
         + (isHere ? REPLICA_BYTES + (long) COPIES_OF_NAME * topic.name().length() : 0);
   }

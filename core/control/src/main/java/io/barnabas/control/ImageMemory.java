@@ -1,21 +1,24 @@
 package io.barnabas.control;
 
-import static io.barnabas.world.HeapShare.CONFIGS;
-import static io.barnabas.world.HeapShare.DELEGATION_TOKENS;
-import static io.barnabas.world.HeapShare.PARTITIONS;
+import static io.barnabas.world.heap.HeapShare.CONFIGS;
+import static io.barnabas.world.heap.HeapShare.DELEGATION_TOKENS;
+import static io.barnabas.world.heap.HeapShare.PARTITIONS;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.world.Clock;
-import io.barnabas.world.HeapShare;
 import io.barnabas.world.RareLog;
+import io.barnabas.world.heap.HeapAccount;
+import io.barnabas.world.heap.HeapAllowance;
+import io.barnabas.world.heap.HeapShare;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.ToLongBiFunction;
-import java.util.function.ToLongFunction;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,13 +33,9 @@ final class ImageMemory {
   /** Groups and transactions need their topics, however full the image is. */
   private static final long INTERNAL_TOPIC_BYTES = 1 << 20;
 
-  private static final Map<HeapShare, String> CONTENTS =
-      Map.of(
-          PARTITIONS, "topics and partitions",
-          CONFIGS, "configs, ACLs, SCRAM credentials and quotas",
-          DELEGATION_TOKENS, "delegation tokens");
+  private static final List<HeapShare> SHARES = List.of(PARTITIONS, CONFIGS, DELEGATION_TOKENS);
 
-  private final ToLongFunction<HeapShare> maxBytes;
+  private final Function<HeapShare, HeapAllowance> heap;
   private final ToLongBiFunction<HeapShare, ClusterImage> count;
   private final RareLog refusals;
 
@@ -50,11 +49,21 @@ final class ImageMemory {
 
   ImageMemory(
       Clock clock,
-      ToLongFunction<HeapShare> maxBytes,
+      Function<HeapShare, HeapAllowance> heap,
       ToLongBiFunction<HeapShare, ClusterImage> count) {
-    this.maxBytes = maxBytes;
+    this.heap = heap;
     this.count = count;
-    refusals = new RareLog(clock, TimeUnit.MINUTES.toNanos(1), CONTENTS.size());
+    refusals = new RareLog(clock, TimeUnit.MINUTES.toNanos(1), SHARES.size());
+  }
+
+  /** Has a node's account count its image and its replicas, now and at each recount. */
+  static void countOn(int node, HeapAccount account, Supplier<ClusterImage> images) {
+    for (HeapShare share : SHARES) {
+      HeapAllowance allowance = account.of(share);
+      Runnable count = () -> allowance.set(ImageBytes.of(share, images.get(), node));
+      allowance.recountWith(count);
+      count.run();
+    }
   }
 
   /**
@@ -81,18 +90,23 @@ final class ImageMemory {
   }
 
   private void take(HeapShare share, long bytes, ClusterImage before, boolean isNeeded) {
-    long limit = maxBytes.applyAsLong(share);
+    HeapAllowance allowance = heap.apply(share);
     if (!usedBytes.containsKey(share)
-        || (usedBytes.get(share) + bytes > limit && !refusedAt.containsKey(share))) {
-      usedBytes.put(share, count.applyAsLong(share, before));
+        || (usedBytes.get(share) + bytes > allowance.limitBytes()
+            && !refusedAt.containsKey(share))) {
+      long counted = count.applyAsLong(share, before);
+      usedBytes.put(share, counted);
+      allowance.set(counted);
     }
+    long limit = allowance.limitBytes();
     long used = usedBytes.getOrDefault(share, 0L);
     if (used + bytes > limit && !isNeeded) {
       refusedAt.put(share, before);
+      allowance.refused();
       String reason =
           ("The cluster's %s would take %s KiB of the active controller's heap, and may take %s"
                   + " KiB. Delete some, or give the nodes a larger heap (-Xmx).")
-              .formatted(CONTENTS.get(share), (used + bytes) >> 10, limit >> 10);
+              .formatted(share.contents(), (used + bytes) >> 10, limit >> 10);
       if (refusals.isDue(share.name())) {
         LOG.warn("A request is refused with POLICY_VIOLATION. {}", reason);
       }
@@ -100,6 +114,7 @@ final class ImageMemory {
     }
     refusedAt.remove(share);
     usedBytes.put(share, used + bytes);
+    allowance.add(bytes);
   }
 
   private static boolean createsInternalTopicsOnly(List<MetadataRecord> records) {

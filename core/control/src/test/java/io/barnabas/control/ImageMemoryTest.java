@@ -7,12 +7,17 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.DelegationTokenImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
-import io.barnabas.world.HeapShare;
+import io.barnabas.world.heap.HeapAccount;
+import io.barnabas.world.heap.HeapAllowance;
+import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.fixtures.Heaps;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -26,9 +31,12 @@ class ImageMemoryTest {
   private static final int OTHER_BROKER = 2;
 
   private int counts;
+  private final Map<HeapShare, HeapAllowance> heap = new EnumMap<>(HeapShare.class);
   private final ImageMemory memory =
       new ImageMemory(
-          new SimulatedWorld(1, SimulationOptions.defaults()).clock(), _ -> 100_000, this::count);
+          new SimulatedWorld(1, SimulationOptions.defaults()).clock(),
+          share -> heap.computeIfAbsent(share, _ -> Heaps.of(share, 100_000)),
+          this::count);
   private ClusterImage image =
       ClusterImage.empty("c").apply(List.of(new MetadataRecord.ControllerActivated(CONTROLLER, 1)));
 
@@ -78,7 +86,7 @@ class ImageMemoryTest {
   void replicasCountOnlyOnTheControllersOwnNodeAndDeletionsMakeRoom() {
     change(topic("elsewhere", 100, OTHER_BROKER));
     change(topic("a", 10, CONTROLLER));
-    assertRefused(topic("b", 10, CONTROLLER), "topics and partitions");
+    assertRefused(topic("b", 10, CONTROLLER), "topics, partitions");
 
     change(List.of(new MetadataRecord.TopicDeleted(id("a"))));
     change(topic("b", 10, CONTROLLER));
@@ -88,7 +96,7 @@ class ImageMemoryTest {
   void clientsThatRetryDoNotMakeTheControllerCountTheSameImageAgain() {
     image = image.apply(topic("a", 100, CONTROLLER));
     for (int i = 0; i < 3; i++) {
-      assertRefused(topic("b" + i, 1, CONTROLLER), "topics and partitions");
+      assertRefused(topic("b" + i, 1, CONTROLLER), "topics, partitions");
     }
     assertThat(counts).isOne();
   }
@@ -96,7 +104,7 @@ class ImageMemoryTest {
   @Test
   void aStoredImageBeyondTheBoundsCanBeChangedAndGetsItsInternalTopics() {
     image = image.apply(topic("a", 100, CONTROLLER)).apply(config("\u0100".repeat(32_000), "1"));
-    assertRefused(topic("b", 1, CONTROLLER), "topics and partitions");
+    assertRefused(topic("b", 1, CONTROLLER), "topics, partitions");
     assertRefused(config("h", "1"), "configs");
 
     change(config("\u0100".repeat(32_000), "86400000"));
@@ -116,10 +124,22 @@ class ImageMemoryTest {
   }
 
   @Test
+  void everyNodeCountsItsOwnReplicasAndNoticesDeletions() {
+    image = image.apply(topic("a", 100, OTHER_BROKER));
+    HeapAccount account = Heaps.with(HeapShare.PARTITIONS, 100_000);
+    ImageMemory.countOn(OTHER_BROKER, account, () -> image);
+    assertThat(account.of(HeapShare.PARTITIONS).usedBytes()).isGreaterThan(100 * 4_500);
+
+    image = image.apply(List.of(new MetadataRecord.TopicDeleted(id("a"))));
+    account.recount();
+    assertThat(account.of(HeapShare.PARTITIONS).usedBytes()).isZero();
+  }
+
+  @Test
   void theChangesOfAnotherControllerCount() {
     change(topic("a", 1, CONTROLLER));
     image = image.apply(topic("b", 100, CONTROLLER));
     image = image.apply(List.of(new MetadataRecord.ControllerActivated(CONTROLLER, 3)));
-    assertRefused(topic("c", 1, CONTROLLER), "topics and partitions");
+    assertRefused(topic("c", 1, CONTROLLER), "topics, partitions");
   }
 }

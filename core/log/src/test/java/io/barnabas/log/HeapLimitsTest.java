@@ -13,25 +13,31 @@ import io.barnabas.log.batch.Origin;
 import io.barnabas.log.inspect.Corruption;
 import io.barnabas.log.inspect.Inspection;
 import io.barnabas.log.partition.AppendContext;
+import io.barnabas.log.partition.CleaningAbortedException;
 import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.log.producer.TransactionStart;
 import io.barnabas.log.settings.HeapLimits;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapAllowance;
+import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedDisk;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.fixtures.Heaps;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,6 +50,8 @@ class HeapLimitsTest {
 
   private final SimulatedDisk disk = new SimulatedDisk(1L << 30);
   private HeapLimits limits = new HeapLimits(LIMIT_BYTES, LIMIT_BYTES, LIMIT_BYTES);
+
+  private long heapBytes = 1L << 30;
 
   private interface Step {
     void run(World world, LogDirectory logs) throws Exception;
@@ -63,6 +71,7 @@ class HeapLimitsTest {
             limits);
     SimulatedWorld world =
         new SimulatedWorld(1, SimulationOptions.defaults().withMaxSteps(20_000_000), disk);
+    world.resizeHeap(heapBytes);
     RunEnd end =
         world.run(
             () -> {
@@ -257,5 +266,92 @@ class HeapLimitsTest {
       log.append(Samples.batch(Compression.NONE, 10L * i, "value-" + i), CLIENT);
     }
     Samples.flushed(log);
+  }
+
+  @Test
+  void otherSharesKeepNewProducersOutButMakeNoLogForgetActiveOnes() {
+    heapBytes = Heaps.bytesFor(HeapShare.PRODUCERS, LIMIT_BYTES);
+    run(
+        (world, logs) -> {
+          PartitionLog log = log(logs, 0);
+          int taken = flood(log, false);
+          Heaps.exhaust(world.heap());
+          assertThat(flood(log(logs, 1), false)).isLessThan(2);
+          assertThat(flood(log, false)).isEqualTo(taken);
+          assertThat(log.producers()).hasSize(taken);
+          assertThat(log.append(idempotent(0, 0, 0, 1), CLIENT).duplicate()).isTrue();
+          Heaps.relieve(world.heap());
+          assertThat(flood(log(logs, 1), false)).isGreaterThan(taken / 2);
+        });
+  }
+
+  @Test
+  void theIndexesOfFullSegmentsShrinkAndStillLeadToEachRecord() {
+    LogConfig config = config("segment.bytes", "" + (8 << 20), "retention.ms", "-1");
+    int records = 500;
+    String value = "v".repeat(100_000);
+    run(
+        (world, logs) -> {
+          PartitionLog log = logs.openOrCreate(ID, config);
+          for (int i = 0; i < records; i++) {
+            log.append(Samples.batch(Compression.NONE, 10L * i, value), CLIENT);
+          }
+        });
+    run(
+        (world, logs) -> {
+          logs.openOrCreate(ID, config);
+          assertThat(world.heap().of(HeapShare.FULL_INDEXES).usedBytes()).isGreaterThan(3_000);
+        });
+    heapBytes = Heaps.bytesFor(HeapShare.FULL_INDEXES, 6_000);
+    run(
+        (world, logs) -> {
+          PartitionLog log = logs.openOrCreate(ID, config);
+          assertThat(world.heap().of(HeapShare.FULL_INDEXES).usedBytes()).isBetween(1L, 2_100L);
+          for (int offset = 0; offset < records; offset += 37) {
+            assertThat(log.offsetForTimestamp(10L * offset).orElseThrow().offset())
+                .isEqualTo(offset);
+          }
+          assertThat(Samples.records(log, 200)).hasSize(records - 200);
+        });
+  }
+
+  @Test
+  void leaderEpochsCountUntilTheirRecordsAreDeleted() {
+    run(
+        (world, logs) -> {
+          HeapAllowance heap = world.heap().of(HeapShare.LEADER_EPOCHS);
+          PartitionLog log = log(logs, 0);
+          for (int epoch = 0; epoch < 10; epoch++) {
+            log.append(Samples.batch("v"), new AppendContext(epoch, Origin.CLIENT));
+          }
+          assertThat(heap.usedBytes()).isEqualTo(900);
+          Samples.flushed(log);
+          log.raiseStart(8);
+          assertThat(heap.usedBytes()).isEqualTo(180);
+        });
+  }
+
+  @Test
+  void aCompactionWaitsForHeapInsteadOfGivingItsLogUp() {
+    heapBytes = Heaps.bytesFor(HeapShare.COMPACTION, 10_000);
+    run(
+        (world, logs) -> {
+          LogConfig config = config("cleanup.policy", "compact", "segment.ms", "1");
+          PartitionLog log = Compacted.log(logs, ID, config);
+          log.append(
+              Compacted.batch(
+                  IntStream.range(0, 200)
+                      .mapToObj(i -> keyed(1_000, "k" + i / 2, "v"))
+                      .toArray(SimpleRecord[]::new)),
+              CLIENT);
+          log.append(Compacted.batch(keyed(2_000, "last", "v")), CLIENT);
+          Heaps.exhaust(world.heap());
+          assertThatThrownBy(() -> Compacted.compact(world, log))
+              .isInstanceOf(CleaningAbortedException.class);
+          Heaps.relieve(world.heap());
+          assertThat(Compacted.compact(world, log)).isTrue();
+          assertThat(Compacted.contents(log)).hasSize(101);
+          assertThat(world.heap().of(HeapShare.COMPACTION).usedBytes()).isZero();
+        });
   }
 }

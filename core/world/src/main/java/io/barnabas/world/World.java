@@ -1,5 +1,6 @@
 package io.barnabas.world;
 
+import io.barnabas.world.heap.HeapAccount;
 import java.util.function.Supplier;
 
 /** The program's only access to the world outside itself. Safe for use by any thread. */
@@ -16,6 +17,9 @@ public interface World {
   Randomness randomness();
 
   Counters counters();
+
+  /** The shares of the heap that this node uses. */
+  HeapAccount heap();
 
   /**
    * A client of the object store, which the caller closes. Worlds that only wrap another one for

@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 /**
  * What reaches around {@code World}: calls that wait, start threads, read clocks, draw random
  * numbers or touch files and sockets; and what asks for the machine's language, character set or
- * time zone. Error Prone finds the calls that use these without a word.
+ * time zone, or for the size of the heap. Error Prone finds the calls that use these without a
+ * word.
  */
 final class Bans {
   private static final String ALL = ".*";
@@ -24,6 +25,8 @@ final class Bans {
           ban("java.lang.Thread", NEW + "|ofVirtual|ofPlatform|startVirtualThread|sleep|interrupt"),
           ban("java.lang.System", "nanoTime|currentTimeMillis"),
           ban("java.lang.Object", "wait|notify|notifyAll"),
+          ban("java.lang.Runtime", "maxMemory|totalMemory|freeMemory"),
+          ban("java.lang.management.MemoryMXBean", "getHeapMemoryUsage"),
           ban("java.lang.Math", "random"),
           ban("java.util.Random", NEW),
           ban("java.util.SplittableRandom", NEW),

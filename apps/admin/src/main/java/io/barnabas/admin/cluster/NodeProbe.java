@@ -30,6 +30,7 @@ import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeClusterRequest;
 import org.apache.kafka.common.requests.DescribeClusterResponse;
 import org.apache.kafka.common.requests.DescribeLogDirsRequest;
@@ -166,8 +167,12 @@ public final class NodeProbe implements Closeable {
 
   MetadataResponse topics() {
     try {
-      return (MetadataResponse)
-          client.ask(node, MetadataRequest.Builder.allTopics(), ANSWER_LIMIT_MS);
+      var response =
+          (MetadataResponse) client.ask(node, MetadataRequest.Builder.allTopics(), ANSWER_LIMIT_MS);
+      if (response.errorCounts().containsKey(Errors.MESSAGE_TOO_LARGE)) {
+        throw Errors.MESSAGE_TOO_LARGE.exception("The partitions exceed the console's limit.");
+      }
+      return response;
     } catch (IOException e) {
       throw silence();
     }

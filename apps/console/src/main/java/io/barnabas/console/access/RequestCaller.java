@@ -5,8 +5,8 @@ import io.barnabas.admin.client.PortProtocol;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.cluster.NodeProbe;
 import io.barnabas.console.endpoint.Caller;
-import io.barnabas.world.HeapShare;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapShare;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -18,13 +18,17 @@ import org.jspecify.annotations.Nullable;
 
 /** The clients of one request. It takes each only when the handler asks, and then gives it back. */
 public final class RequestCaller implements Caller, AutoCloseable {
-  /** Two searches and an export run at a time, and leave a share for the other requests. */
-  private static final int SHARES = 4;
+  /** Of the console's heap. Two searches and an export run at a time, beside the views. */
+  private static final int PERCENT = 15;
 
   /** Enough for a batch of the default limit of 1 MiB, decompressed. */
   private static final long MIN_MEMORY_BYTES = 8L << 20;
 
   private static final long MAX_MEMORY_BYTES = 64L << 20;
+
+  /** The heap for one search or export. */
+  public static final long MEMORY_BYTES =
+      Math.clamp(HeapShare.CONSOLE.bytes() / 100 * PERCENT, MIN_MEMORY_BYTES, MAX_MEMORY_BYTES);
 
   /** Both end before the browser gives up. */
   private static final Map<String, String> PATIENCE =
@@ -105,7 +109,7 @@ public final class RequestCaller implements Caller, AutoCloseable {
 
   @Override
   public long memoryBytes() {
-    return Math.clamp(HeapShare.CONSOLE.bytes() / SHARES, MIN_MEMORY_BYTES, MAX_MEMORY_BYTES);
+    return MEMORY_BYTES;
   }
 
   private Route route() {

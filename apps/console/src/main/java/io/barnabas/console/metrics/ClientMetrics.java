@@ -4,7 +4,7 @@ import io.barnabas.cluster.telemetry.ClientMetricsReceiver;
 import io.barnabas.cluster.telemetry.PushingClient;
 import io.barnabas.console.otlp.OtlpMetrics;
 import io.barnabas.world.Clock;
-import io.barnabas.world.HeapShare;
+import io.barnabas.world.heap.HeapShare;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

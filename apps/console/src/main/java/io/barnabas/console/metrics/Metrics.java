@@ -66,6 +66,7 @@ public final class Metrics {
     MetricText text = new MetricText(target);
     node(text);
     new ProcessMetrics(files).write(text);
+    new HeapMetrics(world.heap(), text).write();
     Optional<NodeParts> parts = watch.parts();
     if (parts.isPresent()) {
       write(parts.get(), text);

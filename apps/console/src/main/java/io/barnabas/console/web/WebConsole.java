@@ -16,10 +16,10 @@ import io.barnabas.console.http.Request;
 import io.barnabas.console.http.RequestHead;
 import io.barnabas.console.http.Workers;
 import io.barnabas.reports.json.Json;
-import io.barnabas.world.HeapShare;
 import io.barnabas.world.Printable;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapShare;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -48,6 +48,9 @@ public final class WebConsole implements AutoCloseable {
   /** About what the view of 10,000 partitions takes while it is built. */
   private static final long VIEW_BYTES = 8 << 20;
 
+  /** The part of the console's heap for views. Searches and exports have the rest. */
+  private static final int VIEWS_PERCENT = 60;
+
   private final Cluster cluster;
   private final AccessControl access;
   private final Router router;
@@ -59,6 +62,7 @@ public final class WebConsole implements AutoCloseable {
   private final Workers exports;
   private final Workers changes;
 
+  private final ConsoleMemory memory;
   private final RareLog defects;
   private volatile byte @Nullable [] openApi;
 
@@ -71,7 +75,8 @@ public final class WebConsole implements AutoCloseable {
     this.cluster = cluster;
     access = new AccessControl(world, cluster, policy);
     router = new Router(Stream.concat(Endpoints.all().stream(), more.stream()).toList());
-    long fitting = HeapShare.CONSOLE.bytes() / VIEW_BYTES;
+    long fitting = HeapShare.CONSOLE.bytes() / 100 * VIEWS_PERCENT / VIEW_BYTES;
+    memory = new ConsoleMemory(world);
     views = new Workers(world, "barnabas-console-view", Math.clamp(fitting, 2, 6), 24);
     searches = new Workers(world, "barnabas-console-search", Math.clamp(fitting, 1, 2), 6);
     exports = new Workers(world, "barnabas-console-export", 1, 2);
@@ -115,10 +120,20 @@ public final class WebConsole implements AutoCloseable {
       visit.identify();
       visit.require(match.endpoint().kind());
       Call call = new Call(match, request, reply);
-      if (!workers(match.endpoint()).run(reply, () -> call(call, visit, MAX_BODY_BYTES))) {
+      Workers.Task task = () -> call(call, visit, MAX_BODY_BYTES);
+      long bytes = heapBytes(match.endpoint());
+      if (!workers(match.endpoint()).run(reply, () -> memory.run(bytes, task))) {
         throw new ApiException(Code.UNAVAILABLE, "The console is busy. Try again.");
       }
     }
+  }
+
+  private static long heapBytes(Endpoint<?, ?> endpoint) {
+    return switch (endpoint.kind()) {
+      case STATE -> VIEW_BYTES;
+      case RECORDS -> RequestCaller.MEMORY_BYTES;
+      case CHANGES -> MAX_BODY_BYTES;
+    };
   }
 
   private Workers workers(Endpoint<?, ?> endpoint) {

@@ -47,6 +47,7 @@ class QueueMetricsTest {
         false,
         Optional.empty(),
         1,
+        Optional.empty(),
         problem);
   }
 

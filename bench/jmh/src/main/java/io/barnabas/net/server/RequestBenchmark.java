@@ -4,6 +4,7 @@ import io.barnabas.bench.micro.BenchLog;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Call;
 import io.barnabas.net.MalformedRequestException;
+import io.barnabas.net.memory.RequestBytes;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -66,7 +67,7 @@ public class RequestBenchmark {
   /** Reads the request. */
   @Benchmark
   public RequestDispatcher.Incoming produce() throws MalformedRequestException {
-    return requests.read(frame.rewind(), wire.session, 0);
+    return requests.read(frame.rewind(), wire.session, 0, RequestBytes.MAX_HEAP_BYTES);
   }
 
   /** Says that produce requests are served. */

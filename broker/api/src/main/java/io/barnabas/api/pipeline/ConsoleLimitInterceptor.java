@@ -5,10 +5,12 @@ import io.barnabas.api.InterceptedCall;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Call;
 import io.barnabas.net.Client;
-import io.barnabas.world.HeapShare;
+import java.util.List;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageSizeAccumulator;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
@@ -19,7 +21,11 @@ import org.apache.kafka.common.requests.AbstractRequest;
  * in a node's heap, and Kafka's admin client has no limit of its own.
  */
 final class ConsoleLimitInterceptor<Q extends ApiMessage> extends Handler<Q> {
-  private static final int VIEWS_AT_ONCE = 6;
+  /** Six views run at a time, beside searches and exports. */
+  private static final int PARTS = 10;
+
+  /** Every cluster has partitions, and most views list them. So they may take half of the heap. */
+  private static final int PARTS_FOR_PARTITIONS = 2;
 
   /** A response of short entries takes about so many times its length once it is parsed. */
   private static final int PARSED_FACTOR = 8;
@@ -28,21 +34,23 @@ final class ConsoleLimitInterceptor<Q extends ApiMessage> extends Handler<Q> {
   private static final long MIN_LIMIT_BYTES = 512 << 10;
 
   private final ApiHandler<Q> next;
-  private final long limitBytes =
-      Math.max(MIN_LIMIT_BYTES, HeapShare.CONSOLE.bytes() / VIEWS_AT_ONCE / PARSED_FACTOR);
+  private final long limitBytes;
 
-  ConsoleLimitInterceptor(ApiHandler<Q> next) {
+  /** The console has so much heap for all its requests. */
+  ConsoleLimitInterceptor(ApiHandler<Q> next, long consoleBytes) {
     super(next);
     this.next = next;
+    boolean listsPartitions = api() == ApiKeys.METADATA || api() == ApiKeys.DESCRIBE_LOG_DIRS;
+    long parsedBytes = consoleBytes / (listsPartitions ? PARTS_FOR_PARTITIONS : PARTS);
+    limitBytes = Math.max(MIN_LIMIT_BYTES, parsedBytes / PARSED_FACTOR);
   }
 
-  /**
-   * The reads whose length users choose. The limit on partitions already bounds the responses that
-   * list partitions or replicas. A refused Metadata request would also look like an empty cluster.
-   */
+  /** The reads whose length users choose. */
   static boolean limits(ApiKeys api) {
     return switch (api) {
-      case OFFSET_FETCH,
+      case METADATA,
+          DESCRIBE_LOG_DIRS,
+          OFFSET_FETCH,
           LIST_GROUPS,
           DESCRIBE_GROUPS,
           CONSUMER_GROUP_DESCRIBE,
@@ -71,17 +79,32 @@ final class ConsoleLimitInterceptor<Q extends ApiMessage> extends Handler<Q> {
             : call);
   }
 
-  private ApiMessage limited(Q request, ApiMessage response, short version) {
+  ApiMessage limited(Q request, ApiMessage response, short version) {
     try {
       response.addSize(new LimitedSize(limitBytes), new ObjectSerializationCache(), version);
       return response;
     } catch (RecordTooLargeException e) {
+      if (response instanceof MetadataResponseData metadata) {
+        return withoutPartitions(metadata);
+      }
       return AbstractRequest.parseRequest(
               api(), version, MessageUtil.toByteBufferAccessor(request, version))
           .request
           .getErrorResponse(0, e)
           .data();
     }
+  }
+
+  /**
+   * Keeps the brokers and the names, because a response without them looks like an empty cluster.
+   */
+  private static ApiMessage withoutPartitions(MetadataResponseData metadata) {
+    for (MetadataResponseData.MetadataResponseTopic topic : metadata.topics()) {
+      if (!topic.partitions().isEmpty()) {
+        topic.setPartitions(List.of()).setErrorCode(Errors.MESSAGE_TOO_LARGE.code());
+      }
+    }
+    return metadata;
   }
 
   /** Stops at the limit, because measuring a response copies its texts. */

@@ -20,6 +20,7 @@ import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Client;
 import io.barnabas.net.server.EnclosedRequest;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapShare;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -141,7 +142,7 @@ public final class RequestPipeline {
     }
     next = route.arrival().apply(next);
     if (ConsoleLimitInterceptor.limits(next.api())) {
-      next = new ConsoleLimitInterceptor<>(next);
+      next = new ConsoleLimitInterceptor<>(next, HeapShare.CONSOLE.bytes());
     }
     if (route.auditor().isPresent()) {
       next = new AuditInterceptor<>(route.auditor().get(), audit, controller::image, next);

@@ -17,6 +17,7 @@ import io.barnabas.reports.groups.LagSample;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
+import io.barnabas.world.heap.HeapAllowance;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -51,7 +52,7 @@ public final class LagSampler {
   private final Coordinator<GroupsState, ?> coordinator;
   private final Replicas replicas;
   private final ShareStateStore shareStates;
-  private final long maxBytes;
+  private final HeapAllowance heap;
 
   /** Written by the sampling thread. */
   private volatile Map<String, LagSeries> byGroup = Map.of();
@@ -64,19 +65,19 @@ public final class LagSampler {
   /**
    * Takes no sample before {@link #start}.
    *
-   * @param maxBytes of the heap. The groups that do not fit have no samples
+   * @param heap the groups that do not fit into it have no samples
    */
   public LagSampler(
       World world,
       Coordinator<GroupsState, ?> coordinator,
       Replicas replicas,
       ShareStateStore shareStates,
-      long maxBytes) {
+      HeapAllowance heap) {
     this.world = world;
     this.coordinator = coordinator;
     this.replicas = replicas;
     this.shareStates = shareStates;
-    this.maxBytes = maxBytes;
+    this.heap = heap;
   }
 
   /**
@@ -124,6 +125,7 @@ public final class LagSampler {
     groups.values().forEach(group -> group.forEach((each, _) -> partitions.add(each)));
     Map<TopicIdPartition, Long> ends = highWatermarks(partitions, image, signal);
     Map<String, LagSeries> next = new HashMap<>();
+    long maxBytes = heap.limitBytes();
     long bytes = 0;
     long count = 0;
     for (Map.Entry<String, Positions> group : groups.entrySet()) {
@@ -137,6 +139,7 @@ public final class LagSampler {
         next.put(group.getKey(), series);
       }
     }
+    heap.set(bytes);
     byGroup = next;
     return count;
   }

@@ -2,7 +2,7 @@ package io.barnabas.groups.reports;
 
 import io.barnabas.reports.groups.GroupReport.Backlog;
 import io.barnabas.reports.groups.LagSample;
-import io.barnabas.world.HeapShare;
+import io.barnabas.world.heap.HeapShare;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,7 @@ import io.barnabas.metadata.mirror.MirrorStatus.Kind;
 import io.barnabas.metadata.mirror.MirrorStatus.Note;
 import io.barnabas.mirror.source.SourceMetadata;
 import io.barnabas.reports.mirror.MirrorPartition;
-import io.barnabas.world.HeapShare;
+import io.barnabas.world.heap.HeapShare;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

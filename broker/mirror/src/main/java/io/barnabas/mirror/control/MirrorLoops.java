@@ -4,6 +4,7 @@ import io.barnabas.metadata.MirrorsImage;
 import io.barnabas.metadata.mirror.Mirror;
 import io.barnabas.metadata.mirror.MirrorTopic;
 import io.barnabas.world.WorldThread;
+import io.barnabas.world.heap.HeapShare;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,7 +61,12 @@ public final class MirrorLoops implements AutoCloseable {
     OwnCommits commits =
         last.filter(each -> each.target().hasTermOf(target))
             .map(Running::commits)
-            .orElseGet(() -> new OwnCommits(mirror.name(), target.storedNotes()));
+            .orElseGet(
+                () ->
+                    new OwnCommits(
+                        mirror.name(),
+                        target.storedNotes(),
+                        node.world().heap().of(HeapShare.MIRRORED_OFFSETS)));
     // A round for many partitions computes for a while, which would keep a carrier thread.
     WorldThread thread =
         node.world()
@@ -71,12 +77,15 @@ public final class MirrorLoops implements AutoCloseable {
 
   private void run(Target target, OwnCommits commits, Optional<Running> last) {
     last.ifPresent(each -> each.thread().join());
+    last.map(Running::commits).filter(old -> !old.equals(commits)).ifPresent(OwnCommits::close);
     try (target) {
       new MirrorLoop(target, commits).run();
     }
     lock.lock();
     try {
-      loops.values().removeIf(each -> each.target().equals(target));
+      if (loops.values().removeIf(each -> each.target().equals(target))) {
+        commits.close();
+      }
     } finally {
       lock.unlock();
     }

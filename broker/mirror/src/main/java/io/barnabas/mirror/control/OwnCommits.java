@@ -2,8 +2,9 @@ package io.barnabas.mirror.control;
 
 import io.barnabas.metadata.mirror.MirrorStatus.Kind;
 import io.barnabas.metadata.mirror.MirrorStatus.Note;
-import io.barnabas.world.HeapShare;
 import io.barnabas.world.Printable;
+import io.barnabas.world.heap.HeapAllowance;
+import io.barnabas.world.heap.HeapShare;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -43,10 +44,16 @@ final class OwnCommits {
   private final String mirror;
   private final Map<Key, Offsets> known = new HashMap<>();
   private final Set<String> usedHere = new LinkedHashSet<>();
+  private final HeapAllowance heap;
   private long bytes;
+
+  /** Whether an offset was left out since the last that were forgotten. */
+  private boolean isFull;
+
   private boolean hasSeenAll;
 
-  OwnCommits(String mirror, List<Note> stored) {
+  OwnCommits(String mirror, List<Note> stored, HeapAllowance heap) {
+    this.heap = heap;
     this.mirror = mirror;
     stored.stream()
         .filter(note -> note.sentence().equals(USED_HERE))
@@ -57,7 +64,7 @@ final class OwnCommits {
     Offsets own = known.get(new Key(group, id));
     if (own == null) {
       // Without memory, a group is rather named in vain than its commit replaced.
-      return hasSeenAll || bytes >= MAX_BYTES ? Origin.CLIENT : Origin.UNKNOWN;
+      return hasSeenAll || isFull ? Origin.CLIENT : Origin.UNKNOWN;
     }
     return offset == own.before() || offset == own.sent() ? own.origin() : Origin.CLIENT;
   }
@@ -81,8 +88,14 @@ final class OwnCommits {
 
   private void put(String group, TopicPartition id, Offsets offsets) {
     Key key = new Key(group, id);
-    if ((bytes < MAX_BYTES || known.containsKey(key)) && known.put(key, offsets) == null) {
+    if (known.containsKey(key)) {
+      known.put(key, offsets);
+    } else if (bytes < MAX_BYTES && heap.tryTake(bytesOf(key))) {
+      known.put(key, offsets);
       bytes += bytesOf(key);
+    } else {
+      isFull = true;
+      heap.refused();
     }
   }
 
@@ -95,14 +108,21 @@ final class OwnCommits {
    * runs out, because one that returns would count as used here.
    */
   void prune(Set<String> groupsAtSource, Predicate<String> isCopied) {
-    boolean isFull = bytes >= MAX_BYTES;
     known
         .keySet()
         .removeIf(
             key ->
                 !isCopied.test(key.id().topic())
                     || (isFull && !groupsAtSource.contains(key.group())));
-    bytes = known.keySet().stream().mapToLong(OwnCommits::bytesOf).sum();
+    long freedBytes = bytes - known.keySet().stream().mapToLong(OwnCommits::bytesOf).sum();
+    bytes -= freedBytes;
+    heap.add(-freedBytes);
+    isFull &= freedBytes == 0;
+  }
+
+  /** Gives its heap back, when no loop uses it any more. */
+  void close() {
+    prune(Set.of(), _ -> false);
   }
 
   /** Notes that a round has seen all groups' offsets, so that any other is a client's. */

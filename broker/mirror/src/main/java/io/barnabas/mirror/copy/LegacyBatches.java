@@ -2,7 +2,7 @@ package io.barnabas.mirror.copy;
 
 import io.barnabas.log.batch.BatchFormat;
 import io.barnabas.log.batch.Decompression;
-import io.barnabas.world.HeapShare;
+import io.barnabas.world.heap.HeapShare;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -68,7 +68,7 @@ final class LegacyBatches {
   }
 
   private static void checkHeap(long bytes) throws IOException {
-    if (bytes > HeapShare.MIRRORS.bytes()) {
+    if (bytes > HeapShare.MIRRORED_BATCH.bytes()) {
       throw new IOException("its records need a larger heap");
     }
   }

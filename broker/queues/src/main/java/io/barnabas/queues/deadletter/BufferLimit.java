@@ -8,7 +8,7 @@ package io.barnabas.queues.deadletter;
  */
 record BufferLimit(int bytes, int maxBytes) {
   /** The source batch, two of its codec, one record, the dead letters' batch, and the request. */
-  private static final int BUFFERS = 6;
+  static final int BUFFERS = 6;
 
   private static final int INITIAL_BYTES = 256 << 10;
 

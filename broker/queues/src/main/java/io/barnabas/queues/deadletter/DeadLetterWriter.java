@@ -8,8 +8,8 @@ import io.barnabas.replica.Replica;
 import io.barnabas.settings.LiveSettings;
 import io.barnabas.settings.ShareGroupConfig;
 import io.barnabas.world.Clock;
-import io.barnabas.world.HeapShare;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapShare;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -34,10 +34,9 @@ public final class DeadLetterWriter implements DeadLetters, AutoCloseable {
   private final BufferLimit initialLimit;
   private final ProducerPool pool;
 
-  /** All writes together take as much heap as one request may. */
   public DeadLetterWriter(
       World world, LiveSettings settings, Supplier<ClusterImage> images, InternalClient client) {
-    this(world, settings, images, client, HeapShare.REQUEST.bytes());
+    this(world, settings, images, client, world.heap().of(HeapShare.DEAD_LETTERS).maxBytes());
   }
 
   DeadLetterWriter(

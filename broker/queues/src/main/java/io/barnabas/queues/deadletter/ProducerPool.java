@@ -3,6 +3,8 @@ package io.barnabas.queues.deadletter;
 import io.barnabas.api.pipeline.InternalClient;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapAllowance;
+import io.barnabas.world.heap.HeapShare;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,6 +31,7 @@ final class ProducerPool implements AutoCloseable {
   private final World world;
   private final InternalClient client;
   private final Monitor monitor;
+  private final HeapAllowance heap;
 
   // Under the monitor.
   private final List<DeadLetterProducer> all = new ArrayList<>();
@@ -43,6 +46,7 @@ final class ProducerPool implements AutoCloseable {
     this.world = world;
     this.client = client;
     monitor = world.threads().newMonitor();
+    heap = world.heap().of(HeapShare.DEAD_LETTERS);
     freeBytes = maxBufferBytes;
   }
 
@@ -61,6 +65,11 @@ final class ProducerPool implements AutoCloseable {
     return monitor.locked(
         () -> {
           awaitTurn(new Ticket(nextTicket++, topic), limit.bytes());
+          if (!heap.tryTake(heapBytes(limit.bytes()))) {
+            heap.refused();
+            throw new TimeoutException(
+                "The broker's heap has no room for these dead letters now. Give it a larger heap.");
+          }
           leasedTopics.add(topic);
           if (idle.isEmpty()) {
             all.add(new DeadLetterProducer(world, client));
@@ -100,7 +109,14 @@ final class ProducerPool implements AutoCloseable {
   }
 
   private boolean hasRoomFor(int bytes) {
-    return bytes <= freeBytes && all.size() - idle.size() < MAX_PRODUCERS;
+    // If no other write has heap to give back, waiting would only hold up the smaller ones.
+    return bytes <= freeBytes
+        && all.size() - idle.size() < MAX_PRODUCERS
+        && (leasedTopics.isEmpty() || heapBytes(bytes) <= heap.freeBytes());
+  }
+
+  private static long heapBytes(int bufferBytes) {
+    return (long) BufferLimit.BUFFERS * bufferBytes;
   }
 
   private void release(DeadLetterProducer producer, String topic, int bytes) {
@@ -109,6 +125,7 @@ final class ProducerPool implements AutoCloseable {
           idle.push(producer);
           leasedTopics.remove(topic);
           freeBytes += bytes;
+          heap.add(-heapBytes(bytes));
         });
   }
 

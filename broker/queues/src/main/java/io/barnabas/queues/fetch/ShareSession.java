@@ -6,9 +6,9 @@ import io.barnabas.queues.partition.QueueMemory;
 import io.barnabas.queues.partition.SharePartition;
 import io.barnabas.queues.partition.SharePartitions;
 import io.barnabas.settings.ShareGroupConfig;
-import io.barnabas.world.HeapShare;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.Signal;
+import io.barnabas.world.heap.HeapShare;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -125,8 +125,8 @@ final class ShareSession {
                   + (long) PARTITION_BYTES * fetched.size()
                   - chargedBytes;
           if (moreBytes < 0) {
-            memory.add(moreBytes);
-          } else if (moreBytes > 0 && !partitions.reserve(moreBytes)) {
+            memory.add(key.group(), moreBytes);
+          } else if (moreBytes > 0 && !partitions.reserve(key.group(), moreBytes)) {
             return false;
           }
           chargedBytes += moreBytes;
@@ -184,7 +184,7 @@ final class ShareSession {
               .forEach(each -> each.ifPresent(joined -> joined.leave(key.member(), release)));
           fetched.keySet().forEach(this::uncount);
           fetched.clear();
-          memory.add(-chargedBytes);
+          memory.add(key.group(), -chargedBytes);
           chargedBytes = 0;
         });
   }

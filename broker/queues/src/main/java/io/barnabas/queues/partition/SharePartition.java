@@ -42,9 +42,6 @@ import org.jspecify.annotations.Nullable;
  * write, dead letters, the timer and the next fetch. No I/O happens under the lock. Thread-safe.
  */
 public final class SharePartition {
-  /** So many records may be unfinished even if the node's heap for queues is used up. */
-  static final int RESERVED_RECORDS = 8;
-
   private static final int DEAD_LETTER_RANGES = 500;
 
   /** A write at this interval discovers that the group was deleted or reset. */
@@ -66,6 +63,7 @@ public final class SharePartition {
 
   // Under the lock.
   private final FairParts parts = new FairParts();
+  private final WindowMemory memory;
 
   /** Null until it is loaded. */
   private @Nullable DeliveryWindow window;
@@ -75,7 +73,6 @@ public final class SharePartition {
   private long timerDueMs = Long.MAX_VALUE;
   private long nextCheckMs;
   private long lastUsedMs;
-  private long chargedRecords;
   private boolean sending;
 
   SharePartition(
@@ -90,6 +87,7 @@ public final class SharePartition {
     leaderEpoch = replica.leaderEpoch();
     config = context.configOf(key.group());
     lock = context.world().threads().newMonitor();
+    memory = new WindowMemory(context.memory(), key.group());
     Background background = new Background();
     writer = new StateWriter(context, key, leaderEpoch, background);
     sender = new DeadLetterSender(context, key, replica, writer, background);
@@ -216,7 +214,7 @@ public final class SharePartition {
           if (window == null || ended != null) {
             return 0L;
           }
-          account(window);
+          memory.account(window);
           return window.acquirable(replica.readableEnd(readLimit(settings)), settings);
         });
   }
@@ -276,19 +274,17 @@ public final class SharePartition {
           if (window == null || ended != null) {
             return Optional.empty();
           }
+          memory.account(window);
           DeliveryWindow.Counts counts = window.counts();
           long from = Math.max(window.endOffset(), replica.view().logStartOffset());
-          long waiting =
-              Math.max(0, replica.readableEnd(readLimit(settings)) - from)
-                  + counts.returned()
-                  + counts.backingOff();
+          long fresh = Math.max(0, replica.readableEnd(readLimit(settings)) - from);
           return Optional.of(
               new QueuePartition(
                   key.group(),
                   replica.id().topic(),
                   key.partition(),
                   window.startOffset(),
-                  waiting,
+                  fresh + counts.returned() + counts.backingOff(),
                   counts.acquired(),
                   counts.backingOff(),
                   counts.archiving(),
@@ -300,6 +296,7 @@ public final class SharePartition {
                   window.isFull(settings),
                   window.oldestHolder(),
                   window.oldestDeliveryCount(),
+                  memory.limitBelow(window.wantedRecords(fresh, settings)),
                   writer.problem().or(sender::problem)));
         });
   }
@@ -330,7 +327,7 @@ public final class SharePartition {
             listener.cancel();
             timer.cancel();
             writer.close();
-            context.memory().add(-chargedRecords * QueueMemory.RECORD_BYTES);
+            memory.release();
             line.wakeAll();
           }
         });
@@ -366,7 +363,7 @@ public final class SharePartition {
   }
 
   private void followUp(DeliveryWindow state, Now now) {
-    account(state);
+    memory.account(state);
     if (!sending && state.counts().archiving() > 0) {
       sending = true;
       sender.start();
@@ -375,15 +372,6 @@ public final class SharePartition {
     if (line.size() > 0 && acquirable() > 0) {
       line.wakeFirst();
     }
-  }
-
-  private void account(DeliveryWindow state) {
-    long records = state.unfinishedRecords();
-    if (records != chargedRecords) {
-      context.memory().add((records - chargedRecords) * QueueMemory.RECORD_BYTES);
-      chargedRecords = records;
-    }
-    state.afford(Math.max(RESERVED_RECORDS, records + context.memory().freeRecords()));
   }
 
   private void setTimer(long dueMs, long nowMs) {
@@ -461,6 +449,11 @@ public final class SharePartition {
     @Override
     public StateWrite takeChanges(List<StateRange> unwritten) {
       return lock.locked(() -> Objects.requireNonNull(window).takeChanges(leaderEpoch, unwritten));
+    }
+
+    @Override
+    public void limited(OptionalInt records) {
+      lock.runLocked(() -> memory.storable(records));
     }
 
     @Override

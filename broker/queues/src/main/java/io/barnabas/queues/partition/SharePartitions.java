@@ -3,9 +3,10 @@ package io.barnabas.queues.partition;
 import io.barnabas.coordinator.share.SharePartitionKey;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.manager.Replicas;
-import io.barnabas.world.HeapShare;
 import io.barnabas.world.Monitor;
+import io.barnabas.world.Printable;
 import io.barnabas.world.RareLog;
+import io.barnabas.world.heap.HeapShare;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -21,9 +22,9 @@ import org.slf4j.LoggerFactory;
 public final class SharePartitions implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SharePartitions.class);
   private static final int PARTITION_BYTES =
-      2_048 + SharePartition.RESERVED_RECORDS * QueueMemory.RECORD_BYTES;
+      2_048 + WindowMemory.RESERVED_RECORDS * QueueMemory.RECORD_BYTES;
   private static final String NO_HEAP =
-      "The broker's heap has no space for another share partition; give it a larger heap.";
+      "The group has used its part of the broker's heap for queues; give the broker a larger heap.";
 
   private final QueueContext context;
   private final Replicas replicas;
@@ -84,7 +85,7 @@ public final class SharePartitions implements AutoCloseable {
     }
     Replica replica = leader(key);
     long bytes = PARTITION_BYTES + HeapShare.bytesOf(key.group());
-    if (!reserve(bytes)) {
+    if (!reserve(key.group(), bytes)) {
       throw new ReplicaNotAvailableException(NO_HEAP);
     }
     SharePartition partition =
@@ -94,7 +95,7 @@ public final class SharePartitions implements AutoCloseable {
             replica,
             ended -> {
               loaded.remove(key, ended);
-              context.memory().add(-bytes);
+              context.memory().add(key.group(), -bytes);
             });
     loaded.put(key, partition);
     partition.start();
@@ -102,16 +103,19 @@ public final class SharePartitions implements AutoCloseable {
   }
 
   /** Takes heap for a partition or a session, and unloads idle partitions if it must. */
-  public boolean reserve(long bytes) {
-    if (context.memory().tryTake(bytes)) {
+  public boolean reserve(String group, long bytes) {
+    if (context.memory().tryTake(group, bytes)) {
       return true;
     }
     if (evictions.isDue("")) {
       all().forEach(SharePartition::endIfIdle);
     }
-    boolean taken = context.memory().tryTake(bytes);
-    if (!taken && warnings.isDue("")) {
-      LOG.warn(NO_HEAP);
+    boolean taken = context.memory().tryTake(group, bytes);
+    if (!taken) {
+      context.memory().refused();
+      if (warnings.isDue("")) {
+        LOG.warn("Group {}: {}", Printable.line(group), NO_HEAP);
+      }
     }
     return taken;
   }

@@ -11,6 +11,7 @@ import io.barnabas.world.Printable;
 import io.barnabas.world.World;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.ApiException;
@@ -38,6 +39,9 @@ final class StateWriter {
     void loaded(StoredState state);
 
     StateWrite takeChanges(List<StateRange> unwritten);
+
+    /** Takes the limit that the share coordinator has set, before fetches learn of the write. */
+    void limited(OptionalInt records);
 
     void confirmed();
 
@@ -137,7 +141,7 @@ final class StateWriter {
       List<StateRange> unwritten = List.of();
       while (beginWrite()) {
         StateWrite write = owner.takeChanges(unwritten);
-        if (attempt(() -> store.write(key, write).join())) {
+        if (attempt(() -> owner.limited(store.write(key, write).join()))) {
           busySinceNanos = world.clock().nanoTime();
           monitor.update(() -> confirmed = begun);
           owner.confirmed();

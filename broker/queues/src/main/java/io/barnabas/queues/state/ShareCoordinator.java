@@ -8,17 +8,20 @@ import io.barnabas.coordinator.share.ShareStateCommand;
 import io.barnabas.coordinator.share.ShareStateMachine;
 import io.barnabas.coordinator.share.ShareStateResult;
 import io.barnabas.coordinator.share.ShareStates;
+import io.barnabas.coordinator.share.StateRoom;
 import io.barnabas.coordinator.share.StateSummary;
 import io.barnabas.metadata.ShareStateTopic;
 import io.barnabas.net.Call;
+import io.barnabas.world.heap.HeapAllowance;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /** The handlers' access to the share coordinator of this node. */
-record ShareCoordinator(Coordinator<ShareStates, ShareStateCommand> runtime) {
+record ShareCoordinator(Coordinator<ShareStates, ShareStateCommand> runtime, HeapAllowance heap) {
 
   /** Has a command decided. A failure becomes a result with an error. */
   CompletableFuture<Void> submit(ShareStateCommand command, Consumer<ShareStateResult> onResult) {
@@ -43,6 +46,11 @@ record ShareCoordinator(Coordinator<ShareStates, ShareStateCommand> runtime) {
     StateSummary summary = runtime.read(key.coordinatorKey(), states -> states.summary(key));
     ShareStateMachine.checkKey(key, runtime.image());
     return summary;
+  }
+
+  /** As {@link StateRoom#of}. */
+  OptionalInt room(SharePartitionKey key) {
+    return StateRoom.of(key, heap, () -> runtime.loadedStates().values());
   }
 
   /** A topic that would lose records is replaced before it is used. */

@@ -7,6 +7,7 @@ import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.coordinator.share.SharePartitionKey;
 import io.barnabas.coordinator.share.ShareStateResult;
 import io.barnabas.coordinator.share.ShareStateStore;
+import io.barnabas.coordinator.share.StateRoom;
 import io.barnabas.coordinator.share.StateSummary;
 import io.barnabas.coordinator.share.StateWrite;
 import io.barnabas.coordinator.share.StoredState;
@@ -18,8 +19,9 @@ import io.barnabas.net.peers.PeerLimits;
 import io.barnabas.queues.state.CoordinatorQueue.Batch;
 import io.barnabas.queues.state.StateMessages.Result;
 import io.barnabas.world.Clock;
-import io.barnabas.world.HeapShare;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapAllowance;
+import io.barnabas.world.heap.HeapShare;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -62,6 +64,7 @@ public final class ShareStateClient implements ShareStateStore, AutoCloseable {
   private final Supplier<ClusterImage> images;
   private final InternalClient.Brokers brokers;
   private final TopicCreator creator;
+  private final HeapAllowance summaries;
   private final ReentrantLock lock = new ReentrantLock();
 
   // Under the lock.
@@ -76,6 +79,7 @@ public final class ShareStateClient implements ShareStateStore, AutoCloseable {
     this.images = images;
     brokers = client.toBrokers("barnabas-share-state-", PeerLimits.forControl());
     creator = client.newTopicCreator();
+    summaries = world.heap().of(HeapShare.SHARE_SUMMARIES);
   }
 
   @Override
@@ -90,8 +94,9 @@ public final class ShareStateClient implements ShareStateStore, AutoCloseable {
   }
 
   @Override
-  public CompletableFuture<Void> write(SharePartitionKey key, StateWrite write) {
-    return call(key, StateMessages.write(key, write)).thenAccept(_ -> {});
+  public CompletableFuture<OptionalInt> write(SharePartitionKey key, StateWrite write) {
+    return call(key, StateMessages.write(key, write))
+        .thenApply(result -> StateRoom.in(result.unknownTaggedFields()));
   }
 
   @Override
@@ -102,10 +107,13 @@ public final class ShareStateClient implements ShareStateStore, AutoCloseable {
   /** Clients choose the number of these calls. The callers' own state bounds the others. */
   @Override
   public CompletableFuture<StateSummary> summary(SharePartitionKey key) {
-    if (locked(calls::size) > HeapShare.QUEUED_REQUESTS.bytes() / CALL_BYTES) {
+    if (!summaries.tryTake(CALL_BYTES)) {
+      summaries.refused();
       return CompletableFuture.failedFuture(unavailable("Too many requests wait for it."));
     }
-    return call(key, StateMessages.summary(key)).thenApply(StateMessages::summaryIn);
+    return call(key, StateMessages.summary(key))
+        .whenComplete((_, _) -> summaries.add(-CALL_BYTES))
+        .thenApply(StateMessages::summaryIn);
   }
 
   private CompletableFuture<Message> call(SharePartitionKey key, ApiMessage request) {

@@ -16,8 +16,9 @@ import io.barnabas.replica.manager.Replicas;
 import io.barnabas.settings.NewTopicSettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.ShareSettings;
-import io.barnabas.world.HeapShare;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapAllowance;
+import io.barnabas.world.heap.HeapShare;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ public final class ShareStateFeature implements Feature {
 
   private final NodeSettings settings;
   private final Controller controller;
+  private final HeapAllowance heap;
   private final Coordinator<ShareStates, ShareStateCommand> runtime;
 
   /** Coordinates nothing before it starts. */
@@ -36,6 +38,7 @@ public final class ShareStateFeature implements Feature {
       World world, NodeSettings settings, Controller controller, Replicas replicas) {
     this.settings = settings;
     this.controller = controller;
+    heap = world.heap().of(HeapShare.SHARE_STATE);
     runtime =
         new Coordinator<>(
             world,
@@ -50,13 +53,12 @@ public final class ShareStateFeature implements Feature {
                 settings.get(ShareSettings.LOAD_BUFFER_BYTES),
                 MAX_QUEUED,
                 ShareStateMachine.MAX_MESSAGE_BYTES / 2,
-                new StateMemory(
-                    world.clock(), "stored share partitions", HeapShare.SHARE_STATE.bytes())));
+                new StateMemory(world.clock(), world.heap(), HeapShare.SHARE_STATE)));
   }
 
   @Override
   public List<Route<?>> routes() {
-    ShareCoordinator coordinator = new ShareCoordinator(runtime);
+    ShareCoordinator coordinator = new ShareCoordinator(runtime, heap);
     return List.of(
         Route.local(new InitializeShareGroupStateHandler(coordinator)),
         Route.local(new ReadShareGroupStateHandler(coordinator)),

@@ -6,6 +6,7 @@ import io.barnabas.coordinator.share.SharePartitionKey;
 import io.barnabas.coordinator.share.ShareStateCommand;
 import io.barnabas.coordinator.share.ShareStateResult;
 import io.barnabas.coordinator.share.StateRange;
+import io.barnabas.coordinator.share.StateRoom;
 import io.barnabas.coordinator.share.StateWrite;
 import io.barnabas.net.Call;
 import java.util.ArrayList;
@@ -44,6 +45,9 @@ final class WriteShareGroupStateHandler extends Handler<WriteShareGroupStateRequ
         ofTopic.partitions().add(partition);
         try {
           var command = new ShareStateCommand.Write(key, parse(asked));
+          coordinator
+              .room(key)
+              .ifPresent(room -> partition.unknownTaggedFields().add(StateRoom.tag(room)));
           results.add(coordinator.submit(command, result -> fill(partition, result)));
         } catch (IllegalArgumentException e) {
           partition.setErrorCode(Errors.INVALID_REQUEST.code()).setErrorMessage(e.getMessage());

@@ -66,6 +66,10 @@ public final class DeliveryWindow {
   private long delayedUntilMs = NEVER;
 
   private long affordableRecords = MAX_UNFINISHED;
+
+  /** Unfinished records above this offset are not delivered again for now. */
+  private long lastStorableOffset = Long.MAX_VALUE;
+
   private long redelivered;
   private long deadLetters;
   private long discarded;
@@ -89,9 +93,28 @@ public final class DeliveryWindow {
     }
   }
 
-  /** Lowers the bound on unfinished records to what the node's heap allows. */
-  public void afford(long records) {
-    affordableRecords = Math.min(records, MAX_UNFINISHED);
+  /**
+   * Lowers the bounds to what the heaps allow.
+   *
+   * @param records so many may be unfinished
+   * @param storableRecords only so many of the oldest unfinished ones may be delivered, also again.
+   *     That splits their ranges, which the share coordinator must store.
+   */
+  public void afford(long records, long storableRecords) {
+    affordableRecords = Math.min(Math.min(records, storableRecords), MAX_UNFINISHED);
+    lastStorableOffset = unfinished.endOfFirst(storableRecords);
+  }
+
+  /** How many records would be unfinished if there were heap for all that members can get now. */
+  public long wantedRecords(long freshRecords, ShareGroupConfig config) {
+    long returned = unfinished.records(Status.AVAILABLE);
+    long fresh = delayedUntilMs == NEVER ? Math.min(freshRecords, freeLocks(config) - returned) : 0;
+    long most = Math.min((long) UNFINISHED_PER_LOCK * config.maxRecordLocks(), MAX_UNFINISHED);
+    long more = Math.max(0, Math.min(fresh, most - unfinished.records()));
+    boolean holdsBackReturned =
+        lastStorableOffset < endOffset
+            && unfinished.availableFrom(lastStorableOffset + 1).isPresent();
+    return more > 0 || holdsBackReturned ? unfinished.records() + more : 0;
   }
 
   /**
@@ -325,7 +348,9 @@ public final class DeliveryWindow {
   private Optional<Range> candidate(long from, ShareGroupConfig config) {
     Optional<Range> returned = unfinished.availableFrom(from);
     if (returned.isPresent() || from > endOffset || delayedUntilMs != NEVER) {
-      return returned;
+      return returned
+          .filter(range -> range.first() <= lastStorableOffset)
+          .map(range -> range.at(range.first(), Math.min(range.last(), lastStorableOffset)));
     }
     long room = freshRoom(config);
     return room == 0

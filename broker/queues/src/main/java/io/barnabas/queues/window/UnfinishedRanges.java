@@ -62,6 +62,20 @@ final class UnfinishedRanges {
     return Optional.ofNullable(available.higherEntry(offset)).map(Map.Entry::getValue);
   }
 
+  /** The offset at which so many records end; beyond any log unless there are more. */
+  long endOfFirst(long count) {
+    if (count < totalRecords) {
+      long left = count;
+      for (Range range : all.values()) {
+        if (left <= range.size()) {
+          return range.first() + left - 1;
+        }
+        left -= range.size();
+      }
+    }
+    return Long.MAX_VALUE;
+  }
+
   Optional<Range> first() {
     return Optional.ofNullable(all.firstEntry()).map(Map.Entry::getValue);
   }

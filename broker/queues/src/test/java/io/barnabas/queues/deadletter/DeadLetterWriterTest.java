@@ -12,6 +12,9 @@ import io.barnabas.metadata.settings.ShareGroupSettings;
 import io.barnabas.settings.ShareSettings;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
+import io.barnabas.world.heap.HeapAllowance;
+import io.barnabas.world.heap.HeapShare;
+import io.barnabas.world.simulated.fixtures.Heaps;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -223,6 +226,23 @@ class DeadLetterWriterTest {
             }
             assertThatThrownBy(() -> pool.lease("dlq.third", limit)).hasMessageContaining("busy");
           }
+        });
+  }
+
+  @Test
+  void aFullHeapRefusesLargeWritesAndLetsSmallOnesPass() {
+    ControlNode.run(
+        control -> {
+          World world = control.world();
+          Heaps.exhaust(world.heap());
+          HeapAllowance heap = world.heap().of(HeapShare.DEAD_LETTERS);
+          BufferLimit small = BufferLimit.initial(heap.maxBytes());
+          try (ProducerPool pool = new ProducerPool(world, control.client(), small.maxBytes())) {
+            assertThatThrownBy(() -> pool.lease("dlq", small.raisedTo(small.maxBytes())))
+                .hasMessageContaining("heap has no room");
+            pool.lease("dlq", small).close();
+          }
+          assertThat(heap.usedBytes()).isZero();
         });
   }
 

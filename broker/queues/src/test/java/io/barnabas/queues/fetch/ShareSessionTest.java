@@ -13,6 +13,8 @@ import io.barnabas.queues.partition.SharePartitions;
 import io.barnabas.queues.state.ShareStateClient;
 import io.barnabas.settings.ShareGroupConfig;
 import io.barnabas.world.Memo;
+import io.barnabas.world.heap.HeapShare;
+import io.barnabas.world.simulated.fixtures.Heaps;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
@@ -20,13 +22,13 @@ import org.junit.jupiter.api.Test;
 
 class ShareSessionTest {
   @Test
-  void unreadablePartitionsLeaveHalfOfTheHeapToOthers() {
+  void unreadablePartitionsLeaveMostOfTheHeapToOthers() {
     ControlNode.run(
         control ->
             DataNode.with(
                 control.world(),
                 node -> {
-                  QueueMemory memory = new QueueMemory(100_000);
+                  QueueMemory memory = new QueueMemory(Heaps.of(HeapShare.QUEUES, 200_000));
                   QueueContext context = context(control, node, memory);
                   ShareSessions sessions =
                       new ShareSessions(context, new SharePartitions(context, node.replicas), 2);
@@ -47,6 +49,29 @@ class ShareSessionTest {
                           .toList();
                   assertThat(reader.update(madeUp.subList(0, 1), List.of(), _ -> false)).isTrue();
                   assertThat(reader.update(madeUp, many, _ -> false)).as("an exchange").isFalse();
+                }));
+  }
+
+  @Test
+  void theSessionsOfOneGroupLeaveRoomForOthers() {
+    ControlNode.run(
+        control ->
+            DataNode.with(
+                control.world(),
+                node -> {
+                  QueueMemory memory = new QueueMemory(Heaps.of(HeapShare.QUEUES, 200_000));
+                  QueueContext context = context(control, node, memory);
+                  ShareSessions sessions =
+                      new ShareSessions(context, new SharePartitions(context, node.replicas), 999);
+                  int opened = 0;
+                  while (sessions
+                      .open(new ShareSession.Key("greedy", "m" + opened), 1)
+                      .update(List.of(), List.of(), _ -> true)) {
+                    opened++;
+                  }
+                  assertThat(memory.usedBytes()).isBetween(95_000L, 100_000L);
+                  ShareSession other = sessions.open(new ShareSession.Key("other", "m"), 2);
+                  assertThat(other.update(List.of(), List.of(), _ -> true)).isTrue();
                 }));
   }
 

@@ -162,8 +162,31 @@ class DeliveryWindowTest {
 
   @Test
   void theHeapBoundsUnfinishedRecords() {
-    window.afford(7);
+    window.afford(7, Long.MAX_VALUE);
     assertThat(fetch("a", 50)).containsExactly("0-6x1");
+  }
+
+  @Test
+  void onlyTheOldestRecordsAreDeliveredAgainWhileTheCoordinatorLacksHeap() {
+    fetch("a", 50);
+    acknowledge("a", 2, 9, Acknowledgement.Type.ACCEPT);
+    window.releaseAll("a", now());
+    window.afford(1_000, 5);
+    assertThat(fetch("a", 50)).containsExactly("0-1x2", "10-12x2");
+    assertThat(window.acquirable(1_000, now().config())).isZero();
+    assertThat(window.wantedRecords(0, now().config())).isEqualTo(42);
+
+    acknowledge("a", 0, 1, Acknowledgement.Type.ACCEPT);
+    window.afford(1_000, 5);
+    assertThat(fetch("a", 50)).containsExactly("13-14x2");
+  }
+
+  @Test
+  void aWindowWantsNoHeapForRecordsThatNoMemberCouldGet() {
+    assertThat(window.wantedRecords(0, now().config())).isZero();
+    assertThat(window.wantedRecords(1_000, now().config())).isEqualTo(LOCKS);
+    fetch("a", LOCKS);
+    assertThat(window.wantedRecords(1_000, now().config())).isZero();
   }
 
   @Test

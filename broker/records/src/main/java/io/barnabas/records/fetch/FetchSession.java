@@ -1,7 +1,7 @@
 package io.barnabas.records.fetch;
 
 import io.barnabas.replica.Replica;
-import io.barnabas.world.HeapShare;
+import io.barnabas.world.heap.HeapShare;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

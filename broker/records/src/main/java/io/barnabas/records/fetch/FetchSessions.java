@@ -1,7 +1,8 @@
 package io.barnabas.records.fetch;
 
-import io.barnabas.world.HeapShare;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapAllowance;
+import io.barnabas.world.heap.HeapShare;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -31,7 +32,7 @@ final class FetchSessions {
 
   private final World world;
   private final int slots;
-  private final long maxBytes;
+  private final HeapAllowance heap;
   private final ReentrantLock lock = new ReentrantLock();
 
   /** The least recently used one first. */
@@ -43,14 +44,10 @@ final class FetchSessions {
   private long bytes;
 
   FetchSessions(World world, int slots) {
-    this(world, slots, HeapShare.FETCH_SESSIONS.bytes());
-  }
-
-  FetchSessions(World world, int slots, long maxBytes) {
     this.world = world;
     this.slots = slots;
-    this.maxBytes = maxBytes;
-    ofBrokers = new FollowerSessions(maxBytes, this::close);
+    heap = world.heap().of(HeapShare.FETCH_SESSIONS);
+    ofBrokers = new FollowerSessions(world.heap().of(HeapShare.FOLLOWER_SESSIONS), this::close);
     openSessions = world.counters().count("open-fetch-sessions");
     evictions = world.counters().count("fetch-session-evictions");
   }
@@ -101,7 +98,7 @@ final class FetchSessions {
     try {
       long nowMs = nowMs();
       long size = fetched.stream().mapToLong(each -> FetchSession.bytesOf(each.key())).sum();
-      if (broker.isPresent() && !fetched.isEmpty() && size <= maxBytes) {
+      if (broker.isPresent() && !fetched.isEmpty() && ofBrokers.fits(broker.getAsInt(), size)) {
         FetchSession session = new FetchSession(newId(), usesTopicIds, nowMs, fetched);
         openSessions.increment();
         evictions.add(ofBrokers.add(broker.getAsInt(), session, fetched));
@@ -113,7 +110,7 @@ final class FetchSessions {
       FetchSession session = new FetchSession(newId(), usesTopicIds, nowMs, fetched);
       sessions.put(session.id(), session);
       openSessions.increment();
-      bytes += session.size();
+      add(session.size());
       return Optional.of(session);
     } finally {
       lock.unlock();
@@ -121,12 +118,14 @@ final class FetchSessions {
   }
 
   private boolean makeRoom(long size, long nowMs) {
+    long maxBytes = heap.limitBytes();
     if (size > maxBytes) {
       return false;
     }
     while (bytes + size > maxBytes) {
       FetchSession oldest = sessions.values().iterator().next();
       if (nowMs - oldest.lastUsedMs() <= EVICTION_MS) {
+        heap.refused();
         return false;
       }
       forget(oldest);
@@ -190,7 +189,8 @@ final class FetchSessions {
     lock.lock();
     try {
       if (sessions.get(session.id()) == session && session.size() != size) {
-        bytes += size - session.size();
+        long maxBytes = heap.limitBytes();
+        add(size - session.size());
         session.countedAs(size);
         if (bytes > maxBytes) {
           forget(session);
@@ -219,8 +219,13 @@ final class FetchSessions {
 
   private void forget(FetchSession session) {
     sessions.remove(session.id());
-    bytes -= session.size();
+    add(-session.size());
     close(session);
+  }
+
+  private void add(long moreBytes) {
+    bytes += moreBytes;
+    heap.set(bytes);
   }
 
   private void close(FetchSession session) {

@@ -1,5 +1,6 @@
 package io.barnabas.records.fetch;
 
+import io.barnabas.world.heap.HeapAllowance;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class FollowerSessions {
   private record Entry(int broker, FetchSession session) {}
 
-  private final long maxBytes;
+  private final HeapAllowance heap;
   private final Consumer<FetchSession> closer;
   private final Map<Integer, Entry> byId = new HashMap<>();
 
@@ -25,12 +26,30 @@ final class FollowerSessions {
   /**
    * Has no sessions yet.
    *
-   * @param maxBytes the limit for all sessions of one broker
+   * @param heap for the sessions of all brokers; one may have half of its declared limit
    * @param closer gets each session that is removed
    */
-  FollowerSessions(long maxBytes, Consumer<FetchSession> closer) {
-    this.maxBytes = maxBytes;
+  FollowerSessions(HeapAllowance heap, Consumer<FetchSession> closer) {
+    this.heap = heap;
     this.closer = closer;
+  }
+
+  /** Whether a session of this size fits, if the broker's other sessions make room. */
+  boolean fits(int broker, long bytes) {
+    return bytes <= maxBytes(broker);
+  }
+
+  private long maxBytes(int broker) {
+    long ofOthers = bytesOfAll() - bytesOf(of(broker));
+    return Math.clamp(heap.limitBytes() - ofOthers, 0, heap.maxBytes() / 2);
+  }
+
+  private long bytesOfAll() {
+    return byBroker.values().stream().mapToLong(FollowerSessions::bytesOf).sum();
+  }
+
+  private static long bytesOf(List<FetchSession> sessions) {
+    return sessions.stream().mapToLong(FetchSession::size).sum();
   }
 
   /** Adds a new session with these partitions. Returns how many others it evicts for room. */
@@ -79,10 +98,12 @@ final class FollowerSessions {
   private int evict(int broker) {
     List<FetchSession> sessions = of(broker);
     int before = sessions.size();
+    long maxBytes = maxBytes(broker);
     while (sessions.size() > FetchLimits.MAX_SESSIONS_PER_FOLLOWER
-        || sessions.stream().mapToLong(FetchSession::size).sum() > maxBytes) {
+        || bytesOf(sessions) > maxBytes) {
       remove(sessions.getFirst().id());
     }
+    heap.set(bytesOfAll());
     return before - sessions.size();
   }
 
@@ -90,6 +111,7 @@ final class FollowerSessions {
     Entry entry = byId.remove(id);
     if (entry != null) {
       of(entry.broker).remove(entry.session);
+      heap.set(bytesOfAll());
       closer.accept(entry.session);
     }
   }

@@ -2,13 +2,16 @@ package io.barnabas.records.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.fixtures.Heaps;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchMetadata;
@@ -19,7 +22,12 @@ class FetchSessionsTest {
   private static final String LONGEST = "\u0100" + "t".repeat(Short.MAX_VALUE - 2);
 
   private final SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
-  private final FetchSessions sessions = new FetchSessions(world, 1_000, 200_000);
+  private final FetchSessions sessions;
+
+  FetchSessionsTest() {
+    world.resizeHeap(Heaps.bytesFor(HeapShare.FETCH_SESSIONS, 200_000));
+    sessions = new FetchSessions(world, 1_000);
+  }
 
   private static FetchedPartition partition(String topic, int number) {
     return new FetchedPartition(
@@ -96,6 +104,18 @@ class FetchSessionsTest {
     FetchSession second = openForFollower(partition(LONGEST, 1));
 
     assertThat(List.of(isOpen(first), isOpen(second))).containsExactly(false, true);
+  }
+
+  @Test
+  void theSessionsOfAllFollowersHaveABoundToo() {
+    assertThat(open(LONGEST)).isPresent();
+    assertThat(Stream.of(2, 3, 4, 5, 6))
+        .filteredOn(
+            broker ->
+                sessions
+                    .open(List.of(partition(LONGEST, 0)), false, OptionalInt.of(broker))
+                    .isPresent())
+        .containsExactly(2, 3, 4);
   }
 
   @Test

@@ -20,6 +20,7 @@ import io.barnabas.world.Network;
 import io.barnabas.world.Randomness;
 import io.barnabas.world.Threads;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapAccount;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -146,6 +147,11 @@ public final class ListenerNetworks {
     @Override
     public Counters counters() {
       return world.counters();
+    }
+
+    @Override
+    public HeapAccount heap() {
+      return world.heap();
     }
 
     @Override

@@ -14,15 +14,25 @@ final class ShareMember {
 
   private final QueueCluster run;
   private final Client client;
+  private final String group;
   private final String id;
   private List<Integer> assigned = List.of();
   private int epoch;
   private long dueNanos;
 
   ShareMember(QueueCluster run, Client client) {
+    this(run, client, QueueCluster.GROUP);
+  }
+
+  ShareMember(QueueCluster run, Client client, String group) {
+    this.group = group;
     this.run = run;
     this.client = client;
     id = new Uuid(1, client.name().hashCode()).toString();
+  }
+
+  String group() {
+    return group;
   }
 
   String id() {
@@ -56,7 +66,7 @@ final class ShareMember {
   private Optional<ShareGroupHeartbeatResponseData> heartbeat(int memberEpoch) {
     var request =
         new ShareGroupHeartbeatRequestData()
-            .setGroupId(QueueCluster.GROUP)
+            .setGroupId(group)
             .setMemberId(id)
             .setMemberEpoch(memberEpoch)
             .setSubscribedTopicNames(List.of(QueueCluster.JOBS));

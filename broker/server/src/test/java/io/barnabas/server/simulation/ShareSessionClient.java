@@ -85,7 +85,7 @@ final class ShareSessionClient {
   Reply fetch(List<Integer> wanted, int maxRecords, int waitMs, List<Ack> acks) {
     var request =
         new ShareFetchRequestData()
-            .setGroupId(QueueCluster.GROUP)
+            .setGroupId(member.group())
             .setMemberId(member.id())
             .setShareSessionEpoch(epoch)
             .setShareAcquireMode((byte) (recordLimit ? 1 : 0))
@@ -191,7 +191,7 @@ final class ShareSessionClient {
   Reply acknowledge(List<Ack> acks) {
     var request =
         new ShareAcknowledgeRequestData()
-            .setGroupId(QueueCluster.GROUP)
+            .setGroupId(member.group())
             .setMemberId(member.id())
             .setShareSessionEpoch(epoch)
             .setIsRenewAck(renews(acks));

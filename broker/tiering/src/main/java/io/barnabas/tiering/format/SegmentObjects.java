@@ -2,8 +2,8 @@ package io.barnabas.tiering.format;
 
 import io.barnabas.log.segment.LogSlice;
 import io.barnabas.log.tiered.Upload;
-import io.barnabas.world.HeapShare;
 import io.barnabas.world.ObjectStore;
+import io.barnabas.world.heap.HeapShare;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

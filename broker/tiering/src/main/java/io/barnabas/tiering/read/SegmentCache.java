@@ -12,10 +12,10 @@ import io.barnabas.tiering.read.DownloadCache.Loader;
 import io.barnabas.tiering.read.PagePool.Pages;
 import io.barnabas.tiering.s3.StoreSettings;
 import io.barnabas.world.Clock;
-import io.barnabas.world.HeapShare;
 import io.barnabas.world.Signal;
 import io.barnabas.world.TokenBucket;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapShare;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -64,9 +64,9 @@ final class SegmentCache {
     clock = world.clock();
     rate = new TokenBucket(RATE, clock.nanoTime());
     closed = new Signal(world);
-    long heap = HeapShare.TIERING.bytes();
-    segments = cache(world, "lookup", Math.min(heap / 20, MAX_LOOKUP_BYTES), _ -> {});
-    indexes = cache(world, "index", Math.min(heap / 5, MAX_INDEX_BYTES), _ -> {});
+    long heap = HeapShare.REMOTE_READS.bytes();
+    segments = cache(world, "lookup", Math.min(heap / 10, MAX_LOOKUP_BYTES), _ -> {});
+    indexes = cache(world, "index", Math.min(heap * 2 / 5, MAX_INDEX_BYTES), _ -> {});
     chunks = cache(world, "read", settings.get().get(StoreSettings.CACHE_BYTES), pool::giveBack);
   }
 

@@ -1,8 +1,8 @@
 package io.barnabas.tiering.read;
 
-import io.barnabas.world.HeapShare;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapShare;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -21,7 +21,7 @@ final class TaskQueue {
   private final Deque<Runnable> waiting = new ArrayDeque<>();
 
   /** A waiting task takes about a kilobyte with all that it refers to. */
-  private final long maxWaiting = HeapShare.TIERING.bytes() / 20 / 1_024;
+  private final long maxWaiting = HeapShare.REMOTE_READS.bytes() / 10 / 1_024;
 
   private int running;
   private int idle;

@@ -12,8 +12,8 @@ import io.barnabas.settings.NodeSettings;
 import io.barnabas.tiering.state.SegmentsQuery.Request;
 import io.barnabas.tiering.state.SegmentsQuery.Response;
 import io.barnabas.tiering.state.SegmentsQuery.Responses;
-import io.barnabas.world.HeapShare;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapShare;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -28,8 +28,7 @@ public record SegmentCoordinator(Coordinator<TieredLogs, SegmentCommand> runtime
 
   /** Coordinates nothing until its runtime gets an image. */
   public static SegmentCoordinator of(World world, NodeSettings settings, Replicas replicas) {
-    StateMemory memory =
-        new StateMemory(world.clock(), "remote segments", HeapShare.TIERING.bytes() / 2);
+    StateMemory memory = new StateMemory(world.clock(), world.heap(), HeapShare.REMOTE_SEGMENTS);
     CoordinatorOptions options =
         new CoordinatorOptions(
             RemoteSegmentsTopic.NAME,

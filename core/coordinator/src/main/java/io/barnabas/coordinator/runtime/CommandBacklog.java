@@ -1,5 +1,6 @@
 package io.barnabas.coordinator.runtime;
 
+import io.barnabas.world.heap.HeapAllowance;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,12 +17,11 @@ final class CommandBacklog {
   /** Less is not counted. The length of a partition's queue bounds it. */
   private static final int LIGHT_BYTES = 8 * 1024;
 
-  private final long maxBytes;
+  private final HeapAllowance heap;
   private final ReentrantLock lock = new ReentrantLock();
 
   // Under the lock.
   private final IdentityHashMap<Object, Entry> entries = new IdentityHashMap<>();
-  private long usedBytes;
 
   /** The response may come minutes after the decision, and must not keep the command until then. */
   private static final class Entry {
@@ -34,8 +34,8 @@ final class CommandBacklog {
     }
   }
 
-  CommandBacklog(long maxBytes) {
-    this.maxBytes = maxBytes;
+  CommandBacklog(HeapAllowance heap) {
+    this.heap = heap;
   }
 
   /** Submits a command to its partition, or fails if there is no room for it. */
@@ -68,11 +68,12 @@ final class CommandBacklog {
   private boolean enter(Object command, Entry entry) {
     lock.lock();
     try {
-      if (usedBytes > maxBytes) {
+      if (heap.freeBytes() == 0) {
+        heap.refused();
         return false;
       }
       entries.put(command, entry);
-      usedBytes += entry.bytes;
+      heap.add(entry.bytes);
       return true;
     } finally {
       lock.unlock();
@@ -102,7 +103,7 @@ final class CommandBacklog {
       if (entry.command != null) {
         entries.remove(entry.command);
         entry.command = null;
-        usedBytes -= entry.bytes;
+        heap.add(-entry.bytes);
       }
     } finally {
       lock.unlock();

@@ -3,6 +3,9 @@ package io.barnabas.coordinator.runtime;
 import io.barnabas.coordinator.HeapGrowth;
 import io.barnabas.world.Clock;
 import io.barnabas.world.RareLog;
+import io.barnabas.world.heap.HeapAccount;
+import io.barnabas.world.heap.HeapAllowance;
+import io.barnabas.world.heap.HeapShare;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -25,9 +28,7 @@ public final class StateMemory {
   private static final long COUNT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Clock clock;
-  private final String contents;
-  private final long maxBytes;
-  private final long reserveBytes;
+  private final HeapAllowance heap;
   private final RareLog refusals;
   private final CommandBacklog backlog;
   private final ReentrantLock lock = new ReentrantLock();
@@ -36,28 +37,23 @@ public final class StateMemory {
   private final List<LongSupplier> states = new ArrayList<>();
   private long countedBytes;
   private long countedNanos;
-  private long ceilingBytes;
+
+  /** The size of a loaded state that exceeds the bound, with the reserve on top; else zero. */
+  private long loadedCeilingBytes;
 
   /** The growth since the last count. Only a count notices what was freed. */
   private long grownBytes;
 
-  /**
-   * Knows no state yet.
-   *
-   * @param contents names the state in the log, such as "groups"
-   */
-  public StateMemory(Clock clock, String contents, long maxBytes) {
+  /** Knows no state yet. */
+  public StateMemory(Clock clock, HeapAccount account, HeapShare share) {
     this.clock = clock;
-    this.contents = contents;
-    this.maxBytes = maxBytes;
-    reserveBytes = maxBytes / 5;
-    ceilingBytes = maxBytes;
-    backlog = new CommandBacklog(maxBytes / 10);
+    heap = account.of(share);
+    backlog = new CommandBacklog(account.of(HeapShare.QUEUED_JOINS));
     refusals = new RareLog(clock, TimeUnit.MINUTES.toNanos(1), 1);
     countedNanos = clock.nanoTime() - COUNT_NANOS;
   }
 
-  /** The long commands that are not decided yet. They may take a tenth on top of the bound. */
+  /** The long commands that are not decided yet. */
   CommandBacklog backlog() {
     return backlog;
   }
@@ -69,10 +65,12 @@ public final class StateMemory {
     try {
       states.add(state);
       countedBytes += loadedBytes;
-      if (loadedBytes > 0 && countedBytes + grownBytes + reserveBytes > ceilingBytes) {
+      if (loadedBytes > 0 && countedBytes + grownBytes + reserveBytes() > ceiling()) {
         count();
-        ceilingBytes = Math.max(maxBytes, countedBytes + reserveBytes);
+        loadedCeilingBytes = countedBytes + reserveBytes();
       }
+      claim();
+      heap.recountWith(this::recount);
     } finally {
       lock.unlock();
     }
@@ -99,17 +97,19 @@ public final class StateMemory {
       }
       if (fits(growth) || !growth.isRefusable()) {
         grownBytes += growth.bytes();
+        claim();
         return true;
       }
+      heap.refused();
       if (refusals.isDue("")) {
         LOG.warn(
             "This node refuses requests with COORDINATOR_NOT_AVAILABLE, because its {} take {} MiB"
                 + " of the heap. New ones are refused at {} MiB, and any growth at {} MiB. Give the"
                 + " node a larger heap (-Xmx in BARNABAS_JVM_OPTIONS)",
-            contents,
+            heap.share().contents(),
             (countedBytes + grownBytes) >> 20,
-            (maxBytes - reserveBytes) >> 20,
-            ceilingBytes >> 20);
+            (heap.limitBytes() - reserveBytes()) >> 20,
+            ceiling() >> 20);
       }
       return false;
     } finally {
@@ -118,19 +118,43 @@ public final class StateMemory {
   }
 
   private boolean fits(HeapGrowth growth) {
-    long limitBytes = growth.isNew() ? maxBytes - reserveBytes : ceilingBytes;
+    long limitBytes = growth.isNew() ? heap.limitBytes() - reserveBytes() : ceiling();
     return countedBytes + grownBytes + growth.bytes() <= limitBytes;
   }
 
   /** Short transactions can add up to the reserve within a second, and are long gone by then. */
   private boolean isCountDue() {
-    return grownBytes >= reserveBytes / 4 || clock.nanoTime() - countedNanos >= COUNT_NANOS;
+    return grownBytes >= reserveBytes() / 4 || clock.nanoTime() - countedNanos >= COUNT_NANOS;
   }
 
   private void count() {
     countedBytes = states.stream().mapToLong(LongSupplier::getAsLong).sum();
     countedNanos = clock.nanoTime();
     grownBytes = 0;
-    ceilingBytes = Math.clamp(countedBytes + reserveBytes, maxBytes, ceilingBytes);
+    loadedCeilingBytes = Math.min(loadedCeilingBytes, countedBytes + reserveBytes());
+    claim();
+  }
+
+  private void recount() {
+    lock.lock();
+    try {
+      count();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Borrows the reserve together with the state, so that other shares cannot take it away. */
+  private void claim() {
+    long bytes = countedBytes + grownBytes;
+    heap.set(Math.max(bytes, Math.min(bytes + bytes / 4, ceiling())));
+  }
+
+  private long reserveBytes() {
+    return heap.limitBytes() / 5;
+  }
+
+  private long ceiling() {
+    return Math.max(heap.limitBytes(), loadedCeilingBytes);
   }
 }

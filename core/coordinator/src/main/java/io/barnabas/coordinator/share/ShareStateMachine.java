@@ -247,7 +247,9 @@ public final class ShareStateMachine
     return states.bytes();
   }
 
-  /** A write is never refused: its leader would deliver nothing, so the queue could not drain. */
+  /**
+   * A write is never refused, or its queue could not drain. {@link StateRoom} bounds the writes.
+   */
   @Override
   public HeapGrowth growth(ShareStateCommand command, ShareStates before, ShareStates after) {
     long bytes = after.bytes() - before.bytes();

@@ -1,5 +1,6 @@
 package io.barnabas.coordinator.share;
 
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -27,8 +28,10 @@ public interface ShareStateStore {
   /**
    * Merges changes into the state. FENCED_LEADER_EPOCH and FENCED_STATE_EPOCH are final; the latter
    * means that the state was reset or deleted. After other errors the write may be repeated.
+   *
+   * @return the limit of {@link StateRoom}
    */
-  CompletableFuture<Void> write(SharePartitionKey key, StateWrite write);
+  CompletableFuture<OptionalInt> write(SharePartitionKey key, StateWrite write);
 
   /**
    * Removes the state, unless its epoch is above this one. So a late deletion spares the state of a

@@ -1,6 +1,6 @@
 package io.barnabas.coordinator.transaction;
 
-import io.barnabas.world.HeapShare;
+import io.barnabas.world.heap.HeapShare;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

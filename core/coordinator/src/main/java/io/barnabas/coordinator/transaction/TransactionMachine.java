@@ -8,7 +8,7 @@ import io.barnabas.coordinator.Producer;
 import io.barnabas.coordinator.StateMachine;
 import io.barnabas.coordinator.transaction.TransactionsState.Held;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.world.HeapShare;
+import io.barnabas.world.heap.HeapShare;
 import java.util.Optional;
 import java.util.Set;
 

@@ -14,6 +14,7 @@ import io.barnabas.replica.link.IsrProposals.IsrAnswer;
 import io.barnabas.replica.link.IsrProposals.IsrProposal;
 import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.replica.manager.Replicas;
+import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -77,7 +78,7 @@ final class NotesNode implements AutoCloseable {
                 1_000,
                 QUEUE,
                 15_000,
-                new StateMemory(world.clock(), "notes", 1 << 20)));
+                new StateMemory(world.clock(), world.heap(), HeapShare.GROUPS)));
   }
 
   NotesNode leading(int epoch) {

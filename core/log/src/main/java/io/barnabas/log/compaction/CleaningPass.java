@@ -11,6 +11,8 @@ import io.barnabas.log.segment.Segment;
 import io.barnabas.log.segment.TimeIndex;
 import io.barnabas.log.settings.CleanerOptions;
 import io.barnabas.log.settings.LogConfig;
+import io.barnabas.world.heap.HeapAllowance;
+import io.barnabas.world.heap.HeapShare;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -75,24 +77,36 @@ public final class CleaningPass {
     if (upTo <= Math.max(cleanable.firstDirty(), state.segments().getFirst().baseOffset)) {
       return false;
     }
-    OffsetMap newest = newest(state, cleanable.firstDirty(), upTo, transactions);
-    long end = newest.latestOffset() + 1;
-    if (end <= cleanable.firstDirty()) {
-      throw new UncleanableException(
-          "The keys of one batch at offset %s do not fit into log.cleaner.dedupe.buffer.size"
-              .formatted(end),
-          null);
+    long from = cleanable.firstDirty();
+    HeapAllowance heap = log.context().directory.world().heap().of(HeapShare.COMPACTION);
+    long wanted = OffsetMap.bytes(options.dedupeBufferBytes(), options.loadFactor(), upTo - from);
+    long taken = heap.takeUpTo(wanted);
+    long end;
+    try {
+      OffsetMap newest = OffsetMap.of(taken, options.loadFactor(), upTo - from, from);
+      readKeys(state, from, upTo, transactions, newest);
+      end = newest.latestOffset() + 1;
+      if (end <= from && taken < wanted) {
+        heap.refused();
+        throw new CleaningAbortedException("the heap has no room for the keys of one batch");
+      } else if (end <= from) {
+        throw new UncleanableException(
+            "The keys of one batch at offset %s do not fit into log.cleaner.dedupe.buffer.size"
+                .formatted(end),
+            null);
+      }
+      rewrite(state, newest, end, transactions);
+    } finally {
+      heap.add(-taken);
     }
-    rewrite(state, newest, end, transactions);
     compaction.compacted(end, truncations);
     return true;
   }
 
-  /** The newest record of each key between two offsets. */
-  private OffsetMap newest(LogState state, long from, long upTo, TransactionOutcomes transactions)
+  /** Notes the newest record of each key between two offsets. */
+  private void readKeys(
+      LogState state, long from, long upTo, TransactionOutcomes transactions, OffsetMap map)
       throws IOException, CleaningAbortedException, UncleanableException {
-    OffsetMap map =
-        OffsetMap.of(options.dedupeBufferBytes(), options.loadFactor(), upTo - from, from);
     CleanedTransactions seen = new CleanedTransactions(transactions);
     boolean room = true;
     for (int i = state.indexOf(from); room && state.segments().get(i).baseOffset < upTo; i++) {
@@ -110,7 +124,6 @@ public final class CleaningPass {
         map.updateLatestOffset(state.segments().get(i + 1).baseOffset - 1);
       }
     }
-    return map;
   }
 
   /** Adds a batch's keys to the map; whether they had space. */

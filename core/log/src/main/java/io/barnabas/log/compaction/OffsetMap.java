@@ -50,11 +50,20 @@ final class OffsetMap {
    * @param firstOffset the first of these offsets
    */
   static OffsetMap of(long mostBytes, double loadFactor, long offsets, long firstOffset) {
-    long bySize = Math.min(MOST_SLOTS, Math.max(2, mostBytes / ENTRY_BYTES));
-    double byKeys = Math.ceil((double) offsets / loadFactor) + 1;
-    int slots = (int) Math.min((double) bySize, byKeys);
+    int slots = slots(mostBytes, loadFactor, offsets);
     int most = (int) Math.min(slots - 1L, Math.max(1, (long) (slots * loadFactor)));
     return new OffsetMap(Math.max(2, slots), Math.max(1, most), firstOffset - 1);
+  }
+
+  /** The heap that {@link #of} takes with these arguments. */
+  static long bytes(long mostBytes, double loadFactor, long offsets) {
+    return (long) ENTRY_BYTES * slots(mostBytes, loadFactor, offsets);
+  }
+
+  private static int slots(long mostBytes, double loadFactor, long offsets) {
+    long bySize = Math.min(MOST_SLOTS, Math.max(2, mostBytes / ENTRY_BYTES));
+    double byKeys = Math.ceil((double) offsets / loadFactor) + 1;
+    return (int) Math.min((double) bySize, byKeys);
   }
 
   /** The offset up to which all records are in the map. */

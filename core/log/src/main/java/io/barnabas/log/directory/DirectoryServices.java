@@ -67,7 +67,7 @@ public final class DirectoryServices {
     this.reserve = reserve;
     this.open = open;
     damaged = new DamagedFolders(world, disk.unwatched(), directory.path(), reserve);
-    heap = HeapBudgets.of(options.heap());
+    heap = HeapBudgets.of(world.heap(), options.heap());
     coldReads = new ColdReads(world);
     flusher = Flusher.awaited(world);
     backgroundFlusher = Flusher.inBackground(world);

@@ -1,5 +1,6 @@
 package io.barnabas.log.disk;
 
+import io.barnabas.world.heap.HeapAllowance;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -14,11 +15,19 @@ public final class HeapBudget {
   /** Whatever the others have, a log may take an equal part among at least so many logs. */
   private static final int LEAST_LOGS = 1_024;
 
+  private final HeapAllowance heap;
   private final long maxBytes;
   private final AtomicLong usedBytes = new AtomicLong();
   private final AtomicInteger accounts = new AtomicInteger();
 
-  public HeapBudget(long maxBytes) {
+  /**
+   * Has no logs yet.
+   *
+   * @param heap of all directories of the node
+   * @param maxBytes of this directory
+   */
+  public HeapBudget(HeapAllowance heap, long maxBytes) {
+    this.heap = heap;
     this.maxBytes = maxBytes;
   }
 
@@ -38,14 +47,30 @@ public final class HeapBudget {
     public void set(long nowBytes) {
       if (nowBytes != bytes && !closed) {
         usedBytes.addAndGet(nowBytes - bytes);
+        heap.add(nowBytes - bytes);
         bytes = nowBytes;
       }
     }
 
-    /** How much the log may take now. That falls when other logs take more. */
+    /** How much the log may take now. That falls when other logs or other shares take more. */
     public long allowedBytes() {
+      long leastBytes = equalPart(heap.limitBytes());
+      return Math.min(partBytes(), Math.max(bytes + heap.freeBytes(), leastBytes));
+    }
+
+    /** The same if the node's account could lend all that the share may borrow. */
+    public long partBytes() {
       long left = maxBytes - (usedBytes.get() - bytes);
-      return Math.max(left / PARTS, maxBytes / Math.max(accounts.get(), LEAST_LOGS));
+      return Math.max(left / PARTS, equalPart(maxBytes));
+    }
+
+    private long equalPart(long ofBytes) {
+      return ofBytes / Math.max(accounts.get(), LEAST_LOGS);
+    }
+
+    /** As {@link HeapAllowance#refused}. */
+    public void refused() {
+      heap.refused();
     }
 
     /** Gives the log's part back. May be called again. */

@@ -1,6 +1,7 @@
 package io.barnabas.log.partition;
 
 import io.barnabas.log.batch.BatchFormat;
+import io.barnabas.log.disk.HeapBudget;
 import io.barnabas.log.segment.EpochCache;
 import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.log.segment.LeaderEpoch;
@@ -17,6 +18,7 @@ public final class LogEpochs {
   private final LogContext log;
   private final LogSegments segments;
   private final EpochCache starts;
+  private final HeapBudget.Account heap;
 
   /** Appends and truncations in the name of an earlier leadership are refused. */
   private int leaderEpoch = -1;
@@ -24,10 +26,12 @@ public final class LogEpochs {
   /** Whether appends and truncations are refused in every epoch, for the end of a move. */
   private boolean held;
 
-  LogEpochs(LogContext log, LogSegments segments, EpochCache starts) {
+  LogEpochs(LogContext log, LogSegments segments, EpochCache starts, HeapBudget.Account heap) {
     this.log = log;
     this.segments = segments;
     this.starts = starts;
+    this.heap = heap;
+    count();
   }
 
   /** As {@code PartitionLog.latestEpoch}. */
@@ -149,18 +153,26 @@ public final class LogEpochs {
   void note(ByteBuffer batches, int at) {
     starts.assign(
         batches.getInt(at + BatchFormat.LEADER_EPOCH), BatchFormat.baseOffset(batches, at));
+    count();
   }
 
   void truncateFromStart(long startOffset) {
     starts.truncateFromStart(startOffset);
+    count();
   }
 
   void truncateFromEnd(long endOffset) {
     starts.truncateFromEnd(endOffset);
+    count();
   }
 
   void clear() {
     starts.clear();
+    count();
+  }
+
+  private void count() {
+    heap.set(starts.heapBytes());
   }
 
   /** Whether the file has all epochs. */

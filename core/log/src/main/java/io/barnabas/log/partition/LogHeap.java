@@ -2,6 +2,8 @@ package io.barnabas.log.partition;
 
 import io.barnabas.log.directory.HeapBudgets;
 import io.barnabas.log.disk.HeapBudget;
+import io.barnabas.log.segment.OffsetIndex;
+import io.barnabas.log.segment.Segment;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,9 +29,14 @@ final class LogHeap {
   /** Snapshots of so many bytes may wait for the disk, however few producers a log has. */
   private static final int LEAST_SNAPSHOT_BYTES = 16 * 1_024;
 
+  /** A read scans up to so many bytes of a full segment for its first batch. */
+  private static final int WIDEST_INTERVAL_BYTES = 8 << 20;
+
   final HeapBudget.Account producers;
+  final HeapBudget.Account epochs;
   private final HeapBudget.Account segments;
   private final HeapBudget.Account indexes;
+  private final HeapBudget.Account fullIndexes;
   private final Path folder;
   private boolean hasWarned;
 
@@ -37,6 +44,8 @@ final class LogHeap {
     producers = budgets.producers().open();
     segments = budgets.segments().open();
     indexes = budgets.indexes().open();
+    fullIndexes = budgets.fullIndexes().open();
+    epochs = budgets.epochs().open();
     this.folder = folder;
   }
 
@@ -55,6 +64,29 @@ final class LogHeap {
     indexes.set(bytes);
   }
 
+  /**
+   * Counts the thinned indexes, and thins those of full segments further if they take too much.
+   * Visits every segment, so it is not for appends. No segment may be being sealed.
+   */
+  void limitFullIndexes(LogState state) {
+    List<Segment> full = state.segments().subList(0, state.segments().size() - 1);
+    long allowedBytes = Math.max(LEAST_INDEX_BYTES, fullIndexes.allowedBytes());
+    int intervalBytes = OffsetIndex.THIN_INTERVAL_BYTES;
+    while (thinIndexBytes(full) > allowedBytes && intervalBytes < WIDEST_INTERVAL_BYTES) {
+      intervalBytes *= 2;
+      for (Segment segment : full) {
+        if (segment.denseIndexBytes() == 0) {
+          segment.thinIndexes(intervalBytes);
+        }
+      }
+    }
+    fullIndexes.set(thinIndexBytes(state.segments()));
+  }
+
+  private static long thinIndexBytes(List<Segment> segments) {
+    return segments.stream().mapToLong(Segment::thinIndexBytes).sum();
+  }
+
   /** Whether a segment that is full by its topic's settings may be followed by a new one. */
   boolean mayRoll(LogState state, int appendedBytes) {
     int count = state.segments().size();
@@ -63,6 +95,7 @@ final class LogHeap {
         || state.activeBytes() > LARGE_SEGMENT_BYTES - appendedBytes) {
       return true;
     }
+    segments.refused();
     if (!hasWarned) {
       hasWarned = true;
       LOG.warn(
@@ -95,5 +128,7 @@ final class LogHeap {
     producers.close();
     segments.close();
     indexes.close();
+    fullIndexes.close();
+    epochs.close();
   }
 }

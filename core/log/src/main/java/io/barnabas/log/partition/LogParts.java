@@ -49,7 +49,7 @@ public record LogParts(
     LogLoader.Loaded loaded = new LogLoader(log, known).load();
     LogHeap heap = new LogHeap(directory.heap(), folder);
     LogSegments segments = new LogSegments(log, heap, loaded, known.evidence().startOffset());
-    LogEpochs epochs = new LogEpochs(log, segments, loaded.epochs());
+    LogEpochs epochs = new LogEpochs(log, segments, loaded.epochs(), heap.epochs);
     LogProducers producers = new LogProducers(log, segments, epochs, heap.producers);
     ProducerLoader.Producers found;
     try {

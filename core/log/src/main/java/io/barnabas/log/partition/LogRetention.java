@@ -95,6 +95,7 @@ public final class LogRetention {
       producers.expire(nowMs);
       // Other logs may need the heap by now.
       segments.limitHeap();
+      segments.limitFullIndexes();
       long before = segments.state().startOffset();
       if (rollsForUpload && isDueForUpload(nowMs)) {
         roll(nowMs);

@@ -54,6 +54,7 @@ public final class LogSegments {
     folderDirty |= filesRemoved;
     state.segments().forEach(segment -> segment.file.settle(log.directory.openFiles()));
     limitHeap();
+    limitFullIndexes();
   }
 
   public LogState state() {
@@ -133,6 +134,11 @@ public final class LogSegments {
   /** Counts the heap of the segments, and lowers it if need be. */
   void limitHeap() {
     heap.limit(state, unsealed);
+  }
+
+  /** As {@link LogHeap#limitFullIndexes}. */
+  void limitFullIndexes() {
+    heap.limitFullIndexes(state);
   }
 
   /** Gives the log's part of the heap back to its directory. */

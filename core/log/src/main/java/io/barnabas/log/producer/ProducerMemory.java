@@ -90,6 +90,7 @@ final class ProducerMemory {
     limit(nowMs);
     if (producerBytes >= account.allowedBytes()) {
       warn();
+      account.refused();
       throw new ThrottlingQuotaExceededException(
           "%s takes no new producer now, because its active ones fill its part of the heap"
               .formatted(name));
@@ -103,11 +104,13 @@ final class ProducerMemory {
       searchedMs = nowMs;
       forgetOldest(allowed - allowed / 4, nowMs - IDLE_MS);
     }
+    // Other shares of the heap must not make a log forget active producers.
+    long part = account.partBytes();
     // Open transactions may be all that is left, and each append must not search them again.
-    if (bytes() > Math.max(HeapBudget.PARTS * allowed, leftBytes + leftBytes / 8)) {
+    if (bytes() > Math.max(HeapBudget.PARTS * part, leftBytes + leftBytes / 8)) {
       warn();
       firstSequences.clear();
-      forgetOldest(2 * allowed, Long.MAX_VALUE);
+      forgetOldest(2 * part, Long.MAX_VALUE);
       leftBytes = producerBytes;
     }
     leftBytes = Math.min(leftBytes, producerBytes);

@@ -17,6 +17,8 @@ import java.util.TreeMap;
 public final class EpochCache {
   public static final String FILE = "leader-epoch-checkpoint";
 
+  private static final int ENTRY_BYTES = 90;
+
   private final TreeMap<Integer, Long> starts = new TreeMap<>();
   private boolean dirty;
   private boolean isKafkas;
@@ -68,6 +70,11 @@ public final class EpochCache {
   /** Whether Kafka wrote the file that this was read from. */
   public boolean isKafkas() {
     return isKafkas;
+  }
+
+  /** An upper estimate. */
+  public long heapBytes() {
+    return (long) ENTRY_BYTES * starts.size();
   }
 
   public int latest() {

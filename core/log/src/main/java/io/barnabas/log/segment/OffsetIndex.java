@@ -11,7 +11,7 @@ public final class OffsetIndex {
   public static final int ENTRY_BYTES = 8;
 
   /** A thinned index has one entry for so many bytes of its segment. */
-  static final int THIN_INTERVAL_BYTES = 256 * 1024;
+  public static final int THIN_INTERVAL_BYTES = 256 * 1024;
 
   private static final int AT_FIRST = 8;
 
@@ -154,12 +154,12 @@ public final class OffsetIndex {
     return true;
   }
 
-  /** A copy with few of the entries. */
-  OffsetIndex thinned() {
+  /** A copy with one entry for so many bytes of the segment. */
+  OffsetIndex thinned(int intervalBytes) {
     int n = count;
-    OffsetIndex thinned = new OffsetIndex(Math.min(n, lastPosition() / THIN_INTERVAL_BYTES + 1));
+    OffsetIndex thinned = new OffsetIndex(Math.min(n, lastPosition() / intervalBytes + 1));
     for (int i = 0; i < n; i++) {
-      if (i == 0 || entries[2 * i + 1] - thinned.lastPosition() >= THIN_INTERVAL_BYTES) {
+      if (i == 0 || entries[2 * i + 1] - thinned.lastPosition() >= intervalBytes) {
         thinned.add(entries[2 * i], entries[2 * i + 1]);
       }
     }

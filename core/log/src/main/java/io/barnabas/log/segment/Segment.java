@@ -8,8 +8,8 @@ import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.disk.WatchedDisk;
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile.DiskFullException;
-import io.barnabas.world.HeapShare;
 import io.barnabas.world.TooManyFilesException;
+import io.barnabas.world.heap.HeapShare;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -38,7 +38,7 @@ public final class Segment {
    * The most that one segment's index entries take before they are thinned. That also holds while
    * it is recovered or compacted, when no log counts them.
    */
-  public static final long MOST_DENSE_BYTES = HeapShare.INDEXES.bytes() / HeapBudget.PARTS;
+  public static final long MOST_DENSE_BYTES = HeapShare.ACTIVE_INDEXES.bytes() / HeapBudget.PARTS;
 
   public final long baseOffset;
   final Path folder;
@@ -183,10 +183,20 @@ public final class Segment {
    * unless the segment is full.
    */
   public void thinIndexes() {
-    OffsetIndex thinned = offsetIndex.thinned();
+    thinIndexes(OffsetIndex.THIN_INTERVAL_BYTES);
+  }
+
+  /** The same with one entry for so many bytes of the segment. */
+  public void thinIndexes(int intervalBytes) {
+    OffsetIndex thinned = offsetIndex.thinned(intervalBytes);
     offsetIndex = thinned;
     timeIndex = timeIndex.thinned(thinned);
     thinEntries = thinned.count();
+  }
+
+  /** The heap for the index entries that {@link #thinIndexes} has left. */
+  public long thinIndexBytes() {
+    return (long) INDEX_ENTRY_BYTES * thinEntries;
   }
 
   /** The heap for the index entries that were added since {@link #thinIndexes}. */

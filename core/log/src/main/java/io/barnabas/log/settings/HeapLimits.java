@@ -1,6 +1,6 @@
 package io.barnabas.log.settings;
 
-import io.barnabas.world.HeapShare;
+import io.barnabas.world.heap.HeapShare;
 
 /**
  * The heap that all logs of a data directory may take.
@@ -15,6 +15,6 @@ public record HeapLimits(long producerBytes, long segmentBytes, long indexBytes)
     return new HeapLimits(
         HeapShare.PRODUCERS.bytes() / directories,
         HeapShare.SEGMENTS.bytes() / directories,
-        HeapShare.INDEXES.bytes() / directories);
+        HeapShare.ACTIVE_INDEXES.bytes() / directories);
   }
 }

@@ -14,10 +14,10 @@ class IndexTest {
     for (int i = 0; i < ENTRIES; i++) {
       index.add(2 * i, 4_096 * i);
     }
-    OffsetIndex thinned = index.thinned();
+    OffsetIndex thinned = index.thinned(OffsetIndex.THIN_INTERVAL_BYTES);
     assertThat(thinned.count()).isEqualTo(16);
     assertThat(thinned.fileEntries()).isEqualTo(ENTRIES);
-    assertThat(thinned.thinned().fileEntries()).isEqualTo(ENTRIES);
+    assertThat(thinned.thinned(OffsetIndex.THIN_INTERVAL_BYTES).fileEntries()).isEqualTo(ENTRIES);
     for (int offset = 0; offset < 2 * ENTRIES; offset++) {
       assertThat(thinned.positionAtOrBefore(offset))
           .isBetween(
@@ -34,7 +34,7 @@ class IndexTest {
       index.maybeAdd(10L * i, 2 * i);
       positions.add(2 * i + 1, 4_096 * (i + 1));
     }
-    TimeIndex thinned = index.thinned(positions.thinned());
+    TimeIndex thinned = index.thinned(positions.thinned(OffsetIndex.THIN_INTERVAL_BYTES));
     assertThat(thinned.count()).isEqualTo(17);
     assertThat(thinned.lastTimestamp()).isEqualTo(index.lastTimestamp());
     assertThat(thinned.offsetBefore(10 * 64 + 1)).as("at a kept position").isEqualTo(2 * 64);
@@ -47,7 +47,8 @@ class IndexTest {
 
   @Test
   void anEmptyOneStaysEmpty() {
-    assertThat(new OffsetIndex().thinned().positionAtOrBefore(5)).isZero();
+    assertThat(new OffsetIndex().thinned(OffsetIndex.THIN_INTERVAL_BYTES).positionAtOrBefore(5))
+        .isZero();
     assertThat(new TimeIndex().thinned(new OffsetIndex()).offsetBefore(5)).isZero();
   }
 }

@@ -3,7 +3,7 @@ package io.barnabas.net.clients;
 import io.barnabas.net.RefusedRequest;
 import io.barnabas.reports.clients.Refusal;
 import io.barnabas.reports.clients.Throttling;
-import io.barnabas.world.HeapShare;
+import io.barnabas.world.heap.HeapShare;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

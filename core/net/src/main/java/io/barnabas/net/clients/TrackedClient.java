@@ -8,7 +8,7 @@ import io.barnabas.reports.clients.ClientKey;
 import io.barnabas.reports.clients.ClientReport;
 import io.barnabas.reports.clients.ClientsReport;
 import io.barnabas.reports.clients.Rates;
-import io.barnabas.world.HeapShare;
+import io.barnabas.world.heap.HeapShare;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.OptionalLong;

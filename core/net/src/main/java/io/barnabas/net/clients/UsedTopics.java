@@ -2,7 +2,7 @@ package io.barnabas.net.clients;
 
 import io.barnabas.reports.clients.PartitionFetch;
 import io.barnabas.reports.clients.TopicTraffic;
-import io.barnabas.world.HeapShare;
+import io.barnabas.world.heap.HeapShare;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -3,6 +3,8 @@ package io.barnabas.net.memory;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapAllowance;
+import io.barnabas.world.heap.HeapShare;
 import java.nio.ByteBuffer;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
@@ -40,20 +42,25 @@ public final class HeavyRequests {
   private static final Set<Short> OF_LOGINS =
       Set.of(ApiKeys.API_VERSIONS.id, ApiKeys.SASL_HANDSHAKE.id, ApiKeys.SASL_AUTHENTICATE.id);
 
-  private static final Share NOTHING = new Share(0, () -> {});
+  private static final Share NOTHING = new Share(0, RequestBytes.MAX_HEAP_BYTES, () -> {});
 
   private final Lane withDisks;
   private final Lane ofLogins;
   private final Lane others;
 
   public HeavyRequests(World world) {
-    withDisks = new Lane(world);
-    ofLogins = new Lane(world);
-    others = new Lane(world);
+    withDisks = new Lane(world, HeapShare.PARTITION_REQUESTS);
+    ofLogins = new Lane(world, HeapShare.LOGIN_REQUESTS);
+    others = new Lane(world, HeapShare.REQUESTS);
   }
 
-  /** One request's part of the bound, until it is closed. */
-  public record Share(long waitedNanos, Runnable leave) implements AutoCloseable {
+  /**
+   * One request's part of the bound, until it is closed.
+   *
+   * @param maxHeapBytes what the parser may allocate for it
+   */
+  public record Share(long waitedNanos, long maxHeapBytes, Runnable leave)
+      implements AutoCloseable {
     @Override
     public void close() {
       leave.run();
@@ -70,9 +77,7 @@ public final class HeavyRequests {
     if (frame.remaining() <= LIGHT_BYTES || api == ApiKeys.PRODUCE.id) {
       return NOTHING;
     }
-    Lane lane = lane(api);
-    int bytes = Math.min(frame.remaining(), RequestBytes.MAX_READS);
-    return new Share(lane.enter(bytes), () -> lane.leave(bytes));
+    return lane(api).enter(frame.remaining());
   }
 
   private Lane lane(short api) {
@@ -90,42 +95,56 @@ public final class HeavyRequests {
     private final Clock clock;
     private final Monitor monitor;
     private final LongAdder queued;
+    private final HeapAllowance heap;
 
     // Under the monitor.
     private long came;
     private long entered;
     private int bytesAtWork;
 
-    Lane(World world) {
+    Lane(World world, HeapShare share) {
+      heap = world.heap().of(share);
       clock = world.clock();
       monitor = world.threads().newMonitor();
       queued = world.counters().count("queued-requests");
     }
 
-    /** Returns the nanoseconds that the request has waited. */
-    long enter(int bytes) {
+    Share enter(int frameBytes) {
+      int bytes = Math.min(frameBytes, RequestBytes.MAX_READS);
+      long wantedBytes = Math.min((long) frameBytes * RequestBytes.READ_BYTES, heap.maxBytes());
       long beganNanos = clock.nanoTime();
       queued.increment();
       monitor.lock();
       try {
         long turn = came++;
-        while (turn != entered || bytesAtWork + bytes > RequestBytes.MAX_READS) {
+        while (turn != entered || !hasRoom(bytes, wantedBytes)) {
           monitor.await();
         }
         entered++;
         bytesAtWork += bytes;
+        long takenBytes = heap.takeUpTo(wantedBytes);
         monitor.signalAll();
+        return new Share(
+            clock.nanoTime() - beganNanos,
+            takenBytes < wantedBytes ? takenBytes : heap.maxBytes(),
+            () -> leave(bytes, takenBytes));
       } finally {
         monitor.unlock();
         queued.decrement();
       }
-      return clock.nanoTime() - beganNanos;
     }
 
-    void leave(int bytes) {
+    /** A request that is alone gets what there is, which is at least the reserved part. */
+    private boolean hasRoom(int bytes, long wantedBytes) {
+      return bytesAtWork == 0
+          || (bytesAtWork + bytes <= RequestBytes.MAX_READS && wantedBytes <= heap.freeBytes());
+    }
+
+    private void leave(int bytes, long takenBytes) {
       monitor.lock();
       try {
         bytesAtWork -= bytes;
+        heap.add(-takenBytes);
         monitor.signalAll();
       } finally {
         monitor.unlock();

@@ -1,6 +1,6 @@
 package io.barnabas.net.memory;
 
-import io.barnabas.world.HeapShare;
+import io.barnabas.world.heap.HeapShare;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -17,44 +17,58 @@ import org.apache.kafka.common.protocol.Readable;
  * name.
  */
 public final class RequestBytes implements Readable {
-  private static final long MAX_HEAP_BYTES = HeapShare.REQUEST.bytes();
+  /** The most heap for one request. */
+  public static final long MAX_HEAP_BYTES = HeapShare.REQUESTS.bytes();
 
   /** The most heap for the objects that one read leads to. */
-  private static final int READ_BYTES = 40;
+  static final int READ_BYTES = 40;
 
-  public static final int MAX_READS = (int) Math.min(2_000_000, MAX_HEAP_BYTES / READ_BYTES);
+  public static final int MAX_READS = readsWithin(MAX_HEAP_BYTES);
 
   private static final int VARINT_BITS = 35;
   private static final int VARLONG_BITS = 70;
 
   private final ByteBuffer bytes;
-  private int readsLeft = MAX_READS;
+  private final long maxHeapBytes;
+  private final int maxReads;
+  private int readsLeft;
   private long copiedBytes;
 
   /**
    * Reads from the buffer's position to its limit. The caller must not use the buffer meanwhile.
    */
   public RequestBytes(ByteBuffer bytes) {
+    this(bytes, MAX_HEAP_BYTES);
+  }
+
+  /** The same with a lower limit. */
+  public RequestBytes(ByteBuffer bytes, long maxHeapBytes) {
     this.bytes = bytes;
+    this.maxHeapBytes = maxHeapBytes;
+    maxReads = readsWithin(maxHeapBytes);
+    readsLeft = maxReads;
+  }
+
+  private static int readsWithin(long heapBytes) {
+    return (int) Math.min(2_000_000, heapBytes / READ_BYTES);
   }
 
   private void count() {
     if (--readsLeft < 0) {
-      throw new IllegalArgumentException("more than " + MAX_READS + " values");
+      throw new IllegalArgumentException("more than " + maxReads + " values");
     }
   }
 
   /** An upper estimate of the heap for all that was parsed. */
   public long heapBytes() {
-    return (long) (MAX_READS - readsLeft) * READ_BYTES + copiedBytes;
+    return (long) (maxReads - readsLeft) * READ_BYTES + copiedBytes;
   }
 
   private void countCopy(int length) {
     copiedBytes += length;
-    if (heapBytes() > MAX_HEAP_BYTES) {
+    if (heapBytes() > maxHeapBytes) {
       throw new IllegalArgumentException(
-          "more than the %s MiB of the heap that a request may take"
-              .formatted(MAX_HEAP_BYTES >> 20));
+          "more than the %s MiB of the heap that a request may take".formatted(maxHeapBytes >> 20));
     }
   }
 
@@ -176,7 +190,7 @@ public final class RequestBytes implements Readable {
 
   @Override
   public Readable slice() {
-    RequestBytes slice = new RequestBytes(bytes.slice());
+    RequestBytes slice = new RequestBytes(bytes.slice(), maxHeapBytes);
     slice.readsLeft = readsLeft;
     slice.copiedBytes = copiedBytes;
     return slice;

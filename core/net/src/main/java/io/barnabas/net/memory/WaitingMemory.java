@@ -1,5 +1,6 @@
 package io.barnabas.net.memory;
 
+import io.barnabas.world.heap.HeapAllowance;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -23,7 +24,7 @@ public final class WaitingMemory {
   /** The same for Produce. Ordinary producers reach it only with some 400 partitions at once. */
   public static final int LIGHT_WRITE_BYTES = 64 * 1024;
 
-  private final long maxHeldBytes;
+  private final HeapAllowance heap;
   private final Queued requests;
   private final Queued writes;
   private final ReentrantLock lock = new ReentrantLock();
@@ -34,10 +35,10 @@ public final class WaitingMemory {
 
   private long heldBytes;
 
-  public WaitingMemory(long maxHeldBytes, long maxQueuedBytes, long maxWriteBytes) {
-    this.maxHeldBytes = maxHeldBytes;
-    requests = new Queued(maxQueuedBytes);
-    writes = new Queued(maxWriteBytes);
+  public WaitingMemory(HeapAllowance held, HeapAllowance requests, HeapAllowance writes) {
+    heap = held;
+    this.requests = new Queued(requests);
+    this.writes = new Queued(writes);
   }
 
   /**
@@ -67,6 +68,7 @@ public final class WaitingMemory {
         if (closed) {
           return;
         }
+        long maxHeldBytes = heap.limitBytes();
         heldBytes += moreBytes;
         if (held.merge(this, moreBytes, Long::sum) == 0) {
           held.remove(this);
@@ -79,8 +81,10 @@ public final class WaitingMemory {
             evicted.add(next.getKey());
             heldBytes -= next.getValue();
             oldest.remove();
+            heap.refused();
           }
         }
+        heap.set(heldBytes);
       } finally {
         lock.unlock();
       }
@@ -104,6 +108,7 @@ public final class WaitingMemory {
         closed = true;
         heldBytes -= held.getOrDefault(this, 0L);
         held.remove(this);
+        heap.set(heldBytes);
       } finally {
         lock.unlock();
       }
@@ -112,24 +117,22 @@ public final class WaitingMemory {
 
   /** Calls that stay in the heap until their handler is done, also without their connection. */
   public final class Queued {
-    private final long maxBytes;
+    private final HeapAllowance queued;
 
     // Under the lock.
     private final Map<Object, Long> calls = new HashMap<>();
-    private long queuedBytes;
 
-    private Queued(long maxBytes) {
-      this.maxBytes = maxBytes;
+    private Queued(HeapAllowance queued) {
+      this.queued = queued;
     }
 
     /** Whether the queued requests leave room for more. */
     public boolean mayEnqueue() {
-      lock.lock();
-      try {
-        return queuedBytes < maxBytes;
-      } finally {
-        lock.unlock();
+      boolean hasRoom = queued.freeBytes() > 0;
+      if (!hasRoom) {
+        queued.refused();
       }
+      return hasRoom;
     }
 
     /** Counts a call until {@link #dequeue}. */
@@ -137,7 +140,7 @@ public final class WaitingMemory {
       lock.lock();
       try {
         calls.put(call, bytes);
-        queuedBytes += bytes;
+        queued.add(bytes);
       } finally {
         lock.unlock();
       }
@@ -147,7 +150,7 @@ public final class WaitingMemory {
     public void dequeue(Object call) {
       lock.lock();
       try {
-        queuedBytes -= calls.getOrDefault(call, 0L);
+        queued.add(-calls.getOrDefault(call, 0L));
         calls.remove(call);
       } finally {
         lock.unlock();

@@ -36,7 +36,13 @@ final class ClientConnection {
   private static final Logger LOG = LoggerFactory.getLogger("io.barnabas.net.ClientConnection");
 
   private static final String NODE_IS_FULL =
-      "the node has as many connections as max.connections and its limit of open files allow";
+      "the node has as many connections as max.connections, its limit of open files and its heap"
+          + " allow";
+
+  /** With the stacks of both threads. The buffers are outside the heap. */
+  private static final int PLAIN_HEAP_BYTES = 8 << 10;
+
+  private static final int TLS_HEAP_BYTES = 16 << 10;
 
   private final ServerResources shared;
   private final ListenerApis serving;
@@ -221,6 +227,11 @@ final class ClientConnection {
     end();
   }
 
+  /** An upper estimate of its heap between requests. */
+  int heapBytes() {
+    return connection instanceof TlsConnection ? TLS_HEAP_BYTES : PLAIN_HEAP_BYTES;
+  }
+
   /** Sets whether the connection has one of the spare places beyond the limit. */
   void setSpare(boolean isSpare) {
     spare = isSpare;
@@ -361,7 +372,7 @@ final class ClientConnection {
     RequestDispatcher.Incoming incoming;
     boolean handled;
     try (HeavyRequests.Share share = shared.heavy().take(frame)) {
-      incoming = requests.read(frame, session, receivedNanos);
+      incoming = requests.read(frame, session, receivedNanos, share.maxHeapBytes());
       incoming.call().enter(memory, share.waitedNanos());
       if (incoming.request() instanceof ApiVersionsRequestData about) {
         ClientSoftware.of(about).ifPresent(software -> session = session.with(software));

@@ -16,12 +16,12 @@ import io.barnabas.net.throttle.FailedAuthenticationDelay;
 import io.barnabas.net.throttle.FailedHandshakes;
 import io.barnabas.net.throttle.LongTokenChecks;
 import io.barnabas.world.Connection;
-import io.barnabas.world.HeapShare;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.RecentValues;
 import io.barnabas.world.TokenBucket;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
+import io.barnabas.world.heap.HeapShare;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.BindException;
@@ -105,9 +105,9 @@ public final class ClientServer implements Closeable {
             new RequestMemory(world, pool, limits),
             new HeavyRequests(world),
             new WaitingMemory(
-                HeapShare.WAITING_CLIENTS.bytes(),
-                HeapShare.QUEUED_REQUESTS.bytes(),
-                HeapShare.QUEUED_WRITES.bytes()),
+                world.heap().of(HeapShare.WAITING_CLIENTS),
+                world.heap().of(HeapShare.QUEUED_REQUESTS),
+                world.heap().of(HeapShare.QUEUED_WRITES)),
             new LongTokenChecks(world),
             new FailedAuthenticationDelay(world),
             new FailedHandshakes(world.clock()),

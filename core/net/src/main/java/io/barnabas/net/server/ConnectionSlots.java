@@ -2,6 +2,8 @@ package io.barnabas.net.server;
 
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapAllowance;
+import io.barnabas.world.heap.HeapShare;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -39,6 +41,7 @@ final class ConnectionSlots {
           ApiKeys.STREAMS_GROUP_HEARTBEAT);
 
   private final Monitor monitor;
+  private final HeapAllowance heap;
   private final int mostSpare;
   private final Optional<String> ofNodes;
   private int most;
@@ -56,6 +59,7 @@ final class ConnectionSlots {
    */
   ConnectionSlots(World world, int most, int mostSpare, Optional<String> ofNodes) {
     monitor = world.threads().newMonitor();
+    heap = world.heap().of(HeapShare.CONNECTIONS);
     this.most = most;
     this.mostSpare = mostSpare;
     this.ofNodes = ofNodes;
@@ -83,13 +87,14 @@ final class ConnectionSlots {
   boolean take(ClientConnection connection) {
     monitor.lock();
     try {
-      if (takeOrdinary()) {
+      if (takeOrdinary(connection)) {
         return true;
       }
       if (!full) {
         LOG.warn(
-            "There are {} connections, the most that max.connections and half of the process's"
-                + " limit of open files allow. Further clients can neither produce nor consume.",
+            "There are {} connections, the most that max.connections, half of the process's limit"
+                + " of open files and the heap allow. Further clients can neither produce nor"
+                + " consume.",
             taken);
       }
       full = true;
@@ -100,10 +105,16 @@ final class ConnectionSlots {
     }
   }
 
-  private boolean takeOrdinary() {
-    boolean free = taken < most;
-    taken += free ? 1 : 0;
-    return free;
+  private boolean takeOrdinary(ClientConnection connection) {
+    if (taken >= most) {
+      return false;
+    }
+    if (!heap.tryTake(connection.heapBytes())) {
+      heap.refused();
+      return false;
+    }
+    taken++;
+    return true;
   }
 
   /** The connections to end, because others need their spare places. */
@@ -120,7 +131,7 @@ final class ConnectionSlots {
     monitor.lock();
     try {
       boolean known = spare.remove(connection);
-      if (known && takeOrdinary()) {
+      if (known && takeOrdinary(connection)) {
         connection.setSpare(false);
         return true;
       }
@@ -144,6 +155,7 @@ final class ConnectionSlots {
     try {
       if (!spare.remove(connection)) {
         taken--;
+        heap.add(-connection.heapBytes());
         full = false;
       }
     } finally {

@@ -3,7 +3,7 @@ package io.barnabas.net.server;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.MalformedRequestException;
 import io.barnabas.net.memory.RequestBytes;
-import io.barnabas.world.HeapShare;
+import io.barnabas.world.heap.HeapShare;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.HashMap;
@@ -59,8 +59,9 @@ final class RequestDispatcher {
    * Parses a request.
    *
    * @param frame from its position to its limit; must not change until the request is handled
+   * @param maxHeapBytes for the parsed request
    */
-  Incoming read(ByteBuffer frame, Session session, long receivedNanos)
+  Incoming read(ByteBuffer frame, Session session, long receivedNanos, long maxHeapBytes)
       throws MalformedRequestException {
     int start = frame.position();
     short key = frame.getShort(start);
@@ -85,7 +86,7 @@ final class RequestDispatcher {
       if (!served) {
         return new UnknownVersion(handler, call);
       }
-      RequestBytes body = new RequestBytes(frame);
+      RequestBytes body = new RequestBytes(frame, maxHeapBytes);
       ApiMessage request = readBody(handler.api(), version, body);
       call.parsed(body.heapBytes() + HeapShare.bytesOf(clientId));
       if (request instanceof FetchRequestData fetch && FetchRequest.replicaId(fetch) >= 0) {

@@ -2,9 +2,12 @@ package io.barnabas.net.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.world.heap.HeapAllowance;
+import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.fixtures.Heaps;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
@@ -25,6 +28,27 @@ class HeavyRequestsTest {
               HeavyRequests.Share ofStranger = heavy.take(longRequest(ApiKeys.SASL_AUTHENTICATE));
               heavy.take(longRequest(ApiKeys.METADATA)).close();
               ofStranger.close();
+            });
+    assertThat(end).isEqualTo(RunEnd.FINISHED);
+  }
+
+  @Test
+  void aLongRequestBorrowsItsHeapAndAlwaysGetsTheReservedPart() {
+    world.resizeHeap(100_000_000);
+    HeapAllowance heap = world.heap().of(HeapShare.REQUESTS);
+    ByteBuffer frame = ByteBuffer.allocate(1 << 20).putShort(0, ApiKeys.METADATA.id);
+    RunEnd end =
+        world.run(
+            () -> {
+              HeavyRequests heavy = new HeavyRequests(world);
+              try (HeavyRequests.Share share = heavy.take(frame)) {
+                assertThat(share.maxHeapBytes()).isEqualTo(8_000_000).isEqualTo(heap.usedBytes());
+              }
+              Heaps.exhaust(world.heap());
+              try (HeavyRequests.Share share = heavy.take(frame)) {
+                assertThat(share.maxHeapBytes()).isEqualTo(2_000_000);
+              }
+              assertThat(heap.usedBytes()).isZero();
             });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }

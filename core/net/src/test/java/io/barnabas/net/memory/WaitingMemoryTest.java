@@ -2,13 +2,19 @@ package io.barnabas.net.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.world.heap.HeapShare;
+import io.barnabas.world.simulated.fixtures.Heaps;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The bounds on the heap for requests and responses that wait. */
 class WaitingMemoryTest {
-  private final WaitingMemory memory = new WaitingMemory(100, 100, 100);
+  private final WaitingMemory memory =
+      new WaitingMemory(
+          Heaps.of(HeapShare.WAITING_CLIENTS, 100),
+          Heaps.of(HeapShare.QUEUED_REQUESTS, 100),
+          Heaps.of(HeapShare.QUEUED_WRITES, 100));
   private final List<String> evicted = new ArrayList<>();
 
   private WaitingMemory.Account holding(String name, long bytes) {

@@ -14,6 +14,7 @@ import io.barnabas.world.Randomness;
 import io.barnabas.world.Threads;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
+import io.barnabas.world.heap.HeapAccount;
 import io.barnabas.world.simulated.SimulatedMachine;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
@@ -126,6 +127,11 @@ class PeersTest {
     @Override
     public Counters counters() {
       return world.counters();
+    }
+
+    @Override
+    public HeapAccount heap() {
+      return world.heap();
     }
   }
 

@@ -11,6 +11,8 @@ import io.barnabas.world.DiskFile;
 import io.barnabas.world.Listener;
 import io.barnabas.world.Network;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapAllowance;
+import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.real.RealWorld;
 import java.io.IOException;
 import java.net.BindException;
@@ -356,5 +358,21 @@ class ClientServerTest {
         }
       }
     }
+  }
+
+  @Test
+  void connectionsBeyondTheHeapAreClosed() throws IOException {
+    HeapAllowance heap = world.heap().of(HeapShare.CONNECTIONS);
+    heap.add(heap.freeBytes() - 10_000);
+    try (ClientServer server = start(metadata(ClientServerTest::echo));
+        TestClient first = connect(server)) {
+      first.send(metadataFrame(1, "t"));
+      assertThat(metadataAnswer(first.receive(), 1).topics()).hasSize(1);
+      try (TestClient second = connect(server)) {
+        assertThat(second.isClosedByServer()).isTrue();
+      }
+      assertThat(heap.refusals()).isOne();
+    }
+    assertThat(heap.freeBytes()).isEqualTo(10_000);
   }
 }

@@ -17,7 +17,9 @@ import io.barnabas.net.throttle.ConnectionThrottle;
 import io.barnabas.net.throttle.FailedAuthenticationDelay;
 import io.barnabas.net.throttle.FailedHandshakes;
 import io.barnabas.net.throttle.LongTokenChecks;
+import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.real.RealWorld;
+import io.barnabas.world.simulated.fixtures.Heaps;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -56,7 +58,14 @@ class ConnectionEndsTest {
   private final AtomicInteger fetchesDrained = new AtomicInteger();
   private final AtomicInteger handled = new AtomicInteger();
   private Runnable duringFetch = () -> {};
-  private WaitingMemory waiting = new WaitingMemory(Long.MAX_VALUE, Long.MAX_VALUE, 1);
+  private WaitingMemory waiting = waiting(1L << 40, 1);
+
+  private static WaitingMemory waiting(long requestBytes, long writeBytes) {
+    return new WaitingMemory(
+        Heaps.of(HeapShare.WAITING_CLIENTS, 1L << 40),
+        Heaps.of(HeapShare.QUEUED_REQUESTS, requestBytes),
+        Heaps.of(HeapShare.QUEUED_WRITES, writeBytes));
+  }
 
   @AfterEach
   void noThreadFailed() {
@@ -186,7 +195,7 @@ class ConnectionEndsTest {
 
   @Test
   void aLongRequestOfAClientIsRefusedWhileTheQueuedOnesFillTheirShare() {
-    waiting = new WaitingMemory(Long.MAX_VALUE, 0, 0);
+    waiting = waiting(0, 0);
     connection(new ScriptedConnection(metadataFrame(1), metadataFrame(10)))
         .start(ConnectionThrottle.Entry.AT_ONCE);
     gone.join();
@@ -219,7 +228,7 @@ class ConnectionEndsTest {
 
   @Test
   void clientsThatFillTheQueueDoNotKeepOutChangesOfTheIsr() {
-    waiting = new WaitingMemory(Long.MAX_VALUE, 0, 0);
+    waiting = waiting(0, 0);
     AlterPartitionRequestData request = new AlterPartitionRequestData();
     for (int i = 0; i < 500; i++) {
       request.topics().add(new AlterPartitionRequestData.TopicData());

@@ -7,6 +7,7 @@ import io.barnabas.world.Network;
 import io.barnabas.world.Randomness;
 import io.barnabas.world.Threads;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapAccount;
 
 /** A world whose network is replaced. */
 public record OtherNetwork(World real, Network network) implements World {
@@ -28,6 +29,11 @@ public record OtherNetwork(World real, Network network) implements World {
   @Override
   public Counters counters() {
     return real.counters();
+  }
+
+  @Override
+  public HeapAccount heap() {
+    return real.heap();
   }
 
   @Override

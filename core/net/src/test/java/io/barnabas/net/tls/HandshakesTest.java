@@ -12,6 +12,7 @@ import io.barnabas.world.Network;
 import io.barnabas.world.Randomness;
 import io.barnabas.world.Threads;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapAccount;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.net.InetSocketAddress;
@@ -125,6 +126,11 @@ class HandshakesTest {
     @Override
     public Counters counters() {
       return world.counters();
+    }
+
+    @Override
+    public HeapAccount heap() {
+      return world.heap();
     }
 
     @Override

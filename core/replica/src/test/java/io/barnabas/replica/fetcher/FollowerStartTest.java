@@ -19,6 +19,8 @@ import io.barnabas.replica.remote.RemoteLog;
 import io.barnabas.replica.remote.RemoteReader;
 import io.barnabas.replica.remote.TieredEnd;
 import io.barnabas.replica.remote.TieredRange;
+import io.barnabas.world.heap.HeapShare;
+import io.barnabas.world.simulated.fixtures.Heaps;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -96,7 +98,9 @@ class FollowerStartTest extends FollowerFixture {
   }
 
   private static ByteBuffer snapshotOf(long producerId) {
-    ProducerStates states = new ProducerStates(new HeapBudget(1 << 20).open(), "t-0");
+    ProducerStates states =
+        new ProducerStates(
+            new HeapBudget(Heaps.of(HeapShare.PRODUCERS, 1 << 20), 1 << 20).open(), "t-0");
     states.note(
         MemoryRecords.withIdempotentRecords(
                 Compression.NONE, producerId, (short) 0, 0, new SimpleRecord(new byte[1]))

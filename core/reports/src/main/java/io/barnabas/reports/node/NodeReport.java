@@ -8,6 +8,7 @@ import java.util.Set;
  * The state of a node. It names only the topics that the caller may describe.
  *
  * @param busiest the topics with the most bytes in and out here
+ * @param heap the shares that borrow; empty from a node of an earlier release
  */
 public record NodeReport(
     long timeMs,
@@ -15,7 +16,8 @@ public record NodeReport(
     Cluster cluster,
     Rates rates,
     List<TopicRates> busiest,
-    List<DiskReport> disks) {
+    List<DiskReport> disks,
+    List<HeapUse> heap) {
   /**
    * The cluster, as this node knows it.
    *

@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param full whether a bound stops new deliveries
  * @param oldestHolder the member that holds the record at the start offset
  * @param oldestDeliveryCount of the record at the start offset
+ * @param heapLimit present while it holds back records that members could get
  * @param problem why dead letters or state writes fail
  */
 public record QueuePartition(
@@ -35,4 +36,5 @@ public record QueuePartition(
     boolean full,
     Optional<String> oldestHolder,
     int oldestDeliveryCount,
+    Optional<HeapLimit> heapLimit,
     Optional<String> problem) {}

@@ -8,6 +8,7 @@ import io.barnabas.world.ObjectStore;
 import io.barnabas.world.Randomness;
 import io.barnabas.world.Threads;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapAccount;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -23,11 +24,13 @@ public final class RealWorld implements World {
   private final Disk disk = new RealDisk();
   private final Randomness randomness = new RealRandomness();
   private final Counters counters = new Counters();
+  private final HeapAccount heap;
 
   private RealWorld(UncaughtExceptionHandler uncaught, Network network) {
     this.network = network;
     clock = new RealClock(uncaught);
     threads = new RealThreads(uncaught, clock);
+    heap = HeapAccount.ofProcess(clock::wallTimeMillis);
   }
 
   /** Halts the process when an exception leaves a thread's body or a timer. */
@@ -82,6 +85,11 @@ public final class RealWorld implements World {
   @Override
   public Counters counters() {
     return counters;
+  }
+
+  @Override
+  public HeapAccount heap() {
+    return heap;
   }
 
   /**

@@ -75,6 +75,7 @@ public final class GroupExplainer {
     List<Finding> findings = new ArrayList<>(DeliveryFindings.obstacles(evidence));
     Optional<QueueView> queue = evidence.group().queue();
     if (queue.isPresent()) {
+      findings.addAll(QueueHeapFindings.of(queue.get()));
       findings.addAll(QueueFindings.of(evidence, queue.get()));
     } else {
       RebalanceFindings.waiting(evidence).ifPresent(findings::add);

@@ -29,6 +29,7 @@ public enum GroupProblem implements Cause {
   OFFSETS_EXPIRED(Severity.NOTE),
   DEAD_LETTERS_FAILING(Severity.ERROR),
   SHARE_STATE_FAILING(Severity.ERROR),
+  HEAP_LIMITS_DELIVERY(Severity.WARNING),
   WINDOW_FULL(Severity.WARNING),
   RECORDS_DISCARDED(Severity.WARNING),
   SLOW_RECORD(Severity.NOTE),

@@ -6,7 +6,7 @@ import static io.barnabas.coordinator.group.state.GroupBytes.ofProtocols;
 import static io.barnabas.coordinator.group.state.GroupBytes.ofTargets;
 import static io.barnabas.coordinator.group.state.GroupBytes.ofText;
 import static io.barnabas.coordinator.group.state.GroupBytes.ofTexts;
-import static io.barnabas.world.HeapShare.bytesOf;
+import static io.barnabas.world.heap.HeapShare.bytesOf;
 
 import io.barnabas.coordinator.CoordinatorRecord;
 import io.barnabas.coordinator.assignor.PartitionId;

@@ -1,6 +1,6 @@
 package io.barnabas.coordinator.group.history;
 
-import io.barnabas.world.HeapShare;
+import io.barnabas.world.heap.HeapShare;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 

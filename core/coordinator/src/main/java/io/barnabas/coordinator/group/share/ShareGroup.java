@@ -1,6 +1,6 @@
 package io.barnabas.coordinator.group.share;
 
-import static io.barnabas.world.HeapShare.bytesOf;
+import static io.barnabas.world.heap.HeapShare.bytesOf;
 
 import io.barnabas.coordinator.CoordinatorRecord;
 import io.barnabas.coordinator.assignor.PartitionId;

@@ -3,7 +3,7 @@ package io.barnabas.coordinator.group.state;
 import static io.barnabas.coordinator.group.state.GroupBytes.ofOwner;
 import static io.barnabas.coordinator.group.state.GroupBytes.ofProtocols;
 import static io.barnabas.coordinator.group.state.GroupBytes.ofText;
-import static io.barnabas.world.HeapShare.bytesOf;
+import static io.barnabas.world.heap.HeapShare.bytesOf;
 
 import io.barnabas.coordinator.Bytes;
 import io.barnabas.coordinator.CoordinatorRecord;

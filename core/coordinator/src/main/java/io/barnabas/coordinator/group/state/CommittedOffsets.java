@@ -1,6 +1,6 @@
 package io.barnabas.coordinator.group.state;
 
-import static io.barnabas.world.HeapShare.bytesOf;
+import static io.barnabas.world.heap.HeapShare.bytesOf;
 
 import io.barnabas.coordinator.NamedTopic;
 import java.util.Objects;

@@ -1,10 +1,10 @@
 package io.barnabas.coordinator.group.state;
 
-import static io.barnabas.world.HeapShare.bytesOf;
+import static io.barnabas.world.heap.HeapShare.bytesOf;
 
 import io.barnabas.coordinator.HeapGrowth;
 import io.barnabas.coordinator.group.state.ClassicMember.Protocol;
-import io.barnabas.world.HeapShare;
+import io.barnabas.world.heap.HeapShare;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,7 @@ import static io.barnabas.coordinator.group.state.GroupBytes.ofOwner;
 import static io.barnabas.coordinator.group.state.GroupBytes.ofTargets;
 import static io.barnabas.coordinator.group.state.GroupBytes.ofText;
 import static io.barnabas.coordinator.group.state.GroupBytes.ofTexts;
-import static io.barnabas.world.HeapShare.bytesOf;
+import static io.barnabas.world.heap.HeapShare.bytesOf;
 
 import io.barnabas.coordinator.Bytes;
 import io.barnabas.coordinator.CoordinatorRecord;

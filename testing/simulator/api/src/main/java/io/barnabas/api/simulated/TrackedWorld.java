@@ -9,6 +9,7 @@ import io.barnabas.world.Network;
 import io.barnabas.world.Randomness;
 import io.barnabas.world.Threads;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapAccount;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -135,6 +136,11 @@ public final class TrackedWorld implements World {
   @Override
   public Counters counters() {
     return world.counters();
+  }
+
+  @Override
+  public HeapAccount heap() {
+    return world.heap();
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.barnabas.world.ObjectStore;
 import io.barnabas.world.Randomness;
 import io.barnabas.world.Threads;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapAccount;
 import io.barnabas.world.simulated.filesystem.CrashMode;
 import io.barnabas.world.simulated.seeds.SeededRandom;
 import java.net.InetAddress;
@@ -28,6 +29,7 @@ public final class SimulatedMachine implements World {
   private final MachineNetwork network;
   private final SeededRandom randomness;
   private final Counters counters = new Counters();
+  private HeapAccount heap;
   private boolean crashed;
   private boolean paused;
 
@@ -48,6 +50,12 @@ public final class SimulatedMachine implements World {
     this.threads = new SimulatedThreads(this);
     this.network = new MachineNetwork(this, fabric);
     this.randomness = scheduler.random().fork();
+    this.heap = HeapAccount.ofProcess(clock::wallTimeMillis);
+  }
+
+  /** Gives it a heap of another size than this process has, before a node starts on it. */
+  public void resizeHeap(long bytes) {
+    heap = new HeapAccount(bytes, clock::wallTimeMillis);
   }
 
   /** The name, by which others can connect to it. */
@@ -93,6 +101,11 @@ public final class SimulatedMachine implements World {
   @Override
   public Counters counters() {
     return counters;
+  }
+
+  @Override
+  public HeapAccount heap() {
+    return heap;
   }
 
   @Override

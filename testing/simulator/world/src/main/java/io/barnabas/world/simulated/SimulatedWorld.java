@@ -7,6 +7,7 @@ import io.barnabas.world.ObjectStore;
 import io.barnabas.world.Randomness;
 import io.barnabas.world.Threads;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapAccount;
 import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -129,6 +130,11 @@ public final class SimulatedWorld implements World {
   }
 
   // --- machines
+
+  /** As {@link SimulatedMachine#resizeHeap}, for the first machine. */
+  public void resizeHeap(long bytes) {
+    first.resizeHeap(bytes);
+  }
 
   /** The machine of this name as it is now, made with an empty disk if there never was one. */
   public SimulatedMachine machine(String name) {
@@ -273,6 +279,11 @@ public final class SimulatedWorld implements World {
   @Override
   public Counters counters() {
     return first.counters();
+  }
+
+  @Override
+  public HeapAccount heap() {
+    return first.heap();
   }
 
   @Override

@@ -1,0 +1,58 @@
+package io.barnabas.admin.explain.group;
+
+import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.admin.queues.QueueView;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.reports.queues.HeapLimit;
+import io.barnabas.reports.queues.QueuePartition;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+
+/** Where a node's heap limits the deliveries of a share group. */
+final class QueueHeapFindings {
+  private QueueHeapFindings() {}
+
+  static List<Finding> of(QueueView queue) {
+    return Stream.of(limitedBy(false, queue), limitedBy(true, queue))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private static Optional<Finding> limitedBy(boolean coordinator, QueueView queue) {
+    List<QueuePartition> limited =
+        queue.partitions().stream()
+            .flatMap(it -> it.loaded().stream())
+            .filter(
+                it -> it.heapLimit().map(HeapLimit::ofCoordinator).equals(Optional.of(coordinator)))
+            .toList();
+    if (limited.isEmpty()) {
+      return Optional.empty();
+    }
+    QueuePartition first = limited.getFirst();
+    return Optional.of(
+        Finding.of(
+                GroupProblem.HEAP_LIMITS_DELIVERY,
+                "The heap of the %s holds back records of %s."
+                    .formatted(
+                        coordinator ? "share coordinator" : "partition's leader",
+                        Amounts.some(limited.stream().map(QueueHeapFindings::id).toList())))
+            .because(
+                "%s may have only %s. A group gets half of the heap that other groups leave."
+                    .formatted(
+                        id(first),
+                        Amounts.count(
+                            first.heapLimit().orElseThrow().records(), "unfinished record")))
+            .step(
+                "Finish the records that back off or wait for dead letters, in this group or in"
+                    + " others. Delete the share groups that are no longer used.",
+                ShellCommand.of("groups list"))
+            .step("Or give the brokers a larger heap (-Xmx in BARNABAS_JVM_OPTIONS)."));
+  }
+
+  private static TopicPartition id(QueuePartition partition) {
+    return new TopicPartition(partition.topic(), partition.partition());
+  }
+}

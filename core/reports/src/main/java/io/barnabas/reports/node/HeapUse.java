@@ -1,0 +1,20 @@
+package io.barnabas.reports.node;
+
+import java.util.OptionalLong;
+
+/**
+ * How full one share of a node's heap is.
+ *
+ * @param share its name, such as "groups"
+ * @param contents what it holds, as a part of a sentence
+ * @param limitBytes lower than maxBytes while the other shares have borrowed the difference
+ * @param refusedMs when its limit last refused or held up work. One group or partition can reach
+ *     its own part while the share has room.
+ */
+public record HeapUse(
+    String share,
+    String contents,
+    long usedBytes,
+    long limitBytes,
+    long maxBytes,
+    OptionalLong refusedMs) {}

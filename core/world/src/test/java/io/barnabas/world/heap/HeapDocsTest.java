@@ -1,0 +1,59 @@
+package io.barnabas.world.heap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+/** The page's table says what the code does; {@code -Ddocs.rewrite=true} writes it. */
+class HeapDocsTest {
+  private static final Path PAGE = Path.of("../../docs/heap.md");
+  private static final String BEGIN = "<!-- Generated from HeapShare. -->\n";
+  private static final String END = "<!-- End of the generated part. -->\n";
+
+  @Test
+  void theTableIsThatOfTheCode() throws IOException {
+    String page = Files.readString(PAGE);
+    assertThat(page).contains(BEGIN, END);
+    String expected =
+        page.substring(0, page.indexOf(BEGIN))
+            + BEGIN
+            + table()
+            + page.substring(page.indexOf(END));
+    if (Boolean.getBoolean("docs.rewrite")) {
+      Files.writeString(PAGE, expected);
+    }
+    assertThat(PAGE).content().isEqualTo(expected);
+  }
+
+  private static String table() {
+    StringBuilder text =
+        new StringBuilder(
+            "\n| share | holds | reserved | limit | at the limit |\n"
+                + "| --- | --- | ---: | ---: | --- |\n");
+    BigDecimal reserved = BigDecimal.ZERO;
+    for (HeapShare share : HeapShare.values()) {
+      reserved = reserved.add(BigDecimal.valueOf(share.reservedPercent));
+      text.append(
+          "| `%s` | %s | %s | %s%s | %s |\n"
+              .formatted(
+                  share.label(),
+                  share.contents(),
+                  percent(BigDecimal.valueOf(share.reservedPercent)),
+                  percent(BigDecimal.valueOf(share.limitPercent)),
+                  share.leastLimitMib == 0 ? "" : ", at least " + share.leastLimitMib + " MiB",
+                  share.atLimit));
+    }
+    BigDecimal account = BigDecimal.valueOf(HeapAccount.PERCENT);
+    return text
+        + "\nThe shares reserve %s of the heap and can borrow another %s, so together they take at most %s.\n\n"
+            .formatted(percent(reserved), percent(account.subtract(reserved)), percent(account));
+  }
+
+  private static String percent(BigDecimal value) {
+    return value.stripTrailingZeros().toPlainString() + " %";
+  }
+}

@@ -1,0 +1,263 @@
+package io.barnabas.conformance;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.barnabas.conformance.ShareRequests.Ack;
+import io.barnabas.conformance.Subject.Topic;
+import io.barnabas.harness.RawClient;
+import io.barnabas.world.heap.HeapShare;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ShareFetchResponseData.AcquiredRecords;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Clients fill the shares of a small node until each refuses them, and keep them full at the same
+ * time. The node must go on serving, and again after SIGKILL. The metrics prove what was full.
+ */
+@Tag("soak")
+class FullHeapTest extends SmallNode {
+  private static final Logger LOG = LoggerFactory.getLogger(FullHeapTest.class);
+  private static final int JOBS = 16_000;
+  private static final int SHARE_GROUPS = 30;
+  private static final int WAITING_CLIENTS = 40;
+
+  private static final List<HeapShare> STORED =
+      List.of(
+          HeapShare.PARTITIONS,
+          HeapShare.CONFIGS,
+          HeapShare.GROUPS,
+          HeapShare.TRANSACTIONS,
+          HeapShare.SHARE_STATE,
+          HeapShare.PRODUCERS);
+
+  private static final List<HeapShare> OF_CONNECTIONS =
+      List.of(
+          HeapShare.QUEUES,
+          HeapShare.FETCH_SESSIONS,
+          HeapShare.WAITING_CLIENTS,
+          HeapShare.CONNECTIONS);
+
+  private final List<Closeable> clients = new ArrayList<>();
+
+  FullHeapTest(@TempDir Path directory) throws Exception {
+    super(directory);
+  }
+
+  @AfterEach
+  void closeClients() throws IOException {
+    for (Closeable client : clients) {
+      client.close();
+    }
+    clients.clear();
+  }
+
+  /** The shares that come first borrow what the later ones then lack. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 4_000})
+  void allAreFullAtOnceAndAgainAfterARestart(int earlyConnections) throws Exception {
+    Topic jobs = createQueues();
+    for (int i = 0; i < earlyConnections; i++) {
+      leaveWaiting(LongRequests.waitingFetch(0));
+    }
+    fillQueues(jobs);
+    fillStoredState();
+    fillConnections();
+    assertRefusing(STORED);
+    assertRefusing(List.of(HeapShare.SEGMENTS));
+    assertRefusing(OF_CONNECTIONS);
+    assertServes();
+
+    closeClients();
+    scrapeAndRestart();
+    fillQueues(jobs);
+    fillConnections();
+    assertRefusing(OF_CONNECTIONS);
+    assertServes();
+  }
+
+  private Topic createQueues() throws Exception {
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrapServers()))) {
+      NewTopic rolling = new NewTopic("rolling", 1, (short) 1).configs(Map.of("segment.ms", "1"));
+      var created = admin.createTopics(List.of(new NewTopic("jobs", 1, (short) 1), rolling));
+      created.all().get();
+      for (int i = 0; i < SHARE_GROUPS; i++) {
+        List<AlterConfigOp> backoff =
+            List.of(
+                set("share.release.backoff.mode", "fixed"),
+                set("share.release.backoff.ms", "60000"));
+        ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, "queue-" + i);
+        admin.incrementalAlterConfigs(Map.of(group, backoff)).all().get();
+        admin
+            .alterShareGroupOffsets(group.name(), Map.of(new TopicPartition("jobs", 0), 0L))
+            .all()
+            .get();
+      }
+      assertThat(errors(produce("jobs", 0, JOBS))).isEmpty();
+      return new Topic("jobs", created.topicId("jobs").get());
+    }
+  }
+
+  private static AlterConfigOp set(String name, String value) {
+    return new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET);
+  }
+
+  private static ApiMessage produce(String topic, long timestampMs, int records) {
+    SimpleRecord record = new SimpleRecord(System.currentTimeMillis() + timestampMs, new byte[1]);
+    MemoryRecords batch =
+        MemoryRecords.withRecords(
+            Compression.NONE, Collections.nCopies(records, record).toArray(SimpleRecord[]::new));
+    var data = new ProduceRequestData.TopicProduceData().setName(topic);
+    data.partitionData().add(new ProduceRequestData.PartitionProduceData().setRecords(batch));
+    ProduceRequestData request = new ProduceRequestData().setAcks((short) 1).setTimeoutMs(60_000);
+    request.topicData().add(data);
+    return request;
+  }
+
+  /** Each group accepts every second record and releases the others, until it gets no more. */
+  private void fillQueues(Topic jobs) throws IOException {
+    for (int i = 0; i < SHARE_GROUPS; i++) {
+      RawShareMember member = new RawShareMember(connect(), "queue-" + i, jobs);
+      Ack[] acks = {};
+      int idlePolls = 0;
+      while (idlePolls < 2) {
+        var response = member.fetch(ShareRequests.fetch(jobs, 0, 2_000, acks).setMaxWaitMs(100));
+        acks =
+            response.responses().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .flatMap(partition -> partition.acquiredRecords().stream())
+                .map(FullHeapTest::everySecond)
+                .toArray(Ack[]::new);
+        idlePolls = acks.length == 0 ? idlePolls + 1 : 0;
+      }
+    }
+  }
+
+  private static Ack everySecond(AcquiredRecords range) {
+    return ShareRequests.ack(
+        range.firstOffset(),
+        range.lastOffset(),
+        LongStream.rangeClosed(range.firstOffset(), range.lastOffset())
+            .mapToObj(offset -> offset % 2 == 0 ? AcknowledgeType.RELEASE : AcknowledgeType.ACCEPT)
+            .toArray(AcknowledgeType[]::new));
+  }
+
+  private void fillStoredState() throws IOException {
+    fillCoordinator(i -> LongRequests.commit(LongRequests.name(i), ""));
+    fill(
+        i -> LongRequests.produce(null, Requests.batch(1_000_000 + i, 0, 0, "v")),
+        Errors.THROTTLING_QUOTA_EXCEEDED);
+    fillCoordinator(i -> LongRequests.initProducer(LongRequests.name(i)));
+    fill(LongRequests::groupConfig, Errors.POLICY_VIOLATION);
+    fill(i -> LongRequests.topic(i, 100), Errors.POLICY_VIOLATION);
+    for (int i = 0; !isRefusing(HeapShare.SEGMENTS); i++) {
+      assertThat(i).as("rounds of new segments").isLessThan(100);
+      for (int j = 0; j < 50; j++) {
+        assertThat(errors(produce("rolling", 10L * (50 * i + j), 1))).isEmpty();
+      }
+    }
+  }
+
+  private void fillConnections() throws Exception {
+    for (int i = 0; i < 100; i++) {
+      assertThat(errors(LongRequests.fetchSession(2))).contains(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+    }
+    for (int i = 0; i < WAITING_CLIENTS; i++) {
+      leaveWaiting(LongRequests.waitingFetch(10));
+    }
+    for (int i = 0; !isRefusing(HeapShare.CONNECTIONS); i++) {
+      assertThat(i).as("rounds of new connections").isLessThan(100);
+      for (int j = 0; j < 100; j++) {
+        leaveWaiting(LongRequests.waitingFetch(0));
+      }
+    }
+  }
+
+  private RawClient connect() throws IOException {
+    RawClient client = RawClient.connect(node.address());
+    clients.add(client);
+    return client;
+  }
+
+  /** The first response shows that the node has accepted the connection. */
+  private void leaveWaiting(ApiMessage request) throws IOException {
+    RawClient client = connect();
+    client.call(ApiKeys.API_VERSIONS, 0, new ApiVersionsRequestData(), ApiMessage.class);
+    ApiKeys api = ApiKeys.forId(request.apiKey());
+    client.send(api, version(api), request);
+  }
+
+  private boolean isRefusing(HeapShare share) throws IOException {
+    return metric("refusals_total").getOrDefault(share.label(), 0L) > 0;
+  }
+
+  private void assertRefusing(List<HeapShare> shares) throws IOException {
+    Map<String, Long> refusals = metric("refusals_total");
+    assertThat(shares)
+        .allSatisfy(it -> assertThat(refusals.get(it.label())).as(it.label()).isPositive());
+  }
+
+  /** With nothing left to borrow, long requests, the console and known groups still work. */
+  private void assertServes() throws Exception {
+    assertThat(metric("limit_bytes").get(HeapShare.COMPACTION.label()))
+        .as("little more than the reserved part")
+        .isLessThan(5 << 20);
+    assertThat(errors(LongRequests.describeGroups(20)))
+        .isEqualTo(Set.of(Errors.GROUP_ID_NOT_FOUND));
+    assertThat(errors(LongRequests.commit(LongRequests.name(0), ""))).isEmpty();
+    ConsoleClient console = ConsoleClient.of("http://127.0.0.1:" + consolePort + "/");
+    assertThat(console.get("/topics").status()).isEqualTo(200);
+    assertThat(console.get("/explain/group?group=queue-" + (SHARE_GROUPS / 2)).ok())
+        .contains("HEAP_LIMITS_DELIVERY");
+    String objects = node.jcmd("GC.class_histogram").strip();
+    LOG.info(
+        "Estimated: {}; live objects and bytes: {}",
+        metric("used_bytes"),
+        objects.substring(objects.lastIndexOf('\n') + 1));
+  }
+
+  private Map<String, Long> metric(String name) throws IOException {
+    URI page = URI.create("http://127.0.0.1:" + consolePort + "/metrics");
+    Map<String, Long> byShare = new TreeMap<>();
+    try (InputStream body = page.toURL().openStream()) {
+      Pattern.compile("barnabas_heap_share_" + name + "\\{share=\"(\\w+)\"} (\\d+)")
+          .matcher(new String(body.readAllBytes(), UTF_8))
+          .results()
+          .forEach(found -> byShare.put(found.group(1), Long.parseLong(found.group(2))));
+    }
+    return byShare;
+  }
+}
