@@ -322,11 +322,11 @@ class HeapLimitsTest {
           HeapAllowance heap = world.heap().of(HeapShare.LEADER_EPOCHS);
           PartitionLog log = log(logs, 0);
           for (int epoch = 0; epoch < 10; epoch++) {
-            log.append(Samples.batch("v"), new AppendContext(epoch, Origin.CLIENT));
+            log.append(Samples.batch("a", "b"), new AppendContext(epoch, Origin.CLIENT));
           }
           assertThat(heap.usedBytes()).isEqualTo(900);
           Samples.flushed(log);
-          log.raiseStart(8);
+          log.raiseStart(17);
           assertThat(heap.usedBytes()).isEqualTo(180);
         });
   }

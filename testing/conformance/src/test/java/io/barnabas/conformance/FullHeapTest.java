@@ -1,5 +1,6 @@
 package io.barnabas.conformance;
 
+import java.util.Optional;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -73,6 +74,9 @@ class FullHeapTest extends SmallNode {
 
   private final List<Closeable> clients = new ArrayList<>();
 
+  /** Open from before the heap is full, when a new connection could not produce. */
+  private Optional<RawClient> early = Optional.empty();
+
   FullHeapTest(@TempDir Path directory) throws Exception {
     super(directory);
   }
@@ -83,18 +87,28 @@ class FullHeapTest extends SmallNode {
       client.close();
     }
     clients.clear();
+    early = Optional.empty();
+  }
+
+  @Override
+  ApiMessage call(ApiMessage request) throws IOException {
+    ApiKeys api = ApiKeys.forId(request.apiKey());
+    return early.isEmpty()
+        ? super.call(request)
+        : early.get().call(api, version(api), request, ApiMessage.class);
   }
 
   /** The shares that come first borrow what the later ones then lack. */
   @ParameterizedTest
   @ValueSource(ints = {0, 4_000})
   void allAreFullAtOnceAndAgainAfterARestart(int earlyConnections) throws Exception {
+    early = Optional.of(connect());
     Topic jobs = createQueues();
     for (int i = 0; i < earlyConnections; i++) {
       leaveWaiting(LongRequests.waitingFetch(0));
     }
     fillQueues(jobs);
-    fillStoredState();
+    fillStoredState(jobs);
     fillConnections();
     assertRefusing(STORED);
     assertRefusing(List.of(HeapShare.SEGMENTS));
@@ -103,6 +117,7 @@ class FullHeapTest extends SmallNode {
 
     closeClients();
     scrapeAndRestart();
+    early = Optional.of(connect());
     fillQueues(jobs);
     fillConnections();
     assertRefusing(OF_CONNECTIONS);
@@ -175,7 +190,8 @@ class FullHeapTest extends SmallNode {
             .toArray(AcknowledgeType[]::new));
   }
 
-  private void fillStoredState() throws IOException {
+  private void fillStoredState(Topic jobs) throws IOException {
+    fillCoordinator(i -> new ShareStateRequests(LongRequests.name(i), jobs.id(), 0).initialize(1, 0));
     fillCoordinator(i -> LongRequests.commit(LongRequests.name(i), ""));
     fill(
         i -> LongRequests.produce(null, Requests.batch(1_000_000 + i, 0, 0, "v")),
@@ -199,8 +215,8 @@ class FullHeapTest extends SmallNode {
       leaveWaiting(LongRequests.waitingFetch(10));
     }
     for (int i = 0; !isRefusing(HeapShare.CONNECTIONS); i++) {
-      assertThat(i).as("rounds of new connections").isLessThan(100);
-      for (int j = 0; j < 100; j++) {
+      assertThat(i).as("rounds of new connections").isLessThan(12);
+      for (int j = 0; j < 500; j++) {
         leaveWaiting(LongRequests.waitingFetch(0));
       }
     }

@@ -63,6 +63,7 @@ abstract class SmallNode {
                 "super.users", "User:ANONYMOUS",
                 "group.initial.rebalance.delay.ms", "0",
                 "offsets.topic.num.partitions", "1",
+                "share.coordinator.state.topic.num.partitions", "1",
                 "transaction.state.log.num.partitions", "1"));
   }
 

@@ -66,11 +66,11 @@ class QueueHeapTest {
         assertThat(stored.usedBytes()).isBetween(stored.maxBytes() / 2, stored.maxBytes() * 4 / 5);
 
         ShareSessionClient late = join("late", Map.of());
-        assertThat(late.fetch(PARTITION, 0, 0, List.of()).error()).isEqualTo(Errors.NONE);
-        await(
-            "the limit is named",
-            () -> limit(late, "late").filter(HeapLimit::ofCoordinator).isPresent());
-        assertThat(work(late, _ -> ACCEPT)).isEqualTo(RECORDS);
+        List<Acquired> held = take(late);
+        assertThat(held).hasSizeBetween(8, 50);
+        assertThat(limit(late, "late").orElseThrow().ofCoordinator()).isTrue();
+        acknowledge(late, held, _ -> ACCEPT);
+        assertThat(work(late, _ -> ACCEPT)).isEqualTo(RECORDS - held.size());
         assertThat(limit(late, "late")).isEmpty();
       }
     }.carryOut();
@@ -120,14 +120,18 @@ class QueueHeapTest {
     int work(ShareSessionClient session, LongFunction<Byte> types) {
       int count = 0;
       for (List<Acquired> held = take(session); !held.isEmpty(); held = poll(session)) {
-        List<Ack> acks =
-            held.stream()
-                .map(each -> new Ack(each.position(), types.apply(each.position().offset())))
-                .toList();
-        assertThat(session.acknowledge(acks).ackError(0)).isEqualTo(Errors.NONE);
+        acknowledge(session, held, types);
         count += held.size();
       }
       return count;
+    }
+
+    void acknowledge(ShareSessionClient session, List<Acquired> held, LongFunction<Byte> types) {
+      List<Ack> acks =
+          held.stream()
+              .map(each -> new Ack(each.position(), types.apply(each.position().offset())))
+              .toList();
+      assertThat(session.acknowledge(acks).ackError(0)).isEqualTo(Errors.NONE);
     }
 
     Optional<HeapLimit> limit(ShareSessionClient session, String group) {
