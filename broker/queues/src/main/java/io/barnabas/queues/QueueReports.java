@@ -53,7 +53,8 @@ final class QueueReports implements QueueStats {
                       .filter(each -> AccessChecks.showsTopic(access, each.topic()))
                       .toList();
               List<QueuePartition> fitting = Json.fitting(all, Query.MAX_REPORT_BYTES / 2);
-              return new QueuesReport(fitting, fitting.size() < all.size());
+              return new QueuesReport(
+                  fitting, fitting.size() < all.size(), lacksHeap(query, access));
             });
     world.threads().startVirtual("barnabas-queue-report", () -> started.complete(null));
     return report;
@@ -68,6 +69,14 @@ final class QueueReports implements QueueStats {
         .filter(each -> !each.hasMembers())
         .forEach(each -> tickets.put(each, each.confirm()));
     tickets.forEach((partition, ticket) -> partition.awaitDurable(ticket, deadlineNanos));
+  }
+
+  private boolean lacksHeap(QueuesQuery query, Access access) {
+    return query
+        .group()
+        .filter(group -> access.shows(AclOperation.DESCRIBE, ResourceType.GROUP, group))
+        .flatMap(group -> node.get().filter(parts -> parts.partitions().lacksHeap(group)))
+        .isPresent();
   }
 
   private Stream<SharePartition> loaded() {

@@ -1,6 +1,5 @@
 package io.barnabas.conformance;
 
-import java.util.Optional;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,7 +16,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
@@ -30,6 +29,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData.AcquiredRecords;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -77,6 +77,8 @@ class FullHeapTest extends SmallNode {
   /** Open from before the heap is full, when a new connection could not produce. */
   private Optional<RawClient> early = Optional.empty();
 
+  private final List<RawClient> forLongFetches = new ArrayList<>();
+
   FullHeapTest(@TempDir Path directory) throws Exception {
     super(directory);
   }
@@ -87,6 +89,7 @@ class FullHeapTest extends SmallNode {
       client.close();
     }
     clients.clear();
+    forLongFetches.clear();
     early = Optional.empty();
   }
 
@@ -102,10 +105,10 @@ class FullHeapTest extends SmallNode {
   @ParameterizedTest
   @ValueSource(ints = {0, 4_000})
   void allAreFullAtOnceAndAgainAfterARestart(int earlyConnections) throws Exception {
-    early = Optional.of(connect());
+    connectEarly();
     Topic jobs = createQueues();
     for (int i = 0; i < earlyConnections; i++) {
-      leaveWaiting(LongRequests.waitingFetch(0));
+      leaveWaiting();
     }
     fillQueues(jobs);
     fillStoredState(jobs);
@@ -113,15 +116,15 @@ class FullHeapTest extends SmallNode {
     assertRefusing(STORED);
     assertRefusing(List.of(HeapShare.SEGMENTS));
     assertRefusing(OF_CONNECTIONS);
-    assertServes();
+    assertServes(jobs);
 
     closeClients();
     scrapeAndRestart();
-    early = Optional.of(connect());
+    connectEarly();
     fillQueues(jobs);
     fillConnections();
     assertRefusing(OF_CONNECTIONS);
-    assertServes();
+    assertServes(jobs);
   }
 
   private Topic createQueues() throws Exception {
@@ -191,7 +194,8 @@ class FullHeapTest extends SmallNode {
   }
 
   private void fillStoredState(Topic jobs) throws IOException {
-    fillCoordinator(i -> new ShareStateRequests(LongRequests.name(i), jobs.id(), 0).initialize(1, 0));
+    fillCoordinator(
+        i -> new ShareStateRequests(LongRequests.name(i), jobs.id(), 0).initialize(1, 0));
     fillCoordinator(i -> LongRequests.commit(LongRequests.name(i), ""));
     fill(
         i -> LongRequests.produce(null, Requests.batch(1_000_000 + i, 0, 0, "v")),
@@ -211,14 +215,23 @@ class FullHeapTest extends SmallNode {
     for (int i = 0; i < 100; i++) {
       assertThat(errors(LongRequests.fetchSession(2))).contains(Errors.UNKNOWN_TOPIC_OR_PARTITION);
     }
-    for (int i = 0; i < WAITING_CLIENTS; i++) {
-      leaveWaiting(LongRequests.waitingFetch(10));
+    for (RawClient client : forLongFetches) {
+      client.send(ApiKeys.FETCH, version(ApiKeys.FETCH), LongRequests.waitingFetch(10));
     }
+    Await.until(
+        "waiting fetches are closed", LIMIT_MS, () -> isRefusing(HeapShare.WAITING_CLIENTS));
     for (int i = 0; !isRefusing(HeapShare.CONNECTIONS); i++) {
       assertThat(i).as("rounds of new connections").isLessThan(12);
       for (int j = 0; j < 500; j++) {
-        leaveWaiting(LongRequests.waitingFetch(0));
+        leaveWaiting();
       }
+    }
+  }
+
+  private void connectEarly() throws IOException {
+    early = Optional.of(connect());
+    for (int i = 0; i < WAITING_CLIENTS; i++) {
+      forLongFetches.add(connect());
     }
   }
 
@@ -229,11 +242,10 @@ class FullHeapTest extends SmallNode {
   }
 
   /** The first response shows that the node has accepted the connection. */
-  private void leaveWaiting(ApiMessage request) throws IOException {
+  private void leaveWaiting() throws IOException {
     RawClient client = connect();
     client.call(ApiKeys.API_VERSIONS, 0, new ApiVersionsRequestData(), ApiMessage.class);
-    ApiKeys api = ApiKeys.forId(request.apiKey());
-    client.send(api, version(api), request);
+    client.send(ApiKeys.FETCH, version(ApiKeys.FETCH), LongRequests.waitingFetch(0));
   }
 
   private boolean isRefusing(HeapShare share) throws IOException {
@@ -247,22 +259,22 @@ class FullHeapTest extends SmallNode {
   }
 
   /** With nothing left to borrow, long requests, the console and known groups still work. */
-  private void assertServes() throws Exception {
-    assertThat(metric("limit_bytes").get(HeapShare.COMPACTION.label()))
-        .as("little more than the reserved part")
-        .isLessThan(5 << 20);
-    assertThat(errors(LongRequests.describeGroups(20)))
-        .isEqualTo(Set.of(Errors.GROUP_ID_NOT_FOUND));
-    assertThat(errors(LongRequests.commit(LongRequests.name(0), ""))).isEmpty();
-    ConsoleClient console = ConsoleClient.of("http://127.0.0.1:" + consolePort + "/");
-    assertThat(console.get("/topics").status()).isEqualTo(200);
-    assertThat(console.get("/explain/group?group=queue-" + (SHARE_GROUPS / 2)).ok())
-        .contains("HEAP_LIMITS_DELIVERY");
+  private void assertServes(Topic jobs) throws Exception {
     String objects = node.jcmd("GC.class_histogram").strip();
     LOG.info(
         "Estimated: {}; live objects and bytes: {}",
         metric("used_bytes"),
         objects.substring(objects.lastIndexOf('\n') + 1));
+    assertThat(metric("limit_bytes").get(HeapShare.COMPACTION.label()))
+        .as("little more than the reserved part")
+        .isLessThan(5 << 20);
+    var described = (DescribeGroupsResponseData) call(LongRequests.describeGroups(20));
+    assertThat(described.groups()).hasSize(20);
+    assertThat(errors(LongRequests.commit(LongRequests.name(0), ""))).isEmpty();
+    ConsoleClient console = ConsoleClient.of("http://127.0.0.1:" + consolePort + "/");
+    assertThat(console.get("/topics").status()).isEqualTo(200);
+    new RawShareMember(early.orElseThrow(), "queue-1", jobs).fetch(ShareRequests.fetch(jobs, 0, 1));
+    assertThat(console.get("/explain/group?group=queue-1").ok()).contains("HEAP_LIMITS_DELIVERY");
   }
 
   private Map<String, Long> metric(String name) throws IOException {

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
@@ -26,6 +27,12 @@ public final class SharePartitions implements AutoCloseable {
   private static final String NO_HEAP =
       "The group has used its part of the broker's heap for queues; give the broker a larger heap.";
 
+  /** A refused member asks again much sooner. */
+  private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private static final int MAX_REFUSED_GROUPS = 500;
+  private static final int MAX_NAME_CHARACTERS = 200;
+
   private final QueueContext context;
   private final Replicas replicas;
   private final RareLog evictions;
@@ -35,6 +42,9 @@ public final class SharePartitions implements AutoCloseable {
           Comparator.comparing(SharePartitionKey::group)
               .thenComparing(SharePartitionKey::topicId)
               .thenComparingInt(SharePartitionKey::partition));
+
+  /** When the heap last had no room for a group, by its truncated name. */
+  private final Map<String, Long> refusedNanos = new ConcurrentHashMap<>();
 
   /** Held to add a partition. One that ends removes itself without it. */
   private final Monitor adding;
@@ -113,11 +123,25 @@ public final class SharePartitions implements AutoCloseable {
     boolean taken = context.memory().tryTake(group, bytes);
     if (!taken) {
       context.memory().refused();
+      if (refusedNanos.size() >= MAX_REFUSED_GROUPS) {
+        refusedNanos.clear();
+      }
+      refusedNanos.put(shown(group), context.world().clock().nanoTime());
       if (warnings.isDue("")) {
-        LOG.warn("Group {}: {}", Printable.line(group), NO_HEAP);
+        LOG.warn("Group {}: {}", shown(group), NO_HEAP);
       }
     }
     return taken;
+  }
+
+  /** Whether {@link #reserve} has lately failed for a group. */
+  public boolean lacksHeap(String group) {
+    Long nanos = refusedNanos.get(shown(group));
+    return nanos != null && context.world().clock().nanoTime() - nanos < REFUSAL_NANOS;
+  }
+
+  private static String shown(String group) {
+    return Printable.line(group, MAX_NAME_CHARACTERS);
   }
 
   private Replica leader(SharePartitionKey key) {

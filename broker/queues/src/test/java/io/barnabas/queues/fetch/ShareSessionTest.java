@@ -16,6 +16,7 @@ import io.barnabas.world.Memo;
 import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.fixtures.Heaps;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
@@ -61,8 +62,8 @@ class ShareSessionTest {
                 node -> {
                   QueueMemory memory = new QueueMemory(Heaps.of(HeapShare.QUEUES, 200_000));
                   QueueContext context = context(control, node, memory);
-                  ShareSessions sessions =
-                      new ShareSessions(context, new SharePartitions(context, node.replicas), 999);
+                  SharePartitions partitions = new SharePartitions(context, node.replicas);
+                  ShareSessions sessions = new ShareSessions(context, partitions, 999);
                   int opened = 0;
                   while (sessions
                       .open(new ShareSession.Key("greedy", "m" + opened), 1)
@@ -72,6 +73,11 @@ class ShareSessionTest {
                   assertThat(memory.usedBytes()).isBetween(95_000L, 100_000L);
                   ShareSession other = sessions.open(new ShareSession.Key("other", "m"), 2);
                   assertThat(other.update(List.of(), List.of(), _ -> true)).isTrue();
+                  assertThat(List.of("greedy", "other"))
+                      .filteredOn(partitions::lacksHeap)
+                      .containsExactly("greedy");
+                  node.world.threads().sleep(TimeUnit.MINUTES.toNanos(1));
+                  assertThat(partitions.lacksHeap("greedy")).isFalse();
                 }));
   }
 

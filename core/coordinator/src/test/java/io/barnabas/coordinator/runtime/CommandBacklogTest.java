@@ -1,9 +1,9 @@
 package io.barnabas.coordinator.runtime;
 
-import io.barnabas.world.simulated.fixtures.Heaps;
-import io.barnabas.world.heap.HeapShare;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.world.heap.HeapShare;
+import io.barnabas.world.simulated.fixtures.Heaps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 
 /** The bound on the heap for commands that are not decided yet. */
 class CommandBacklogTest {
-  private final CommandBacklog backlog = new CommandBacklog(Heaps.of(HeapShare.QUEUED_JOINS, 100_000));
+  private final CommandBacklog backlog =
+      new CommandBacklog(Heaps.of(HeapShare.QUEUED_JOINS, 100_000));
   private final List<QueuedRequest<String>> queue = new ArrayList<>();
 
   private CompletableFuture<Object> submit(String command, long bytes) {

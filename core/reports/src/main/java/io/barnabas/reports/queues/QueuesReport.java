@@ -7,5 +7,7 @@ import java.util.List;
  * its last share session, and while dead letters are pending.
  *
  * @param truncated whether further ones did not fit into the report
+ * @param lacksHeap whether the node has lately refused share sessions or share partitions of the
+ *     query's group, for lack of heap
  */
-public record QueuesReport(List<QueuePartition> partitions, boolean truncated) {}
+public record QueuesReport(List<QueuePartition> partitions, boolean truncated, boolean lacksHeap) {}

@@ -51,6 +51,7 @@ public final class GroupExplainer {
     long nowMs = group.report().map(GroupReport::timeMs).orElseGet(Times::nowMs);
     Explanation.Builder explanation = Explanation.of("Group " + name, nowMs);
     List<Finding> denials = groupDenials(reports, name, nowMs, explanation);
+    group.queue().ifPresent(_ -> explanation.findings(QueueHeapFindings.refusals(reports, name)));
     List<String> ids =
         group.members().stream()
             .map(GroupEvidence::clientId)

@@ -1,11 +1,13 @@
 package io.barnabas.admin.explain.group;
 
+import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.queues.QueueView;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.reports.queues.HeapLimit;
 import io.barnabas.reports.queues.QueuePartition;
+import io.barnabas.reports.queues.QueuesQuery;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -13,11 +15,28 @@ import org.apache.kafka.common.TopicPartition;
 
 /** Where a node's heap limits the deliveries of a share group. */
 final class QueueHeapFindings {
+  private static final String RULE = "A group gets half of the heap that other groups leave.";
+
   private QueueHeapFindings() {}
 
   static List<Finding> of(QueueView queue) {
     return Stream.of(limitedBy(false, queue), limitedBy(true, queue))
         .flatMap(Optional::stream)
+        .toList();
+  }
+
+  /** A group that gets no session or no share partition has no limit to report there. */
+  static List<Finding> refusals(Reports reports, String group) {
+    return reports.askAll(new QueuesQuery(Optional.of(group))).byNode().entrySet().stream()
+        .filter(each -> each.getValue().lacksHeap())
+        .map(
+            each ->
+                withSteps(
+                    Finding.of(
+                            GroupProblem.HEAP_LIMITS_DELIVERY,
+                            "Node %s has no heap for further share sessions or partitions of the group."
+                                .formatted(each.getKey()))
+                        .because(RULE)))
         .toList();
   }
 
@@ -32,7 +51,7 @@ final class QueueHeapFindings {
       return Optional.empty();
     }
     QueuePartition first = limited.getFirst();
-    return Optional.of(
+    Finding finding =
         Finding.of(
                 GroupProblem.HEAP_LIMITS_DELIVERY,
                 "The heap of the %s holds back records of %s."
@@ -40,16 +59,22 @@ final class QueueHeapFindings {
                         coordinator ? "share coordinator" : "partition's leader",
                         Amounts.some(limited.stream().map(QueueHeapFindings::id).toList())))
             .because(
-                "%s may have only %s. A group gets half of the heap that other groups leave."
+                "%s may have only %s. %s"
                     .formatted(
                         id(first),
                         Amounts.count(
-                            first.heapLimit().orElseThrow().records(), "unfinished record")))
-            .step(
-                "Finish the records that back off or wait for dead letters, in this group or in"
-                    + " others. Delete the share groups that are no longer used.",
-                ShellCommand.of("groups list"))
-            .step("Or give the brokers a larger heap (-Xmx in BARNABAS_JVM_OPTIONS)."));
+                            first.heapLimit().orElseThrow().records(), "unfinished record"),
+                        RULE));
+    return Optional.of(withSteps(finding));
+  }
+
+  private static Finding withSteps(Finding finding) {
+    return finding
+        .step(
+            "Finish the records that back off or wait for dead letters, in this group or in"
+                + " others. Delete the share groups that are no longer used.",
+            ShellCommand.of("groups list"))
+        .step("Or give the brokers a larger heap (-Xmx in BARNABAS_JVM_OPTIONS).");
   }
 
   private static TopicPartition id(QueuePartition partition) {
