@@ -32,8 +32,11 @@ class HeapDocsTest {
   private static String table() {
     StringBuilder text =
         new StringBuilder(
-            "\n| share | holds | reserved | limit | at the limit |\n"
-                + "| --- | --- | ---: | ---: | --- |\n");
+            """
+
+            | share | holds | reserved | limit | at the limit |
+            | --- | --- | ---: | ---: | --- |
+            """);
     BigDecimal reserved = BigDecimal.ZERO;
     for (HeapShare share : HeapShare.values()) {
       reserved = reserved.add(BigDecimal.valueOf(share.reservedPercent));

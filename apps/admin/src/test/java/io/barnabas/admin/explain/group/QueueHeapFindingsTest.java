@@ -14,15 +14,15 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 class QueueHeapFindingsTest {
-  private static final String REPORT =
-      """
-      {"group":"g","topic":"jobs","partition":%s,"startOffset":0,"waiting":500,"inFlight":0,
-       "backingOff":0,"pendingDeadLetters":0,"redelivered":0,"deadLetters":0,"discarded":0,
-       "members":0,"maxInFlight":2000,"oldestDeliveryCount":0%s}\
-      """;
-
   private static QueueView.Partition partition(int number, String more) {
-    byte[] json = REPORT.formatted(number, more).getBytes(StandardCharsets.UTF_8);
+    String report =
+        """
+        {"group":"g","topic":"jobs","partition":%s,"startOffset":0,"waiting":500,"inFlight":0,
+         "backingOff":0,"pendingDeadLetters":0,"redelivered":0,"deadLetters":0,"discarded":0,
+         "members":0,"maxInFlight":2000,"oldestDeliveryCount":0%s}\
+        """
+            .formatted(number, more);
+    byte[] json = report.getBytes(StandardCharsets.UTF_8);
     return new QueueView.Partition(
         new TopicPartition("jobs", number),
         OptionalLong.of(500),
