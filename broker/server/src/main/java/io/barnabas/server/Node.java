@@ -129,7 +129,6 @@ public final class Node implements AutoCloseable {
     security.follow(controller::image);
     MetadataCatchUp.await(world, opened.quorum(), controller, ended);
     controller.logEventsFor(nodeId());
-    controller.countHeapFor(nodeId(), world.heap());
     data.checkAgainst(controller.image());
     progress.reached(Stage.TAKES_PART);
     OverriddenSettings.log(live, controller.image());
@@ -164,6 +163,7 @@ public final class Node implements AutoCloseable {
   }
 
   private Started startFeatures(ClientServer server) {
+    controller.countHeapFor(nodeId(), world.heap());
     return new NodeFeatures(
             world,
             live,

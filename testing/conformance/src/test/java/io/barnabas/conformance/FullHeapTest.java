@@ -103,7 +103,7 @@ class FullHeapTest extends SmallNode {
 
   /** The shares that come first borrow what the later ones then lack. */
   @ParameterizedTest
-  @ValueSource(ints = {0, 4_000})
+  @ValueSource(ints = {0, 3_000})
   void allAreFullAtOnceAndAgainAfterARestart(int earlyConnections) throws Exception {
     connectEarly();
     Topic jobs = createQueues();

@@ -65,8 +65,7 @@ public final class Metrics {
   public void write(Reply.Target target) throws IOException {
     MetricText text = new MetricText(target);
     node(text);
-    new ProcessMetrics(files).write(text);
-    new HeapMetrics(world.heap(), text).write();
+    new ProcessMetrics(files, world.heap()).write(text);
     Optional<NodeParts> parts = watch.parts();
     if (parts.isPresent()) {
       write(parts.get(), text);

@@ -3,6 +3,8 @@ package io.barnabas.console.metrics;
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.barnabas.console.process.ProcessFiles;
+import io.barnabas.world.heap.HeapAccount;
+import io.barnabas.world.heap.HeapAllowance;
 import java.io.IOException;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
@@ -26,8 +28,10 @@ final class ProcessMetrics {
   private static final double SECOND_MS = TimeUnit.SECONDS.toMillis(1);
 
   private final ProcessFiles files;
+  private final HeapAccount heap;
 
-  ProcessMetrics(ProcessFiles files) {
+  ProcessMetrics(ProcessFiles files, HeapAccount heap) {
+    this.heap = heap;
     this.files = files;
   }
 
@@ -82,6 +86,7 @@ final class ProcessMetrics {
         "The threads of the whole machine that could run, within the last minute.",
         ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
     memory(text);
+    heapShares(text);
     threads(text);
     collections(text);
   }
@@ -101,6 +106,26 @@ final class ProcessMetrics {
       text.begin(name, MetricType.GAUGE, meaning);
       text.sample(Labels.of("area", "heap"), value.applyAsLong(memory.getHeapMemoryUsage()));
       text.sample(Labels.of("area", "nonheap"), value.applyAsLong(memory.getNonHeapMemoryUsage()));
+    }
+  }
+
+  /** These three are Barnabas's own. */
+  private void heapShares(MetricText text) throws IOException {
+    text.begin("barnabas_heap_share_used_bytes", MetricType.GAUGE, "The estimated heap in use.");
+    heapShares(text, HeapAllowance::usedBytes);
+    text.begin(
+        "barnabas_heap_share_limit_bytes", MetricType.GAUGE, "The heap that a share may use now.");
+    heapShares(text, HeapAllowance::limitBytes);
+    text.begin(
+        "barnabas_heap_share_refusals_total",
+        MetricType.COUNTER,
+        "How often the limit of a share has refused or held up work.");
+    heapShares(text, HeapAllowance::refusals);
+  }
+
+  private void heapShares(MetricText text, ToLongFunction<HeapAllowance> value) throws IOException {
+    for (HeapAllowance each : heap.all()) {
+      text.sample(Labels.of("share", each.share().label()), value.applyAsLong(each));
     }
   }
 

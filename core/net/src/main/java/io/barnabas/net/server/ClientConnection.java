@@ -39,10 +39,10 @@ final class ClientConnection {
       "the node has as many connections as max.connections, its limit of open files and its heap"
           + " allow";
 
-  /** With the stacks of both threads. The buffers are outside the heap. */
-  private static final int PLAIN_HEAP_BYTES = 8 << 10;
+  /** With its threads and a waiting fetch, as measured. The buffers are outside the heap. */
+  private static final int PLAIN_HEAP_BYTES = 12 << 10;
 
-  private static final int TLS_HEAP_BYTES = 16 << 10;
+  private static final int TLS_HEAP_BYTES = 20 << 10;
 
   private final ServerResources shared;
   private final ListenerApis serving;
@@ -227,7 +227,7 @@ final class ClientConnection {
     end();
   }
 
-  /** An upper estimate of its heap between requests. */
+  /** An estimate of the heap that it takes. */
   int heapBytes() {
     return connection instanceof TlsConnection ? TLS_HEAP_BYTES : PLAIN_HEAP_BYTES;
   }

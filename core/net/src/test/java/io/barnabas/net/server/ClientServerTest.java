@@ -363,7 +363,7 @@ class ClientServerTest {
   @Test
   void connectionsBeyondTheHeapAreClosed() throws IOException {
     HeapAllowance heap = world.heap().of(HeapShare.CONNECTIONS);
-    heap.add(heap.freeBytes() - 10_000);
+    heap.add(heap.freeBytes() - 20_000);
     try (ClientServer server = start(metadata(ClientServerTest::echo));
         TestClient first = connect(server)) {
       first.send(metadataFrame(1, "t"));
@@ -373,6 +373,6 @@ class ClientServerTest {
       }
       assertThat(heap.refusals()).isOne();
     }
-    assertThat(heap.freeBytes()).isEqualTo(10_000);
+    assertThat(heap.freeBytes()).isEqualTo(20_000);
   }
 }

@@ -52,7 +52,7 @@ class HeapDocsTest {
     }
     BigDecimal account = BigDecimal.valueOf(HeapAccount.PERCENT);
     return text
-        + "\nThe shares reserve %s of the heap and can borrow another %s, so together they take at most %s.\n\n"
+        + "\nThe shares reserve %s of the heap and can borrow another %s: %s in all.\n\n"
             .formatted(percent(reserved), percent(account.subtract(reserved)), percent(account));
   }
 

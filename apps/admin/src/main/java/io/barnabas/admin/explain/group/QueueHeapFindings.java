@@ -34,7 +34,7 @@ final class QueueHeapFindings {
                 withSteps(
                     Finding.of(
                             GroupProblem.HEAP_LIMITS_DELIVERY,
-                            "Node %s has no heap for further share sessions or partitions of the group."
+                            "Node %s has no heap for further sessions or partitions of the group."
                                 .formatted(each.getKey()))
                         .because(RULE)))
         .toList();
