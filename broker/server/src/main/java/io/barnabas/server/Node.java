@@ -163,6 +163,7 @@ public final class Node implements AutoCloseable {
   }
 
   private Started startFeatures(ClientServer server) {
+    controller.countHeapFor(nodeId(), world.heap());
     return new NodeFeatures(
             world,
             live,

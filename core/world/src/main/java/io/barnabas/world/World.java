@@ -1,6 +1,7 @@
 package io.barnabas.world;
 
 import io.barnabas.world.tasks.TaskBoard;
+import io.barnabas.world.heap.HeapAccount;
 import java.util.function.Supplier;
 
 /** The program's only access to the world outside itself. Safe for use by any thread. */
@@ -19,6 +20,9 @@ public interface World {
   Counters counters();
 
   TaskBoard tasks();
+
+  /** The shares of the heap that this node uses. */
+  HeapAccount heap();
 
   /**
    * A client of the object store, which the caller closes. Worlds that only wrap another one for

@@ -74,7 +74,7 @@ public final class Metrics {
     MetricText text = new MetricText(target);
     node(text);
     tasks(text);
-    new ProcessMetrics(files).write(text);
+    new ProcessMetrics(files, world.heap()).write(text);
     Optional<NodeParts> parts = watch.parts();
     if (parts.isPresent()) {
       write(parts.get(), text);

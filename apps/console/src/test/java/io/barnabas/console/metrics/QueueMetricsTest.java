@@ -47,8 +47,7 @@ class QueueMetricsTest {
         false,
         Optional.empty(),
         1,
-        problem,
-        Optional.empty());
+Optional.empty(), problem, Optional.empty());
   }
 
   private static List<String> samples(List<QueuePartition> partitions) throws IOException {

@@ -25,6 +25,7 @@ import io.barnabas.reports.groups.LagSample;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
+import io.barnabas.world.heap.HeapAllowance;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -59,7 +60,7 @@ public final class LagSampler {
   private final Coordinator<GroupsState, ?> coordinator;
   private final Replicas replicas;
   private final ShareStateStore shareStates;
-  private final long maxBytes;
+  private final HeapAllowance heap;
 
   /** Written by the sampling thread. */
   private volatile Map<String, LagSeries> byGroup = Map.of();
@@ -79,19 +80,19 @@ public final class LagSampler {
   /**
    * Takes no sample before {@link #start}.
    *
-   * @param maxBytes of the heap. The groups that do not fit have no samples
+   * @param heap the groups that do not fit into it have no samples
    */
   public LagSampler(
       World world,
       Coordinator<GroupsState, ?> coordinator,
       Replicas replicas,
       ShareStateStore shareStates,
-      long maxBytes) {
+      HeapAllowance heap) {
     this.world = world;
     this.coordinator = coordinator;
     this.replicas = replicas;
     this.shareStates = shareStates;
-    this.maxBytes = maxBytes;
+    this.heap = heap;
   }
 
   /**
@@ -157,6 +158,7 @@ public final class LagSampler {
     }
     Map<TopicIdPartition, Long> ends = highWatermarks(partitions, image, signal);
     Map<String, LagSeries> next = new HashMap<>();
+    long maxBytes = heap.limitBytes();
     long bytes = 0;
     long count = 0;
     for (Map.Entry<String, Sampled> group : groups.entrySet()) {
@@ -172,6 +174,7 @@ public final class LagSampler {
         next.put(group.getKey(), series);
       }
     }
+    heap.set(bytes);
     byGroup = next;
     return count;
   }

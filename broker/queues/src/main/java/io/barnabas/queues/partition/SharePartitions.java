@@ -3,13 +3,15 @@ package io.barnabas.queues.partition;
 import io.barnabas.coordinator.share.SharePartitionKey;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.manager.Replicas;
-import io.barnabas.world.HeapShare;
 import io.barnabas.world.Monitor;
+import io.barnabas.world.Printable;
 import io.barnabas.world.RareLog;
+import io.barnabas.world.heap.HeapShare;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
@@ -21,9 +23,15 @@ import org.slf4j.LoggerFactory;
 public final class SharePartitions implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SharePartitions.class);
   private static final int PARTITION_BYTES =
-      2_048 + SharePartition.RESERVED_RECORDS * QueueMemory.RECORD_BYTES;
+      2_048 + WindowMemory.RESERVED_RECORDS * QueueMemory.RECORD_BYTES;
   private static final String NO_HEAP =
-      "The broker's heap has no space for another share partition; give it a larger heap.";
+      "The group has used its part of the broker's heap for queues; give the broker a larger heap.";
+
+  /** A refused member asks again much sooner. */
+  private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private static final int MAX_REFUSED_GROUPS = 500;
+  private static final int MAX_NAME_CHARACTERS = 200;
 
   private final QueueContext context;
   private final Replicas replicas;
@@ -34,6 +42,9 @@ public final class SharePartitions implements AutoCloseable {
           Comparator.comparing(SharePartitionKey::group)
               .thenComparing(SharePartitionKey::topicId)
               .thenComparingInt(SharePartitionKey::partition));
+
+  /** When the heap last had no room for a group, by its truncated name. */
+  private final Map<String, Long> refusedNanos = new ConcurrentHashMap<>();
 
   /** Held to add a partition. One that ends removes itself without it. */
   private final Monitor adding;
@@ -84,7 +95,7 @@ public final class SharePartitions implements AutoCloseable {
     }
     Replica replica = leader(key);
     long bytes = PARTITION_BYTES + HeapShare.bytesOf(key.group());
-    if (!reserve(bytes)) {
+    if (!reserve(key.group(), bytes)) {
       throw new ReplicaNotAvailableException(NO_HEAP);
     }
     SharePartition partition =
@@ -94,7 +105,7 @@ public final class SharePartitions implements AutoCloseable {
             replica,
             ended -> {
               loaded.remove(key, ended);
-              context.memory().add(-bytes);
+              context.memory().add(key.group(), -bytes);
             });
     loaded.put(key, partition);
     partition.start();
@@ -102,18 +113,35 @@ public final class SharePartitions implements AutoCloseable {
   }
 
   /** Takes heap for a partition or a session, and unloads idle partitions if it must. */
-  public boolean reserve(long bytes) {
-    if (context.memory().tryTake(bytes)) {
+  public boolean reserve(String group, long bytes) {
+    if (context.memory().tryTake(group, bytes)) {
       return true;
     }
     if (evictions.isDue("")) {
       all().forEach(SharePartition::endIfIdle);
     }
-    boolean taken = context.memory().tryTake(bytes);
-    if (!taken && warnings.isDue("")) {
-      LOG.warn(NO_HEAP);
+    boolean taken = context.memory().tryTake(group, bytes);
+    if (!taken) {
+      context.memory().refused();
+      if (refusedNanos.size() >= MAX_REFUSED_GROUPS) {
+        refusedNanos.clear();
+      }
+      refusedNanos.put(shown(group), context.world().clock().nanoTime());
+      if (warnings.isDue("")) {
+        LOG.warn("Group {}: {}", shown(group), NO_HEAP);
+      }
     }
     return taken;
+  }
+
+  /** Whether {@link #reserve} has lately failed for a group. */
+  public boolean lacksHeap(String group) {
+    Long nanos = refusedNanos.get(shown(group));
+    return nanos != null && context.world().clock().nanoTime() - nanos < REFUSAL_NANOS;
+  }
+
+  private static String shown(String group) {
+    return Printable.line(group, MAX_NAME_CHARACTERS);
   }
 
   private Replica leader(SharePartitionKey key) {

@@ -21,6 +21,7 @@ import io.barnabas.world.Randomness;
 import io.barnabas.world.Threads;
 import io.barnabas.world.World;
 import io.barnabas.world.tasks.TaskBoard;
+import io.barnabas.world.heap.HeapAccount;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -152,6 +153,11 @@ public final class ListenerNetworks {
     @Override
     public TaskBoard tasks() {
       return world.tasks();
+}
+
+@Override
+    public HeapAccount heap() {
+      return world.heap();
     }
 
     @Override

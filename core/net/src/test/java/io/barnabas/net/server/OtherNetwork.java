@@ -8,6 +8,7 @@ import io.barnabas.world.Randomness;
 import io.barnabas.world.Threads;
 import io.barnabas.world.World;
 import io.barnabas.world.tasks.TaskBoard;
+import io.barnabas.world.heap.HeapAccount;
 
 /** A world whose network is replaced. */
 public record OtherNetwork(World real, Network network) implements World {
@@ -34,6 +35,11 @@ public record OtherNetwork(World real, Network network) implements World {
   @Override
   public TaskBoard tasks() {
     return real.tasks();
+}
+
+@Override
+  public HeapAccount heap() {
+    return real.heap();
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.barnabas.world.Network;
 import io.barnabas.world.Randomness;
 import io.barnabas.world.Threads;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapAccount;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import io.barnabas.world.tasks.TaskBoard;
@@ -131,6 +132,11 @@ class HandshakesTest {
     @Override
     public TaskBoard tasks() {
       return world.tasks();
+}
+
+@Override
+    public HeapAccount heap() {
+      return world.heap();
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.util.Set;
  *
  * @param version of Barnabas; empty from an older release, or if the node runs unpackaged classes
  * @param busiest the topics with the most bytes in and out here
+ * @param heap the shares that borrow; empty from a node of an earlier release
  */
 public record NodeReport(
     long timeMs,
@@ -18,7 +19,8 @@ public record NodeReport(
     Cluster cluster,
     Rates rates,
     List<TopicRates> busiest,
-    List<DiskReport> disks) {
+    List<DiskReport> disks,
+    List<HeapUse> heap) {
   /**
    * The cluster, as this node knows it.
    *

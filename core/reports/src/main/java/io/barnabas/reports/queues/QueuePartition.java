@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param full whether a bound stops new deliveries
  * @param oldestHolder the member that holds the record at the start offset
  * @param oldestDeliveryCount of the record at the start offset
+ * @param heapLimit present while it holds back records that members could get
  * @param problem why dead letters or state writes fail
  * @param delay the next batch, if a fetch has found it too young for the delivery delay
  */
@@ -37,6 +38,7 @@ public record QueuePartition(
     boolean full,
     Optional<String> oldestHolder,
     int oldestDeliveryCount,
+    Optional<HeapLimit> heapLimit,
     Optional<String> problem,
     Optional<Delay> delay) {
 
@@ -49,7 +51,7 @@ public record QueuePartition(
 
   /** Whether records are held up or lost, so that the group is worth an examination. */
   public boolean needsLook(long nowMs) {
-    return problem.isPresent() || discarded > 0 || isBlocked() || isHeldByTimestamp(nowMs);
+    return problem.isPresent() || heapLimit.isPresent() || discarded > 0 || isBlocked() || isHeldByTimestamp(nowMs);
   }
 
   /** Whether members wait for records that a bound keeps from them. */

@@ -9,6 +9,7 @@ import java.util.List;
  * @param truncated whether further ones did not fit into the report
  * @param hidesSuspects whether a query for suspects leaves some out for lack of ACLs. Only a caller
  *     with Describe on the cluster is told
+ * @param lacksHeap whether the node has lately refused share sessions or share partitions of the
+ *     query's group, for lack of heap
  */
-public record QueuesReport(
-    List<QueuePartition> partitions, boolean truncated, boolean hidesSuspects) {}
+public record QueuesReport(List<QueuePartition> partitions, boolean truncated, boolean hidesSuspects, boolean lacksHeap) {}

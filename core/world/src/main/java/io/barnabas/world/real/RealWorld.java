@@ -9,6 +9,7 @@ import io.barnabas.world.Randomness;
 import io.barnabas.world.Threads;
 import io.barnabas.world.World;
 import io.barnabas.world.tasks.TaskBoard;
+import io.barnabas.world.heap.HeapAccount;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -26,11 +27,14 @@ public final class RealWorld implements World {
   private final Counters counters = new Counters();
   private final TaskBoard tasks;
 
+  private final HeapAccount heap;
+
   private RealWorld(UncaughtExceptionHandler uncaught, Network network) {
     this.network = network;
     clock = new RealClock(uncaught);
     tasks = new TaskBoard(clock::nanoTime);
     threads = new RealThreads(uncaught, clock);
+    heap = HeapAccount.ofProcess(clock::wallTimeMillis);
   }
 
   /** Halts the process when an exception leaves a thread's body or a timer. */
@@ -90,6 +94,11 @@ public final class RealWorld implements World {
   @Override
   public TaskBoard tasks() {
     return tasks;
+}
+
+@Override
+  public HeapAccount heap() {
+    return heap;
   }
 
   /**

@@ -57,6 +57,7 @@ public final class GroupExplainer {
     long nowMs = group.report().map(GroupReport::timeMs).orElseGet(Times::nowMs);
     Explanation.Builder explanation = Explanation.of("Group " + name, nowMs);
     List<Finding> denials = groupDenials(reports, name, nowMs, explanation);
+    group.queue().ifPresent(_ -> explanation.findings(QueueHeapFindings.refusals(reports, name)));
     List<String> ids =
         group.members().stream()
             .map(GroupEvidence::clientId)
@@ -121,6 +122,7 @@ public final class GroupExplainer {
     List<Finding> findings = new ArrayList<>(DeliveryFindings.obstacles(evidence));
     Optional<QueueView> queue = evidence.group().queue();
     if (queue.isPresent()) {
+      findings.addAll(QueueHeapFindings.of(queue.get()));
       findings.addAll(QueueFindings.of(evidence, queue.get()));
     } else {
       RebalanceFindings.waiting(evidence).ifPresent(findings::add);

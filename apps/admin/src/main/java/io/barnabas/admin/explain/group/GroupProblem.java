@@ -31,6 +31,7 @@ public enum GroupProblem implements Cause {
   OFFSETS_EXPIRED(Severity.NOTE),
   DEAD_LETTERS_FAILING(Severity.ERROR),
   SHARE_STATE_FAILING(Severity.ERROR),
+  HEAP_LIMITS_DELIVERY(Severity.WARNING),
   WINDOW_FULL(Severity.WARNING),
   HELD_BY_TIMESTAMP(Severity.WARNING),
   RECORDS_DELAYED(Severity.NOTE),

@@ -10,6 +10,7 @@ import io.barnabas.world.Randomness;
 import io.barnabas.world.Threads;
 import io.barnabas.world.World;
 import io.barnabas.world.tasks.TaskBoard;
+import io.barnabas.world.heap.HeapAccount;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -141,6 +142,11 @@ public final class TrackedWorld implements World {
   @Override
   public TaskBoard tasks() {
     return world.tasks();
+}
+
+@Override
+  public HeapAccount heap() {
+    return world.heap();
   }
 
   @Override

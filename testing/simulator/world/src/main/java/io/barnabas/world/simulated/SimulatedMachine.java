@@ -7,6 +7,7 @@ import io.barnabas.world.ObjectStore;
 import io.barnabas.world.Randomness;
 import io.barnabas.world.Threads;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapAccount;
 import io.barnabas.world.simulated.filesystem.CrashMode;
 import io.barnabas.world.simulated.seeds.SeededRandom;
 import io.barnabas.world.tasks.TaskBoard;
@@ -30,6 +31,8 @@ public final class SimulatedMachine implements World {
   private final SeededRandom randomness;
   private final Counters counters = new Counters();
   private final TaskBoard tasks;
+
+  private HeapAccount heap;
   private boolean crashed;
   private boolean paused;
 
@@ -51,6 +54,12 @@ public final class SimulatedMachine implements World {
     this.threads = new SimulatedThreads(this);
     this.network = new MachineNetwork(this, fabric);
     this.randomness = scheduler.random().fork();
+    this.heap = HeapAccount.ofProcess(clock::wallTimeMillis);
+  }
+
+  /** Gives it a heap of another size than this process has, before a node starts on it. */
+  public void resizeHeap(long bytes) {
+    heap = new HeapAccount(bytes, clock::wallTimeMillis);
   }
 
   /** The name, by which others can connect to it. */
@@ -101,6 +110,11 @@ public final class SimulatedMachine implements World {
   @Override
   public TaskBoard tasks() {
     return tasks;
+}
+
+@Override
+  public HeapAccount heap() {
+    return heap;
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.barnabas.world.ObjectStore;
 import io.barnabas.world.Randomness;
 import io.barnabas.world.Threads;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapAccount;
 import io.barnabas.world.simulated.filesystem.CrashMode;
 import io.barnabas.world.tasks.TaskBoard;
 import java.net.InetAddress;
@@ -130,6 +131,11 @@ public final class SimulatedWorld implements World {
   }
 
   // --- machines
+
+  /** As {@link SimulatedMachine#resizeHeap}, for the first machine. */
+  public void resizeHeap(long bytes) {
+    first.resizeHeap(bytes);
+  }
 
   /** The machine of this name as it is now, made with an empty disk if there never was one. */
   public SimulatedMachine machine(String name) {
@@ -279,6 +285,11 @@ public final class SimulatedWorld implements World {
   @Override
   public TaskBoard tasks() {
     return first.tasks();
+}
+
+@Override
+  public HeapAccount heap() {
+    return first.heap();
   }
 
   @Override
