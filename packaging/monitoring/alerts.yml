@@ -117,6 +117,13 @@ groups:
         annotations:
           summary: No node has written a recent backup to the object store.
           do: Run 'barnabas cluster status'. Until a backup is written, a restore from the bucket lacks recent records.
+      - alert: BarnabasGroupIsStuck
+        expr: barnabas_group_stuck_partitions{job="barnabas"} > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The group {{ $labels.consumergroup | printf "%q" }} does not advance in {{ $value }} partitions.
+          do: Run 'barnabas explain group GROUP', which names the member and the offset.
       - alert: BarnabasGroupFallsBehind
         expr: |
           sum by (consumergroup, topic) (kafka_consumergroup_lag{job="barnabas"}) > 10000

@@ -60,6 +60,7 @@ class AlertRulesTest {
           fires("BackgroundTaskFails", "barnabas_task_failing{task=\"SWEEP\"} 1"),
           fires("BackupIsOld", "barnabas_task_success_age_seconds{task=\"BACKUPS\"} 0+60"),
           fires("BackupIsOld", REMOTE + "logmetadatacount{topic=\"t\"} 1"),
+          fires("GroupIsStuck", "barnabas_group_stuck_partitions{consumergroup=\"g\"} 1"),
           fires(
               "GroupFallsBehind",
               "kafka_consumergroup_lag{consumergroup=\"g\",topic=\"t\",partition=\"0\"} 20000+1"),

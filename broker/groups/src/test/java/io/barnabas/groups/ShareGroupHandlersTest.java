@@ -245,6 +245,7 @@ class ShareGroupHandlersTest {
               new GroupReportsTest.Fixture(
                   it.node,
                   new Groups(it.coordinator),
+                  lags,
                   GroupReporters.of(it.node.world, it.coordinator, it.node.replicas, lags));
           assertThat(reports.ask(new GroupQuery(GROUP), it.access).samples())
               .map(LagSample::lag)

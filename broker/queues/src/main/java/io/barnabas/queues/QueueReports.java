@@ -75,7 +75,8 @@ final class QueueReports implements QueueStats {
                       .filter(each -> AccessChecks.showsTopic(access, each.topic()))
                       .toList();
               List<QueuePartition> fitting = Json.fitting(all, Query.MAX_REPORT_BYTES / 2);
-return new QueuesReport(fitting, fitting.size() < all.size(), hidesSuspects, lacksHeap(query, access));
+              return new QueuesReport(
+                  fitting, fitting.size() < all.size(), hidesSuspects, lacksHeap(query, access));
             });
     world.threads().startVirtual("barnabas-queue-report", () -> started.complete(null));
     return report;

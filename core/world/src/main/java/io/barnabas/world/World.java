@@ -1,7 +1,7 @@
 package io.barnabas.world;
 
-import io.barnabas.world.tasks.TaskBoard;
 import io.barnabas.world.heap.HeapAccount;
+import io.barnabas.world.tasks.TaskBoard;
 import java.util.function.Supplier;
 
 /** The program's only access to the world outside itself. Safe for use by any thread. */

@@ -138,7 +138,9 @@ public final class WebConsole implements AutoCloseable {
     return switch (endpoint.kind()) {
       case STATE -> VIEW_BYTES;
       case RECORDS -> RequestCaller.MEMORY_BYTES;
-      case CHANGES -> MAX_BODY_BYTES;
+      case CHANGES ->
+          MAX_BODY_BYTES
+              + (endpoint.action() instanceof Endpoint.Transfer ? RequestCaller.MEMORY_BYTES : 0);
     };
   }
 

@@ -47,7 +47,9 @@ class QueueMetricsTest {
         false,
         Optional.empty(),
         1,
-Optional.empty(), problem, Optional.empty());
+        Optional.empty(),
+        problem,
+        Optional.empty());
   }
 
   private static List<String> samples(List<QueuePartition> partitions) throws IOException {

@@ -296,9 +296,9 @@ public final class SharePartition {
                   window.isFull(settings),
                   window.oldestHolder(),
                   window.oldestDeliveryCount(),
-memory.limitBelow(window.wantedRecords(fresh, settings)),
- writer.problem().or(sender::problem),
- window.delay(settings)));
+                  memory.limitBelow(window.wantedRecords(fresh, settings)),
+                  writer.problem().or(sender::problem),
+                  window.delay(settings)));
         });
   }
 

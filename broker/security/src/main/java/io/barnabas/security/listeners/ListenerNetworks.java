@@ -20,8 +20,8 @@ import io.barnabas.world.Network;
 import io.barnabas.world.Randomness;
 import io.barnabas.world.Threads;
 import io.barnabas.world.World;
-import io.barnabas.world.tasks.TaskBoard;
 import io.barnabas.world.heap.HeapAccount;
+import io.barnabas.world.tasks.TaskBoard;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -153,9 +153,9 @@ public final class ListenerNetworks {
     @Override
     public TaskBoard tasks() {
       return world.tasks();
-}
+    }
 
-@Override
+    @Override
     public HeapAccount heap() {
       return world.heap();
     }

@@ -133,9 +133,9 @@ class PeersTest {
     @Override
     public TaskBoard tasks() {
       return world.tasks();
-}
+    }
 
-@Override
+    @Override
     public HeapAccount heap() {
       return world.heap();
     }

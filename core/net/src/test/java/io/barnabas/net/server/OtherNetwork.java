@@ -7,8 +7,8 @@ import io.barnabas.world.Network;
 import io.barnabas.world.Randomness;
 import io.barnabas.world.Threads;
 import io.barnabas.world.World;
-import io.barnabas.world.tasks.TaskBoard;
 import io.barnabas.world.heap.HeapAccount;
+import io.barnabas.world.tasks.TaskBoard;
 
 /** A world whose network is replaced. */
 public record OtherNetwork(World real, Network network) implements World {
@@ -35,9 +35,9 @@ public record OtherNetwork(World real, Network network) implements World {
   @Override
   public TaskBoard tasks() {
     return real.tasks();
-}
+  }
 
-@Override
+  @Override
   public HeapAccount heap() {
     return real.heap();
   }

@@ -132,9 +132,9 @@ class HandshakesTest {
     @Override
     public TaskBoard tasks() {
       return world.tasks();
-}
+    }
 
-@Override
+    @Override
     public HeapAccount heap() {
       return world.heap();
     }

@@ -51,7 +51,11 @@ public record QueuePartition(
 
   /** Whether records are held up or lost, so that the group is worth an examination. */
   public boolean needsLook(long nowMs) {
-    return problem.isPresent() || heapLimit.isPresent() || discarded > 0 || isBlocked() || isHeldByTimestamp(nowMs);
+    return problem.isPresent()
+        || heapLimit.isPresent()
+        || discarded > 0
+        || isBlocked()
+        || isHeldByTimestamp(nowMs);
   }
 
   /** Whether members wait for records that a bound keeps from them. */

@@ -12,4 +12,5 @@ import java.util.List;
  * @param lacksHeap whether the node has lately refused share sessions or share partitions of the
  *     query's group, for lack of heap
  */
-public record QueuesReport(List<QueuePartition> partitions, boolean truncated, boolean hidesSuspects, boolean lacksHeap) {}
+public record QueuesReport(
+    List<QueuePartition> partitions, boolean truncated, boolean hidesSuspects, boolean lacksHeap) {}

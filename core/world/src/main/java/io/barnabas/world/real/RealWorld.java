@@ -8,8 +8,8 @@ import io.barnabas.world.ObjectStore;
 import io.barnabas.world.Randomness;
 import io.barnabas.world.Threads;
 import io.barnabas.world.World;
-import io.barnabas.world.tasks.TaskBoard;
 import io.barnabas.world.heap.HeapAccount;
+import io.barnabas.world.tasks.TaskBoard;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -94,9 +94,9 @@ public final class RealWorld implements World {
   @Override
   public TaskBoard tasks() {
     return tasks;
-}
+  }
 
-@Override
+  @Override
   public HeapAccount heap() {
     return heap;
   }

@@ -27,7 +27,7 @@ final class QueueHeapFindings {
 
   /** A group that gets no session or no share partition has no limit to report there. */
   static List<Finding> refusals(Reports reports, String group) {
-    return reports.askAll(new QueuesQuery(Optional.of(group))).byNode().entrySet().stream()
+    return reports.askAll(new QueuesQuery(Optional.of(group), false)).byNode().entrySet().stream()
         .filter(each -> each.getValue().lacksHeap())
         .map(
             each ->

@@ -9,8 +9,8 @@ import io.barnabas.world.Network;
 import io.barnabas.world.Randomness;
 import io.barnabas.world.Threads;
 import io.barnabas.world.World;
-import io.barnabas.world.tasks.TaskBoard;
 import io.barnabas.world.heap.HeapAccount;
+import io.barnabas.world.tasks.TaskBoard;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -142,9 +142,9 @@ public final class TrackedWorld implements World {
   @Override
   public TaskBoard tasks() {
     return world.tasks();
-}
+  }
 
-@Override
+  @Override
   public HeapAccount heap() {
     return world.heap();
   }

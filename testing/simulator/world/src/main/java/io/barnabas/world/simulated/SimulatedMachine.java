@@ -110,9 +110,9 @@ public final class SimulatedMachine implements World {
   @Override
   public TaskBoard tasks() {
     return tasks;
-}
+  }
 
-@Override
+  @Override
   public HeapAccount heap() {
     return heap;
   }

@@ -285,9 +285,9 @@ public final class SimulatedWorld implements World {
   @Override
   public TaskBoard tasks() {
     return first.tasks();
-}
+  }
 
-@Override
+  @Override
   public HeapAccount heap() {
     return first.heap();
   }
