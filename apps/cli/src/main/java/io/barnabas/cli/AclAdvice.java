@@ -133,6 +133,8 @@ final class AclAdvice {
           "cluster balance resume",
           "cluster balance cancel",
           "cluster maintenance",
+          "cluster pins add",
+          "cluster pins release",
           "cluster add-controller",
           "cluster remove-controller",
           "cluster unregister" ->

@@ -1,7 +1,6 @@
 package io.barnabas.balancer;
 
 import io.barnabas.metadata.BalancerImage.Mark;
-import io.barnabas.metadata.BalancerImage.PartitionId;
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
@@ -15,37 +14,44 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Since when brokers and log directories with replicas have been away, as far as this controller
- * has seen it in its term. So a new controller takes nothing for lost that its predecessor had not
- * begun to replace. For use by one thread.
+ * The brokers and log directories with replicas that are away, and which of them count as lost. For
+ * use by one thread.
  */
 final class Absences {
   /** A broker's log directory. */
   record Directory(int broker, Uuid id) {}
 
-  /** In place of a time: lost already when this term began. */
-  private static final long LOST_BEFORE = Long.MIN_VALUE;
+  /**
+   * One absence.
+   *
+   * @param watchedSinceNanos since when this controller has seen it
+   * @param isBeingReplaced whether moves replaced the replicas already then
+   */
+  private record Watch(long awaySinceMs, long watchedSinceNanos, boolean isBeingReplaced) {}
 
-  private final Map<Integer, Long> brokers = new HashMap<>();
-  private final Map<Directory, Long> directories = new HashMap<>();
+  private final ManagedCluster cluster;
+  private final Map<Integer, Watch> brokers = new HashMap<>();
+  private final Map<Directory, Watch> directories = new HashMap<>();
 
-  /** Begins with what the predecessor was replacing. */
-  Absences(ClusterImage image) {
-    image.balancer().queued().forEach((id, move) -> inherit(image, id, move.cause()));
-    image.balancer().running().forEach((id, move) -> inherit(image, id, move.cause()));
+  Absences(ManagedCluster cluster) {
+    this.cluster = cluster;
   }
 
-  private void inherit(ClusterImage image, PartitionId id, Cause cause) {
-    if (cause.type() == Cause.Type.BROKER_LOST) {
-      brokers.put(cause.node(), LOST_BEFORE);
-    } else if (cause.type() == Cause.Type.DISK_LOST) {
-      PartitionImage partition = image.partition(id.topicId(), id.partition()).orElseThrow();
-      directories.put(
-          new Directory(cause.node(), partition.directoryOf(cause.node())), LOST_BEFORE);
-    }
+  /** Whether a queued or running move replaces a replica of this broker, as a lost one. */
+  static boolean isBeingReplaced(ClusterImage image, int broker) {
+    return hasMove(image, Cause.of(Cause.Type.BROKER_LOST, broker));
+  }
+
+  private static boolean hasMove(ClusterImage image, Cause cause) {
+    return Stream.of(image.balancer().queued(), image.balancer().running())
+        .flatMap(moves -> moves.values().stream())
+        .anyMatch(move -> move.cause().equals(cause));
   }
 
   /** Forgets the brokers that are back. Cheap, so that even a short return is seen. */
@@ -54,20 +60,33 @@ final class Absences {
   }
 
   /** Looks at all replicas, also those that are yet to be made. Maintenance does not count. */
-  void update(ClusterImage image, long nowNanos) {
+  void update(Deadlines deadlines) {
+    ClusterImage image = deadlines.image();
     Set<Integer> absent = new HashSet<>(Holds.absentWithReplicas(image));
     image.balancer().queued().values().stream()
         .flatMap(move -> move.added().stream())
         .filter(id -> image.broker(id).filter(BrokerImage::isActive).isEmpty())
         .forEach(absent::add);
     absent.removeIf(id -> image.balancer().has(Mark.Kind.MAINTENANCE, id));
-    keep(brokers, absent, nowNanos);
-    keep(directories, missingDirectories(image), nowNanos);
+    keep(brokers, absent, deadlines::awaySinceMs, id -> isBeingReplaced(image, id));
+    keep(
+        directories,
+        missingDirectories(image),
+        each -> deadlines.directoryAwaySinceMs(each.broker()),
+        each -> hasMove(image, Cause.of(Cause.Type.DISK_LOST, each.broker())));
   }
 
-  private static <K> void keep(Map<K, Long> since, Set<K> absent, long nowNanos) {
-    since.keySet().retainAll(absent);
-    absent.forEach(each -> since.putIfAbsent(each, nowNanos));
+  private <K> void keep(
+      Map<K, Watch> watches,
+      Set<K> absent,
+      ToLongFunction<K> awaySinceMs,
+      Predicate<K> isReplaced) {
+    watches.keySet().retainAll(absent);
+    for (K each : absent) {
+      watches.computeIfAbsent(
+          each,
+          _ -> new Watch(awaySinceMs.applyAsLong(each), cluster.nowNanos(), isReplaced.test(each)));
+    }
   }
 
   /** A corrupt replica is not among them: its own broker copies it again. */
@@ -89,19 +108,24 @@ final class Absences {
     return missing;
   }
 
-  Set<Integer> lostBrokers(long nowNanos, long afterMs) {
-    return new TreeSet<>(lost(brokers, nowNanos, afterMs));
+  Set<Integer> lostBrokers(BalancerSettings settings) {
+    return new TreeSet<>(lost(brokers, settings));
   }
 
-  Set<Directory> lostDirectories(long nowNanos, long afterMs) {
-    return lost(directories, nowNanos, afterMs);
+  Set<Directory> lostDirectories(BalancerSettings settings) {
+    return lost(directories, settings);
   }
 
-  private static <K> Set<K> lost(Map<K, Long> since, long nowNanos, long afterMs) {
+  private <K> Set<K> lost(Map<K, Watch> watches, BalancerSettings settings) {
+    long nowMs = cluster.nowMs();
     Set<K> lost = new HashSet<>();
-    since.forEach(
-        (each, nanos) -> {
-          if (nanos == LOST_BEFORE || nowNanos - nanos >= TimeUnit.MILLISECONDS.toNanos(afterMs)) {
+    watches.forEach(
+        (each, watch) -> {
+          long watchedMs =
+              TimeUnit.NANOSECONDS.toMillis(cluster.nowNanos() - watch.watchedSinceNanos());
+          if (nowMs
+              >= Deadlines.lostAtMs(
+                  settings, watch.awaySinceMs(), nowMs - watchedMs, watch.isBeingReplaced())) {
             lost.add(each);
           }
         });

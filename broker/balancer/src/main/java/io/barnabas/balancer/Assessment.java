@@ -15,7 +15,9 @@ import io.barnabas.metadata.balance.BrokerLoads;
 import io.barnabas.metadata.moves.DirectBalancer;
 import io.barnabas.metadata.moves.QueuePlan;
 import io.barnabas.metadata.topic.Reassignment;
+import io.barnabas.world.HeapShare;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,13 +27,14 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
  * Decides what the balancer does next. Pure. It pursues one goal at a time, so that no move has to
  * be undone for a more urgent one. While a broker is awaited, only lost replicas and full disks
- * count.
+ * count. Pins, racks and fills also wait until the cluster is still.
  *
  * @param leastReplicas how many replicas a topic should have at least
  * @param mayDrain false while disks may still hold files that the last drain has deleted
@@ -42,6 +45,16 @@ record Assessment(
     BrokerLoads loads,
     ToIntFunction<String> leastReplicas,
     boolean mayDrain) {
+  /** The plan's moves take at most an eighth of the partitions' share of the heap. */
+  private static final int MOST_MOVES =
+      Math.clamp(
+          HeapShare.PARTITIONS.bytes() / 8 / ManagedMove.HEAP_BYTES,
+          1,
+          DirectBalancer.MOST_TARGETS);
+
+  /** A forecast plans about so many partitions at a time, because any client can ask for one. */
+  private static final int FORECAST_PARTITIONS = 5_000;
+
   /**
    * The result.
    *
@@ -54,10 +67,10 @@ record Assessment(
     List<Set<Goal>> stages = stages();
     boolean isUnplaced = false;
     for (Set<Goal> goals : stages) {
-      BalancePlan plan = plan(brokers(goals, Set.of()), sizes, goals);
+      BalancePlan plan = plan(image.topics().values(), brokers(goals, Set.of()), sizes, goals);
       if (goals.contains(Goal.REPLACE) && plan.moves().isEmpty() && !situation.silent().isEmpty()) {
         // A replica on a disk of unknown size is better than none.
-        plan = plan(brokers(goals, situation.silent()), sizes, goals);
+        plan = plan(image.topics().values(), brokers(goals, situation.silent()), sizes, goals);
       }
       if (!plan.moves().isEmpty()) {
         return carryOut(plan);
@@ -68,6 +81,27 @@ record Assessment(
     return new Verdict(new QueuePlan(new TreeMap<>(), filled), obstacle(isUnplaced));
   }
 
+  /** The plans for one goal, in parts of the cluster. Each is made when it is needed. */
+  Stream<BalancePlan> forecast(Goal goal) {
+    List<List<TopicImage>> parts = new ArrayList<>();
+    int partitions = FORECAST_PARTITIONS;
+    for (TopicImage topic : image.topics().values()) {
+      if (partitions >= FORECAST_PARTITIONS) {
+        parts.add(new ArrayList<>());
+        partitions = 0;
+      }
+      parts.getLast().add(topic);
+      partitions += topic.partitions().size();
+    }
+    List<BalancePlan.Broker> brokers = brokers(Set.of(goal), Set.of());
+    return parts.stream().map(topics -> plan(topics, brokers, loads.sizes(), Set.of(goal)));
+  }
+
+  /** Whether healing has taken any partition away from its pin. */
+  boolean hasDisplaced() {
+    return image.balancer().pinned().values().stream().anyMatch(replicas -> !replicas.isEmpty());
+  }
+
   /** The goals that may be pursued now. Each stage begins when those before have nothing to do. */
   private List<Set<Goal>> stages() {
     List<Set<Goal>> stages = new ArrayList<>();
@@ -75,8 +109,13 @@ record Assessment(
     if (!with(Status.LEAVING).isEmpty() || !situation.lostDirectories().isEmpty()) {
       stages.add(Set.of(Goal.REPLACE));
     }
+    boolean isStill = isCalm && situation.isStill();
     if (isCalm) {
-      stages.add(Set.of(Goal.REPLICATION_FACTOR, Goal.RACKS));
+      stages.add(
+          isStill ? Set.of(Goal.REPLICATION_FACTOR, Goal.RACKS) : Set.of(Goal.REPLICATION_FACTOR));
+    }
+    if (isStill && hasDisplaced()) {
+      stages.add(Set.of(Goal.PINS));
     }
     if (!loads.overfull().isEmpty()) {
       if (!mayDrain) {
@@ -84,7 +123,7 @@ record Assessment(
       }
       stages.add(Set.of(Goal.DISKS));
     }
-    if (isCalm && !with(Status.NEW).isEmpty() && knowsAllNewBrokers()) {
+    if (isStill && !with(Status.NEW).isEmpty() && knowsAllNewBrokers()) {
       stages.add(Set.of(Goal.FILL));
       if (isAtRest()) {
         stages.add(Set.of(Goal.LEADERS));
@@ -143,17 +182,21 @@ record Assessment(
         .or(() -> awaited);
   }
 
-  private List<Integer> with(Status status) {
+  List<Integer> with(Status status) {
     return situation.brokers().keySet().stream()
         .filter(id -> situation.brokers().get(id) == status)
         .toList();
   }
 
   private BalancePlan plan(
-      List<BalancePlan.Broker> brokers, Map<TopicPartition, Long> sizes, Set<Goal> goals) {
+      Collection<TopicImage> topics,
+      List<BalancePlan.Broker> brokers,
+      Map<TopicPartition, Long> sizes,
+      Set<Goal> goals) {
     boolean isHealing = goals.contains(Goal.REPLACE);
     List<BalancePlan.Partition> partitions = new ArrayList<>();
-    for (TopicImage topic : image.topics().values()) {
+    Map<TopicPartition, List<Integer>> pins = new HashMap<>();
+    for (TopicImage topic : topics) {
       boolean isExcluded = situation.settings().excludes(topic.name());
       int least = leastReplicas.applyAsInt(topic.name());
       for (int number : topic.partitions().keySet()) {
@@ -161,7 +204,11 @@ record Assessment(
         PartitionId id = new PartitionId(topic.id(), number);
         BalancePlan.Partition partition =
             partition(name, id, sizes.getOrDefault(name, 0L), isHealing);
-        boolean isPinned = !isHealing && image.balancer().pinned().contains(id);
+        List<Integer> pin = image.balancer().pinned().get(id);
+        if (pin != null && goals.contains(Goal.PINS)) {
+          pins.put(name, pin);
+        }
+        boolean isPinned = pin != null && !isHealing && !goals.contains(Goal.PINS);
         partitions.add(
             partition
                 .withCopyBytes(loads.copyBytes())
@@ -169,7 +216,7 @@ record Assessment(
                 .withReplicationFactor(Math.max(least, partition.replicas().size())));
       }
     }
-    return BalancePlan.of(brokers, partitions, goals, DirectBalancer.MOST_TARGETS);
+    return BalancePlan.of(brokers, partitions, pins, goals, MOST_MOVES);
   }
 
   /** Counts a partition that moves, or that an operator has queued, where it is going. */
@@ -230,9 +277,11 @@ record Assessment(
     if (mustPlace && isFull && status != Status.LEAVING) {
       return Status.AWAY;
     }
-    // Even if its fill has to wait for another check: that would bring back what it loses now.
+    // Even before its fill can begin: that would bring back what it loses now.
     boolean isToBeFilled = status == Status.ACTIVE && image.balancer().has(Mark.Kind.FILLING, id);
-    return isToBeFilled && goals.contains(Goal.RACKS) ? Status.NEW : status;
+    return isToBeFilled && (goals.contains(Goal.RACKS) || goals.contains(Goal.DISKS))
+        ? Status.NEW
+        : status;
   }
 
   private Map<Integer, Set<TopicPartition>> onLostDirectories() {
@@ -280,6 +329,7 @@ record Assessment(
                   ? Cause.Type.BROKER_LOST
                   : Cause.Type.DISK_LOST;
           case REPLICATION_FACTOR -> Cause.Type.TOO_FEW_REPLICAS;
+          case PINS -> Cause.Type.PIN_RESTORED;
           case RACKS -> Cause.Type.RACK_SPREAD;
           case DISKS -> Cause.Type.DISK_USAGE;
           case FILL, LEADERS -> Cause.Type.BROKER_FILL;

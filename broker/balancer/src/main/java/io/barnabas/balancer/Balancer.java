@@ -41,7 +41,8 @@ final class Balancer {
     lastCheckNanos = now();
     ClusterImage image = cluster.image();
     obstacle = image.balancer().stall();
-    absences = new Absences(image);
+    absences = new Absences(cluster);
+    absences.update(deadlines(image, cluster.settings(image)));
     // So that the first plan takes a fill up where the predecessor has left it.
     responding = image.balancer().hasMoves() ? image.brokers().keySet() : Set.of();
   }
@@ -66,13 +67,13 @@ final class Balancer {
       planned = Optional.empty();
     }
     if (now() - lastCheckNanos >= intervalNanos) {
-      absences.update(image, now());
+      absences.update(deadlines(image, settings));
       if (plans) {
         check(settings);
       }
       lastCheckNanos = now();
     }
-    Set<Integer> lost = absences.lostBrokers(now(), settings.healAfterMs());
+    Set<Integer> lost = absences.lostBrokers(settings);
     boolean _ =
         cluster.decide(
             "advance its moves", new AdvanceMoves(lost, settings.movesPerBroker(), obstacle));
@@ -95,7 +96,6 @@ final class Balancer {
   }
 
   private void check(BalancerSettings settings) {
-    cluster.checkVoters(settings);
     BrokerLoads disks = cluster.loads(false);
     Set<Integer> settled = responding;
     responding = disks.byBroker().keySet();
@@ -114,9 +114,9 @@ final class Balancer {
     boolean isBusy =
         image.balancer().stall().isEmpty()
             && has(image.balancer().queued().values(), move -> !move.isRequested());
-    if (hasNewOverfull
-        || !planned.equals(Optional.of(situation(image, settings, settled)))
-        || (isDue && !isBusy)) {
+    Situation situation = situation(image, settings, settled);
+    cluster.checkVoters(settings, situation.isStill());
+    if (hasNewOverfull || !planned.equals(Optional.of(situation)) || (isDue && !isBusy)) {
       plan(settings, settled);
     }
   }
@@ -145,10 +145,15 @@ final class Balancer {
     return Situation.of(
         image,
         settings,
-        absences.lostBrokers(now(), settings.healAfterMs()),
-        absences.lostDirectories(now(), settings.healAfterMs()),
+        absences.lostBrokers(settings),
+        absences.lostDirectories(settings),
         responding,
-        settled);
+        settled,
+        deadlines(image, settings).isStill(cluster.nowMs()));
+  }
+
+  private Deadlines deadlines(ClusterImage image, BalancerSettings settings) {
+    return new Deadlines(image, cluster.history(), settings);
   }
 
   private long now() {

@@ -19,6 +19,7 @@ import io.barnabas.net.Access;
 import io.barnabas.reports.Query;
 import io.barnabas.reports.balancer.BalancerQuery;
 import io.barnabas.reports.balancer.BalancerReport;
+import io.barnabas.reports.balancer.PinsQuery;
 import io.barnabas.reports.json.Json;
 import io.barnabas.settings.LiveSettings;
 import io.barnabas.world.Clock;
@@ -73,14 +74,22 @@ public record BalancerReports(
 
   @Override
   public List<Reporter<?, ?>> reporters() {
-    return List.of(Reporter.of(BalancerQuery.class, (query, call) -> report(query, call.access())));
+    return List.of(
+        Reporter.of(BalancerQuery.class, (query, call) -> report(query, shownTo(call.access()))),
+        Reporter.of(
+            PinsQuery.class,
+            (query, call) -> PinList.of(controller.image(), query, shownTo(call.access()))));
   }
 
-  private BalancerReport report(BalancerQuery query, Access access) {
+  /** The topics that a caller may see in these reports. */
+  private static Predicate<String> shownTo(Access access) {
     if (!access.allowsOnCluster(AclOperation.DESCRIBE)) {
       throw new ClusterAuthorizationException("This needs DESCRIBE on the cluster.");
     }
-    Predicate<String> shows = name -> access.shows(AclOperation.DESCRIBE, ResourceType.TOPIC, name);
+    return name -> access.shows(AclOperation.DESCRIBE, ResourceType.TOPIC, name);
+  }
+
+  private BalancerReport report(BalancerQuery query, Predicate<String> shows) {
     ClusterImage image = controller.image();
     ClusterHistory history = controller.history();
     long nowMs = clock.wallTimeMillis();
@@ -92,7 +101,8 @@ public record BalancerReports(
         image.version(),
         ReleaseLevels.hasBalancer(image)
             ? Optional.of(
-                new ReportedState(image, history, BalancerSettings.of(live.asOf(image), image))
+                new ReportedState(
+                        image, history, BalancerSettings.of(live.asOf(image), image), nowMs)
                     .of(shows))
             : Optional.empty(),
         new BalancerReport.Copies(progress.copiedBytes(), progress.bytesPerSecond()),

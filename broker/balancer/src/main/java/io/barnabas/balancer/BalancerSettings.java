@@ -22,6 +22,7 @@ import org.apache.kafka.common.config.ConfigDef.ValidString;
 public record BalancerSettings(
     Mode mode,
     long healAfterMs,
+    long settleMs,
     long checkIntervalMs,
     long bytesPerSecond,
     int movesPerBroker,
@@ -46,7 +47,17 @@ public record BalancerSettings(
           .doc(
               HIGH,
               "How long a broker, a log directory or a voter must be away before the balancer"
-                  + " replaces it. A new active controller begins to count again.");
+                  + " replaces it. A new active controller goes on counting, but waits for at least"
+                  + " a sixth of this time.");
+
+  private static final Setting<Long> SETTLE_MS =
+      DECLARE
+          .ofLong("balancer.settle.ms", 600_000, atLeast(0))
+          .live()
+          .doc(
+              "How long no broker may have started or stopped, and no operator may have reassigned"
+                  + " a partition, before the balancer mends racks, fills new brokers, or takes"
+                  + " healed partitions and voters back.");
 
   private static final Setting<Long> CHECK_INTERVAL_MS =
       DECLARE
@@ -108,6 +119,7 @@ public record BalancerSettings(
     return new BalancerSettings(
         settings.cluster().hasQuorum() ? mode : Mode.OFF,
         settings.get(HEAL_AFTER_MS),
+        settings.get(SETTLE_MS),
         settings.get(CHECK_INTERVAL_MS),
         settings.get(THROTTLE),
         settings.get(MOVES_PER_BROKER),

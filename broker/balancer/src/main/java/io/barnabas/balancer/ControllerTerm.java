@@ -3,6 +3,7 @@ package io.barnabas.balancer;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.balance.BrokerLoads;
+import io.barnabas.metadata.history.ClusterHistory;
 import io.barnabas.world.Signal;
 
 /** The cluster as this node reaches it while it is the active controller. For one thread. */
@@ -10,7 +11,8 @@ final class ControllerTerm implements ManagedCluster, AutoCloseable {
   private final BalancerFeature node;
   private final Decisions decisions;
   private final LoadReports reports;
-  private final VoterReplacement voters;
+  private final VoterReplacement replacement;
+  private final VoterSpread spread;
 
   /**
    * Sends nothing yet.
@@ -21,12 +23,24 @@ final class ControllerTerm implements ManagedCluster, AutoCloseable {
     this.node = node;
     decisions = new Decisions(node.world().clock(), node.controller(), signal);
     reports = new LoadReports(node.client(), signal);
-    voters = new VoterReplacement(node.world().clock(), node.controller(), decisions);
+    VoterChanges changes = new VoterChanges(node.controller(), decisions);
+    replacement = new VoterReplacement(node.world().clock(), changes);
+    spread = new VoterSpread(node.world().clock(), changes);
   }
 
   @Override
   public long nowNanos() {
     return node.world().clock().nanoTime();
+  }
+
+  @Override
+  public long nowMs() {
+    return node.world().clock().wallTimeMillis();
+  }
+
+  @Override
+  public ClusterHistory history() {
+    return node.controller().history();
   }
 
   @Override
@@ -58,8 +72,13 @@ final class ControllerTerm implements ManagedCluster, AutoCloseable {
   }
 
   @Override
-  public void checkVoters(BalancerSettings settings) {
-    voters.check(settings);
+  public void checkVoters(BalancerSettings settings, boolean isStill) {
+    replacement.check(controllers(), settings);
+    spread.check(controllers(), settings, isStill);
+  }
+
+  private Controllers controllers() {
+    return new Controllers(image(), node.controller().quorumStatus(), nowMs());
   }
 
   @Override

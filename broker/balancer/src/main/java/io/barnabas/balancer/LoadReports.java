@@ -123,7 +123,8 @@ final class LoadReports implements AutoCloseable {
           }
         }
         directories.add(
-            new BrokerLoads.Directory(result.totalBytes(), result.usableBytes(), sizes));
+            new BrokerLoads.Directory(
+                result.totalBytes(), result.usableBytes(), sizes, result.isCordoned()));
       }
     }
     return directories;

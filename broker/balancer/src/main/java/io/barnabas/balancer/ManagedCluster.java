@@ -3,13 +3,20 @@ package io.barnabas.balancer;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.balance.BrokerLoads;
+import io.barnabas.metadata.history.ClusterHistory;
 
 /** The cluster as a {@link Balancer} sees and changes it. Its methods may wait. */
 interface ManagedCluster {
   long nowNanos();
 
+  /** The wall clock, by which the history has its times. */
+  long nowMs();
+
   /** The newest committed image. */
   ClusterImage image();
+
+  /** Has all events up to the image that was read before. */
+  ClusterHistory history();
 
   /** The mode is off where there is nothing to plan, as on a standalone node. */
   BalancerSettings settings(ClusterImage image);
@@ -32,6 +39,10 @@ interface ManagedCluster {
    */
   boolean decide(String what, Command<?> command);
 
-  /** Takes the next step in the replacement of a lost voter, if one is due. */
-  void checkVoters(BalancerSettings settings);
+  /**
+   * Takes the next step in the replacement or the return of a voter, if one is due.
+   *
+   * @param isStill whether the brokers have been still for long enough
+   */
+  void checkVoters(BalancerSettings settings, boolean isStill);
 }

@@ -6,11 +6,8 @@ import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.ManagedMove;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
-import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
-import io.barnabas.metadata.history.ClusterEvent;
 import io.barnabas.metadata.history.ClusterHistory;
-import io.barnabas.metadata.history.StoredEvent;
 import io.barnabas.metadata.moves.Holds;
 import io.barnabas.reports.balancer.BalancerReport;
 import java.util.ArrayList;
@@ -25,15 +22,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Derives the balancer's state, for a report, from the metadata and the history. Pure. */
-record ReportedState(ClusterImage image, ClusterHistory history, BalancerSettings settings) {
+record ReportedState(
+    ClusterImage image, ClusterHistory history, BalancerSettings settings, long nowMs) {
   private static final int MAX_EXAMPLES = 10;
-
-  /** After each of these the active controller counts a broker's absence anew. */
-  private static final Set<ClusterEvent.Kind> RESTARTING =
-      Set.of(
-          ClusterEvent.Kind.BROKER_FENCED,
-          ClusterEvent.Kind.MAINTENANCE_ENDED,
-          ClusterEvent.Kind.CONTROLLER_CHANGED);
 
   BalancerReport.State of(Predicate<String> showsTopic) {
     BalancerImage balancer = image.balancer();
@@ -41,6 +32,7 @@ record ReportedState(ClusterImage image, ClusterHistory history, BalancerSetting
         settings.mode().name().toLowerCase(Locale.ROOT),
         balancer.isPaused(),
         balancer.stall().map(ReportedState::reason),
+        forecast().waiting(),
         balancer.marked(Mark.Kind.MAINTENANCE).stream()
             .map(id -> maintenance(id, showsTopic))
             .toList(),
@@ -89,48 +81,22 @@ record ReportedState(ClusterImage image, ClusterHistory history, BalancerSetting
   private List<BalancerReport.Absence> absent() {
     Set<Integer> ids = new TreeSet<>(Holds.absentWithReplicas(image));
     image.brokers().values().stream().filter(BrokerImage::fenced).forEach(it -> ids.add(it.id()));
-    List<Integer> active =
-        image.brokers().values().stream()
-            .filter(BrokerImage::isActive)
-            .map(BrokerImage::id)
-            .toList();
-    return ids.stream().map(id -> absence(id, active)).toList();
+    return ids.stream().map(this::absence).toList();
   }
 
-  private BalancerReport.Absence absence(int broker, List<Integer> active) {
-    int replicas = 0;
-    boolean hasTarget = false;
-    for (TopicImage topic : image.topics().values()) {
-      for (PartitionImage partition : topic.partitions().values()) {
-        if (partition.replicas().contains(broker)) {
-          replicas++;
-          hasTarget =
-              hasTarget
-                  || (partition.leader() != PartitionImage.NO_LEADER
-                      && !settings.excludes(topic.name())
-                      && (partition.isReassigning() || !partition.replicas().containsAll(active)));
-        }
-      }
-    }
-    boolean heals =
-        hasTarget
-            && settings.mode() == BalancerSettings.Mode.ON
-            && !image.balancer().has(Mark.Kind.MAINTENANCE, broker);
+  private BalancerReport.Absence absence(int broker) {
+    long replicas =
+        image.topics().values().stream()
+            .flatMap(topic -> topic.partitions().values().stream())
+            .filter(partition -> partition.replicas().contains(broker))
+            .count();
     return new BalancerReport.Absence(
-        broker, replicas, heals ? replaceAtMs(broker) : OptionalLong.empty());
+        broker,
+        (int) replicas,
+        replicas == 0 ? OptionalLong.empty() : forecast().replaceAtMs(broker));
   }
 
-  private OptionalLong replaceAtMs(int broker) {
-    // One check sees the absence and another that it is long enough, each half an interval late.
-    long waitMs =
-        Math.min(settings.healAfterMs(), Long.MAX_VALUE / 4)
-            + Math.min(settings.checkIntervalMs(), Long.MAX_VALUE / 4);
-    return history
-        .ofNodes()
-        .filter(each -> RESTARTING.contains(each.kind()))
-        .map(StoredEvent::event)
-        .filter(it -> it.node() == broker || it.kind() == ClusterEvent.Kind.CONTROLLER_CHANGED)
-        .mapToLong(it -> it.timeMs() + waitMs)
-        .max();
+  private Forecast forecast() {
+    return new Forecast(new Deadlines(image, history, settings), nowMs);
   }
 }

@@ -20,6 +20,8 @@ import java.util.stream.Stream;
  * @param silent those that count as away only because they have not reported their disks
  * @param awaited a broker with replicas that is away or in maintenance, but not lost. Moves that
  *     are not urgent wait for it
+ * @param isStill whether no broker and no operator has changed anything for a while
+ * @param pins how many there are, so that a release leads to a plan
  */
 record Situation(
     BalancerSettings settings,
@@ -27,7 +29,9 @@ record Situation(
     Set<Integer> silent,
     Set<Absences.Directory> lostDirectories,
     Optional<Integer> awaited,
-    Optional<Cause> hold) {
+    Optional<Cause> hold,
+    boolean isStill,
+    int pins) {
   /**
    * Sums an image up.
    *
@@ -41,7 +45,8 @@ record Situation(
       Set<Integer> lost,
       Set<Absences.Directory> lostDirectories,
       Set<Integer> responding,
-      Set<Integer> settled) {
+      Set<Integer> settled,
+      boolean isStill) {
     Map<Integer, Status> brokers = new TreeMap<>();
     Set<Integer> absent = Holds.absentWithReplicas(image);
     absent.forEach(id -> brokers.put(id, Status.AWAY));
@@ -64,9 +69,17 @@ record Situation(
     lost.forEach(id -> brokers.put(id, Status.LEAVING));
     Optional<Integer> awaited =
         Stream.concat(absent.stream(), image.balancer().marked(Mark.Kind.MAINTENANCE).stream())
-            .filter(id -> !lost.contains(id))
+            .filter(id -> brokers.containsKey(id) && !lost.contains(id))
             .findFirst();
-    return new Situation(settings, brokers, silent, lostDirectories, awaited, Holds.of(image));
+    return new Situation(
+        settings,
+        brokers,
+        silent,
+        lostDirectories,
+        awaited,
+        Holds.of(image),
+        isStill,
+        image.balancer().pinned().size());
   }
 
   /** The brokers that an operator is removing. */

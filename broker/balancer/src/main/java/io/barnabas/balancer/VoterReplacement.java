@@ -1,14 +1,12 @@
 package io.barnabas.balancer;
 
-import io.barnabas.control.Controller;
+import static io.barnabas.balancer.VoterChanges.mark;
+
+import io.barnabas.metadata.BalancerChange;
 import io.barnabas.metadata.BalancerImage.Mark;
-import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Decision;
+import io.barnabas.metadata.BalancerImage.Silence;
 import io.barnabas.metadata.MetadataRecord;
-import io.barnabas.metadata.moves.Holds;
 import io.barnabas.quorum.QuorumMember;
-import io.barnabas.quorum.QuorumStatus;
-import io.barnabas.quorum.QuorumStatus.Progress;
 import io.barnabas.world.Clock;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,136 +19,134 @@ import java.util.concurrent.TimeUnit;
 /**
  * Gives the vote of a voter that is lost for good to a controller that has none. It removes the old
  * voter first, which costs no tolerance and keeps within the limit of voters. Both nodes are marked
- * in the metadata before, so that a successor ends what was begun. For the balancer's thread.
+ * in the metadata before, so that a successor ends what was begun. {@link VoterSpread} gives the
+ * vote back. For the balancer's thread.
  */
 final class VoterReplacement {
-  /** A member that has responded within this time is there. */
-  private static final long RECENT_MS = 5_000;
-
   private final Clock clock;
-  private final Controller controller;
-  private final Decisions decisions;
+  private final VoterChanges changes;
+  private final long beganNanos;
 
-  /** Since when each voter has been silent, by a clock that does not jump. */
+  /** Since when this controller has seen each voter silent, by a clock that does not jump. */
   private final Map<Integer, Long> silentSinceNanos = new HashMap<>();
 
-  VoterReplacement(Clock clock, Controller controller, Decisions decisions) {
+  VoterReplacement(Clock clock, VoterChanges changes) {
     this.clock = clock;
-    this.controller = controller;
-    this.decisions = decisions;
+    this.changes = changes;
+    beganNanos = clock.nanoTime();
   }
 
   /** Takes the next step, if one is due. */
-  void check(BalancerSettings settings) {
-    ClusterImage image = controller.image();
-    QuorumStatus status = controller.quorumStatus();
-    List<Integer> silent =
-        status.voters().stream()
-            .filter(voter -> !isThere(voter))
-            .map(voter -> voter.member().nodeId())
-            .filter(id -> id != image.activeController().id())
-            .filter(id -> !image.balancer().has(Mark.Kind.MAINTENANCE, id))
-            .toList();
+  void check(Controllers now, BalancerSettings settings) {
+    List<Integer> silent = now.silent().stream().filter(id -> !now.isInMaintenance(id)).toList();
     silentSinceNanos.keySet().retainAll(silent);
     silent.forEach(id -> silentSinceNanos.putIfAbsent(id, clock.nanoTime()));
-    List<Integer> marked = image.balancer().marked(Mark.Kind.VOTER_LOST);
-    // Absent brokers are no reason to wait: nothing is copied, and one lost of three is a third.
-    boolean mayRemove =
-        settings.mode() == BalancerSettings.Mode.ON
-            && !image.balancer().isPaused()
-            && !Holds.runsSeveralReleases(image);
+    noteSilences(now, silent);
+    List<Integer> marked = now.image().balancer().marked(Mark.Kind.VOTER_LOST);
+    boolean mayRemove = now.mayChange(settings);
     if (!marked.isEmpty()) {
-      goOn(marked.getFirst(), image, status, mayRemove && silent.contains(marked.getFirst()));
+      goOn(now, marked.getFirst(), mayRemove && silent.contains(marked.getFirst()));
     } else if (mayRemove) {
-      Optional<Integer> lost = silent.stream().filter(id -> isLost(id, settings)).findFirst();
-      Optional<QuorumMember> spare = spare(image, status);
-      if (lost.isPresent() && spare.isPresent()) {
-        mark(lost, Optional.of(spare.get().nodeId()));
-      }
+      silent.stream()
+          .filter(id -> isLost(now, id, settings))
+          .findFirst()
+          .ifPresent(lost -> spare(now, lost).ifPresent(spare -> begin(lost, spare.nodeId())));
     }
   }
 
-  private boolean isLost(int voter, BalancerSettings settings) {
-    long now = clock.nanoTime();
-    return now - silentSinceNanos.getOrDefault(voter, now)
-        >= TimeUnit.MILLISECONDS.toNanos(settings.healAfterMs());
+  /** Stores since when voters are silent, so that a successor goes on counting. */
+  private void noteSilences(Controllers now, List<Integer> silent) {
+    List<BalancerChange> noted = new ArrayList<>();
+    for (int id : silent) {
+      MetadataRecord.ControllerImage registered = now.image().controllers().get(id);
+      if (registered != null && storedSinceMs(now, id).isEmpty()) {
+        Silence silence = new Silence(registered.incarnation(), now.nowMs());
+        noted.add(new BalancerChange.VoterSilent(id, Optional.of(silence)));
+      }
+    }
+    // A new leader of the quorum may take its election for a response of all.
+    if (msSince(beganNanos) >= Controllers.RECENT_MS) {
+      now.image().balancer().silentVoters().keySet().stream()
+          .filter(id -> !silent.contains(id))
+          .forEach(id -> noted.add(new BalancerChange.VoterSilent(id, Optional.empty())));
+    }
+    boolean _ = changes.note(noted);
+  }
+
+  private static Optional<Long> storedSinceMs(Controllers now, int voter) {
+    MetadataRecord.ControllerImage registered = now.image().controllers().get(voter);
+    return Optional.ofNullable(now.image().balancer().silentVoters().get(voter))
+        .filter(it -> registered != null && it.incarnation().equals(registered.incarnation()))
+        .map(Silence::sinceMs);
+  }
+
+  private boolean isLost(Controllers now, int voter, BalancerSettings settings) {
+    long watchedMs = now.nowMs() - msSince(silentSinceNanos.getOrDefault(voter, clock.nanoTime()));
+    long awayMs = storedSinceMs(now, voter).orElse(watchedMs);
+    return now.nowMs() >= Deadlines.lostAtMs(settings, awayMs, watchedMs, false);
+  }
+
+  private long msSince(long nanos) {
+    return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - nanos);
+  }
+
+  private void begin(int lost, int chosen) {
+    boolean _ =
+        changes.note(
+            List.of(
+                mark(Mark.Kind.VOTER_LOST, lost, true),
+                mark(Mark.Kind.VOTER_CHOSEN, chosen, true)));
   }
 
   /** Until the old voter is removed, the replacement can be called off. */
-  private void goOn(int lost, ClusterImage image, QuorumStatus status, boolean mayRemove) {
-    List<Integer> chosen = image.balancer().marked(Mark.Kind.VOTER_CHOSEN);
-    Optional<Progress> old = find(status.voters(), List.of(lost));
-    Optional<QuorumMember> spare = spare(image, status);
-    if (find(status.voters(), chosen).isPresent()
-        || (old.isPresent() && (!mayRemove || spare.isEmpty()))) {
-      mark(Optional.empty(), Optional.empty());
+  private void goOn(Controllers now, int lost, boolean mayRemove) {
+    int chosen = now.image().balancer().marked(Mark.Kind.VOTER_CHOSEN).getFirst();
+    Optional<QuorumMember> old = now.voter(lost);
+    Optional<QuorumMember> spare = spare(now, lost);
+    if (now.voter(chosen).isPresent() || (old.isPresent() && (!mayRemove || spare.isEmpty()))) {
+      end(lost, chosen, old.isEmpty());
     } else if (old.isPresent()) {
-      QuorumMember member = old.get().member();
+      boolean _ = changes.remove(old.get());
+    } else if (spare.isPresent() && spare.get().nodeId() != chosen) {
       boolean _ =
-          decisions.await(
-              "remove a lost voter", controller.removeVoter(lost, member.directoryId()));
-    } else if (spare.isPresent() && !chosen.contains(spare.get().nodeId())) {
-      mark(Optional.of(lost), Optional.of(spare.get().nodeId()));
+          changes.note(
+              List.of(
+                  mark(Mark.Kind.VOTER_CHOSEN, chosen, false),
+                  mark(Mark.Kind.VOTER_CHOSEN, spare.get().nodeId(), true)));
     } else if (spare.isPresent()) {
-      boolean _ = decisions.await("add a voter", controller.addVoter(spare.get()));
+      boolean _ = changes.add(spare.get());
     }
   }
 
-  private static Optional<Progress> find(List<Progress> members, List<Integer> ids) {
-    return members.stream().filter(each -> ids.contains(each.member().nodeId())).findFirst();
-  }
-
-  /** A running controller without a vote: the chosen one, or else the lowest id. */
-  private Optional<QuorumMember> spare(ClusterImage image, QuorumStatus status) {
-    return status.listeners().stream()
-        .filter(this::isThere)
-        .map(Progress::member)
-        .filter(member -> isController(image, member.nodeId()))
-        .filter(member -> find(status.voters(), List.of(member.nodeId())).isEmpty())
-        .min(
-            Comparator.comparing(
-                    (QuorumMember each) ->
-                        !image.balancer().has(Mark.Kind.VOTER_CHOSEN, each.nodeId()))
-                .thenComparingInt(QuorumMember::nodeId));
-  }
-
-  /** A node keeps its registration as a controller when it restarts without that role. */
-  private static boolean isController(ClusterImage image, int id) {
-    MetadataRecord.ControllerImage registered = image.controllers().get(id);
-    return registered != null
-        && !image.balancer().has(Mark.Kind.MAINTENANCE, id)
-        && image
-            .broker(id)
-            .map(broker -> broker.incarnation().equals(registered.incarnation()))
-            .orElse(true);
-  }
-
-  private boolean isThere(Progress member) {
-    return member.lastContactMs() >= 0
-        && clock.wallTimeMillis() - member.lastContactMs() < RECENT_MS;
-  }
-
-  /** Sets both marks, or clears them. */
-  private void mark(Optional<Integer> lost, Optional<Integer> chosen) {
-    boolean _ =
-        decisions.make(
-            "note the replacement of a voter",
-            (image, _) -> {
-              List<MetadataRecord> records = new ArrayList<>();
-              only(image, Mark.Kind.VOTER_LOST, lost, records);
-              only(image, Mark.Kind.VOTER_CHOSEN, chosen, records);
-              return new Decision<>(records, records.size());
-            });
-  }
-
-  private static void only(
-      ClusterImage image, Mark.Kind kind, Optional<Integer> node, List<MetadataRecord> records) {
-    for (int other : image.balancer().marked(kind)) {
-      image
-          .balancer()
-          .marking(new Mark(kind, other), node.equals(Optional.of(other)))
-          .forEach(records::add);
+  /**
+   * An interim voter that is lost has no place to return to, and one that was due keeps its own.
+   */
+  private void end(int lost, int chosen, boolean isReplaced) {
+    List<BalancerChange> marks = new ArrayList<>();
+    marks.add(mark(Mark.Kind.VOTER_LOST, lost, false));
+    marks.add(mark(Mark.Kind.VOTER_CHOSEN, chosen, false));
+    if (isReplaced) {
+      marks.add(
+          changes.marked(Mark.Kind.VOTER_INTERIM).contains(lost)
+              ? mark(Mark.Kind.VOTER_INTERIM, lost, false)
+              : mark(Mark.Kind.VOTER_DUE, lost, true));
+      marks.add(
+          changes.marked(Mark.Kind.VOTER_DUE).contains(chosen)
+              ? mark(Mark.Kind.VOTER_DUE, chosen, false)
+              : mark(Mark.Kind.VOTER_INTERIM, chosen, true));
     }
-    node.ifPresent(id -> image.balancer().marking(new Mark(kind, id), true).forEach(records::add));
+    boolean _ = changes.note(marks);
+  }
+
+  /** The chosen one, or else the best for the racks, or else the lowest id. */
+  private Optional<QuorumMember> spare(Controllers now, int lost) {
+    Comparator<Integer> bestFirst =
+        Comparator.comparing(
+                (Integer id) -> !now.image().balancer().has(Mark.Kind.VOTER_CHOSEN, id))
+            .thenComparingLong(id -> now.mostInOneRack(id, lost))
+            .thenComparing(id -> !now.rack(id).equals(now.rack(lost)))
+            .thenComparing(id -> !changes.marked(Mark.Kind.VOTER_DUE).contains(id))
+            .thenComparingInt(id -> id);
+    return now.spares().stream().min(Comparator.comparing(QuorumMember::nodeId, bestFirst));
   }
 }

@@ -217,12 +217,16 @@ class BalancerBugsTest {
 
   /** Redpanda 5894: after a controller change, all nodes count as unavailable. */
   @Test
-  void aNewControllerBeginsToCountAgain() {
+  void aNewControllerWatchesALongAbsenceItselfForAWhile() {
     begin(4, 8, 1);
     cluster.kill(4);
-    cluster.pass(HEAL_AFTER_SECONDS - 1);
+    cluster.setMode(BalancerSettings.Mode.OFF);
+    cluster.pass(10 * HEAL_AFTER_SECONDS);
+    cluster.setMode(BalancerSettings.Mode.ON);
     cluster.failOver();
-    cluster.pass(HEAL_AFTER_SECONDS - 1);
+    cluster.pass(HEAL_AFTER_SECONDS / 6 - 1);
+    assertThat(cluster.report().absent().getFirst().replaceAtMs().orElseThrow())
+        .isGreaterThan(cluster.nowMs() + 2_000);
     assertThat(moves()).isEmpty();
     cluster.pass(6);
     assertThat(moves())

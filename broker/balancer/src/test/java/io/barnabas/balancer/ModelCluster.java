@@ -9,15 +9,19 @@ import io.barnabas.metadata.Features;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.RecordCodec;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.balance.BrokerLoads;
 import io.barnabas.metadata.cluster.BrokerHeartbeat;
 import io.barnabas.metadata.cluster.FenceBrokers;
 import io.barnabas.metadata.cluster.RegisterBroker;
 import io.barnabas.metadata.config.ClusterDefaults;
+import io.barnabas.metadata.history.ClusterHistory;
+import io.barnabas.metadata.history.DecisionEvents;
 import io.barnabas.metadata.moves.QueuePlan;
 import io.barnabas.metadata.partition.AlterPartition;
 import io.barnabas.metadata.partition.Elections;
+import io.barnabas.reports.balancer.BalancerReport;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -50,9 +54,9 @@ final class ModelCluster implements ManagedCluster {
   private final Map<Integer, Long> otherFiles = new HashMap<>();
   private final MoveRules rules = new MoveRules();
   private ClusterImage image = ClusterImage.empty("model");
-  private BalancerSettings settings =
-      new BalancerSettings(
-          BalancerSettings.Mode.ON, 1_000 * HEAL_AFTER_SECONDS, 2_000, 0, 2, List.of("kept*"));
+  private ClusterHistory history = ClusterHistory.EMPTY;
+  private BalancerSettings.Mode mode = BalancerSettings.Mode.ON;
+  private long settleSeconds;
   private Balancer balancer;
   private long seconds;
   private int failuresInHundred;
@@ -73,7 +77,7 @@ final class ModelCluster implements ManagedCluster {
   /** Decides an operator's or a broker's command. */
   <A> A submit(Command<A> command) {
     Decision<A> decision = command.decide(image, 1_000 * seconds);
-    image = image.apply(decision.records());
+    commit(decision.records());
     rules.disturbed();
     return decision.answer();
   }
@@ -130,20 +134,28 @@ final class ModelCluster implements ManagedCluster {
     rules.disturbed();
   }
 
-  void setMode(BalancerSettings.Mode mode) {
-    settings =
-        new BalancerSettings(
-            mode,
-            settings.healAfterMs(),
-            settings.checkIntervalMs(),
-            settings.bytesPerSecond(),
-            settings.movesPerBroker(),
-            settings.excluded());
+  void setMode(BalancerSettings.Mode other) {
+    mode = other;
+  }
+
+  void setSettleSeconds(long count) {
+    settleSeconds = count;
+  }
+
+  void setLevel(int level) {
+    apply(List.of(new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) level)));
   }
 
   /** Another controller becomes active, and knows only the metadata. */
   void failOver() {
+    int epoch = image.activeController().epoch() + 1;
+    commit(List.of(new MetadataRecord.ControllerActivated(1, epoch)));
     balancer = new Balancer(this);
+  }
+
+  /** What any broker would report now. */
+  BalancerReport.State report() {
+    return new ReportedState(image, history, settings(image), nowMs()).of(_ -> true);
   }
 
   /** So many of the balancer's decisions fail from now on, half of them after they were made. */
@@ -207,8 +219,16 @@ final class ModelCluster implements ManagedCluster {
     List<MetadataRecord> records = command.decide(image, 1_000 * seconds).records();
     if (!records.isEmpty()) {
       rules.check(image, records, command instanceof AlterPartition);
-      image = image.apply(records);
+      commit(records);
     }
+  }
+
+  /** Fails if nodes of the cluster's level could not read the records. */
+  private void commit(List<MetadataRecord> records) {
+    byte[] bytes = RecordCodec.encode(records, Features.release(image, records));
+    DecisionEvents events = DecisionEvents.of(image, RecordCodec.decode(bytes), nowMs());
+    image = image.apply(records);
+    history = history.plus(events, image);
   }
 
   BrokerLoads.Directory directory(int broker) {
@@ -239,13 +259,24 @@ final class ModelCluster implements ManagedCluster {
   }
 
   @Override
+  public long nowMs() {
+    return 1_000 * seconds;
+  }
+
+  @Override
+  public ClusterHistory history() {
+    return history;
+  }
+
+  @Override
   public ClusterImage image() {
     return image;
   }
 
   @Override
   public BalancerSettings settings(ClusterImage now) {
-    return settings;
+    return new BalancerSettings(
+        mode, 1_000 * HEAL_AFTER_SECONDS, 1_000 * settleSeconds, 2_000, 0, 2, List.of("kept*"));
   }
 
   @Override
@@ -281,7 +312,7 @@ final class ModelCluster implements ManagedCluster {
   }
 
   @Override
-  public void checkVoters(BalancerSettings now) {
+  public void checkVoters(BalancerSettings now, boolean isStill) {
     // The model has no quorum.
   }
 }

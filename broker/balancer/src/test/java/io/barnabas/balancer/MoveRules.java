@@ -25,6 +25,7 @@ final class MoveRules {
   /** The same for whole assignments, with their preferred leaders. */
   private final Map<PartitionId, List<List<Integer>>> orders = new HashMap<>();
 
+  private final Map<PartitionId, List<Integer>> placed = new HashMap<>();
   private final List<ManagedMove> started = new ArrayList<>();
   private final Set<Cause> causes = new HashSet<>();
   private final StringBuilder journal = new StringBuilder();
@@ -99,19 +100,18 @@ final class MoveRules {
       return;
     }
     assertThat(image.topicById(id.topicId()).orElseThrow().name()).doesNotStartWith("kept");
-    assertThat(move.isHealing() || !image.balancer().pinned().contains(id))
-        .as("%s keeps an operator's move", move)
-        .isTrue();
+    checkPin(image, id, move);
+    checkFailuresSurvived(image, move);
     assertThat(move.to().size()).isGreaterThanOrEqualTo(move.from().size());
     checkFewAreAway(image);
     List<List<Integer>> earlier = orders.computeIfAbsent(id, _ -> new ArrayList<>());
-    assertThat(move.isHealing() || !earlier.contains(move.to()))
+    assertThat(move.isHealing() || move.isReturn() || !earlier.contains(move.to()))
         .as("no return in %s", journal)
         .isTrue();
     if (isInformed) {
       earlier.add(move.from());
     }
-    boolean isNeeded = move.isHealing() || move.to().size() > move.from().size();
+    boolean isNeeded = move.isHealing() || move.isReturn() || move.to().size() > move.from().size();
     for (int broker : move.added()) {
       assertThat(isNeeded ? null : movedAway.get(new Replica(id, broker)))
           .as("why the replica left that the last of these moves brings back: %s", journal)
@@ -122,6 +122,46 @@ final class MoveRules {
         .forEach(broker -> movedAway.put(new Replica(id, broker), move.cause().type()));
   }
 
+  /** Notes the replicas that an operator has named. */
+  void placed(PartitionId id, List<Integer> replicas) {
+    placed.put(id, replicas);
+  }
+
+  /** Notes that an operator has handed a partition back to the balancer. */
+  void released(PartitionId id) {
+    placed.remove(id);
+  }
+
+  Map<PartitionId, List<Integer>> placed() {
+    return placed;
+  }
+
+  private void checkPin(ClusterImage image, PartitionId id, ManagedMove move) {
+    if (!move.isHealing() && placed.containsKey(id)) {
+      assertThat(move.to()).as("%s keeps an operator's placement", move).isEqualTo(placed.get(id));
+    }
+    assertThat(move.isHealing() || move.isReturn() || !image.balancer().pinned().containsKey(id))
+        .as("%s keeps a pin", move)
+        .isTrue();
+  }
+
+  /** An operator's own placement may survive less than the healed one. */
+  private static void checkFailuresSurvived(ClusterImage image, ManagedMove move) {
+    if (move.isHealing() || move.isReturn() || move.to().size() > move.from().size()) {
+      return;
+    }
+    assertThat(racks(image, move.to()))
+        .as("racks after %s", move)
+        .isGreaterThanOrEqualTo(racks(image, move.from()));
+    if (move.cause().type() == Cause.Type.BROKER_FILL) {
+      assertThat(move.to()).as("the only copy in %s", move).hasSizeGreaterThan(1);
+    }
+  }
+
+  private static long racks(ClusterImage image, List<Integer> brokers) {
+    return brokers.stream().map(id -> image.broker(id).orElseThrow().rack()).distinct().count();
+  }
+
   private static void checkFewAreAway(ClusterImage image) {
     Set<Integer> away = new HashSet<>();
     image.topics().values().stream()
@@ -130,6 +170,8 @@ final class MoveRules {
         .filter(id -> image.broker(id).orElseThrow().fenced())
         .forEach(away::add);
     long running = image.brokers().values().stream().filter(each -> !each.fenced()).count();
-    assertThat(2L * away.size()).as("twice the brokers that are away").isLessThan(running);
+    assertThat(away.size() <= 1 || 2L * away.size() < running)
+        .as("%s are away, %s run", away, running)
+        .isTrue();
   }
 }

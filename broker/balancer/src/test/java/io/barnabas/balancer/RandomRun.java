@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.BalancerImage;
 import io.barnabas.metadata.BalancerImage.Mark;
+import io.barnabas.metadata.BalancerImage.PartitionId;
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.ImageCodec;
@@ -18,7 +19,6 @@ import io.barnabas.metadata.topic.AlterPartitionReassignments.Target;
 import io.barnabas.metadata.topic.Reassignment;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * One run on a {@link ModelCluster}: a minute of faults and operators' changes, with failovers
@@ -54,6 +55,7 @@ final class RandomRun {
     cluster = new ModelCluster(seed);
     size = 4 + random.nextInt(6);
     racks = random.nextInt(4);
+    cluster.setSettleSeconds(seed % 3 * 4);
   }
 
   Outcome run() {
@@ -129,11 +131,15 @@ final class RandomRun {
         }
       }
       case 5 -> cluster.fill(broker, 0.78 + 0.15 * random.nextDouble());
-      case 6 -> cluster.submit(new AlterPartitionReassignments(List.of(target()), true));
+      case 6 -> reassign(target());
       case 7 -> {
         Cause cause = Cause.of(Cause.Type.BALANCE_REQUESTED);
         var queue = new BalancerRequest.Queue(cause, new ManagedMove.Pace(0, 2), List.of(1L));
-        cluster.submit(new DirectBalancer(queue, List.of(target())));
+        Target target = target();
+        if (cluster.submit(new DirectBalancer(queue, List.of(target))).getFirst().error()
+            == Errors.NONE) {
+          cluster.rules().released(id(target));
+        }
       }
       case 8 ->
           ask(random.nextBoolean() ? new BalancerRequest.Pause() : new BalancerRequest.Cancel());
@@ -146,6 +152,17 @@ final class RandomRun {
               .ifPresent(
                   topic -> cluster.apply(List.of(new MetadataRecord.TopicDeleted(topic.id()))));
     }
+  }
+
+  private void reassign(Target target) {
+    cluster.submit(new AlterPartitionReassignments(List.of(target), true));
+    cluster.rules().placed(id(target), target.replicas().orElseThrow());
+  }
+
+  private PartitionId id(Target target) {
+    TopicPartition name = target.partition();
+    return new PartitionId(
+        cluster.image().topicByName(name.topic()).orElseThrow().id(), name.partition());
   }
 
   /** As many replicas as the partition has, on running brokers as far as there are any. */
@@ -179,7 +196,7 @@ final class RandomRun {
     }
   }
 
-  /** Failovers go on for as long as anything moves. Each starts the clocks of absences again. */
+  /** Failovers go on for as long as anything moves. */
   private void awaitRest() {
     cluster.failDecisions(0);
     long version = -1;
@@ -219,8 +236,11 @@ final class RandomRun {
             assertThat(partition.isr())
                 .as("%s of %s, %s", partition, topic, balancer)
                 .hasSameElementsAs(partition.replicas());
-            if (!balancer.pinned().contains(id)) {
+            List<Integer> placed = cluster.rules().placed().get(id);
+            if (placed == null) {
               checkPlace(topic, partition);
+            } else if (hasSpace() && Collections.disjoint(placed, dead)) {
+              assertThat(partition.replicas()).as("as placed: %s", balancer).isEqualTo(placed);
             }
           }
         });
@@ -231,19 +251,28 @@ final class RandomRun {
     assertThat(!isOverfull || balancer.stall().isPresent()).as("a full disk is named").isTrue();
   }
 
+  /** Whether each disk can take one more replica. */
+  private boolean hasSpace() {
+    return running(size).stream()
+        .allMatch(
+            id ->
+                cluster.directory(id).usableBytes()
+                    > 0.3 * ModelCluster.DISK_BYTES + 80 * ModelCluster.MIB);
+  }
+
+  /** Whether the racks that a partition lacks would get twice their share. */
+  private boolean hasSmallRack(PartitionImage partition) {
+    List<Optional<String>> used = partition.replicas().stream().map(this::rack).toList();
+    long others = running(size).stream().filter(id -> !used.contains(rack(id))).count();
+    return others > 0 && running(size).size() >= 2 * others * used.size();
+  }
+
   private void checkPlace(String topic, PartitionImage partition) {
     if (topic.equals(ModelCluster.INTERNAL)) {
       assertThat(partition.replicas()).as("%s", cluster.image().balancer()).hasSize(3);
     }
     long usable = running(size).stream().map(this::rack).distinct().count();
-    boolean hasSpace =
-        running(size).stream()
-                .map(cluster::directory)
-                .min(Comparator.comparingLong(each -> each.usableBytes()))
-                .orElseThrow()
-                .usableBytes()
-            > 0.3 * ModelCluster.DISK_BYTES;
-    if (hasSpace) {
+    if (hasSpace() && !hasSmallRack(partition)) {
       assertThat(partition.replicas().stream().map(this::rack).distinct().count())
           .as("racks of %s", partition)
           .isEqualTo(Math.min(usable, partition.replicas().size()));

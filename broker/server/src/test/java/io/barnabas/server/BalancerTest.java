@@ -27,9 +27,14 @@ class BalancerTest {
   private static final int BATCH_BYTES = 100_000;
   static final Map<String, String> QUICK =
       Map.of(
-          "balancer.check.interval.ms", "200",
-          "balancer.heal.after.ms", "3000",
-          "balancer.throttle.bytes.per.second", Long.toString(RATE));
+          "balancer.check.interval.ms",
+          "200",
+          "balancer.heal.after.ms",
+          "3000",
+          "balancer.settle.ms",
+          "1000",
+          "balancer.throttle.bytes.per.second",
+          Long.toString(RATE));
 
   private static Collection<PartitionImage> partitions(SimulatedCluster cluster, Uuid topic) {
     return cluster.newest().topicById(topic).orElseThrow().partitions().values();

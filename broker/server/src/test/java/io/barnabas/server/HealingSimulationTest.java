@@ -37,12 +37,20 @@ class HealingSimulationTest {
   private static final int VOTERS = 3;
   private static final Map<String, String> SETTINGS =
       Map.of(
-          "balancer.check.interval.ms", "400",
-          "balancer.heal.after.ms", "3000",
-          "balancer.throttle.bytes.per.second", "2000",
-          "broker.heartbeat.interval.ms", "500",
-          "broker.session.timeout.ms", "2000",
-          "replica.lag.time.max.ms", "2000");
+          "balancer.check.interval.ms",
+          "400",
+          "balancer.heal.after.ms",
+          "3000",
+          "balancer.settle.ms",
+          "1000",
+          "balancer.throttle.bytes.per.second",
+          "2000",
+          "broker.heartbeat.interval.ms",
+          "500",
+          "broker.session.timeout.ms",
+          "2000",
+          "replica.lag.time.max.ms",
+          "2000");
 
   @SuppressWarnings("SystemOut")
   public static void main(String[] args) {

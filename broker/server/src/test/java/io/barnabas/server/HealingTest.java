@@ -95,7 +95,10 @@ class HealingTest {
           cluster.await("it is removed", SOON_MS, () -> !voters(cluster, first).contains(lost));
           cluster.await("another is elected", SOON_MS, () -> cluster.quorum().elect(second));
           assertThat(voters(cluster, second)).containsExactlyInAnyOrder(first, second);
-          cluster.await("it is over", SOON_MS, () -> cluster.newest().balancer().marks().isEmpty());
+          cluster.await(
+              "it is over",
+              SOON_MS,
+              () -> cluster.newest().balancer().marked(Mark.Kind.VOTER_LOST).isEmpty());
           assertThat(voters(cluster, second)).containsExactlyInAnyOrder(first, second, 4);
         });
   }

@@ -4,8 +4,11 @@ import static io.barnabas.world.HeapShare.CONFIGS;
 import static io.barnabas.world.HeapShare.DELEGATION_TOKENS;
 import static io.barnabas.world.HeapShare.PARTITIONS;
 
+import io.barnabas.metadata.BalancerImage;
+import io.barnabas.metadata.BalancerImage.PartitionId;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.DelegationTokenImage;
+import io.barnabas.metadata.ManagedMove;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.SecurityImage;
@@ -32,6 +35,8 @@ final class ImageBytes {
   /** The paths of a replica's files repeat the name of its topic. */
   private static final int COPIES_OF_NAME = 8;
 
+  private static final int PIN_BYTES = 150;
+
   private static final int SHORT_VALUE = 32;
 
   private ImageBytes() {}
@@ -40,7 +45,10 @@ final class ImageBytes {
   static long of(HeapShare share, ClusterImage image) {
     SecurityImage security = image.security();
     return switch (share) {
-      case PARTITIONS -> sum(image.topics(), (_, topic) -> ofTopic(topic, image));
+      case PARTITIONS ->
+          sum(image.topics(), (_, topic) -> ofTopic(topic, image))
+              + (long) PIN_BYTES * image.balancer().pinned().size()
+              + ofMoves(image);
       case DELEGATION_TOKENS -> sum(security.delegationTokens(), (_, token) -> ofToken(token));
       case CONFIGS ->
           sum(image.configs(), ImageBytes::ofConfigs)
@@ -49,6 +57,12 @@ final class ImageBytes {
               + sum(security.scramCredentials(), ImageBytes::ofCredential);
       default -> throw new IllegalArgumentException("The image has no " + share);
     };
+  }
+
+  /** The bytes of the queued and the running moves. */
+  static long ofMoves(ClusterImage image) {
+    BalancerImage balancer = image.balancer();
+    return (long) ManagedMove.HEAP_BYTES * (balancer.queued().size() + balancer.running().size());
   }
 
   /** The bytes that some records add to each share. Some deletions are not subtracted. */
@@ -81,7 +95,12 @@ final class ImageBytes {
                       ofEntry(
                           topic.partitions(),
                           added.partition(),
-                          (_, partition) -> ofPartition(topic, partition, image)))
+                          (number, partition) ->
+                              ofPartition(topic, partition, image)
+                                  + ofEntry(
+                                      image.balancer().pinned(),
+                                      new PartitionId(topic.id(), number),
+                                      (_, _) -> PIN_BYTES)))
               .orElse(0L);
       case MetadataRecord.ConfigChanged config ->
           ofEntry(

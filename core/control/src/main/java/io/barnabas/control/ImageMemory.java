@@ -4,7 +4,9 @@ import static io.barnabas.world.HeapShare.CONFIGS;
 import static io.barnabas.world.HeapShare.DELEGATION_TOKENS;
 import static io.barnabas.world.HeapShare.PARTITIONS;
 
+import io.barnabas.metadata.BalancerChange;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.ManagedMove;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.world.Clock;
@@ -69,6 +71,7 @@ final class ImageMemory {
       countedUnder = before.activeController();
       usedBytes.clear();
     }
+    checkQueue(before, records, after);
     boolean isInternal = createsInternalTopicsOnly(records);
     ImageBytes.growth(before, records, after)
         .forEach(
@@ -78,6 +81,27 @@ final class ImageMemory {
               }
             });
     refusedAt.clear();
+  }
+
+  /**
+   * An operator's moves may take a quarter of the partitions' share, even if that is full: such a
+   * cluster must be able to give up a broker. The balancer bounds its own plans.
+   */
+  private void checkQueue(ClusterImage before, List<MetadataRecord> records, ClusterImage after) {
+    long bytes = ImageBytes.ofMoves(after);
+    long limit = maxBytes.applyAsLong(PARTITIONS) / 4;
+    if (bytes > Math.max(limit, ImageBytes.ofMoves(before))
+        && records.stream().anyMatch(ImageMemory::isRequestedMove)) {
+      throw new PolicyViolationException(
+          ("The queued moves would take %s KiB of the active controller's heap, and may take %s"
+               + " KiB. Ask for fewer at once, or give the nodes a larger heap (-Xmx).")
+              .formatted(bytes >> 10, limit >> 10));
+    }
+  }
+
+  private static boolean isRequestedMove(MetadataRecord record) {
+    return record instanceof MetadataRecord.BalancerChanged(BalancerChange.MoveChanged changed)
+        && changed.move().filter(ManagedMove::isRequested).isPresent();
   }
 
   private void take(HeapShare share, long bytes, ClusterImage before, boolean isNeeded) {

@@ -3,8 +3,12 @@ package io.barnabas.control;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.metadata.BalancerChange;
+import io.barnabas.metadata.BalancerImage.PartitionId;
+import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.DelegationTokenImage;
+import io.barnabas.metadata.ManagedMove;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.world.HeapShare;
@@ -14,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.PolicyViolationException;
@@ -102,6 +107,34 @@ class ImageMemoryTest {
     change(config("\u0100".repeat(32_000), "86400000"));
     change(topic(Topic.GROUP_METADATA_TOPIC_NAME, 50, CONTROLLER));
     assertThat(image.topicIds()).containsOnlyKeys("a", Topic.GROUP_METADATA_TOPIC_NAME);
+  }
+
+  private static List<MetadataRecord> queue(String topic, int partitions, int atOnce) {
+    var pace = new ManagedMove.Pace(0, atOnce);
+    var move =
+        new ManagedMove(List.of(2), List.of(3), Cause.UNRECORDED, 0, 0, pace, ManagedMove.QUEUED);
+    return IntStream.range(0, partitions)
+        .mapToObj(i -> new PartitionId(id(topic), i))
+        .map(id -> new BalancerChange.MoveChanged(id, Optional.of(move)).record())
+        .toList();
+  }
+
+  @Test
+  void anOperatorsQueueIsBoundedButAFullImageCanStillBeMovedAndHealed() {
+    image = image.apply(topic("a", 100, CONTROLLER));
+    change(queue("a", 10, 1));
+    assertRefused(queue("a", 100, 1), "queued moves");
+    change(queue("a", 100, 0));
+  }
+
+  @Test
+  void pinsCountWithTheirPartitions() {
+    List<MetadataRecord> pinned = new ArrayList<>(topic("a", 220, OTHER_BROKER));
+    for (int i = 0; i < 220; i++) {
+      pinned.add(new BalancerChange.Pinned(new PartitionId(id("a"), i), true).record());
+    }
+    assertRefused(pinned, "topics and partitions");
+    change(topic("a", 220, OTHER_BROKER));
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.barnabas.metadata;
 
 import io.barnabas.metadata.BalancerImage.Mark;
 import io.barnabas.metadata.BalancerImage.PartitionId;
+import io.barnabas.metadata.BalancerImage.Silence;
 import io.barnabas.metadata.encoding.RecordInput;
 import io.barnabas.metadata.encoding.RecordOutput;
 import java.util.List;
@@ -12,8 +13,18 @@ public sealed interface BalancerChange {
   /** A mark is set or cleared. */
   record Marked(Mark mark, boolean isSet) implements BalancerChange {}
 
-  /** A partition is pinned or released. */
+  /** A partition is pinned to the replicas that it has or is getting, or it is released. */
   record Pinned(PartitionId id, boolean isPinned) implements BalancerChange {}
+
+  /** Healing takes a pinned partition away from these replicas, to which it is to return. */
+  record Displaced(PartitionId id, List<Integer> replicas) implements BalancerChange {
+    public Displaced {
+      replicas = List.copyOf(replicas);
+    }
+  }
+
+  /** A voter has fallen silent, or is silent no longer if empty. */
+  record VoterSilent(int node, Optional<Silence> silence) implements BalancerChange {}
 
   /** A partition has this move from now on, or none if empty. */
   record MoveChanged(PartitionId id, Optional<ManagedMove> move) implements BalancerChange {}
@@ -28,6 +39,18 @@ public sealed interface BalancerChange {
 
   default MetadataRecord record() {
     return new MetadataRecord.BalancerChanged(this);
+  }
+
+  /** Whether only nodes of {@link ReleaseLevels#BALANCER_MEMORY} can read it. */
+  default boolean needsMemory() {
+    return switch (this) {
+      case Displaced _, VoterSilent _ -> true;
+      case Marked(Mark mark, _) ->
+          mark.kind() == Mark.Kind.VOTER_DUE || mark.kind() == Mark.Kind.VOTER_INTERIM;
+      case MoveChanged(_, Optional<ManagedMove> move) ->
+          move.filter(ManagedMove::isReturn).isPresent();
+      case Pinned _, Stalled _ -> false;
+    };
   }
 
   /** Writes the fields, after a number for the type. These numbers are never reused. */
@@ -56,6 +79,22 @@ public sealed interface BalancerChange {
         out.count(3);
         out.optional(cause, (each, there) -> there.write(each));
       }
+      case Displaced(PartitionId id, List<Integer> replicas) -> {
+        out.count(4);
+        out.uuid(id.topicId());
+        out.count(id.partition());
+        out.list(replicas, RecordOutput::count);
+      }
+      case VoterSilent(int node, Optional<Silence> silence) -> {
+        out.count(5);
+        out.count(node);
+        out.optional(
+            silence,
+            (each, there) -> {
+              each.uuid(there.incarnation());
+              each.int64(there.sinceMs());
+            });
+      }
     }
   }
 
@@ -73,6 +112,8 @@ public sealed interface BalancerChange {
       case 2 ->
           new MoveChanged(new PartitionId(in.uuid(), in.count()), in.optional(ManagedMove::read));
       case 3 -> new Stalled(in.optional(Cause::read));
+      case 4 -> new Displaced(new PartitionId(in.uuid(), in.count()), in.list(RecordInput::count));
+      case 5 -> new VoterSilent(in.count(), in.optional(it -> new Silence(it.uuid(), it.int64())));
       default -> throw new IllegalArgumentException("A change of the balancer of type " + type);
     };
   }

@@ -17,19 +17,27 @@ import org.pcollections.TreePSet;
  *
  * @param queued the moves that have not begun
  * @param running the moves that have; a partition has at most one move of either kind
- * @param pinned the partitions that an operator has reassigned. They move by themselves only to
- *     replace a lost replica
+ * @param pinned the partitions that an operator has placed. They move by themselves only to replace
+ *     a lost replica, and back. Each has the operator's replicas if healing has changed them, and
+ *     otherwise an empty list
+ * @param silentVoters by node
  * @param stall why the balancer does not do what is left to do
  */
 public record BalancerImage(
     PSortedSet<Mark> marks,
     PSortedMap<PartitionId, ManagedMove> queued,
     PSortedMap<PartitionId, ManagedMove> running,
-    PSortedSet<PartitionId> pinned,
+    PSortedMap<PartitionId, List<Integer>> pinned,
+    PSortedMap<Integer, Silence> silentVoters,
     Optional<Cause> stall) {
   static final BalancerImage EMPTY =
       new BalancerImage(
-          TreePSet.empty(), TreePMap.empty(), TreePMap.empty(), TreePSet.empty(), Optional.empty());
+          TreePSet.empty(),
+          TreePMap.empty(),
+          TreePMap.empty(),
+          TreePMap.empty(),
+          TreePMap.empty(),
+          Optional.empty());
 
   /** A partition of one incarnation of a topic. */
   public record PartitionId(Uuid topicId, int partition) implements Comparable<PartitionId> {
@@ -39,6 +47,13 @@ public record BalancerImage(
       return byTopic != 0 ? byTopic : Integer.compare(partition, other.partition);
     }
   }
+
+  /**
+   * A voter's silence. It has ended if the voter is registered with another incarnation.
+   *
+   * @param sinceMs in milliseconds since 1970-01-01 UTC
+   */
+  public record Silence(Uuid incarnation, long sinceMs) {}
 
   /**
    * Something that holds for the cluster or for a node.
@@ -60,7 +75,8 @@ public record BalancerImage(
       /** No move begins. */
       PAUSED,
       /**
-       * The broker leads only where no other can, and keeps its replicas however long it is down.
+       * The node leads only where no other can, and keeps its replicas and its place among the
+       * voters however long it is down.
        */
       MAINTENANCE,
       /** The broker is new, or has had its replicas replaced, and is to get its share. */
@@ -68,7 +84,11 @@ public record BalancerImage(
       /** The voter is lost. It is removed, and another controller takes its place. */
       VOTER_LOST,
       /** The controller that takes that place. */
-      VOTER_CHOSEN
+      VOTER_CHOSEN,
+      /** The controller is to be a voter, in place of an interim one. */
+      VOTER_DUE,
+      /** The voter gives up its place when one that is due has joined. */
+      VOTER_INTERIM
     }
 
     @Override
@@ -106,9 +126,11 @@ public record BalancerImage(
         : Stream.of(new BalancerChange.Marked(mark, isSet).record());
   }
 
-  /** The record that pins a partition or releases it; none if it is like that already. */
+  /**
+   * The record that pins a partition where it is, or releases it; none if it is like that already.
+   */
   public Stream<MetadataRecord> pinning(PartitionId id, boolean isPinned) {
-    return pinned.contains(id) == isPinned
+    return (isPinned ? List.of().equals(pinned.get(id)) : !pinned.containsKey(id))
         ? Stream.empty()
         : Stream.of(new BalancerChange.Pinned(id, isPinned).record());
   }
@@ -117,25 +139,52 @@ public record BalancerImage(
     return switch (change) {
       case BalancerChange.Marked(Mark mark, boolean isSet) ->
           new BalancerImage(
-              isSet ? marks.plus(mark) : marks.minus(mark), queued, running, pinned, stall);
+              isSet ? marks.plus(mark) : marks.minus(mark),
+              queued,
+              running,
+              pinned,
+              silentVoters,
+              stall);
       case BalancerChange.Pinned(PartitionId id, boolean isPinned) ->
+          withPins(isPinned ? pinned.plus(id, List.of()) : pinned.minus(id));
+      case BalancerChange.Displaced(PartitionId id, List<Integer> replicas) ->
+          withPins(pinned.plus(id, replicas));
+      case BalancerChange.VoterSilent(int node, Optional<Silence> silence) ->
           new BalancerImage(
-              marks, queued, running, isPinned ? pinned.plus(id) : pinned.minus(id), stall);
+              marks, queued, running, pinned, put(silentVoters, node, silence), stall);
       case BalancerChange.Stalled(Optional<Cause> cause) ->
-          new BalancerImage(marks, queued, running, pinned, cause);
+          new BalancerImage(marks, queued, running, pinned, silentVoters, cause);
       case BalancerChange.MoveChanged(PartitionId id, Optional<ManagedMove> move) ->
           new BalancerImage(
               marks,
               put(queued, id, move.filter(each -> !each.isRunning())),
               put(running, id, move.filter(ManagedMove::isRunning)),
               pinned,
+              silentVoters,
               stall);
     };
   }
 
-  private static PSortedMap<PartitionId, ManagedMove> put(
-      PSortedMap<PartitionId, ManagedMove> moves, PartitionId id, Optional<ManagedMove> move) {
-    return move.isPresent() ? moves.plus(id, move.get()) : moves.minus(id);
+  private BalancerImage withPins(PSortedMap<PartitionId, List<Integer>> pins) {
+    return new BalancerImage(marks, queued, running, pins, silentVoters, stall);
+  }
+
+  private static <K, V> PSortedMap<K, V> put(PSortedMap<K, V> map, K key, Optional<V> value) {
+    return value.isPresent() ? map.plus(key, value.get()) : map.minus(key);
+  }
+
+  private Optional<BalancerChange> pin(PartitionId id) {
+    return Optional.ofNullable(pinned.get(id))
+        .map(
+            replicas ->
+                replicas.isEmpty()
+                    ? new BalancerChange.Pinned(id, true)
+                    : new BalancerChange.Displaced(id, replicas));
+  }
+
+  private Optional<BalancerChange> silence(int node) {
+    return Optional.ofNullable(silentVoters.get(node))
+        .map(silence -> new BalancerChange.VoterSilent(node, Optional.of(silence)));
   }
 
   /** What a snapshot has for the subject of a change; empty if it has none. */
@@ -143,8 +192,9 @@ public record BalancerImage(
     return switch (about) {
       case BalancerChange.Marked(Mark mark, _) ->
           Optional.of(mark).filter(marks::contains).map(_ -> new BalancerChange.Marked(mark, true));
-      case BalancerChange.Pinned(PartitionId id, _) ->
-          Optional.of(id).filter(pinned::contains).map(_ -> new BalancerChange.Pinned(id, true));
+      case BalancerChange.Pinned(PartitionId id, _) -> pin(id);
+      case BalancerChange.Displaced(PartitionId id, _) -> pin(id);
+      case BalancerChange.VoterSilent(int node, _) -> silence(node);
       case BalancerChange.Stalled _ -> stall.map(_ -> new BalancerChange.Stalled(stall));
       case BalancerChange.MoveChanged(PartitionId id, _) ->
           move(id).map(move -> new BalancerChange.MoveChanged(id, Optional.of(move)));
@@ -156,7 +206,10 @@ public record BalancerImage(
     PartitionId first = new PartitionId(topicId, 0);
     PartitionId last = new PartitionId(topicId, Integer.MAX_VALUE);
     List<BalancerChange> changes = new ArrayList<>();
-    pinned.subSet(first, last).forEach(id -> changes.add(new BalancerChange.Pinned(id, false)));
+    pinned
+        .subMap(first, last)
+        .keySet()
+        .forEach(id -> changes.add(new BalancerChange.Pinned(id, false)));
     for (var moves : List.of(queued, running)) {
       moves.subMap(first, last).keySet().forEach(id -> changes.add(BalancerChange.dropped(id)));
     }
@@ -167,7 +220,8 @@ public record BalancerImage(
   List<BalancerChange> changes() {
     List<BalancerChange> changes = new ArrayList<>();
     marks.forEach(mark -> changes.add(new BalancerChange.Marked(mark, true)));
-    pinned.forEach(id -> changes.add(new BalancerChange.Pinned(id, true)));
+    pinned.keySet().forEach(id -> pin(id).ifPresent(changes::add));
+    silentVoters.keySet().forEach(node -> silence(node).ifPresent(changes::add));
     for (var moves : List.of(queued, running)) {
       moves.forEach(
           (id, move) -> changes.add(new BalancerChange.MoveChanged(id, Optional.of(move))));

@@ -97,7 +97,7 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
     BALANCER_RESUMED,
     /** There is work for the balancer, but {@code balancer.mode} lets it only propose. */
     ONLY_PROPOSED,
-    /** A third of the brokers or more are away. */
+    /** Several brokers are away, and these are a third of all or more. */
     BROKERS_AWAY,
     UPGRADE_UNDER_WAY,
     /** Moves wait for a broker that is away, or in maintenance. */
@@ -106,14 +106,16 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
     LEADER_AWAITED,
     /** A lost replica cannot be replaced, because no other broker can take it. */
     NO_TARGET,
-    /** A disk cannot be drained, because no other has space. */
+    /** A disk cannot be drained: no other has space, or it is full of what may not move. */
     NO_DISK_SPACE,
     /** A voter has been away for too long, and another controller takes its place. */
     VOTER_LOST,
     STALL_ENDED,
     /** A mirror has raised the leader epoch. */
     MIRROR,
-    TIERING_DISABLED
+    TIERING_DISABLED,
+    /** A move takes a healed partition back to the replicas of its pin. */
+    PIN_RESTORED
   }
 
   public Cause {
@@ -236,8 +238,9 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
       case BROKER_AWAITED -> broker + " is away, full or in maintenance";
       case LEADER_AWAITED -> "partitions that are to move have no leader";
       case NO_TARGET -> "no other broker can take the replicas of " + broker;
-      case NO_DISK_SPACE -> "no other broker has the disk space to relieve " + broker;
+      case NO_DISK_SPACE -> "moves cannot relieve the full disk of " + broker;
       case VOTER_LOST -> "voter " + node + " was away for longer than balancer.heal.after.ms";
+      case PIN_RESTORED -> "the brokers that an operator had chosen were back";
       case STALL_ENDED -> "nothing holds it up any more";
       default -> throw new IllegalStateException("No words for " + type);
     };

@@ -24,6 +24,9 @@ public record ManagedMove(
     long startedMs) {
   public static final long QUEUED = -1;
 
+  /** The heap that a move takes in the metadata image, and in a snapshot that is being written. */
+  public static final int HEAP_BYTES = 500;
+
   /**
    * How fast the moves of a plan go.
    *
@@ -54,6 +57,11 @@ public record ManagedMove(
   /** Whether it replaces a lost replica. */
   public boolean isHealing() {
     return cause.type() == Cause.Type.BROKER_LOST || cause.type() == Cause.Type.DISK_LOST;
+  }
+
+  /** Whether it takes a partition back to its pin. */
+  public boolean isReturn() {
+    return cause.type() == Cause.Type.PIN_RESTORED;
   }
 
   public boolean isRunning() {

@@ -62,6 +62,7 @@ public final class RecordCodec {
   static final int DELEGATION_TOKENS_USED = 21;
   static final int BALANCER_CHANGED = 22;
   static final int MIRROR_CHANGED = 23;
+  static final int BALANCER_REMEMBERED = 24;
 
   private RecordCodec() {}
 
@@ -173,7 +174,7 @@ public final class RecordCodec {
       }
       case MetadataRecord.BalancerChanged(BalancerChange change) -> {
         change.write(body);
-        yield BALANCER_CHANGED;
+        yield change.needsMemory() ? BALANCER_REMEMBERED : BALANCER_CHANGED;
       }
       case MetadataRecord.MirrorChanged(MirrorChange change) -> {
         change.write(body);
@@ -345,7 +346,7 @@ public final class RecordCodec {
           new MetadataRecord.DelegationTokenChanged(
               in.string(), in.optional(RecordCodec::readDelegationToken));
       case DELEGATION_TOKENS_USED -> new MetadataRecord.DelegationTokensUsed();
-      case BALANCER_CHANGED -> BalancerChange.read(in).record();
+      case BALANCER_CHANGED, BALANCER_REMEMBERED -> BalancerChange.read(in).record();
       case MIRROR_CHANGED -> MirrorChange.read(in).record();
       default -> throw new IllegalStateException("Kind " + kind);
     };

@@ -26,6 +26,7 @@ record RecordLayouts(List<Since> newer) {
               new Since(RecordCodec.DELEGATION_TOKENS_USED, 0, ReleaseLevels.DELEGATION_TOKENS),
               new Since(RecordCodec.BALANCER_CHANGED, 0, ReleaseLevels.BALANCER),
               new Since(RecordCodec.MIRROR_CHANGED, 0, ReleaseLevels.MIRRORS),
+              new Since(RecordCodec.BALANCER_REMEMBERED, 0, ReleaseLevels.BALANCER_MEMORY),
               // These layouts end with the causes of the change.
               new Since(RecordCodec.PARTITION_CHANGED, 1, ReleaseLevels.HISTORY),
               new Since(RecordCodec.LEADERS_CHANGED, 1, ReleaseLevels.HISTORY),

@@ -31,6 +31,12 @@ public final class ReleaseLevels {
   public static final short TIERED_STORAGE = 2;
 
   /**
+   * The level from which on the balancer remembers what an emergency has changed, and for how long
+   * a voter has been silent, and dedicated controllers can be in maintenance.
+   */
+  public static final short BALANCER_MEMORY = 3;
+
+  /**
    * Settings of topics since level 1. At that level each has only its default, so nothing is lost
    * if it is not stored. Controllers of the first release refuse every change of a topic that has
    * one.
@@ -54,6 +60,11 @@ public final class ReleaseLevels {
   /** Whether the active controller can carry moves out, and keep brokers in maintenance. */
   public static boolean hasBalancer(ClusterImage image) {
     return Features.release(image) >= BALANCER;
+  }
+
+  /** Whether the cluster is at {@link #BALANCER_MEMORY}. */
+  public static boolean hasBalancerMemory(ClusterImage image) {
+    return Features.release(image) >= BALANCER_MEMORY;
   }
 
   /** Leaves out the settings of a topic that the cluster does not store yet. */

@@ -108,7 +108,8 @@ class ImageCodecTest {
       image = image.apply(List.of(MirrorChange.of(topic.id(), copy).record()));
     }
     return image.apply(
-        List.of(new MetadataRecord.FeatureLevelSet(Features.RELEASE, ReleaseLevels.BALANCER)));
+        List.of(
+            new MetadataRecord.FeatureLevelSet(Features.RELEASE, ReleaseLevels.BALANCER_MEMORY)));
   }
 
   private static BalancerChange randomBalancerChange(Random random, ClusterImage image) {
@@ -119,10 +120,15 @@ class ImageCodecTest {
             random.nextInt(3));
     Cause cause = Cause.of(Cause.Type.BROKER_FILL, random.nextInt(9));
     boolean isSet = random.nextInt(3) > 0;
-    return switch (random.nextInt(topics.isEmpty() ? 2 : 4)) {
+    return switch (random.nextInt(topics.isEmpty() ? 3 : 6)) {
       case 0 -> new BalancerChange.Marked(new Mark(Mark.Kind.FILLING, random.nextInt(9)), isSet);
       case 1 -> new BalancerChange.Stalled(Optional.of(cause).filter(_ -> isSet));
-      case 2 -> new BalancerChange.Pinned(id, isSet);
+      case 2 ->
+          new BalancerChange.VoterSilent(
+              random.nextInt(3),
+              Optional.of(new BalancerImage.Silence(id.topicId(), 5)).filter(_ -> isSet));
+      case 3 -> new BalancerChange.Pinned(id, isSet);
+      case 4 -> new BalancerChange.Displaced(id, List.of(random.nextInt(9)));
       default -> {
         ManagedMove.Pace pace = new ManagedMove.Pace(random.nextInt(9), random.nextInt(2));
         ManagedMove move =

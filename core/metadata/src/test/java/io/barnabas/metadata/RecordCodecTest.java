@@ -233,6 +233,37 @@ class RecordCodecTest {
   }
 
   @Test
+  void whatTheBalancerRemembersHasTheseBytesAndWaitsForItsLevel() {
+    Cause back = Cause.of(Cause.Type.PIN_RESTORED);
+    List<MetadataRecord> records =
+        Stream.of(
+                new BalancerChange.Displaced(MOVED, List.of(2, 1)),
+                new BalancerChange.VoterSilent(
+                    3, Optional.of(new BalancerImage.Silence(new Uuid(1, 2), 9))),
+                new BalancerChange.Marked(new Mark(Mark.Kind.VOTER_DUE, 3), true),
+                new BalancerChange.Marked(new Mark(Mark.Kind.VOTER_INTERIM, 4), true),
+                new BalancerChange.MoveChanged(
+                    MOVED,
+                    Optional.of(
+                        new ManagedMove(List.of(1), List.of(2), back, 0, 0, new Pace(0, 0), 0))))
+            .map(BalancerChange::record)
+            .toList();
+    String id = "0000000000000001" + "0000000000000002";
+    assertThat(HexFormat.of().formatHex(RecordCodec.encode(records.subList(0, 4), (short) 3)))
+        .isEqualTo(
+            "0204"
+                + ("18001504" + id + "03020201")
+                + ("18001b050301" + id + "0000000000000009")
+                + "18000700060000000301"
+                + "18000700070000000401");
+    assertThat(RecordCodec.decode(RecordCodec.encode(records, (short) 3))).isEqualTo(records);
+    for (MetadataRecord record : records) {
+      assertThatThrownBy(() -> RecordCodec.encode(List.of(record), (short) 2))
+          .hasMessageContaining("may not be written at level 2");
+    }
+  }
+
+  @Test
   void theFactsOfTokensHaveTheseBytesAndWaitForTheirLevel() {
     assertThat(HexFormat.of().formatHex(RecordCodec.encode(OF_TOKENS, (short) 1)))
         .isEqualTo(

@@ -81,6 +81,7 @@ class BalancerCommandsTest {
     return Map.of(
         "balancer.mode", "propose",
         "balancer.check.interval.ms", "500",
+        "balancer.settle.ms", "1000",
         "broker.session.timeout.ms", "15000",
         "http.listener", "http://127.0.0.1:" + httpPorts.get(node - 1));
   }
@@ -201,6 +202,26 @@ class BalancerCommandsTest {
         .containsPattern("replicas of node 4 in about \\d+ m");
     assertThat(output("cluster remove-broker 4")).contains(QUEUED, "Node 4 is unregistered.");
     await("cluster status", "All partitions have a leader and all their replicas in sync.");
+  }
+
+  @Test
+  @Order(8)
+  void pinsAreListedAndReleasedAndAFillWaitsUntilTheClusterIsStill() throws Exception {
+    admin.createTopics(List.of(new NewTopic("placed", Map.of(0, List.of(2, 1))))).all().get();
+    assertThat(await("cluster pins list placed --json", "pinnedTo"))
+        .contains("{\"topic\":\"placed\",\"partition\":0,\"pinnedTo\":[2,1],\"replicas\":[2,1]}");
+    assertThat(output("cluster pins add orders -p 3")).contains("Added 1 pin.");
+    assertThat(output("cluster pins list")).containsPattern("(?m)^orders +3 ");
+    assertThat(failure("cluster pins release", 2)).contains("--all");
+    assertThat(failure("cluster pins release absent", 1)).contains("no such topic");
+    output("cluster pins release --all");
+    assertThat(output("cluster pins list")).contains("No partition is pinned.");
+
+    output("cluster config set balancer.settle.ms=1h");
+    cluster.launch(5, Map.of("process.roles", "broker", "http.listener", "")).awaitReady();
+    assertThat(await("cluster status", "The balancer waits to fill broker 5"))
+        .contains("It begins in about ");
+    assertThat(output("explain node 5")).contains("waits to fill broker 5");
   }
 
   private void beginWatcher(String command) throws Exception {

@@ -181,6 +181,9 @@ record BalanceInput(
     Map<TopicPartition, Long> sizes = new HashMap<>();
     directory.replicaInfos().forEach((id, replica) -> sizes.put(id, replica.size()));
     return new BrokerLoads.Directory(
-        directory.totalBytes().orElse(-1), directory.usableBytes().orElse(-1), sizes);
+        directory.totalBytes().orElse(-1),
+        directory.usableBytes().orElse(-1),
+        sizes,
+        directory.isCordoned());
   }
 }

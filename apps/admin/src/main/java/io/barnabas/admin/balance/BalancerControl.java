@@ -28,7 +28,7 @@ public record BalancerControl(Reports reports) {
   }
 
   public BalancerView maintenance(int node, boolean isOn) {
-    if (reports.brokers().stream().noneMatch(broker -> broker.id() == node)) {
+    if (node < 0) {
       throw new AdminException("The cluster has no broker %s.".formatted(node));
     }
     return change(

@@ -3,6 +3,7 @@ package io.barnabas.admin.cluster;
 import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.explain.Step;
 import io.barnabas.admin.units.Amounts;
+import io.barnabas.reports.balancer.BalancerReport;
 import io.barnabas.reports.balancer.BalancerReport.Absence;
 import io.barnabas.reports.balancer.BalancerReport.Maintenance;
 import io.barnabas.reports.balancer.BalancerReport.Reason;
@@ -26,6 +27,11 @@ public final class BalancerText {
       lines.add("The balancer is paused. " + sentence(resume()));
     }
     stall(view).ifPresent(it -> lines.add(stalled(it) + " " + sentence(remedy(it))));
+    view.waiting()
+        .ifPresent(
+            wait ->
+                lines.add(
+                    waiting(view, wait) + remedy(wait).map(it -> " " + sentence(it)).orElse("")));
     voter(view).ifPresent(lines::add);
     view.maintenance().forEach(each -> lines.add(maintenance(each)));
     return lines;
@@ -74,6 +80,30 @@ public final class BalancerText {
 
   public static String stalled(Reason stall) {
     return "The balancer holds still, because %s.".formatted(stall.text());
+  }
+
+  /** What the balancer puts off, why, and until when. */
+  public static String waiting(BalancerView view, BalancerReport.Wait wait) {
+    String what =
+        "The balancer waits to %s, because %s.".formatted(wait.work(), wait.reason().text());
+    return wait.untilMs().isEmpty()
+        ? what
+        : "%s It begins in about %s."
+            .formatted(what, Amounts.duration(wait.untilMs().getAsLong() - view.timeMs()));
+  }
+
+  /** What ends a wait; empty if it ends by itself. */
+  public static Optional<Step> remedy(BalancerReport.Wait wait) {
+    return switch (wait.reason().cause()) {
+      case "SETTLING", "OPERATOR_REASSIGNS" -> Optional.empty();
+      case "RACK_MISSING" -> Optional.of(Step.of("Give all brokers a rack."));
+      case "RACK_TOO_SMALL" ->
+          Optional.of(
+              Step.of(
+                  "Check the racks' names. To spread the replicas anyway, see the plan.",
+                  ShellCommand.of("cluster balance")));
+      default -> Optional.of(remedy(wait.reason()));
+    };
   }
 
   public static Optional<String> voter(BalancerView view) {
@@ -144,7 +174,8 @@ public final class BalancerText {
       case "NO_TARGET" -> Step.of("Start it, or add a broker.");
       case "NO_DISK_SPACE" ->
           Step.of(
-              "Add a broker, or shorten the retention of the largest topics.",
+              "Add a broker, release pins, delete other files, or shorten the retention of the"
+                  + " largest topics.",
               ShellCommand.of("cluster disks").flag("--topics"));
       default -> Step.of("See what is wrong.", ShellCommand.of("explain cluster"));
     };

@@ -139,7 +139,8 @@ final class ClusterAdvice {
                   .formatted(id, id)));
     }
     IntendedVoters intended = quorum.intended();
-    if (quorum.voters().size() + quorum.withoutVote().size() < intended.count()) {
+    if (quorum.lacksVoters()
+        && quorum.voters().size() + quorum.withoutVote().size() < intended.count()) {
       advice.add(
           new Advice(
               Problem.TOO_FEW_VOTERS,

@@ -40,6 +40,8 @@ public record QuorumView(
   /** A voter counts as silent if the active controller has not heard from it for this long. */
   private static final long SILENT_MS = 10_000;
 
+  private static final int FEWEST_SAFE_VOTERS = 3;
+
   public enum State {
     /** A controller is active. */
     LED,
@@ -173,14 +175,26 @@ public record QuorumView(
     return silent().stream().anyMatch(voter -> voter.id() == id);
   }
 
-  /** The nodes with the controller role that are no voters. */
+  /** The nodes with the controller role that are neither voters nor spares. */
   List<Integer> withoutVote() {
-    return intended.controllers().stream().filter(id -> !isVoter(id)).toList();
+    return intended.controllers().stream().filter(id -> !isVoter(id) && !isSpare(id)).toList();
   }
 
-  /** Whether the quorum is smaller than the active controller's file says. */
+  /**
+   * Whether a controller runs beside a quorum that one more voter would not make safer, and that
+   * has as many as the file asks for. A spare's own file names one more: the spare.
+   */
+  private boolean isSpare(int id) {
+    return voters.size() >= FEWEST_SAFE_VOTERS
+        && voters.size() % 2 == 1
+        && intended.count() <= voters.size() + 1
+        && observers.stream().anyMatch(observer -> observer.id() == id && !observer.isSilent());
+  }
+
+  /** Whether the quorum is smaller than the active controller's file says, spares apart. */
   boolean lacksVoters() {
-    return voters.size() < intended.count();
+    return voters.size() < intended.count()
+        && intended.controllers().stream().noneMatch(this::isSpare);
   }
 
   /** Whether the quorum has the voters that the nodes' files ask for, and hears them all. */

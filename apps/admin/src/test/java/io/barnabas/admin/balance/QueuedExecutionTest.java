@@ -64,6 +64,7 @@ class QueuedExecutionTest {
               "on",
               isPaused,
               stall,
+              Optional.empty(),
               List.of(),
               List.of(),
               List.of(),

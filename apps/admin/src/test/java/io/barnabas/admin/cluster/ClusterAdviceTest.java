@@ -190,6 +190,29 @@ class ClusterAdviceTest {
         .contains("controller.quorum.bootstrap.servers names 5.");
   }
 
+  @Test
+  void aSpareControllerIsHealthyWhileItRuns() {
+    BrokerDisks disks = new BrokerDisks(0, List.of(), List.of());
+    for (List<Integer> named : List.of(List.of(1, 2, 3), List.of(1, 2, 3, 4))) {
+      assertThat(viewOf(withFourth(named, false), disks).isHealthy()).isTrue();
+      assertThat(ClusterAdvice.of(viewOf(withFourth(named, false), disks))).isEmpty();
+      assertThat(viewOf(withFourth(named, true), disks).isHealthy()).isFalse();
+    }
+    assertThat(viewOf(withFourth(List.of(1, 2, 3, 4, 5), false), disks).isHealthy()).isFalse();
+  }
+
+  private static QuorumView withFourth(List<Integer> named, boolean isSilent) {
+    return new QuorumView(
+        State.LED,
+        "",
+        OptionalInt.of(1),
+        1,
+        quorum(State.LED).voters(),
+        List.of(new Controller(4, Optional.empty(), OptionalLong.empty(), isSilent)),
+        Optional.empty(),
+        new IntendedVoters(List.of(1, 2, 3, 4), named, 0));
+  }
+
   /** The voters 1 to 3, whose files name these. */
   private static QuorumView naming(Integer... named) {
     return intending(new IntendedVoters(List.of(1, 2, 3), List.of(named), 0));

@@ -94,11 +94,15 @@ final class BalancerCommands {
   @Command(
       name = "maintenance",
       description = {
-        "Begin or end the maintenance of a broker. It hands over its leaderships, gets no replicas"
-            + " from the balancer, and keeps its own however long it is down."
+        "Begin or end the maintenance of a node. It hands over its leaderships, gets no replicas"
+            + " from the balancer, and keeps its own, and its place as a voter, however long it is"
+            + " down."
       })
   static final class Maintenance extends Request {
-    @Parameters(index = "0", paramLabel = "NODE", description = "The node.id of the broker.")
+    @Parameters(
+        index = "0",
+        paramLabel = "NODE",
+        description = "The node.id of the broker or controller.")
     private int node;
 
     @Parameters(index = "1", paramLabel = "on|off", description = "Begin it, or end it.")

@@ -2,6 +2,7 @@ package io.barnabas.cli.cluster;
 
 import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.balance.MoveExecutor;
+import io.barnabas.admin.balance.Pins;
 import io.barnabas.admin.balance.Rebalance;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.units.Amounts;
@@ -9,7 +10,10 @@ import io.barnabas.cli.client.ClientCommand;
 import io.barnabas.cli.options.ThrottleOption;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -56,9 +60,21 @@ final class ClusterBalance extends ClientCommand.WithReports {
     Rebalance plan = Rebalance.plan(executor, most);
     if (!out.isJson()) {
       print(out, plan);
+      warnOfPins(out, plan, new Pins(admin, reports));
       out.flush();
     }
     out.show(execute ? plan.execute(executor, most) : plan, () -> {});
+  }
+
+  private static void warnOfPins(Output out, Rebalance plan, Pins pins) {
+    Set<TopicPartition> moved =
+        plan.moves().stream().map(Rebalance.Move::id).collect(Collectors.toSet());
+    long pinned = moved.isEmpty() ? 0 : pins.countAmong(moved);
+    if (pinned > 0) {
+      out.line(
+          "The plan releases %s: see 'barnabas cluster pins list'."
+              .formatted(Amounts.count(pinned, "pin")));
+    }
   }
 
   private void print(Output out, Rebalance plan) {

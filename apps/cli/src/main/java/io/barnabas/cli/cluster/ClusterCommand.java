@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
     subcommands = {
       ClusterStatus.class,
       ClusterBalance.class,
+      ClusterPins.class,
       BalancerCommands.Maintenance.class,
       ElectionCommands.Preferred.class,
       ElectionCommands.Unclean.class,

@@ -106,6 +106,7 @@ final class DevLayout {
       } else {
         lines.add("listeners=%s,CONTROLLER://%s:%s".formatted(listener, HOST, quorum.get(id - 1)));
         lines.add("controller.quorum.voters=" + voters);
+        lines.add("balancer.settle.ms=10000");
       }
       lines.add("http.listener=http://%s:%s".formatted(HOST, consoles.get(id - 1)));
       lines.add("log.dirs=" + escaped(DevMember.data(directory, id)));

@@ -63,6 +63,11 @@ final class PartitionChanges implements Auditor {
           Optional.of(new Change(Deed.CONFIGURE, "balancer", ": resume", error));
       case BalancerRequest.Cancel() ->
           Optional.of(new Change(Deed.CANCEL_MOVE, "partitions of the balancer", "", error));
+      case BalancerRequest.Pins(Optional<String> topic, Optional<Integer> number, boolean isOn) -> {
+        String what = topic.orElse("all topics") + number.map(each -> "-" + each).orElse("");
+        yield Optional.of(
+            new Change(Deed.CONFIGURE, "balancer", (isOn ? ": pin " : ": release ") + what, error));
+      }
       case BalancerRequest.Maintenance(int broker, boolean isOn) ->
           Optional.of(
               new Change(

@@ -14,7 +14,8 @@ import org.apache.kafka.common.TopicPartition;
  * @param moves the changes, the most urgent first
  * @param before each broker's load now, by id
  * @param after each broker's load when all moves are made, by id
- * @param unplaced the partitions that need another replica, for which there is no broker
+ * @param unplaced the partitions that need another replica, for which there is no broker, or
+ *     another rack, which has too few brokers
  * @param isWhole false if the plan ends at its limit of moves
  */
 public record BalancePlan(
@@ -38,7 +39,21 @@ public record BalancePlan(
    */
   public static BalancePlan of(
       Collection<Broker> brokers, Collection<Partition> partitions, Set<Goal> goals, int maxMoves) {
-    return new BalancePlanner(new Placement(brokers, partitions, maxMoves)).plan(goals);
+    return of(brokers, partitions, Map.of(), goals, maxMoves);
+  }
+
+  /**
+   * Plans with pins.
+   *
+   * @param pins the replicas to which {@link Goal#PINS} takes partitions back
+   */
+  public static BalancePlan of(
+      Collection<Broker> brokers,
+      Collection<Partition> partitions,
+      Map<TopicPartition, List<Integer>> pins,
+      Set<Goal> goals,
+      int maxMoves) {
+    return new BalancePlanner(new Placement(brokers, partitions, maxMoves), goals).plan(pins);
   }
 
   /** What a plan can aim at, in order of priority. No move makes an earlier goal worse. */
@@ -47,7 +62,9 @@ public record BalancePlan(
     REPLACE,
     /** Each partition has as many replicas as it should. */
     REPLICATION_FACTOR,
-    /** No partition has more replicas in one rack than it must. */
+    /** Healed partitions are back where an operator had placed them. */
+    PINS,
+    /** No partition has more replicas in one rack than it must, if all brokers have a rack. */
     RACKS,
     /** Brokers whose disks are more than 80 % full come down to 70 %. */
     DISKS,
@@ -55,7 +72,7 @@ public record BalancePlan(
     FILL,
     /** Brokers have equal numbers of each topic's replicas, and then of all replicas. */
     REPLICAS,
-    /** The same for preferred leaders. */
+    /** The same for preferred leaders. If there are new brokers, only these get their share. */
     LEADERS,
     /** Brokers that lead busy partitions swap them for idle ones of the same topic. */
     TRAFFIC
@@ -90,16 +107,31 @@ public record BalancePlan(
   }
 
   /**
-   * A broker's fullest disk. New replicas are taken to go there.
+   * A broker's fullest disk.
    *
    * @param elsewhere the partitions on the broker's other disks
+   * @param isOpen whether it takes new replicas
+   * @param replicas how many it has
+   * @param others the broker's other disks that take new replicas
    */
-  public record Disk(long usedBytes, long totalBytes, Set<TopicPartition> elsewhere) {
+  public record Disk(
+      long usedBytes,
+      long totalBytes,
+      Set<TopicPartition> elsewhere,
+      boolean isOpen,
+      int replicas,
+      List<Disk> others) {
     /** A disk that is fuller than this is drained. */
     private static final double DRAINED_ABOVE = 0.8;
 
     public Disk {
       elsewhere = Set.copyOf(elsewhere);
+      others = List.copyOf(others);
+    }
+
+    /** The disk that gets all of its broker's new replicas. */
+    public Disk(long usedBytes, long totalBytes, Set<TopicPartition> elsewhere) {
+      this(usedBytes, totalBytes, elsewhere, true, 0, List.of());
     }
 
     /** The used part, from 0 to 1. */

@@ -7,6 +7,7 @@ import io.barnabas.metadata.balance.BalancePlan.Status;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToIntFunction;
@@ -20,7 +21,10 @@ final class BalancePlanner {
   /** Well below overfull, so that a disk is not drained of what it has just been given. */
   private static final double FILLED_UP_TO = 0.7;
 
-  /** If all disks are fuller than that, one may still grow this far beyond the emptiest. */
+  /** A disk that other files keep above that is drained only from here on, to save its writes. */
+  private static final double NEARLY_FULL = 0.9;
+
+  /** If all disks are fuller, an operator's plan may fill one this far beyond the emptiest. */
   private static final double TOLERANCE = 0.05;
 
   private static final double NEVER_FILLED_ABOVE = 0.95;
@@ -30,13 +34,19 @@ final class BalancePlanner {
 
   private final Placement placement;
   private final List<TopicPartition> unplaced = new ArrayList<>();
+  private final Set<Goal> goals;
   private final double fillLimit;
+
+  /** Whether an operator has asked to balance the cluster, and sees the plan first. */
+  private final boolean isAsked;
 
   /** Before any move. */
   private final List<PlannedBroker> overfull;
 
-  BalancePlanner(Placement placement) {
+  BalancePlanner(Placement placement, Set<Goal> goals) {
     this.placement = placement;
+    this.goals = goals;
+    isAsked = goals.contains(Goal.REPLICAS);
     overfull =
         placement.active().stream().filter(each -> Disk.isOverfull(each.fullnessWith(0))).toList();
     double emptiest =
@@ -45,15 +55,22 @@ final class BalancePlanner {
         emptiest < FILLED_UP_TO ? FILLED_UP_TO : Math.min(emptiest + TOLERANCE, NEVER_FILLED_ABOVE);
   }
 
-  BalancePlan plan(Set<Goal> goals) {
+  BalancePlan plan(Map<TopicPartition, List<Integer>> pins) {
     List<Load> before = placement.loads();
     for (Goal goal : goals.stream().sorted().toList()) {
       switch (goal) {
         case REPLACE -> mostEndangeredFirst().forEach(this::replaceLeaving);
         case REPLICATION_FACTOR -> placement.movable().forEach(this::resize);
-        case RACKS -> placement.movable().forEach(this::spreadOverRacks);
+        case PINS ->
+            placement
+                .movable()
+                .forEach(each -> goBack(each, pins.getOrDefault(each.given().id(), List.of())));
+        case RACKS ->
+            placement.movable().stream()
+                .filter(_ -> placement.knowsRacks())
+                .forEach(this::spreadOverRacks);
         case DISKS -> placement.active().forEach(this::drain);
-        case FILL, REPLICAS -> new ReplicaSpread(placement, goal, fillLimit).run();
+        case FILL, REPLICAS -> new ReplicaSpread(placement, goal, this::hasSpace).run();
         case LEADERS -> new LeaderSpread(placement).run();
         case TRAFFIC -> new TrafficSpread(placement).run();
       }
@@ -78,7 +95,8 @@ final class BalancePlanner {
   private void replaceLeaving(PlannedPartition partition) {
     for (PlannedBroker from : partition.replicas()) {
       if (from.hasLost(partition.given().id())) {
-        Optional<PlannedBroker> to = bestFor(partition, on -> partition.inRackOf(on, from));
+        Optional<PlannedBroker> to =
+            best(partition, partition.replicas(), on -> partition.inRackOf(on, from));
         if (to.isEmpty()) {
           unplaced.add(partition.given().id());
         } else if (placement.mayChange(List.of(partition))) {
@@ -126,6 +144,29 @@ final class BalancePlanner {
     }
   }
 
+  /** Whether a broker has the disk space for a replica that need not be placed. */
+  private boolean hasSpace(PlannedBroker broker, PlannedPartition partition) {
+    double fullness = broker.fullnessOnTaking(partition.sizeBytes());
+    return isAsked ? fullness <= fillLimit : fullness <= FILLED_UP_TO && !overfull.contains(broker);
+  }
+
+  private void goBack(PlannedPartition partition, List<Integer> pin) {
+    List<PlannedBroker> to = pin.stream().map(placement::broker).toList();
+    boolean isPossible =
+        to.stream()
+            .allMatch(
+                on ->
+                    on.isActive()
+                        && !on.hasLost(partition.given().id())
+                        && (partition.replicas().contains(on) || hasSpace(on, partition)));
+    if (!to.isEmpty()
+        && isPossible
+        && !to.equals(partition.replicas())
+        && placement.mayChange(List.of(partition))) {
+      placement.change(partition, to, Goal.PINS, -1, "an operator has placed it there");
+    }
+  }
+
   /**
    * Takes replicas from full disks first, and from new brokers last. Otherwise it takes the last
    * ones, so that the preferred leader stays.
@@ -137,12 +178,19 @@ final class BalancePlanner {
             .thenComparing(on -> on.status() == Status.NEW));
     for (PlannedBroker from : replicas) {
       int others = partition.inRackOf(from, from);
-      if (others == 0 || !hasEmptierRack(partition, from, others)) {
+      if (others == 0) {
+        continue;
+      }
+      List<PlannedBroker> inEmptierRacks =
+          placement.active().stream().filter(on -> partition.inRackOf(on, from) < others).toList();
+      if (!isAsked && wouldOverload(inEmptierRacks, partition)) {
+        unplaced.add(partition.given().id());
         continue;
       }
       Optional<PlannedBroker> to =
-          bestFor(partition, on -> partition.inRackOf(on, from))
-              .filter(on -> partition.inRackOf(on, from) < others);
+          inEmptierRacks.stream()
+              .filter(on -> !partition.replicas().contains(on) && hasSpace(on, partition))
+              .min(bestFirst(partition, on -> partition.inRackOf(on, from)));
       if (to.isPresent() && placement.mayChange(List.of(partition))) {
         String reason =
             "rack %s has %s of its replicas, rack %s only %s"
@@ -156,20 +204,21 @@ final class BalancePlanner {
     }
   }
 
-  /** A quick test that spares most partitions the search for the best broker. */
-  private boolean hasEmptierRack(PlannedPartition partition, PlannedBroker from, int others) {
-    for (PlannedBroker on : placement.active()) {
-      if (!on.sharesRackWith(from) && partition.inRackOf(on, from) < others) {
-        return true;
-      }
-    }
-    return false;
+  /**
+   * Whether these brokers would have twice their share or more, if each such partition gave them a
+   * replica. The name of their rack may be a typo.
+   */
+  private boolean wouldOverload(List<PlannedBroker> takers, PlannedPartition partition) {
+    return !partition.replicas().containsAll(takers)
+        && placement.active().size() >= 2 * takers.size() * partition.replicas().size();
   }
 
   /** Takes large partitions first, but no more bytes than it must while smaller ones will do. */
   private void drain(PlannedBroker from) {
     double fullness = from.fullnessWith(0);
-    if (!Disk.isOverfull(fullness)) {
+    if (!Disk.isOverfull(fullness)
+        || (fullness < NEARLY_FULL
+            && from.fullnessWith(-placement.replicaBytesOn(from)) > FILLED_UP_TO)) {
       return;
     }
     String reason =
@@ -195,18 +244,14 @@ final class BalancePlanner {
   private void moveToEmptiest(PlannedPartition partition, PlannedBroker from, String reason) {
     Optional<PlannedBroker> to =
         placement.active().stream()
-            .filter(on -> on.fullnessWith(partition.sizeBytes()) <= FILLED_UP_TO)
+            .filter(on -> on.fullnessOnTaking(partition.sizeBytes()) <= FILLED_UP_TO)
+            .filter(on -> !overfull.contains(on))
             .filter(on -> partition.canMove(from, on))
-            .min(Comparator.comparingDouble(on -> on.fullnessWith(partition.sizeBytes())));
+            .min(Comparator.comparingDouble(on -> on.fullnessOnTaking(partition.sizeBytes())));
     if (to.isPresent() && placement.mayChange(List.of(partition))) {
       placement.change(
           partition, partition.replacing(from, to.get()), Goal.DISKS, from.id(), reason);
     }
-  }
-
-  private Optional<PlannedBroker> bestFor(
-      PlannedPartition partition, ToIntFunction<PlannedBroker> inRack) {
-    return best(partition, partition.replicas(), inRack);
   }
 
   /**
@@ -216,13 +261,16 @@ final class BalancePlanner {
    */
   private Optional<PlannedBroker> best(
       PlannedPartition partition, List<PlannedBroker> taken, ToIntFunction<PlannedBroker> inRack) {
-    long bytes = partition.sizeBytes();
     return placement.active().stream()
-        .filter(on -> !taken.contains(on) && on.fullnessWith(bytes) < FULL)
-        .min(
-            Comparator.comparingInt(inRack)
-                .thenComparing(on -> on.fullnessWith(bytes) > fillLimit)
-                .thenComparingInt(partition.topic()::replicasOn)
-                .thenComparingInt(PlannedBroker::replicas));
+        .filter(on -> !taken.contains(on) && on.fullnessOnTaking(partition.sizeBytes()) < FULL)
+        .min(bestFirst(partition, inRack));
+  }
+
+  private Comparator<PlannedBroker> bestFirst(
+      PlannedPartition partition, ToIntFunction<PlannedBroker> inRack) {
+    return Comparator.comparingInt(inRack)
+        .thenComparing(on -> on.fullnessOnTaking(partition.sizeBytes()) > fillLimit)
+        .thenComparingInt(partition.topic()::replicasOn)
+        .thenComparingInt(PlannedBroker::replicas);
   }
 }

@@ -33,30 +33,41 @@ public record BrokerLoads(
    *
    * @param totalBytes of its file system; negative if that is not known
    * @param sizes the bytes of its replicas
+   * @param isCordoned whether it takes no new replicas
    */
-  public record Directory(long totalBytes, long usableBytes, Map<TopicPartition, Long> sizes) {
-    private Disk disk(Set<TopicPartition> elsewhere) {
-      return new Disk(totalBytes - usableBytes, totalBytes, elsewhere);
+  public record Directory(
+      long totalBytes, long usableBytes, Map<TopicPartition, Long> sizes, boolean isCordoned) {
+    public Directory(long totalBytes, long usableBytes, Map<TopicPartition, Long> sizes) {
+      this(totalBytes, usableBytes, sizes, false);
     }
 
-    private double fullness() {
-      return disk(Set.of()).fullness();
+    private Disk disk(Set<TopicPartition> elsewhere, List<Disk> others) {
+      return new Disk(
+          totalBytes - usableBytes, totalBytes, elsewhere, !isCordoned, sizes.size(), others);
+    }
+
+    private Disk disk() {
+      return disk(Set.of(), List.of());
     }
   }
 
   /** A broker's fullest disk; empty if it has reported the size of none. */
   public Optional<Disk> disk(int broker) {
     List<Directory> all = byBroker.getOrDefault(broker, List.of());
-    return all.stream()
-        .filter(each -> each.totalBytes() > 0 && each.usableBytes() >= 0)
-        .max(Comparator.comparingDouble(Directory::fullness))
-        .map(
-            fullest -> {
-              Set<TopicPartition> elsewhere = new HashSet<>();
-              all.forEach(each -> elsewhere.addAll(each.sizes().keySet()));
-              elsewhere.removeAll(fullest.sizes().keySet());
-              return fullest.disk(elsewhere);
-            });
+    List<Directory> fullestFirst =
+        all.stream()
+            .filter(each -> each.totalBytes() > 0 && each.usableBytes() >= 0)
+            .sorted(Comparator.comparingDouble(each -> -each.disk().fullness()))
+            .toList();
+    if (fullestFirst.isEmpty()) {
+      return Optional.empty();
+    }
+    Set<TopicPartition> elsewhere = new HashSet<>();
+    all.forEach(each -> elsewhere.addAll(each.sizes().keySet()));
+    elsewhere.removeAll(fullestFirst.getFirst().sizes().keySet());
+    List<Disk> others =
+        fullestFirst.stream().skip(1).map(Directory::disk).filter(Disk::isOpen).toList();
+    return Optional.of(fullestFirst.getFirst().disk(elsewhere, others));
   }
 
   /** The brokers with a disk that is to be drained, by id. */

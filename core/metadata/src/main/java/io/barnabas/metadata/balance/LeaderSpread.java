@@ -17,13 +17,16 @@ import java.util.function.ToIntFunction;
 /**
  * Evens out the preferred leaders by reordering replicas, which copies nothing: within each topic,
  * and then in the whole cluster, by changes that leave the topics as even as they are. Where two
- * brokers share no partition, leadership is passed along a chain of others.
+ * brokers share no partition, leadership is passed along a chain of others. In a fill only new
+ * brokers get or give leaders, up to their share.
  */
 final class LeaderSpread {
   private final Placement placement;
+  private final boolean isFill;
 
   LeaderSpread(Placement placement) {
     this.placement = placement;
+    isFill = placement.active().stream().anyMatch(PlannedBroker::isNew);
   }
 
   void run() {
@@ -44,6 +47,7 @@ final class LeaderSpread {
     private final Map<PlannedBroker, Set<PlannedPartition>> led = new LinkedHashMap<>();
     private final ToIntFunction<PlannedBroker> count;
     private final Optional<PlannedTopic> topic;
+    private final int share;
 
     Round(
         List<PlannedPartition> partitions,
@@ -51,6 +55,9 @@ final class LeaderSpread {
         Optional<PlannedTopic> topic) {
       this.count = count;
       this.topic = topic;
+      share =
+          placement.active().stream().mapToInt(count).sum()
+              / Math.max(1, placement.active().size());
       // Partitions that move anyway come first, so that few others have to change.
       partitions.stream().filter(PlannedPartition::isChanged).forEach(this::offer);
       partitions.forEach(this::offer);
@@ -81,7 +88,7 @@ final class LeaderSpread {
         if (to.isEmpty()) {
           // What it reaches leads no more than it does, and reaches nothing else.
           givers.remove(from);
-          givers.removeAll(reachedBy.keySet());
+          givers.removeIf(each -> reachedBy.containsKey(each) && !each.isNew() && !from.isNew());
         } else if (pass(from, to.get(), reachedBy)) {
           hasChanged = true;
         } else {
@@ -107,7 +114,7 @@ final class LeaderSpread {
             if (!next.equals(from) && !reachedBy.containsKey(next) && mayLead(partition, next)) {
               reachedBy.put(next, partition);
               reached.add(next);
-              if (count.applyAsInt(next) == least) {
+              if (count.applyAsInt(next) == least && mayTake(from, next)) {
                 return Optional.of(next);
               }
             }
@@ -115,7 +122,7 @@ final class LeaderSpread {
         }
         Optional<PlannedBroker> best =
             reached.stream()
-                .filter(each -> count.applyAsInt(from) - count.applyAsInt(each) >= 2)
+                .filter(each -> mayTake(from, each))
                 .min(Comparator.comparingInt(count));
         if (best.isPresent()) {
           return best;
@@ -123,6 +130,14 @@ final class LeaderSpread {
         open.addAll(reached);
       }
       return Optional.empty();
+    }
+
+    private boolean mayTake(PlannedBroker from, PlannedBroker to) {
+      return count.applyAsInt(from) - count.applyAsInt(to) >= 2
+          && (!isFill
+              || (from.isNew()
+                  ? count.applyAsInt(from) > share
+                  : to.isNew() && count.applyAsInt(to) < share));
     }
 
     private boolean mayLead(PlannedPartition partition, PlannedBroker next) {

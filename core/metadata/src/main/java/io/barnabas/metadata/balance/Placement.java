@@ -21,19 +21,27 @@ final class Placement {
   private record Change(Goal goal, int broker, List<String> reasons) {}
 
   private final Map<Integer, PlannedBroker> byId = new HashMap<>();
-  private final Map<Optional<String>, Integer> rackIndexes = new HashMap<>();
+  private final Map<String, Integer> rackIndexes = new HashMap<>();
   private final List<PlannedBroker> members = new ArrayList<>();
   private final List<PlannedTopic> topics = new ArrayList<>();
+  private final List<PlannedPartition> all = new ArrayList<>();
   private final List<PlannedPartition> movable = new ArrayList<>();
   private final Map<PlannedPartition, Change> changes = new LinkedHashMap<>();
   private final List<PlannedBroker> active;
+  private final boolean knowsRacks;
   private final int maxMoves;
   private boolean isWhole = true;
 
   Placement(Collection<Broker> brokers, Collection<Partition> partitions, int maxMoves) {
     this.maxMoves = maxMoves;
+    boolean hasRacks = brokers.stream().anyMatch(each -> each.rack().isPresent());
+    knowsRacks =
+        brokers.stream()
+            .allMatch(each -> each.rack().isPresent() || each.status() == Status.LEAVING);
     for (Broker broker : brokers.stream().sorted(Comparator.comparingInt(Broker::id)).toList()) {
-      int rack = rackIndexes.computeIfAbsent(broker.rack(), _ -> rackIndexes.size());
+      // Beside brokers with racks, one without is not known to share a rack with any other.
+      int own = hasRacks ? members.size() : 0;
+      int rack = broker.rack().map(name -> rackIndexes.computeIfAbsent(name, _ -> own)).orElse(own);
       members.add(new PlannedBroker(broker, members.size(), rack));
       byId.put(broker.id(), members.getLast());
     }
@@ -52,8 +60,9 @@ final class Placement {
     PlannedPartition planned =
         new PlannedPartition(
             partition, topics.getLast(), partition.replicas().stream().map(this::broker).toList());
-    partition.adding().forEach(id -> broker(id).store(partition.id(), partition.sizeBytes()));
-    partition.removing().forEach(id -> broker(id).store(partition.id(), -partition.sizeBytes()));
+    partition.adding().forEach(id -> broker(id).store(partition));
+    partition.removing().forEach(id -> broker(id).free(partition));
+    all.add(planned);
     if (!partition.isFixed()) {
       topics.getLast().add(planned);
       movable.add(planned);
@@ -61,7 +70,7 @@ final class Placement {
   }
 
   /** A broker that is no member counts as one that leaves, in a rack of its own. */
-  private PlannedBroker broker(int id) {
+  PlannedBroker broker(int id) {
     return byId.computeIfAbsent(
         id,
         _ ->
@@ -73,6 +82,19 @@ final class Placement {
 
   boolean isMember(PlannedBroker broker) {
     return broker.index() >= 0;
+  }
+
+  /** Whether each broker that stays has a rack. */
+  boolean knowsRacks() {
+    return knowsRacks;
+  }
+
+  /** The bytes of all replicas on a broker's fullest disk, whether they may move or not. */
+  long replicaBytesOn(PlannedBroker broker) {
+    return all.stream()
+        .filter(each -> each.replicas().contains(broker) && broker.isOnDisk(each.given().id()))
+        .mapToLong(PlannedPartition::sizeBytes)
+        .sum();
   }
 
   int memberCount() {

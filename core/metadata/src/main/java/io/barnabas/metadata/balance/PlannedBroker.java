@@ -1,8 +1,8 @@
 package io.barnabas.metadata.balance;
 
 import io.barnabas.metadata.balance.BalancePlan.Broker;
-import io.barnabas.metadata.balance.BalancePlan.Disk;
 import io.barnabas.metadata.balance.BalancePlan.Load;
+import io.barnabas.metadata.balance.BalancePlan.Partition;
 import io.barnabas.metadata.balance.BalancePlan.Status;
 import org.apache.kafka.common.TopicPartition;
 
@@ -11,8 +11,7 @@ final class PlannedBroker {
   private final Broker broker;
   private final int index;
   private final int rackIndex;
-  private final long totalBytes;
-  private long usedBytes;
+  private final PlannedDisks disks;
   private int replicas;
   private int leaders;
 
@@ -26,8 +25,7 @@ final class PlannedBroker {
     this.broker = broker;
     this.index = index;
     this.rackIndex = rackIndex;
-    totalBytes = broker.disk().map(Disk::totalBytes).orElse(0L);
-    usedBytes = broker.disk().map(Disk::usedBytes).orElse(0L);
+    disks = new PlannedDisks(broker.disk());
   }
 
   int id() {
@@ -51,10 +49,13 @@ final class PlannedBroker {
     return broker.status() == Status.LEAVING || broker.lost().contains(partition);
   }
 
-  /** Whether its replica of a partition is on its fullest disk, or would be put there. */
+  /** Whether its replica of a partition is on its fullest disk. */
   boolean isOnDisk(TopicPartition partition) {
-    return !broker.lost().contains(partition)
-        && (broker.disk().isEmpty() || !broker.disk().get().elsewhere().contains(partition));
+    return !broker.lost().contains(partition) && disks.isOnFullest(partition);
+  }
+
+  boolean isNew() {
+    return broker.status() == Status.NEW;
   }
 
   boolean sharesRackWith(PlannedBroker other) {
@@ -75,7 +76,12 @@ final class PlannedBroker {
 
   /** The used part of its fullest disk with this many more bytes; 0 if its size is not known. */
   double fullnessWith(long bytes) {
-    return totalBytes <= 0 ? 0 : (double) (usedBytes + bytes) / totalBytes;
+    return disks.fullnessWith(bytes);
+  }
+
+  /** The used part of the disk that would get a new replica of this size, with that replica. */
+  double fullnessOnTaking(long bytes) {
+    return disks.fullnessOnTaking(bytes);
   }
 
   void count(int moreReplicas, int moreLeaders) {
@@ -83,8 +89,14 @@ final class PlannedBroker {
     leaders += moreLeaders;
   }
 
-  void store(TopicPartition partition, long moreBytes) {
-    usedBytes += isOnDisk(partition) ? moreBytes : 0;
+  void store(Partition partition) {
+    disks.add(partition.id(), partition.sizeBytes());
+  }
+
+  void free(Partition partition) {
+    if (!broker.lost().contains(partition.id())) {
+      disks.remove(partition.id(), partition.sizeBytes());
+    }
   }
 
   Load load() {

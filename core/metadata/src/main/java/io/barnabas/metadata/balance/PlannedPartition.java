@@ -58,8 +58,19 @@ final class PlannedPartition {
   boolean canMove(PlannedBroker from, PlannedBroker to) {
     return !replicas.contains(to)
         && !to.hasLost(given.id())
+        && (!to.isNew() || keepsProvenCopy(from))
         && inRackOf(to, from) <= inRackOf(from, from)
         && (to.sharesRackWith(from) || mayChangeRack(from, to));
+  }
+
+  /** A new broker may only be tried out, so it gets neither the only copy nor the last old one. */
+  private boolean keepsProvenCopy(PlannedBroker from) {
+    for (PlannedBroker replica : replicas) {
+      if (!replica.equals(from) && (from.isNew() || !replica.isNew())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** The replicas on absent brokers may be lost, so the others must stay as well spread, too. */
@@ -100,9 +111,9 @@ final class PlannedPartition {
   /** Changes the replicas, and with them the counts and the disk use of their brokers. */
   void assign(List<PlannedBroker> others) {
     topic.count(replicas, -1);
-    replicas.forEach(broker -> broker.store(given.id(), -given.sizeBytes()));
+    replicas.stream().filter(on -> !others.contains(on)).forEach(on -> on.free(given));
+    others.stream().filter(on -> !replicas.contains(on)).forEach(on -> on.store(given));
     replicas = List.copyOf(others);
     topic.count(replicas, 1);
-    replicas.forEach(broker -> broker.store(given.id(), given.sizeBytes()));
   }
 }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.function.BiPredicate;
 import java.util.function.ToIntFunction;
 
 /**
@@ -20,21 +21,22 @@ final class ReplicaSpread {
   private final Placement placement;
   private final Goal goal;
   private final List<PlannedBroker> takers;
-  private final double fillLimit;
+  private final BiPredicate<PlannedBroker, PlannedPartition> hasSpace;
 
   /**
    * Changes nothing yet.
    *
-   * @param fillLimit the part of a disk that moves may fill
+   * @param hasSpace whether a broker has the disk space for a replica
    */
-  ReplicaSpread(Placement placement, Goal goal, double fillLimit) {
+  ReplicaSpread(
+      Placement placement, Goal goal, BiPredicate<PlannedBroker, PlannedPartition> hasSpace) {
     this.placement = placement;
     this.goal = goal;
     takers =
         placement.active().stream()
             .filter(each -> goal != Goal.FILL || each.status() == Status.NEW)
             .toList();
-    this.fillLimit = fillLimit;
+    this.hasSpace = hasSpace;
   }
 
   void run() {
@@ -154,7 +156,7 @@ final class ReplicaSpread {
         PlannedBroker to = receivers.get(i);
         if (partition.canMove(from, to)
             && partition.topic().replicasOn(to) < ofTopic
-            && to.fullnessWith(partition.sizeBytes()) <= fillLimit) {
+            && hasSpace.test(to, partition)) {
           return Optional.of(to);
         }
       }

@@ -33,6 +33,7 @@ public record UnregisterBroker(int id) implements Command<UnregisterBroker.Unreg
     }
     MetadataRecord.BrokerImage broker = image.brokers().get(id);
     if (broker == null && !records.isEmpty()) {
+      image.balancer().marking(new Mark(Mark.Kind.MAINTENANCE, id), false).forEach(records::add);
       return new Decision<>(records, new Unregistered());
     }
     if (broker == null) {
@@ -43,6 +44,11 @@ public record UnregisterBroker(int id) implements Command<UnregisterBroker.Unreg
     for (Mark.Kind kind : List.of(Mark.Kind.MAINTENANCE, Mark.Kind.FILLING)) {
       image.balancer().marking(new Mark(kind, id), false).forEach(records::add);
     }
+    // No healed partition can return to this broker, and its pin must not keep it where it is.
+    image.balancer().pinned().entrySet().stream()
+        .filter(pin -> pin.getValue().contains(id))
+        .flatMap(pin -> image.balancer().pinning(pin.getKey(), false))
+        .forEach(records::add);
     records.addAll(
         new Elections(image.apply(records))
             .without(Set.of(id), Causes.of(Cause.Type.UNREGISTERED, id)));

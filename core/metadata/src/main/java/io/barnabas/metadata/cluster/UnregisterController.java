@@ -1,9 +1,11 @@
 package io.barnabas.metadata.cluster;
 
+import io.barnabas.metadata.BalancerImage.Mark;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.MetadataRecord;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.Errors;
@@ -24,8 +26,12 @@ public record UnregisterController(int id) implements Command<UnregisterControll
       throw Errors.CONTROLLER_ID_NOT_REGISTERED.exception(
           "The cluster has no controller %s.".formatted(id));
     }
-    return new Decision<>(
-        List.of(new MetadataRecord.ControllerUnregistered(id)), new Unregistered());
+    List<MetadataRecord> records =
+        new ArrayList<>(List.of(new MetadataRecord.ControllerUnregistered(id)));
+    if (image.broker(id).isEmpty()) {
+      image.balancer().marking(new Mark(Mark.Kind.MAINTENANCE, id), false).forEach(records::add);
+    }
+    return new Decision<>(records, new Unregistered());
   }
 
   public record Unregistered() {}

@@ -1,6 +1,7 @@
 package io.barnabas.metadata.cluster;
 
 import io.barnabas.metadata.BalancerImage.Mark;
+import io.barnabas.metadata.BalancerImage.PartitionId;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
@@ -8,6 +9,7 @@ import io.barnabas.metadata.Features;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MetadataRecord.FeatureRange;
 import io.barnabas.metadata.ReleaseLevels;
+import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.ShareStateTopic;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +27,9 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public record UpdateFeatures(int nodeId, List<Update> updates, boolean validateOnly)
     implements Command<UpdateFeatures.Result> {
+  /** So many fit into one entry of the metadata log. More must not prevent the upgrade. */
+  private static final int MOST_PINS = 150_000;
+
   public UpdateFeatures {
     updates = List.copyOf(updates);
   }
@@ -55,9 +60,25 @@ public record UpdateFeatures(int nodeId, List<Update> updates, boolean validateO
     if (!ReleaseLevels.hasBalancer(image)
         && Features.release(image, records) >= ReleaseLevels.BALANCER) {
       image.balancer().marking(Mark.UPGRADED, true).forEach(records::add);
+      records.addAll(pinsOfEarlierPlacements(image));
     }
     return new Decision<>(
         validateOnly ? List.of() : records, new Result(Errors.NONE, Optional.empty()));
+  }
+
+  /**
+   * A cluster without a balancer has not recorded what operators placed, so all counts as theirs.
+   * One broker has left them no choice.
+   */
+  private static List<MetadataRecord> pinsOfEarlierPlacements(ClusterImage image) {
+    return image.topics().values().stream()
+        .filter(
+            topic -> image.brokers().size() > 1 && !RemoteSegmentsTopic.isInternal(topic.name()))
+        .flatMap(
+            topic -> topic.partitions().keySet().stream().map(n -> new PartitionId(topic.id(), n)))
+        .limit(MOST_PINS)
+        .flatMap(id -> image.balancer().pinning(id, true))
+        .toList();
   }
 
   /**

@@ -40,7 +40,10 @@ final class BalancerEvents {
               cause.isPresent() ? Kind.BALANCER_STALLED : Kind.BALANCER_STALL_ENDED,
               Cause.NO_NODE,
               cause.orElse(Cause.of(Cause.Type.STALL_ENDED)));
-      case BalancerChange.Pinned _, BalancerChange.MoveChanged _ -> {}
+      case BalancerChange.Pinned _,
+          BalancerChange.Displaced _,
+          BalancerChange.VoterSilent _,
+          BalancerChange.MoveChanged _ -> {}
     }
   }
 
@@ -70,7 +73,7 @@ final class BalancerEvents {
           emit(Kind.VOTER_REPLACEMENT_BEGAN, node, cause);
         }
       }
-      case UPGRADED, FILLING -> {}
+      case UPGRADED, FILLING, VOTER_DUE, VOTER_INTERIM -> {}
     }
   }
 

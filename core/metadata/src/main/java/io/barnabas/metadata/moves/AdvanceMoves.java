@@ -89,6 +89,8 @@ public record AdvanceMoves(Set<Integer> lost, int perBroker, Optional<Cause> obs
     BrokerImage broker = image.brokers().get(id);
     return broker == null
         || lost.contains(id)
+        // It never counts as lost, so the move would wait for as long as the maintenance lasts.
+        || (broker.fenced() && image.balancer().has(Mark.Kind.MAINTENANCE, id))
         || !broker.hasRoomIn(directory)
         || (!directory.equals(PartitionImage.LOST)
             && Elections.isGone(directory, broker.directories()));
@@ -147,8 +149,10 @@ public record AdvanceMoves(Set<Integer> lost, int perBroker, Optional<Cause> obs
 
   /** Whether a move that has not begun no longer fits the cluster. */
   private boolean isOutdated(ClusterImage image, PartitionImage partition, ManagedMove move) {
+    int from = move.cause().node();
     boolean isBack =
-        move.cause().type() == Cause.Type.BROKER_LOST && isActive(image, move.cause().node());
+        move.cause().type() == Cause.Type.BROKER_LOST
+            && (isActive(image, from) || !lost.contains(from));
     return isBack
         || partition.isReassigning()
         || !partition.replicas().equals(move.from())

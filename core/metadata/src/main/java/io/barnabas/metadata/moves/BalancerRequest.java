@@ -2,6 +2,7 @@ package io.barnabas.metadata.moves;
 
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ManagedMove.Pace;
+import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.encoding.RecordInput;
 import io.barnabas.metadata.encoding.RecordOutput;
 import io.barnabas.metadata.encoding.UnreadableMetadataException;
@@ -51,8 +52,22 @@ public sealed interface BalancerRequest {
   /** Drops the queued moves, undoes the running ones, and pauses. */
   record Cancel() implements BalancerRequest {}
 
-  /** Begins or ends a broker's maintenance. */
+  /** Begins or ends a node's maintenance. */
   record Maintenance(int broker, boolean isOn) implements BalancerRequest {}
+
+  /**
+   * Pins partitions where they are, or releases them.
+   *
+   * @param topic empty for all topics; internal ones are then not pinned
+   * @param partition empty for all of the topic
+   */
+  record Pins(Optional<String> topic, Optional<Integer> partition, boolean isOn)
+      implements BalancerRequest {
+    public boolean selects(String name, int number) {
+      return topic.map(name::equals).orElse(!isOn || !RemoteSegmentsTopic.isInternal(name))
+          && partition.stream().allMatch(each -> each == number);
+    }
+  }
 
   /** Adds this to a request. */
   default AlterPartitionReassignmentsRequestData addTo(
@@ -72,6 +87,12 @@ public sealed interface BalancerRequest {
       case Maintenance(int broker, boolean isOn) -> {
         out.count(4);
         out.count(broker);
+        out.bool(isOn);
+      }
+      case Pins(Optional<String> topic, Optional<Integer> partition, boolean isOn) -> {
+        out.count(5);
+        out.optionalString(topic);
+        out.optional(partition, RecordOutput::int32);
         out.bool(isOn);
       }
     }
@@ -104,6 +125,7 @@ public sealed interface BalancerRequest {
       case 2 -> new Resume();
       case 3 -> new Cancel();
       case 4 -> new Maintenance(in.count(), in.bool());
+      case 5 -> new Pins(in.optionalString(), in.optional(RecordInput::int32), in.bool());
       default -> throw new IllegalArgumentException("A request of type " + type);
     };
   }

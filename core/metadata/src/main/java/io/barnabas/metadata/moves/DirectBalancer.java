@@ -68,6 +68,7 @@ public record DirectBalancer(BalancerRequest request, List<Target> targets)
       case BalancerRequest.Pause() -> steps.mark(Mark.PAUSED, true);
       case BalancerRequest.Resume() -> steps.mark(Mark.PAUSED, false);
       case BalancerRequest.Cancel() -> cancel(steps);
+      case BalancerRequest.Pins pins -> pin(steps, pins);
       case BalancerRequest.Maintenance(int broker, boolean isOn) -> {
         return new Decision<>(maintain(image, broker, isOn), results);
       }
@@ -141,6 +142,38 @@ public record DirectBalancer(BalancerRequest request, List<Target> targets)
         .orElseThrow(() -> new UnknownTopicOrPartitionException("There is no such partition."));
   }
 
+  /** A pin that exists stays as it is, so a healed partition still returns. */
+  private static void pin(MoveSteps steps, BalancerRequest.Pins pins) {
+    BalancerImage before = steps.image().balancer();
+    for (PartitionId id : select(steps.image(), pins)) {
+      if (before.pinned().containsKey(id) != pins.isOn()) {
+        before.pinning(id, pins.isOn()).forEach(steps::add);
+        before
+            .move(id)
+            .filter(move -> !move.isRunning() && !move.isRequested() && !move.isHealing())
+            .ifPresent(_ -> steps.drop(id));
+        Optional.ofNullable(before.running().get(id))
+            .filter(ManagedMove::isHealing)
+            .ifPresent(move -> steps.rememberPin(id, move));
+      }
+    }
+  }
+
+  private static List<PartitionId> select(ClusterImage image, BalancerRequest.Pins pins) {
+    List<PartitionId> selected =
+        image.topics().values().stream()
+            .flatMap(
+                topic ->
+                    topic.partitions().keySet().stream()
+                        .filter(number -> pins.selects(topic.name(), number))
+                        .map(number -> new PartitionId(topic.id(), number)))
+            .toList();
+    if (selected.isEmpty() && pins.topic().isPresent()) {
+      throw new UnknownTopicOrPartitionException("There is no such topic or partition.");
+    }
+    return selected;
+  }
+
   /** Copies that are in sync stay, because they may be the only ones that are. */
   private static void cancel(MoveSteps steps) {
     BalancerImage balancer = steps.image().balancer();
@@ -158,13 +191,21 @@ public record DirectBalancer(BalancerRequest request, List<Target> targets)
   }
 
   private static List<MetadataRecord> maintain(ClusterImage image, int broker, boolean isOn) {
-    if (image.broker(broker).isEmpty()) {
-      throw new BrokerIdNotRegisteredException("The cluster has no broker %s.".formatted(broker));
+    boolean isBroker = image.broker(broker).isPresent();
+    if (!isBroker && !image.controllers().containsKey(broker)) {
+      throw new BrokerIdNotRegisteredException(
+          "The cluster has no broker %s, and no such controller.".formatted(broker));
+    }
+    if (!isBroker && isOn && !ReleaseLevels.hasBalancerMemory(image)) {
+      // An active controller of the level before could not end it.
+      throw new UnsupportedVersionException(
+          "The maintenance of a dedicated controller needs level %s of %s. Until then, pause the balancer."
+              .formatted(ReleaseLevels.BALANCER_MEMORY, Features.RELEASE));
     }
     List<MetadataRecord> records =
         new ArrayList<>(
             image.balancer().marking(new Mark(Mark.Kind.MAINTENANCE, broker), isOn).toList());
-    if (!records.isEmpty()) {
+    if (isBroker && !records.isEmpty()) {
       ClusterImage marked = image.apply(records);
       records.addAll(
           isOn

@@ -21,7 +21,7 @@ public final class Holds {
     }
     int away = absentWithReplicas(image).size();
     long present = image.brokers().values().stream().filter(BrokerImage::isActive).count();
-    if (away > 0 && 3L * away >= away + present) {
+    if (away > 1 && 3L * away >= away + present) {
       return Optional.of(Cause.of(Cause.Type.BROKERS_AWAY));
     }
     return runsSeveralReleases(image)
@@ -45,8 +45,11 @@ public final class Holds {
   /** A fenced broker does not count: one that is lost for good would hold the balancer forever. */
   public static boolean runsSeveralReleases(ClusterImage image) {
     return image.brokers().values().stream()
-        .filter(broker -> !broker.fenced())
-        .flatMap(broker -> Features.find(broker.features(), Features.RELEASE).stream())
-        .anyMatch(range -> range.maxLevel() > Features.release(image));
+            .filter(broker -> !broker.fenced())
+            .flatMap(broker -> Features.find(broker.features(), Features.RELEASE).stream())
+            .map(range -> range.maxLevel())
+            .distinct()
+            .count()
+        > 1;
   }
 }

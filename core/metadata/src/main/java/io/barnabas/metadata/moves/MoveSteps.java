@@ -9,6 +9,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.ManagedMove;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.partition.Elections;
 import io.barnabas.metadata.partition.PartitionChange;
 import io.barnabas.metadata.topic.Reassignment;
@@ -71,6 +72,11 @@ final class MoveSteps {
 
   /** Begins a move, or turns a running one towards a new target. */
   void start(PartitionId id, ManagedMove move, long nowMs) {
+    if (move.isHealing()) {
+      rememberPin(id, move);
+    } else if (move.isRequested() && image.balancer().pinned().containsKey(id)) {
+      image.balancer().pinning(id, true).forEach(this::add);
+    }
     reassign(id, move.to(), move.cause());
     if (partition(id).isReassigning()) {
       put(id, move.startedAt(nowMs));
@@ -79,9 +85,26 @@ final class MoveSteps {
     }
   }
 
+  /** Notes the operator's replicas that healing is about to change, if the partition can return. */
+  void rememberPin(PartitionId id, ManagedMove move) {
+    if (isPinnedInPlace(id)
+        && ReleaseLevels.hasBalancerMemory(image)
+        && image.brokers().keySet().containsAll(move.from())) {
+      add(new BalancerChange.Displaced(id, move.from()).record());
+    }
+  }
+
+  private boolean isPinnedInPlace(PartitionId id) {
+    return List.of().equals(image.balancer().pinned().get(id));
+  }
+
   /** Forgets a move whose reassignment has ended, and has its new preferred leader lead. */
   void finish(PartitionId id, ManagedMove move) {
     drop(id);
+    if (move.isHealing() && isPinnedInPlace(id)) {
+      // The pin would protect replicas that no operator has chosen.
+      image.balancer().pinning(id, false).forEach(this::add);
+    }
     PartitionImage partition = partition(id);
     if (partition.leader() != PartitionImage.NO_LEADER
         && !partition.replicas().getFirst().equals(move.from().getFirst())) {

@@ -66,10 +66,16 @@ public record QueuePlan(SortedMap<PartitionId, ManagedMove> moves, List<Integer>
             .isPresent();
   }
 
+  private static boolean fitsPin(BalancerImage balancer, PartitionId id, ManagedMove move) {
+    return move.isReturn()
+        ? move.to().equals(balancer.pinned().get(id))
+        : !balancer.pinned().containsKey(id);
+  }
+
   private static boolean isAllowed(ClusterImage image, PartitionId id, ManagedMove move) {
     BalancerImage balancer = image.balancer();
     return !balancer.isPaused()
-        && (move.isHealing() || !balancer.pinned().contains(id))
+        && (move.isHealing() || fitsPin(balancer, id, move))
         && balancer.move(id).filter(each -> each.isRequested() || each.isRunning()).isEmpty()
         && image
             .partition(id.topicId(), id.partition())

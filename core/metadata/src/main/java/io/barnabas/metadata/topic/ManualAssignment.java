@@ -1,12 +1,17 @@
 package io.barnabas.metadata.topic;
 
+import io.barnabas.metadata.BalancerChange;
+import io.barnabas.metadata.BalancerImage.PartitionId;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.partition.Elections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 
 /** Checks the places of replicas that a client asks for. */
@@ -52,6 +57,15 @@ public final class ManualAssignment {
                   + " not consistent with previous partitions, which have %s replica(s).")
               .formatted(brokers.size(), expectedReplicas));
     }
+  }
+
+  /** The records that keep the balancer away from a topic's partitions in a range. */
+  static List<MetadataRecord> pins(ClusterImage image, Uuid topicId, int first, int count) {
+    return IntStream.range(first, first + count)
+        .filter(_ -> ReleaseLevels.hasBalancer(image))
+        .mapToObj(
+            number -> new BalancerChange.Pinned(new PartitionId(topicId, number), true).record())
+        .toList();
   }
 
   /**

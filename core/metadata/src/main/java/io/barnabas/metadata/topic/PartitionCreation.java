@@ -126,6 +126,9 @@ final class PartitionCreation {
           new MetadataRecord.PartitionAdded(
               topic.id(), number, ManualAssignment.newPartition(elections, number, placed.get(i))));
     }
+    if (growth.assignments().isPresent()) {
+      records.addAll(ManualAssignment.pins(image, topic.id(), existing, additional));
+    }
   }
 
   private void checkAssignments(TopicImage topic, int additional, List<List<Integer>> given) {

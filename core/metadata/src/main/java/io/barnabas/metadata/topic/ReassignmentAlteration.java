@@ -52,7 +52,10 @@ final class ReassignmentAlteration {
 
   private Result result(Target target) {
     try {
-      change(target).ifPresent(this::add);
+      change(target).ifPresent(this::addChange);
+      if (ReleaseLevels.hasBalancer(image)) {
+        keepBalancerAway(target);
+      }
       return new Result(target.partition(), Errors.NONE, Optional.empty());
     } catch (ApiException e) {
       return new Result(
@@ -62,26 +65,34 @@ final class ReassignmentAlteration {
     }
   }
 
-  private void add(MetadataRecord record) {
+  private void addChange(MetadataRecord record) {
     if (changes == MAX_CHANGES) {
       throw new PolicyViolationException(
           "Excessively large number of partitions per request: at most %s at once."
               .formatted(MAX_CHANGES));
     }
     changes++;
-    List<MetadataRecord> all = new ArrayList<>(List.of(record));
-    if (record instanceof MetadataRecord.PartitionChanged changed
-        && ReleaseLevels.hasBalancer(image)) {
-      keepBalancerAway(new PartitionId(changed.topicId(), changed.partition()), all);
-    }
-    records.addAll(all);
-    image = image.apply(all);
+    add(record);
   }
 
-  /** The operator's word replaces the balancer's move, and the balancer does not undo it. */
-  private void keepBalancerAway(PartitionId id, List<MetadataRecord> all) {
-    image.balancer().move(id).ifPresent(_ -> all.add(BalancerChange.dropped(id).record()));
-    image.balancer().pinning(id, true).forEach(all::add);
+  private void add(MetadataRecord record) {
+    records.add(record);
+    image = image.apply(List.of(record));
+  }
+
+  /**
+   * The operator's word replaces the balancer's move, and the balancer does not undo it. That holds
+   * for a partition that is in place already, too. A cancellation names no replicas, so an earlier
+   * pin stays as it is.
+   */
+  private void keepBalancerAway(Target target) {
+    TopicPartition name = target.partition();
+    PartitionId id =
+        new PartitionId(image.topicByName(name.topic()).orElseThrow().id(), name.partition());
+    image.balancer().move(id).ifPresent(_ -> add(BalancerChange.dropped(id).record()));
+    if (target.replicas().isPresent() || !image.balancer().pinned().containsKey(id)) {
+      image.balancer().pinning(id, true).forEach(this::add);
+    }
   }
 
   private Optional<MetadataRecord> change(Target target) {

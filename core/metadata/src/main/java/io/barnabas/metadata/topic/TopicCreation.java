@@ -121,6 +121,7 @@ final class TopicCreation {
       namesByUnified.put(Topic.unifyCollisionChars(topic.name()), topic.name());
     }
     addRecords(topic.name(), id, placed, configs);
+    records.addAll(ManualAssignment.pins(image, id, 0, topic.assignments().size()));
     return new TopicResult(
         topic.name(),
         command.validateOnly() ? Optional.empty() : Optional.of(id),

@@ -123,7 +123,7 @@ class BalancePlanTest {
 
   @Test
   void aFillMovesReplicasOnlyToNewBrokers() {
-    List<Partition> partitions = IntStream.range(0, 9).mapToObj(i -> sized(i, 1, 1)).toList();
+    List<Partition> partitions = IntStream.range(0, 9).mapToObj(i -> sized(i, 1, 1, 2)).toList();
     List<Broker> brokers = List.of(broker(1, ""), broker(2, ""), broker(3, "").with(Status.NEW));
     assertThat(BalancePlan.of(brokers, partitions, Set.of(Goal.FILL), NO_LIMIT).moves())
         .isNotEmpty()

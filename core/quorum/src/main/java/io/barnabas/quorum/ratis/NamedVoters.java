@@ -49,9 +49,9 @@ final class NamedVoters {
   /** Warns that this controller is no voter, once until it is one. */
   void lacksVote(int self) {
     if (!hasToldOfNoVote) {
-      LOG.warn(
-          "This node has the controller role but is no voter, so it cannot stand in for one: run"
-              + " 'barnabas cluster add-controller {}'",
+      LOG.info(
+          "This node has the controller role but is no voter, so it is a spare. To make it a voter"
+              + " now, run 'barnabas cluster add-controller {}'",
           self);
     }
     hasToldOfNoVote = true;

@@ -27,6 +27,7 @@ public record BalancerReport(
    *
    * @param mode the value of {@code balancer.mode}
    * @param stall why the balancer does not do what is left to do
+   * @param waiting the work that it puts off
    * @param filling the brokers that are new, or have had their replicas replaced
    * @param absent the registered brokers that are fenced, and former brokers with replicas
    * @param plannedBytes what the running and the queued moves were expected to copy
@@ -35,6 +36,7 @@ public record BalancerReport(
       String mode,
       boolean isPaused,
       Optional<Reason> stall,
+      Optional<Wait> waiting,
       List<Maintenance> maintenance,
       List<Integer> filling,
       List<Absence> absent,
@@ -53,7 +55,16 @@ public record BalancerReport(
   public record Reason(String cause, OptionalInt node, String text) {}
 
   /**
-   * A broker in maintenance.
+   * Work that the balancer puts off.
+   *
+   * @param work a clause that follows "waits to"
+   * @param untilMs about when it begins, if nothing changes; empty if time alone does not end the
+   *     wait
+   */
+  public record Wait(String work, Reason reason, OptionalLong untilMs) {}
+
+  /**
+   * A node in maintenance.
    *
    * @param leads the number of partitions that it still leads, because no other replica can
    * @param examples the names of the first of these
@@ -64,7 +75,7 @@ public record BalancerReport(
    * A broker that is away.
    *
    * @param replaceAtMs about when the balancer begins to replace its replicas; empty if its mode, a
-   *     maintenance or the lack of other brokers prevents that
+   *     hold, a maintenance or the lack of other brokers prevents that
    */
   public record Absence(int node, int replicas, OptionalLong replaceAtMs) {}
 

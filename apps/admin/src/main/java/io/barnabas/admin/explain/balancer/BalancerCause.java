@@ -8,6 +8,7 @@ public enum BalancerCause implements Cause {
   BALANCER_MOVES,
   BALANCER_PAUSED,
   BALANCER_STALLED,
+  BALANCER_WAITS,
   MAINTENANCE,
   VOTER_REPLACEMENT;
 

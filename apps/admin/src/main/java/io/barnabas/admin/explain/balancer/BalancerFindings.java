@@ -9,6 +9,7 @@ import io.barnabas.reports.balancer.BalancerReport.Maintenance;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.IntPredicate;
 
@@ -22,6 +23,7 @@ public final class BalancerFindings {
     List<Finding> findings = new ArrayList<>();
     BalancerText.progress(view).ifPresent(what -> findings.add(moves(what, view.moves())));
     findings.addAll(holds(view));
+    waiting(view).ifPresent(findings::add);
     BalancerText.voter(view)
         .ifPresent(what -> findings.add(Finding.of(BalancerCause.VOTER_REPLACEMENT, what)));
     findings.addAll(maintenance(view, _ -> true));
@@ -49,6 +51,9 @@ public final class BalancerFindings {
         || view.absent().stream().anyMatch(each -> each.node() == node)
         || view.stall().filter(it -> it.node().equals(OptionalInt.of(node))).isPresent()) {
       findings.addAll(holds(view));
+    }
+    if (view.filling().contains(node)) {
+      waiting(view).ifPresent(findings::add);
     }
     if (view.voterReplacement()
         .filter(it -> it.lost() == node || it.chosen() == node)
@@ -88,6 +93,14 @@ public final class BalancerFindings {
         .step(
             "If they disturb clients, let no more begin.",
             ShellCommand.of("cluster balance pause"));
+  }
+
+  private static Optional<Finding> waiting(BalancerView view) {
+    return view.waiting()
+        .map(
+            wait ->
+                Finding.of(BalancerCause.BALANCER_WAITS, BalancerText.waiting(view, wait))
+                    .steps(BalancerText.remedy(wait).stream().toList()));
   }
 
   private static List<Finding> holds(BalancerView view) {

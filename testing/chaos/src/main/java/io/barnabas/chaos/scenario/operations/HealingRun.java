@@ -26,7 +26,13 @@ final class HealingRun {
 
   /** Only the waits are shorter than by default. */
   static final Map<String, String> SETTINGS =
-      Map.of("balancer.heal.after.ms", "15000", "balancer.check.interval.ms", "2000");
+      Map.of(
+          "balancer.heal.after.ms",
+          "15000",
+          "balancer.settle.ms",
+          "5000",
+          "balancer.check.interval.ms",
+          "2000");
 
   private static final int SPARE_CONTROLLER = 4;
   private static final int FILLED_NODE = 5;

@@ -16,9 +16,9 @@ const COLUMNS = [
 /** The balancer's moves. Shows nothing while it is idle. */
 export function Balancer({ balancer }) {
   if (!balancer) return null;
-  const { mode, paused, stall, running, queued, leftBytes, leftMs, moves } = balancer;
+  const { mode, paused, stall, waiting, timeMs, running, queued, leftBytes, leftMs, moves } = balancer;
   const hold = paused ? 'The balancer is paused.' : stall && `The balancer holds still, because ${stall.text}.`;
-  if (!hold && running + queued === 0) return null;
+  if (!hold && !waiting && running + queued === 0) return null;
   const stats = [
     { label: 'Moves running', value: format.number(running) },
     { label: 'Moves queued', value: format.number(queued) },
@@ -28,12 +28,18 @@ export function Balancer({ balancer }) {
   const rowKey = ({ topic, partition }) => `${topic}-${partition}`;
   return html`<${Section} title="Balancer" note="balancer.mode is ${mode}">
     ${hold && html`<${Notice} tone="warn">${hold}<//>`}
+    ${waiting && html`<p>${waitText(waiting, timeMs)}</p>`}
     ${
       running + queued > 0 &&
       html`<${Stats} items=${stats} />
         <${Table} id="moves" label="Next moves" rows=${moves} rowKey=${rowKey} columns=${COLUMNS} />`
     }
   <//>`;
+}
+
+function waitText({ work, reason, untilMs }, timeMs) {
+  const begins = untilMs === null ? '' : ` It begins in about ${format.duration(Number(untilMs) - Number(timeMs))}.`;
+  return `The balancer waits to ${work}, because ${reason.text}.${begins}`;
 }
 
 function Progress({ move: { startedMs, bytes, copiedBytes } }) {

@@ -1,0 +1,145 @@
+package io.barnabas.balancer;
+
+import io.barnabas.metadata.BalancerImage.Mark;
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
+import io.barnabas.metadata.balance.BalancePlan.Goal;
+import io.barnabas.metadata.balance.BalancePlan.Status;
+import io.barnabas.metadata.balance.BrokerLoads;
+import io.barnabas.metadata.moves.Holds;
+import io.barnabas.reports.balancer.BalancerReport.Reason;
+import io.barnabas.reports.balancer.BalancerReport.Wait;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/**
+ * What the balancer will do, and when. It asks the {@link Assessment} and the {@link Deadlines}
+ * that will decide, but takes all disks to have space. Pure.
+ */
+record Forecast(Deadlines deadlines, long nowMs) {
+  private static final String RACKS = "spread replicas over racks";
+
+  /** When it begins to replace an absent broker's replicas; empty if it would not. */
+  OptionalLong replaceAtMs(int broker) {
+    ClusterImage image = deadlines.image();
+    boolean heals =
+        isOn()
+            && !image.balancer().has(Mark.Kind.MAINTENANCE, broker)
+            && (Absences.isBeingReplaced(image, broker)
+                || (Holds.of(image).isEmpty() && moves(assessment(Set.of(broker)), Goal.REPLACE)));
+    return heals ? OptionalLong.of(atCheck(deadlines.lostAtMs(broker))) : OptionalLong.empty();
+  }
+
+  /** The work that it puts off, unless a pause or a stall says so already. */
+  Optional<Wait> waiting() {
+    ClusterImage image = deadlines.image();
+    if (!isOn() || image.balancer().isPaused()) {
+      return Optional.empty();
+    }
+    Assessment now = assessment(Set.of());
+    Optional<Cause> hold = now.situation().hold();
+    if (hold.isPresent()) {
+      return hold.filter(_ -> now.situation().awaited().isPresent())
+          .filter(_ -> !image.balancer().stall().equals(hold))
+          .map(
+              it ->
+                  new Wait(
+                      "replace lost replicas", ReportedState.reason(it), OptionalLong.empty()));
+    }
+    return now.situation().awaited().isPresent()
+        ? Optional.empty()
+        : forStillness(now).or(() -> forRacks(now));
+  }
+
+  private Optional<Wait> forStillness(Assessment now) {
+    OptionalLong stillAtMs = deadlines.stillAtMs();
+    if (stillAtMs.isEmpty()) {
+      return work(now)
+          .map(it -> endless(it, "OPERATOR_REASSIGNS", "an operator's reassignment is running"));
+    }
+    Reason reason =
+        new Reason(
+            "SETTLING",
+            OptionalInt.empty(),
+            "the cluster has not been still for balancer.settle.ms");
+    return stillAtMs.getAsLong() <= nowMs
+        ? Optional.empty()
+        : work(now)
+            .map(it -> new Wait(it, reason, OptionalLong.of(atCheck(stillAtMs.getAsLong()))));
+  }
+
+  private Optional<String> work(Assessment now) {
+    List<String> work = new ArrayList<>();
+    if (now.hasDisplaced() && moves(now, Goal.PINS)) {
+      work.add("take healed partitions back to their pins");
+    }
+    if (racks() > 1 && moves(now, Goal.RACKS)) {
+      work.add(RACKS);
+    }
+    List<Integer> added = now.with(Status.NEW);
+    if (!added.isEmpty() && (moves(now, Goal.FILL) || moves(now, Goal.LEADERS))) {
+      work.add(added.size() == 1 ? "fill broker " + added.getFirst() : "fill the new brokers");
+    }
+    return Optional.of(String.join(", and to ", work)).filter(_ -> !work.isEmpty());
+  }
+
+  private Optional<Wait> forRacks(Assessment now) {
+    if (racks() < 2) {
+      return Optional.empty();
+    }
+    OptionalInt without =
+        deadlines.image().brokers().values().stream()
+            .filter(broker -> broker.rack().isEmpty() && broker.isActive())
+            .mapToInt(BrokerImage::id)
+            .min();
+    if (without.isPresent()) {
+      String text = "broker %s has no broker.rack".formatted(without.getAsInt());
+      return Optional.of(
+          new Wait(RACKS, new Reason("RACK_MISSING", without, text), OptionalLong.empty()));
+    }
+    return now.forecast(Goal.RACKS)
+        .filter(plan -> !plan.unplaced().isEmpty())
+        .findFirst()
+        .map(
+            _ ->
+                endless(
+                    RACKS,
+                    "RACK_TOO_SMALL",
+                    "a rack has too few brokers for a replica of each partition"));
+  }
+
+  private static Wait endless(String work, String cause, String text) {
+    return new Wait(work, new Reason(cause, OptionalInt.empty(), text), OptionalLong.empty());
+  }
+
+  /** The lack of a rack counts as one. */
+  private long racks() {
+    return deadlines.image().brokers().values().stream().map(BrokerImage::rack).distinct().count();
+  }
+
+  private boolean isOn() {
+    return deadlines.settings().mode() == BalancerSettings.Mode.ON;
+  }
+
+  /** The balancer notices the end of a wait at its next check. */
+  private long atCheck(long dueMs) {
+    return dueMs + deadlines.settings().checkIntervalMs();
+  }
+
+  private static boolean moves(Assessment assessment, Goal goal) {
+    return assessment.forecast(goal).anyMatch(plan -> !plan.moves().isEmpty());
+  }
+
+  private Assessment assessment(Set<Integer> lost) {
+    ClusterImage image = deadlines.image();
+    Set<Integer> all = image.brokers().keySet();
+    Situation situation = Situation.of(image, deadlines.settings(), lost, Set.of(), all, all, true);
+    return new Assessment(image, situation, new BrokerLoads(Map.of()), _ -> 0, false);
+  }
+}

@@ -1,0 +1,24 @@
+package io.barnabas.reports.balancer;
+
+import io.barnabas.reports.Query;
+import java.util.Optional;
+
+/**
+ * Asks for a page of the pinned partitions, by name. Needs Describe on the cluster, and leaves out
+ * hidden topics.
+ *
+ * @param topic selects the pins of one topic
+ * @param from how many of the selected pins are skipped
+ */
+public record PinsQuery(Optional<String> topic, int from) implements Query<PinsReport> {
+  public PinsQuery {
+    if (from < 0) {
+      throw new IllegalArgumentException("A page begins at 0 or later.");
+    }
+  }
+
+  @Override
+  public Class<PinsReport> reportType() {
+    return PinsReport.class;
+  }
+}
