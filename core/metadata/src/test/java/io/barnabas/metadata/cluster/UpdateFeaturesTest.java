@@ -73,7 +73,7 @@ class UpdateFeaturesTest {
                 "transaction.version",
                 (short) 2,
                 Features.RELEASE,
-                (short) 2));
+                (short) 3));
     assertThat(Features.founding(founded)).isEmpty();
   }
 
