@@ -78,7 +78,8 @@ record Assessment(
       isUnplaced |= goals.contains(Goal.REPLACE) && !plan.unplaced().isEmpty();
     }
     List<Integer> filled = stages.contains(Set.of(Goal.LEADERS)) ? with(Status.NEW) : List.of();
-    return new Verdict(new QueuePlan(new TreeMap<>(), filled), obstacle(isUnplaced));
+    return new Verdict(
+        new QueuePlan(new TreeMap<>(), filled), obstacle(isUnplaced).or(() -> lackOfSpace(stages)));
   }
 
   /** The plans for one goal, in parts of the cluster. Each is made when it is needed. */
@@ -95,6 +96,10 @@ record Assessment(
     }
     List<BalancePlan.Broker> brokers = brokers(Set.of(goal), Set.of());
     return parts.stream().map(topics -> plan(topics, brokers, loads.sizes(), Set.of(goal)));
+  }
+
+  boolean wouldMove(Goal goal) {
+    return forecast(goal).anyMatch(plan -> !plan.moves().isEmpty());
   }
 
   /** Whether healing has taken any partition away from its pin. */
@@ -180,6 +185,18 @@ record Assessment(
         .findFirst()
         .map(broker -> Cause.of(Cause.Type.NO_DISK_SPACE, broker))
         .or(() -> awaited);
+  }
+
+  /** Whether only the disks keep racks from being mended, or partitions from their pins. */
+  private Optional<Cause> lackOfSpace(List<Set<Goal>> stages) {
+    Assessment withSpace =
+        new Assessment(image, situation, new BrokerLoads(Map.of()), leastReplicas, false);
+    return stages.stream()
+        .flatMap(Set::stream)
+        .filter(goal -> goal == Goal.RACKS || goal == Goal.PINS)
+        .filter(withSpace::wouldMove)
+        .findFirst()
+        .map(_ -> Cause.of(Cause.Type.NO_DISK_SPACE));
   }
 
   List<Integer> with(Status status) {

@@ -32,7 +32,8 @@ record Forecast(Deadlines deadlines, long nowMs) {
         isOn()
             && !image.balancer().has(Mark.Kind.MAINTENANCE, broker)
             && (Absences.isBeingReplaced(image, broker)
-                || (Holds.of(image).isEmpty() && moves(assessment(Set.of(broker)), Goal.REPLACE)));
+                || (Holds.of(image).isEmpty()
+                    && assessment(Set.of(broker)).wouldMove(Goal.REPLACE)));
     return heals ? OptionalLong.of(atCheck(deadlines.lostAtMs(broker))) : OptionalLong.empty();
   }
 
@@ -50,7 +51,9 @@ record Forecast(Deadlines deadlines, long nowMs) {
           .map(
               it ->
                   new Wait(
-                      "replace lost replicas", ReportedState.reason(it), OptionalLong.empty()));
+                      "replace the replicas of absent brokers",
+                      ReportedState.reason(it),
+                      OptionalLong.empty()));
     }
     return now.situation().awaited().isPresent()
         ? Optional.empty()
@@ -76,14 +79,14 @@ record Forecast(Deadlines deadlines, long nowMs) {
 
   private Optional<String> work(Assessment now) {
     List<String> work = new ArrayList<>();
-    if (now.hasDisplaced() && moves(now, Goal.PINS)) {
+    if (now.hasDisplaced() && now.wouldMove(Goal.PINS)) {
       work.add("take healed partitions back to their pins");
     }
-    if (racks() > 1 && moves(now, Goal.RACKS)) {
+    if (racks() > 1 && now.wouldMove(Goal.RACKS)) {
       work.add(RACKS);
     }
     List<Integer> added = now.with(Status.NEW);
-    if (!added.isEmpty() && (moves(now, Goal.FILL) || moves(now, Goal.LEADERS))) {
+    if (!added.isEmpty() && (now.wouldMove(Goal.FILL) || now.wouldMove(Goal.LEADERS))) {
       work.add(added.size() == 1 ? "fill broker " + added.getFirst() : "fill the new brokers");
     }
     return Optional.of(String.join(", and to ", work)).filter(_ -> !work.isEmpty());
@@ -130,10 +133,6 @@ record Forecast(Deadlines deadlines, long nowMs) {
   /** The balancer notices the end of a wait at its next check. */
   private long atCheck(long dueMs) {
     return dueMs + deadlines.settings().checkIntervalMs();
-  }
-
-  private static boolean moves(Assessment assessment, Goal goal) {
-    return assessment.forecast(goal).anyMatch(plan -> !plan.moves().isEmpty());
   }
 
   private Assessment assessment(Set<Integer> lost) {

@@ -121,6 +121,16 @@ class PinsTest {
   }
 
   @Test
+  void aReturnThatLacksDiskSpaceSaysSo() {
+    healOntoRackA();
+    cluster.fill(3, 0.75);
+    cluster.start(3, Optional.of("c"));
+    cluster.pass(30);
+    assertThat(replicas(0)).containsExactly(2, 1, 4);
+    assertThat(cluster.image().balancer().stall()).contains(Cause.of(Cause.Type.NO_DISK_SPACE));
+  }
+
+  @Test
   void aLaterReassignmentReplacesThePin() {
     healOntoRackA();
     reassign(2, 1, 4);

@@ -94,7 +94,7 @@ final class ImageMemory {
         && records.stream().anyMatch(ImageMemory::isRequestedMove)) {
       throw new PolicyViolationException(
           ("The queued moves would take %s KiB of the active controller's heap, and may take %s"
-               + " KiB. Ask for fewer at once, or give the nodes a larger heap (-Xmx).")
+                  + " KiB. Ask for fewer at once, or give the nodes a larger heap (-Xmx).")
               .formatted(bytes >> 10, limit >> 10));
     }
   }

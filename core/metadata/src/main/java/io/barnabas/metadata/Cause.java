@@ -106,7 +106,10 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
     LEADER_AWAITED,
     /** A lost replica cannot be replaced, because no other broker can take it. */
     NO_TARGET,
-    /** A disk cannot be drained: no other has space, or it is full of what may not move. */
+    /**
+     * A disk cannot be drained: no other has space, or it is full of what may not move. Without a
+     * node: racks or pins lack the space.
+     */
     NO_DISK_SPACE,
     /** A voter has been away for too long, and another controller takes its place. */
     VOTER_LOST,
@@ -238,7 +241,10 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
       case BROKER_AWAITED -> broker + " is away, full or in maintenance";
       case LEADER_AWAITED -> "partitions that are to move have no leader";
       case NO_TARGET -> "no other broker can take the replicas of " + broker;
-      case NO_DISK_SPACE -> "moves cannot relieve the full disk of " + broker;
+      case NO_DISK_SPACE ->
+          node == NO_NODE
+              ? "moves for racks or pins would fill disks beyond 70 %"
+              : "moves cannot relieve the full disk of " + broker;
       case VOTER_LOST -> "voter " + node + " was away for longer than balancer.heal.after.ms";
       case PIN_RESTORED -> "the brokers that an operator had chosen were back";
       case STALL_ENDED -> "nothing holds it up any more";

@@ -24,7 +24,10 @@ final class BalancePlanner {
   /** A disk that other files keep above that is drained only from here on, to save its writes. */
   private static final double NEARLY_FULL = 0.9;
 
-  /** If all disks are fuller, an operator's plan may fill one this far beyond the emptiest. */
+  /**
+   * If all disks are fuller, an operator's plan and empty replicas may go this far beyond the
+   * emptiest.
+   */
   private static final double TOLERANCE = 0.05;
 
   private static final double NEVER_FILLED_ABOVE = 0.95;
@@ -147,7 +150,10 @@ final class BalancePlanner {
   /** Whether a broker has the disk space for a replica that need not be placed. */
   private boolean hasSpace(PlannedBroker broker, PlannedPartition partition) {
     double fullness = broker.fullnessOnTaking(partition.sizeBytes());
-    return isAsked ? fullness <= fillLimit : fullness <= FILLED_UP_TO && !overfull.contains(broker);
+    boolean fillsNothing = partition.sizeBytes() == 0;
+    return isAsked || fillsNothing
+        ? fullness <= fillLimit
+        : fullness <= FILLED_UP_TO && !overfull.contains(broker);
   }
 
   private void goBack(PlannedPartition partition, List<Integer> pin) {

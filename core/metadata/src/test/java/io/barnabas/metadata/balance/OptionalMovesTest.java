@@ -60,6 +60,13 @@ class OptionalMovesTest {
   }
 
   @Test
+  void emptyPartitionsFillNoDisk() {
+    Broker[] brokers = {broker(1, "a", 75), broker(2, "a", 75), broker(3, "b", 75)};
+    assertThat(plan(Goal.RACKS, on(2, 0, 1, 2), brokers).moves()).hasSize(2);
+    assertThat(plan(Goal.RACKS, on(2, 1, 1, 2), brokers).moves()).isEmpty();
+  }
+
+  @Test
   void aMistypedRackGetsNoReplicaOfEveryPartitionUnlessAnOperatorAsks() {
     Broker[] brokers = {broker(1, "a", 0), broker(2, "a", 0), broker(3, "a", 0), broker(4, "A", 0)};
     assertThat(plan(Goal.RACKS, on(6, 1, 1, 2), brokers).moves()).isEmpty();
