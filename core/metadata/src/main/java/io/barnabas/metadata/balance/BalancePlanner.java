@@ -151,7 +151,7 @@ final class BalancePlanner {
   private boolean hasSpace(PlannedBroker broker, PlannedPartition partition) {
     double fullness = broker.fullnessOnTaking(partition.sizeBytes());
     boolean fillsNothing = partition.sizeBytes() == 0;
-    return isAsked || fillsNothing
+    return (isAsked || fillsNothing)
         ? fullness <= fillLimit
         : fullness <= FILLED_UP_TO && !overfull.contains(broker);
   }
