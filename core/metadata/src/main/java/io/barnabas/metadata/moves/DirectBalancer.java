@@ -199,7 +199,7 @@ public record DirectBalancer(BalancerRequest request, List<Target> targets)
     if (!isBroker && isOn && !ReleaseLevels.hasBalancerMemory(image)) {
       // An active controller of the level before could not end it.
       throw new UnsupportedVersionException(
-          "The maintenance of a dedicated controller needs level %s of %s. Until then, pause the balancer."
+          "A dedicated controller's maintenance needs level %s of %s. Pause the balancer instead."
               .formatted(ReleaseLevels.BALANCER_MEMORY, Features.RELEASE));
     }
     List<MetadataRecord> records =
