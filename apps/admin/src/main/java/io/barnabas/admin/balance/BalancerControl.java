@@ -9,6 +9,7 @@ import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.moves.BalancerRequest;
 import io.barnabas.reports.balancer.BalancerQuery;
 import java.util.function.Predicate;
+import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 
 /** An operator's requests to the balancer. Each returns the balancer's state afterwards. */
@@ -28,12 +29,17 @@ public record BalancerControl(Reports reports) {
   }
 
   public BalancerView maintenance(int node, boolean isOn) {
+    String unknown = "The cluster has no broker %s, and no such controller.".formatted(node);
     if (node < 0) {
-      throw new AdminException("The cluster has no broker %s.".formatted(node));
+      throw new AdminException(unknown);
     }
-    return change(
-        new BalancerRequest.Maintenance(node, isOn),
-        view -> view.maintenanceOf(node).isPresent() == isOn);
+    try {
+      return change(
+          new BalancerRequest.Maintenance(node, isOn),
+          view -> view.maintenanceOf(node).isPresent() == isOn);
+    } catch (BrokerIdNotRegisteredException e) {
+      throw new AdminException(unknown, e);
+    }
   }
 
   private BalancerView change(BalancerRequest request, Predicate<BalancerView> isShown) {
