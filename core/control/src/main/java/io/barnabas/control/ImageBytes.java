@@ -4,8 +4,11 @@ import static io.barnabas.world.heap.HeapShare.CONFIGS;
 import static io.barnabas.world.heap.HeapShare.DELEGATION_TOKENS;
 import static io.barnabas.world.heap.HeapShare.PARTITIONS;
 
+import io.barnabas.metadata.BalancerImage;
+import io.barnabas.metadata.BalancerImage.PartitionId;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.DelegationTokenImage;
+import io.barnabas.metadata.ManagedMove;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.SecurityImage;
@@ -32,6 +35,8 @@ final class ImageBytes {
   /** The paths of a replica's files repeat the name of its topic. */
   private static final int COPIES_OF_NAME = 8;
 
+  private static final int PIN_BYTES = 150;
+
   private static final int SHORT_VALUE = 32;
 
   private ImageBytes() {}
@@ -44,7 +49,10 @@ final class ImageBytes {
   static long of(HeapShare share, ClusterImage image, int node) {
     SecurityImage security = image.security();
     return switch (share) {
-      case PARTITIONS -> sum(image.topics(), (_, topic) -> ofTopic(topic, node));
+      case PARTITIONS ->
+          sum(image.topics(), (_, topic) -> ofTopic(topic, node))
+              + (long) PIN_BYTES * image.balancer().pinned().size()
+              + ofMoves(image);
       case DELEGATION_TOKENS -> sum(security.delegationTokens(), (_, token) -> ofToken(token));
       case CONFIGS ->
           sum(image.configs(), ImageBytes::ofConfigs)
@@ -53,6 +61,12 @@ final class ImageBytes {
               + sum(security.scramCredentials(), ImageBytes::ofCredential);
       default -> throw new IllegalArgumentException("The image has no " + share);
     };
+  }
+
+  /** The bytes of the queued and the running moves. */
+  static long ofMoves(ClusterImage image) {
+    BalancerImage balancer = image.balancer();
+    return (long) ManagedMove.HEAP_BYTES * (balancer.queued().size() + balancer.running().size());
   }
 
   /** The bytes that some records add to each share. Some deletions are not subtracted. */
@@ -85,8 +99,12 @@ final class ImageBytes {
                       ofEntry(
                           topic.partitions(),
                           added.partition(),
-                          (_, partition) ->
-                              ofPartition(topic, partition, image.activeController().id())))
+                          (number, partition) ->
+                              ofPartition(topic, partition, image.activeController().id())
+                                  + ofEntry(
+                                      image.balancer().pinned(),
+                                      new PartitionId(topic.id(), number),
+                                      (_, _) -> PIN_BYTES)))
               .orElse(0L);
       case MetadataRecord.ConfigChanged config ->
           ofEntry(

@@ -13,6 +13,7 @@ import picocli.CommandLine.Command;
       ClusterStatus.class,
       TasksCommand.class,
       ClusterBalance.class,
+      ClusterPins.class,
       BalancerCommands.Maintenance.class,
       ElectionCommands.Preferred.class,
       ElectionCommands.Unclean.class,
