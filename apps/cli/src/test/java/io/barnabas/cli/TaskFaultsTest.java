@@ -48,9 +48,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 class TaskFaultsTest {
   private static final Map<BackgroundTask, String> NOT_PROVOKED =
-      Map.of(
-          COORDINATOR_TIMERS, "Only a defect makes it fail.",
-          BALANCER, "It does not report yet.");
+      Map.of(COORDINATOR_TIMERS, "Only a defect makes it fail.");
 
   private static final String EXPLAIN = "explain cluster --json";
   private static final String NO_FILES = "Too many open files";

@@ -4,6 +4,8 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.world.Signal;
 import io.barnabas.world.WorldThread;
+import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.TaskStatus;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -69,9 +71,14 @@ final class BalancerThread implements AutoCloseable {
         runTerm();
       } catch (RuntimeException e) {
         LOG.error("A defect in the balancer; it begins again in a minute", e);
+        status().failed(e.toString());
         boolean _ = signal.goesOnAfter(PAUSE_AFTER_DEFECT_NANOS);
       }
     }
+  }
+
+  private TaskStatus status() {
+    return node.world().tasks().of(BackgroundTask.BALANCER);
   }
 
   private void runTerm() {
@@ -81,7 +88,9 @@ final class BalancerThread implements AutoCloseable {
       while (signal.goesOnAfter(LEAST_PAUSE_NANOS)
           && hasWork()
           && node.controller().leadership().epoch() == epoch) {
-        signal.pause(balancer.step());
+        long pauseNanos = balancer.step();
+        status().succeeded();
+        signal.pause(pauseNanos);
       }
     }
   }

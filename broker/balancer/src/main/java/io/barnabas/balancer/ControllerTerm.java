@@ -21,8 +21,8 @@ final class ControllerTerm implements ManagedCluster, AutoCloseable {
    */
   ControllerTerm(BalancerFeature node, Signal signal) {
     this.node = node;
-    decisions = new Decisions(node.world().clock(), node.controller(), signal);
-    reports = new LoadReports(node.client(), signal);
+    decisions = new Decisions(node.world(), node.controller(), signal);
+    reports = new LoadReports(node.client(), signal, node.world().tasks());
     VoterChanges changes = new VoterChanges(node.controller(), decisions);
     replacement = new VoterReplacement(node.world().clock(), changes);
     spread = new VoterSpread(node.world().clock(), changes);

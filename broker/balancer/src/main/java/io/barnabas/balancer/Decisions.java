@@ -6,6 +6,9 @@ import io.barnabas.metadata.Command;
 import io.barnabas.world.Clock;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.Signal;
+import io.barnabas.world.World;
+import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.TaskStatus;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.NotControllerException;
@@ -23,9 +26,11 @@ final class Decisions {
   private final Controller controller;
   private final Signal signal;
   private final RareLog failures;
+  private final TaskStatus status;
 
-  Decisions(Clock clock, Controller controller, Signal signal) {
-    this.clock = clock;
+  Decisions(World world, Controller controller, Signal signal) {
+    clock = world.clock();
+    status = world.tasks().of(BackgroundTask.BALANCER);
     this.controller = controller;
     this.signal = signal;
     failures = new RareLog(clock, LOG_PAUSE_NANOS, SUBJECTS);
@@ -38,8 +43,11 @@ final class Decisions {
    * @return false if it may not have been carried out
    */
   boolean make(String what, Command<?> command) {
-    return command.decide(controller.image(), clock.wallTimeMillis()).records().isEmpty()
-        || await(what, controller.submit(command));
+    if (command.decide(controller.image(), clock.wallTimeMillis()).records().isEmpty()) {
+      status.isNotDue(subject(what));
+      return true;
+    }
+    return await(what, controller.submit(command));
   }
 
   /** Waits for a change, as {@link #make} does. */
@@ -47,7 +55,9 @@ final class Decisions {
     CompletableFuture<Boolean> done =
         change.handle(
             (_, failure) -> {
-              if (failure != null) {
+              if (failure == null) {
+                status.succeeded(subject(what));
+              } else {
                 report(what, FutureFailures.cause(failure));
               }
               return failure == null;
@@ -55,8 +65,17 @@ final class Decisions {
     return signal.await(done, LIMIT_NANOS).orElse(false);
   }
 
+  private static String subject(String what) {
+    return "It could not " + what;
+  }
+
   private void report(String what, Throwable cause) {
-    if (!(cause instanceof NotControllerException) && failures.isDue(what)) {
+    if (cause instanceof NotControllerException) {
+      status.isNotDue(subject(what));
+      return;
+    }
+    status.failed(subject(what), String.valueOf(cause.getMessage()));
+    if (failures.isDue(what)) {
       LOG.warn("The balancer could not {}, and will try again: {}", what, cause.toString());
     }
   }

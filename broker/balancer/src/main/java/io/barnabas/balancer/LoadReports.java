@@ -10,6 +10,9 @@ import io.barnabas.reports.ReportFields;
 import io.barnabas.reports.tiering.TieredPartition;
 import io.barnabas.reports.tiering.TieringQuery;
 import io.barnabas.world.Signal;
+import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.TaskBoard;
+import io.barnabas.world.tasks.TaskStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -41,9 +44,11 @@ final class LoadReports implements AutoCloseable {
 
   private final InternalClient.Brokers brokers;
   private final Signal signal;
+  private final TaskStatus status;
   private boolean hasWarned;
 
-  LoadReports(InternalClient client, Signal signal) {
+  LoadReports(InternalClient client, Signal signal, TaskBoard tasks) {
+    status = tasks.of(BackgroundTask.BALANCER);
     brokers = client.toBrokers("barnabas-balancer-", PeerLimits.forControl());
     this.signal = signal;
   }
@@ -101,14 +106,21 @@ final class LoadReports implements AutoCloseable {
   }
 
   private boolean isGranted(int broker, DescribeLogDirsResponseData response) {
-    if (response.errorCode() == Errors.CLUSTER_AUTHORIZATION_FAILED.code() && !hasWarned) {
+    String subject = "broker " + broker;
+    if (response.errorCode() != Errors.CLUSTER_AUTHORIZATION_FAILED.code()) {
+      status.isNotDue(subject);
+      return response.errorCode() == 0;
+    }
+    status.failed(
+        subject, "It denies DescribeLogDirs. Add the principals of all nodes to super.users.");
+    if (!hasWarned) {
       hasWarned = true;
       LOG.warn(
           "Broker {} does not let this node describe its log directories, so the balancer can only"
               + " replace lost replicas. Add the principals of all nodes to super.users.",
           broker);
     }
-    return response.errorCode() == 0;
+    return false;
   }
 
   private static List<BrokerLoads.Directory> directories(DescribeLogDirsResponseData response) {

@@ -13,6 +13,7 @@ import static io.barnabas.server.TaskFaults.recovers;
 import static io.barnabas.server.TaskFaults.run;
 import static io.barnabas.server.TaskFaults.sleep;
 import static io.barnabas.world.tasks.BackgroundTask.AUDIT_TOPIC;
+import static io.barnabas.world.tasks.BackgroundTask.BALANCER;
 import static io.barnabas.world.tasks.BackgroundTask.CERTIFICATES;
 import static io.barnabas.world.tasks.BackgroundTask.CONTROLLER_REGISTRATION;
 import static io.barnabas.world.tasks.BackgroundTask.COORDINATOR_LOADS;
@@ -121,6 +122,29 @@ class FailingTasksTest {
           fails(PREFERRED_LEADERS, cluster, RefusingQuorum.REASON);
           cluster.refuseMetadata(false);
           recovers(cluster, 25);
+        });
+  }
+
+  @Test
+  void aLostReplicaCannotBeReplaced() {
+    run(
+        3,
+        Map.of(
+            "balancer.mode",
+            "on",
+            "balancer.heal.after.ms",
+            "20000",
+            "balancer.check.interval.ms",
+            "1000"),
+        cluster -> {
+          int lost = cluster.other();
+          cluster.createTopic(Requests.topicOn("t", List.of(cluster.controller(), lost), Map.of()));
+          cluster.crash(lost);
+          cluster.await("it is fenced", LIMIT_MS, () -> cluster.isFenced(lost));
+          cluster.refuseMetadata(true);
+          fails(BALANCER, cluster, RefusingQuorum.REASON);
+          cluster.refuseMetadata(false);
+          recovers(cluster, 10);
         });
   }
 

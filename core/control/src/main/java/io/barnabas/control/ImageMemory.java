@@ -98,7 +98,7 @@ final class ImageMemory {
    */
   private void checkQueue(ClusterImage before, List<MetadataRecord> records, ClusterImage after) {
     long bytes = ImageBytes.ofMoves(after);
-    long limit = maxBytes.applyAsLong(PARTITIONS) / 4;
+    long limit = heap.apply(PARTITIONS).maxBytes() / 4;
     if (bytes > Math.max(limit, ImageBytes.ofMoves(before))
         && records.stream().anyMatch(ImageMemory::isRequestedMove)) {
       throw new PolicyViolationException(

@@ -221,7 +221,8 @@ class ClusterAdviceTest {
         quorum(State.LED).voters(),
         List.of(new Controller(4, Optional.empty(), OptionalLong.empty(), isSilent)),
         Optional.empty(),
-        new IntendedVoters(List.of(1, 2, 3, 4), named, 0));
+        new IntendedVoters(List.of(1, 2, 3, 4), named, 0),
+        Optional.empty());
   }
 
   /** The voters 1 to 3, whose files name these. */
