@@ -126,6 +126,23 @@ class GroupProblemsTest {
   }
 
   @Test
+  void aRecordThatWasDiscardedOnceIsOnlyANoteOfTheCluster() throws Exception {
+    send(0);
+    queue("picky", "share.delivery.delay.ms=0");
+    try (var member = new KafkaShareConsumer<>(member("picky"), TEXT, TEXT)) {
+      terminal.output("consume jobs -g picky --share --ack reject --max 1");
+      member.subscribe(List.of("jobs"));
+
+      terminal.await(
+          "explain cluster --json",
+          text -> member.poll(Duration.ofMillis(100)).isEmpty() && text.contains("DISCARDED"));
+
+      assertThat(terminal.output("explain cluster")).contains("1 group has discarded records");
+      assertThat(terminal.run("explain group picky").exitCode()).isEqualTo(3);
+    }
+  }
+
+  @Test
   void aMisspelledSubscriptionIsFoundFromTheClusterAndFromItsClient() throws Exception {
     send(0, 0, 0);
     terminal.output("groups reset typo -t jobs --to end --execute");

@@ -54,6 +54,10 @@ final class SmallCluster implements AutoCloseable {
     return nodes.getFirst();
   }
 
+  ServedNode first() {
+    return nodes.get(1);
+  }
+
   ServedNode second() {
     return nodes.get(2);
   }
@@ -64,7 +68,7 @@ final class SmallCluster implements AutoCloseable {
 
   /** Its commands go to the first broker. */
   Terminal terminal() {
-    return nodes.get(1).terminal();
+    return first().terminal();
   }
 
   @Override

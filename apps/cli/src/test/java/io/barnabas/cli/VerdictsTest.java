@@ -2,12 +2,23 @@ package io.barnabas.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.explain.group.GroupSurvey;
+import io.barnabas.admin.explain.topic.TopicRows;
+import io.barnabas.admin.groups.GroupHealth;
+import io.barnabas.reports.groups.GroupsQuery;
 import io.barnabas.world.simulated.fixtures.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Properties;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.GroupType;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -205,10 +216,42 @@ class VerdictsTest {
 
       terminal.await(4, EXPLAIN, "CANNOT_TELL", "\"healthy\":false");
       assertThat(terminal.run("explain topic both").exitCode()).isIn(3, 4);
+      assertThat(rowOf(cluster.first(), GroupType.SHARE)).isEqualTo(GroupHealth.UNKNOWN);
+      assertThat(rowOf(cluster.first(), GroupType.CLASSIC)).isEqualTo(GroupHealth.WELL);
+      try (Reports reports = new Reports(connecting(cluster.first().address()))) {
+        assertThat(TopicRows.problems(reports).gaps()).contains("Node 2 does not respond.");
+      }
 
       cluster.faults(2).repair();
       terminal.await(0, EXPLAIN);
     }
+  }
+
+  /** The row of a group in which its coordinator, the first broker, sees no sign. */
+  private static GroupHealth rowOf(ServedNode first, GroupType type) {
+    Properties config = connecting(first.address());
+    try (Admin admin = Admin.create(config);
+        Reports reports = new Reports(config)) {
+      return GroupSurvey.ofList(admin, reports)
+          .examine(new GroupsQuery(Optional.empty(), Optional.empty()), Set.of("g"))
+          .of("g", type, 1, OptionalLong.of(0));
+    }
+  }
+
+  @Test
+  void theListOfTopicsDoesWithoutReportsAndSaysSo() {
+    try (Reports reports = new Reports(connecting("127.0.0.1:" + FreePorts.one()))) {
+      assertThat(TopicRows.problems(reports).gaps())
+          .singleElement()
+          .asString()
+          .contains("responds");
+    }
+  }
+
+  private static Properties connecting(String address) {
+    Properties config = new Properties();
+    config.setProperty("bootstrap.servers", address);
+    return config;
   }
 
   @Test

@@ -273,13 +273,14 @@ class FailingTasksTest {
         3,
         Map.of(),
         cluster -> {
-          var producer = new TransactionalClient(cluster, "p");
+          var producer = new TransactionalClient(cluster, "confidential");
           producer.initialise();
           createOnFourthNode(cluster, "t", Map.of());
           producer.write("t", 0, "a");
           cluster.crash(4);
           producer.beginToEnd(true);
           fails(TRANSACTION_MARKERS, cluster, "t-0");
+          assertThat(TaskFaults.failing(cluster).toString()).doesNotContain("confidential");
           cluster.begin(4).join();
           recovers(cluster, 8);
         });

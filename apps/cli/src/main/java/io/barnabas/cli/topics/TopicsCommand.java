@@ -71,10 +71,10 @@ public final class TopicsCommand extends CommandGroup {
     @Override
     protected void run(Admin admin, Reports reports, Output out) {
       List<TopicSummary> topics = TopicSummary.list(admin, internal);
-      Map<String, Finding> problems = TopicRows.problems(reports);
+      TopicRows.Problems problems = TopicRows.problems(reports);
       List<Row> rows =
           topics.stream()
-              .map(it -> new Row(it, Optional.ofNullable(problems.get(it.topic()))))
+              .map(it -> new Row(it, Optional.ofNullable(problems.byTopic().get(it.topic()))))
               .toList();
       Table table = new Table("TOPIC", ">PARTITIONS", ">REPLICAS", "HEALTH");
       for (Row row : rows) {
@@ -83,6 +83,7 @@ public final class TopicsCommand extends CommandGroup {
             topic.topic(), topic.partitions(), topic.replicas(), health(topic, row.problem()));
       }
       out.show(rows, table, "There are no topics.");
+      problems.gaps().forEach(gap -> out.warn("Some problems may not be shown. " + gap));
     }
 
     private static String health(TopicSummary topic, Optional<Finding> problem) {

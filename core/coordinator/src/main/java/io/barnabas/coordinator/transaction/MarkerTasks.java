@@ -108,8 +108,13 @@ public final class MarkerTasks
       throw new NotLeaderOrFollowerException(
           "No partition has accepted its transaction marker: " + answers);
     }
-    status.succeeded(ending.id());
+    status.succeeded(subject(ending));
     return new TransactionCommand.Marked(ending, Partitions.of(done));
+  }
+
+  /** Describe on the cluster shows the tasks, but no transactional ids. */
+  private static String subject(PendingMarkers ending) {
+    return "producer " + ending.producer().id();
   }
 
   private static Optional<PartitionImage> find(ClusterImage image, TopicPartition partition) {
@@ -176,7 +181,7 @@ public final class MarkerTasks
   private void remind(PendingMarkers ending, Map<TopicPartition, Errors> answers) {
     long sinceMs = world.clock().wallTimeMillis() - ending.decidedMs();
     if (sinceMs >= LONG_MS) {
-      status.failed(ending.id(), "%s have no marker.".formatted(ending.partitions().list()));
+      status.failed(subject(ending), "%s have no marker.".formatted(ending.partitions().list()));
     }
     if (sinceMs >= LONG_MS && reminders.isDue(ending.id())) {
       LOG.warn(

@@ -3,6 +3,7 @@ package io.barnabas.metadata.history;
 import io.barnabas.metadata.Cause;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 
 /** When a node counts as failing again and again. Findings and metrics share the rule. */
@@ -11,6 +12,10 @@ public final class Flapping {
 
   /** So many failures within the window. */
   public static final int FAILURES = 3;
+
+  /** A broker that stops while no controller is active is fenced only by its next start. */
+  private static final Set<String> PLANNED =
+      Set.of(Cause.Type.CONTROLLED_SHUTDOWN.name(), Cause.Type.RESTART.name());
 
   private Flapping() {}
 
@@ -27,7 +32,7 @@ public final class Flapping {
     List<E> fencings =
         events.stream()
             .filter(it -> kind.apply(it).equals(ClusterEvent.Kind.BROKER_FENCED.name()))
-            .filter(it -> !cause.apply(it).equals(Cause.Type.CONTROLLED_SHUTDOWN.name()))
+            .filter(it -> !PLANNED.contains(cause.apply(it)))
             .toList();
     List<E> crashes =
         events.stream()

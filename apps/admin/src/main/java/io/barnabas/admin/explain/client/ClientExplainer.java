@@ -64,8 +64,7 @@ public final class ClientExplainer {
       AddressFinding.of(seen, ask).ifPresent(explanation::finding);
     }
     if (!isAddress && seen.stream().anyMatch(each -> each.report().connections() > 0)) {
-      GroupSurvey.Result ofGroups = groups.get();
-      explanation.findings(ofGroups.findings()).cannotTell(ofGroups.gaps());
+      groups.get().addTo(explanation);
     }
     view.clients().forEach(client -> explanation.fact(describe(client, nowMs)));
     SpeedFindings.facts(seen).forEach(explanation::fact);

@@ -143,8 +143,7 @@ public final class ClusterExplainer {
     if (!nodes.byNode().isEmpty()) {
       notes.addAll(
           ClientFindings.refusedWrites(reports.askAll(ClientsQuery.all().refused()), _ -> true));
-      GroupSurvey.Result groups = GroupSurvey.ofCluster(admin, reports);
-      out.findings(groups.findings()).cannotTell(groups.gaps());
+      GroupSurvey.ofCluster(admin, reports).addTo(out);
       SetAsideFindings.of(reports.ask(nodes.byNode().keySet(), SetAsideQuery.ALL))
           .ifPresent(notes::add);
     }

@@ -53,12 +53,26 @@ public final class GroupSurvey implements GroupJudge {
   private final Map<String, Explanation> examined = new LinkedHashMap<>();
   private final List<Unknown> gaps = new ArrayList<>();
 
+  /** Whether a leader may know of a queue's problem, and has not reported it. */
+  private boolean lacksQueues;
+
   /**
    * What is wrong with groups.
    *
    * @param gaps each could hide a problem
    */
-  public record Result(List<Finding> findings, List<Unknown> gaps) {}
+  public record Result(List<Finding> findings, List<Unknown> gaps) {
+    /** A missing ACL and an older release are intended and may last, so they leave the verdict. */
+    public void addTo(Explanation.Builder explanation) {
+      explanation.findings(findings);
+      for (Unknown gap : gaps) {
+        switch (gap.reason()) {
+          case NOT_AUTHORIZED, UNSUPPORTED -> explanation.unknown(gap.reason(), gap.text());
+          case NO_RESPONSE, NO_HISTORY, TRUNCATED -> explanation.cannotTell(List.of(gap));
+        }
+      }
+    }
+  }
 
   private GroupSurvey(Reports reports, SuspectsQuery query) {
     this.reports = reports;
@@ -107,6 +121,9 @@ public final class GroupSurvey implements GroupJudge {
     long nowMs = answers.first().map(SuspectsReport::timeMs).orElseGet(Times::nowMs);
     Answers<QueuesReport> queues = reports.askAll(new QueuesQuery(Optional.empty(), true));
     addMissing(queues);
+    lacksQueues =
+        !reports.unfenced(queues.missing()).isEmpty()
+            || queues.byNode().values().stream().anyMatch(QueuesReport::truncated);
     for (QueuesReport report : queues.byNode().values()) {
       report.partitions().stream()
           .filter(each -> each.needsLook(nowMs))
@@ -220,6 +237,7 @@ public final class GroupSurvey implements GroupJudge {
               .filter(Finding::isProblem);
       return new GroupHealth(finding.isPresent() ? Verdict.NOT_WELL : Verdict.WELL, finding);
     }
-    return report.omitted() > 0 ? GroupHealth.UNKNOWN : GroupHealth.WELL;
+    boolean isUnseen = report.omitted() > 0 || (type == GroupType.SHARE && lacksQueues);
+    return isUnseen ? GroupHealth.UNKNOWN : GroupHealth.WELL;
   }
 }

@@ -2,6 +2,7 @@ package io.barnabas.admin.explain.group;
 
 import io.barnabas.admin.explain.Explanation;
 import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.Severity;
 import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.explain.Unknown;
 import io.barnabas.admin.explain.Verdict;
@@ -26,7 +27,9 @@ final class SurveyFindings {
   private SurveyFindings() {}
 
   static Optional<Finding> worst(Explanation explanation) {
-    return explanation.findings().stream().filter(Finding::isProblem).findFirst();
+    return explanation.findings().stream()
+        .filter(Finding::isProblem)
+        .min(Comparator.comparing(finding -> finding.is(GroupProblem.RECORDS_DISCARDED)));
   }
 
   /** One finding for each cause. A group counts for its worst problem. */
@@ -49,6 +52,8 @@ final class SurveyFindings {
   private static Finding sum(GroupProblem cause, Map<String, Finding> byGroup) {
     List<String> groups = List.copyOf(byGroup.keySet());
     return Finding.of(cause, "%s: %s.".formatted(state(cause, groups.size()), Amounts.some(groups)))
+        // The count of discarded records has no age, so one record would leave a lasting warning.
+        .as(cause == GroupProblem.RECORDS_DISCARDED ? Severity.NOTE : cause.severity())
         .since(byGroup.values().stream().flatMapToLong(each -> each.sinceMs().stream()).min())
         .details(
             byGroup.entrySet().stream()

@@ -1,5 +1,6 @@
 package io.barnabas.admin.explain.topic;
 
+import io.barnabas.admin.AdminException;
 import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.Reports;
@@ -15,11 +16,13 @@ import io.barnabas.reports.mirror.MirrorsQuery;
 import io.barnabas.reports.replicas.TopicReport;
 import io.barnabas.reports.tiering.TieredPartition;
 import io.barnabas.reports.tiering.TieringReport;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.errors.ApiException;
 
 /** A {@link TopicList} in which each topic has its worst problem. */
 public record TopicRows(int total, List<Row> topics, int omitted, List<MissingNode> missing) {
@@ -39,19 +42,44 @@ public record TopicRows(int total, List<Row> topics, int omitted, List<MissingNo
     return read(reports, selection, reports.askAll(TieringView.ALL));
   }
 
-  /** The problems by topic. Apache Kafka reports none. */
-  public static Map<String, Finding> problems(Reports reports) {
-    Answers<TieringReport> tiering = reports.askAll(TieringView.ALL);
+  /**
+   * The worst problem of each topic that has one.
+   *
+   * @param gaps sentences on the nodes that should have reported, and have not
+   */
+  public record Problems(Map<String, Finding> byTopic, List<String> gaps) {}
+
+  /** Does not fail, because a list of topics is of use without them. Apache Kafka reports none. */
+  public static Problems problems(Reports reports) {
+    try {
+      return problems(reports, reports.askAll(TieringView.ALL));
+    } catch (AdminException | ApiException e) {
+      return new Problems(Map.of(), List.of(String.valueOf(e.getMessage())));
+    }
+  }
+
+  private static Problems problems(Reports reports, Answers<TieringReport> tiering) {
     if (tiering.byNode().isEmpty()) {
-      return Map.of();
+      return new Problems(Map.of(), gaps(reports, tiering.missing()));
     }
     var worstFirst =
         new TopicList.Selection("", true, TopicList.Order.PROBLEMS, 0, TopicList.MAX_LIMIT);
     Map<String, Finding> problems = new HashMap<>();
-    for (Row row : read(reports, worstFirst, tiering).topics()) {
+    TopicRows rows = read(reports, worstFirst, tiering);
+    for (Row row : rows.topics()) {
       row.problem().ifPresent(problem -> problems.put(row.report().topic(), problem));
     }
-    return problems;
+    List<MissingNode> missing = new ArrayList<>(tiering.missing());
+    missing.addAll(rows.missing());
+    return new Problems(problems, gaps(reports, missing));
+  }
+
+  private static List<String> gaps(Reports reports, List<MissingNode> missing) {
+    return reports.unfenced(missing).stream()
+        .filter(node -> node.reason() != MissingNode.Reason.TOO_OLD)
+        .map(MissingNode::message)
+        .distinct()
+        .toList();
   }
 
   private static TopicRows read(
