@@ -41,8 +41,7 @@ class QuestionsTest {
         "produce %s %s".formatted(topic, Files.writeString(directory.resolve("in"), "a\nb\nc\n")));
   }
 
-  /** Runs a command at a terminal, where a person types one line. */
-  private static Terminal.Result typing(String answer, String command) throws Exception {
+  private static Process atTerminal(String command) throws Exception {
     assumeTrue(System.getProperty("os.name").equals("Linux") && Files.isExecutable(SCRIPT));
     String line =
         "'%s/bin/java' -XX:TieredStopAtLevel=1 %s %s -b %s"
@@ -50,7 +49,15 @@ class QuestionsTest {
                 System.getProperty("java.home"), Main.class.getName(), command, node.address());
     ProcessBuilder builder = new ProcessBuilder(SCRIPT.toString(), "-qec", line, "/dev/null");
     builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
-    Process process = builder.redirectErrorStream(true).start();
+    return builder.redirectErrorStream(true).start();
+  }
+
+  /** Runs a command at a terminal, where a person types one line. */
+  private static Terminal.Result typing(String answer, String command) throws Exception {
+    return typing(answer, atTerminal(command));
+  }
+
+  private static Terminal.Result typing(String answer, Process process) throws Exception {
     try (OutputStream keys = process.getOutputStream()) {
       keys.write((answer + "\n").getBytes(UTF_8));
       keys.flush();
@@ -76,6 +83,25 @@ class QuestionsTest {
   }
 
   @Test
+  void aTopicThatIsCreatedDuringTheQuestionStays() throws Exception {
+    script.output("topics create early");
+    Process process = atTerminal("topics delete early late");
+    StringBuilder screen = new StringBuilder();
+    while (screen.indexOf(QUESTION) < 0) {
+      int next = process.getInputStream().read();
+      assertThat(next).as("%s", screen).isNotNegative();
+      screen.append((char) next);
+    }
+    script.output("topics create late");
+
+    Terminal.Result agreed = typing("y", process);
+
+    assertThat(script.output("topics list")).contains("late").doesNotContain("early");
+    assertThat(agreed.exitCode()).isEqualTo(1);
+    assertThat(agreed.output()).contains("late was created meanwhile");
+  }
+
+  @Test
   void onlyAChangeThatDeletesRecordsAsks() throws Exception {
     fill("events");
 
@@ -93,12 +119,13 @@ class QuestionsTest {
 
   @Test
   void aShorterDefaultRetentionNamesTheTopicsThatInheritIt() throws Exception {
+    script.output("topics create blank");
     fill("inherits");
     script.output("topics create own -c retention.ms=9d");
 
     assertThat(typing("n", "cluster config set log.retention.ms=1h").output())
-        .containsSubsequence("inherits", QUESTION)
-        .contains("Records older than 1 h")
+        .containsSubsequence("blank: Records older than 1 h", QUESTION)
+        .containsPattern("inherits: Records older than 1 h.* of 3 records")
         .doesNotContain("own");
     assertThat(script.output("cluster config get")).doesNotContain("log.retention.ms");
   }

@@ -27,6 +27,9 @@ public record RetentionPreview(Admin admin, Reports reports) {
   private static final List<String> INHERITED =
       List.of("cleanup.policy", "retention.bytes", "retention.ms");
 
+  /** Of the topics that are alike. Each takes several requests. */
+  private static final int MAX_COUNTED = 10;
+
   private static final String OF_NODES = "log.";
   private static final String TIERED = "remote.storage.enable";
 
@@ -93,10 +96,14 @@ public record RetentionPreview(Admin admin, Reports reports) {
     List<String> ofFirst =
         after.isEmpty() ? List.of() : losses(topics.getFirst(), after, List.of());
     losses.addAll(ofFirst);
-    if (!ofFirst.isEmpty() && topics.size() > 1) {
-      losses.add(
-          "  The same rule applies to %s."
-              .formatted(Amounts.some(topics.subList(1, topics.size()))));
+    if (!ofFirst.isEmpty()) {
+      int counted = Math.min(topics.size(), MAX_COUNTED);
+      topics.subList(1, counted).forEach(it -> losses.addAll(losses(it, after, List.of())));
+      if (counted < topics.size()) {
+        losses.add(
+            "The same rule deletes records that are not counted here, of %s."
+                .formatted(Amounts.some(topics.subList(counted, topics.size()))));
+      }
     }
     return losses;
   }

@@ -5,6 +5,7 @@ import io.barnabas.admin.Blocking;
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.changes.TopicDeletion;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.topics.Topics;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.metadata.RemoteSegmentsTopic;
 import java.util.ArrayList;
@@ -20,9 +21,10 @@ import org.apache.kafka.common.Uuid;
 /**
  * What is lost with some topics, as sentences. Topics that do not exist have none.
  *
+ * @param existing the topics that the cluster had
  * @param ids of the topics that were counted, so that no successor is deleted in their place
  */
-record DeletionPreview(List<String> losses, Map<String, Uuid> ids) {
+record DeletionPreview(List<String> losses, Set<String> existing, Map<String, Uuid> ids) {
   static DeletionPreview of(Admin admin, Reports reports, List<String> names) {
     Set<String> existing =
         Blocking.await(admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
@@ -43,7 +45,21 @@ record DeletionPreview(List<String> losses, Map<String, Uuid> ids) {
                 .formatted(name, ErrorMessages.of(e)));
       }
     }
-    return new DeletionPreview(losses, ids);
+    return new DeletionPreview(losses, existing, ids);
+  }
+
+  /** Deletes one of the topics, unless the preview has not shown it. */
+  void delete(Admin admin, String name, boolean allowsInternal) {
+    Uuid id = ids.get(name);
+    if (id != null) {
+      TopicDeletion.confirm(admin, name, id);
+    } else if (existing.contains(name)) {
+      var _ = Topics.delete(admin, List.of(name), allowsInternal).await(name);
+    } else {
+      // Fails as a deletion would, if the topic is still missing or hidden.
+      var _ = Blocking.await(admin.describeTopics(List.of(name)).topicNameValues(), name);
+      throw new AdminException("The topic %s was created meanwhile: start again.".formatted(name));
+    }
   }
 
   private static List<String> sentences(TopicDeletion plan) {

@@ -6,7 +6,6 @@ import io.barnabas.admin.Outcomes;
 import io.barnabas.admin.PerName;
 import io.barnabas.admin.balance.MoveExecutor;
 import io.barnabas.admin.balance.ReplicationChange;
-import io.barnabas.admin.changes.TopicDeletion;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.topic.LeaderChanges;
@@ -36,7 +35,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
@@ -383,11 +381,7 @@ public final class TopicsCommand extends CommandGroup {
       }
       confirmation.ask(out, preview.losses());
       return name -> {
-        Uuid id = preview.ids().get(name);
-        if (id == null) {
-          return Topics.delete(admin, List.of(name), force).await(name);
-        }
-        TopicDeletion.confirm(admin, name, id);
+        preview.delete(admin, name, force);
         return name;
       };
     }
