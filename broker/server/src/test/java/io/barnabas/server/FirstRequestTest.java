@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.world.simulated.DelayRange;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
@@ -233,6 +236,38 @@ class FirstRequestTest {
             assertThat(msUntil(Errors.UNKNOWN_TOPIC_ID, cluster, client, unknown, 0))
                 .isLessThan(20);
           }
+        });
+  }
+
+  @Test
+  void manyConnectionsShareTheirQuestionsToTheQuorum() {
+    SimulatedCluster.run(
+        1,
+        1,
+        cluster -> {
+          AtomicInteger questions = new AtomicInteger();
+          CompletableFuture<Void> answer = new CompletableFuture<>();
+          cluster
+              .parts(1)
+              .replicas()
+              .useReadBarrier(
+                  () -> {
+                    questions.incrementAndGet();
+                    return answer;
+                  });
+          List<TestClient> clients = new ArrayList<>();
+          for (int i = 0; i < 50; i++) {
+            clients.add(cluster.client(1));
+          }
+          for (int i = 0; i < clients.size(); i++) {
+            clients.get(i).send(ApiKeys.PRODUCE, 13, produce(new Uuid(7, 7), i, "a"));
+          }
+          for (TestClient client : clients) {
+            client.receive(ApiKeys.PRODUCE, 13, ProduceResponseData.class);
+            client.close();
+          }
+
+          assertThat(questions.get()).isBetween(1, 32);
         });
   }
 

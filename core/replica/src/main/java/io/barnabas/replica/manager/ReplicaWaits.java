@@ -34,6 +34,9 @@ final class ReplicaWaits {
   /** A client can invent any number of partitions. */
   private static final int MAX_UNKNOWN = 1_000;
 
+  /** The quorum takes only so many questions at once, and its other users need them more. */
+  private static final int MAX_BARRIERS = 32;
+
   private final Clock clock;
   private final Monitor monitor;
   private final AtomicInteger waiting = new AtomicInteger();
@@ -47,6 +50,10 @@ final class ReplicaWaits {
   private volatile Supplier<CompletableFuture<Void>> readBarrier =
       () -> CompletableFuture.completedFuture(null);
 
+  /** The requests that wait for metadata. Those beyond the limit share the newest barrier. */
+  private final AtomicInteger catchingUp = new AtomicInteger();
+
+  private volatile CompletableFuture<Void> newestBarrier = CompletableFuture.completedFuture(null);
   private volatile long pausedUntilNanos;
 
   ReplicaWaits(World world) {
@@ -81,13 +88,24 @@ final class ReplicaWaits {
     if (nowNanos - pausedUntilNanos < 0) {
       return;
     }
-    CompletableFuture<Void> caughtUp = readBarrier.get();
-    CompletableFuture<Void> _ = caughtUp.whenComplete((_, _) -> wake());
     boolean ownLimit = deadlineNanos - nowNanos >= METADATA_NANOS;
-    if (!await(caughtUp::isDone, ownLimit ? nowNanos + METADATA_NANOS : deadlineNanos)
-        && ownLimit) {
-      pausedUntilNanos = clock.nanoTime() + PAUSE_NANOS;
+    boolean mayAsk = catchingUp.incrementAndGet() <= MAX_BARRIERS;
+    try {
+      CompletableFuture<Void> caughtUp = mayAsk ? newBarrier() : newestBarrier;
+      if (!await(caughtUp::isDone, ownLimit ? nowNanos + METADATA_NANOS : deadlineNanos)
+          && ownLimit) {
+        pausedUntilNanos = clock.nanoTime() + PAUSE_NANOS;
+      }
+    } finally {
+      catchingUp.decrementAndGet();
     }
+  }
+
+  private CompletableFuture<Void> newBarrier() {
+    CompletableFuture<Void> barrier = readBarrier.get();
+    CompletableFuture<Void> _ = barrier.whenComplete((_, _) -> wake());
+    newestBarrier = barrier;
+    return barrier;
   }
 
   /**
