@@ -2,6 +2,7 @@ package io.barnabas.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.settings.GivenSetting;
 import io.barnabas.settings.ListenerAddress;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingsException;
@@ -22,6 +23,18 @@ class ConsoleSettingsTest {
     assertThat(hasTls("https://:9404", "")).isTrue();
     assertThat(hasTls("https://:9404", "http://:9405")).isFalse();
     assertThat(hasTls("http://:9404", "https://:9405")).isTrue();
+  }
+
+  @Test
+  void theConsolesOwnListenerMayHaveACertificateOfItsOwn() {
+    Map<String, String> given =
+        Map.of(
+            "console.http.listener", "https://:9405",
+            "listener.name.https.ssl.keystore.location", "console.pem");
+
+    assertThat(ConsoleSettings.CATALOG.verdicts(given))
+        .extracting(GivenSetting::use)
+        .containsExactly(GivenSetting.Use.IN_USE, GivenSetting.Use.IN_USE);
   }
 
   private static boolean hasTls(String shared, String own) throws Exception {

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,11 +125,11 @@ final class GivenSettings {
         : setting;
   }
 
-  /** With TLS, the HTTP listener has settings of its own, under the name of its scheme. */
+  /** With TLS, the HTTP listeners have settings of their own, under the name of their scheme. */
   private boolean hasHttps() {
-    return ListenerAddress.parse(own.getOrDefault("http.listener", ""))
-        .filter(address -> address.name().equals(HTTPS))
-        .isPresent();
+    return Stream.of("http.listener", "console.http.listener")
+        .flatMap(name -> ListenerAddress.parse(own.getOrDefault(name, "")).stream())
+        .anyMatch(address -> address.name().equals(HTTPS));
   }
 
   private GivenSetting sort(String name, String value) {
