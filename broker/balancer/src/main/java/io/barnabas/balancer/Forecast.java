@@ -98,7 +98,7 @@ record Forecast(Deadlines deadlines, long nowMs) {
     }
     OptionalInt without =
         deadlines.image().brokers().values().stream()
-            .filter(broker -> broker.rack().isEmpty() && broker.isActive())
+            .filter(broker -> broker.rack().isEmpty())
             .mapToInt(BrokerImage::id)
             .min();
     if (without.isPresent()) {

@@ -25,6 +25,9 @@ import java.util.stream.Stream;
 final class VoterSpread {
   private static final int FEWEST_TO_SPREAD = 3;
 
+  /** The only number of voters that can lose one, and still tolerate a failure as before. */
+  private static final int ONE_TOO_MANY = 4;
+
   private record Exchange(QuorumMember joining, QuorumMember leaving) {
     long mostInOneRack(Controllers now) {
       return now.mostInOneRack(joining.nodeId(), leaving.nodeId());
@@ -59,6 +62,9 @@ final class VoterSpread {
   void check(Controllers now, BalancerSettings settings, boolean isStill) {
     Members seen = new Members(Set.copyOf(now.voters()), now.silent(), now.spares());
     if (!seen.equals(members)) {
+      if (!forgetsRemoved(now)) {
+        return;
+      }
       members = seen;
       changedNanos = clock.nanoTime();
     }
@@ -71,6 +77,17 @@ final class VoterSpread {
         && now.mayChange(settings)) {
       givingBack(now).or(() -> spreading(now)).ifPresent(exchange -> make(now, exchange));
     }
+  }
+
+  /** A due controller that had joined, and that an operator has removed, is to stay out. */
+  private boolean forgetsRemoved(Controllers now) {
+    return changes.note(
+        changes.marked(Mark.Kind.VOTER_DUE).stream()
+            .filter(id -> members.voters().stream().anyMatch(voter -> voter.nodeId() == id))
+            .filter(id -> now.voter(id).isEmpty())
+            .filter(id -> !now.image().balancer().has(Mark.Kind.VOTER_LOST, id))
+            .map(id -> mark(Mark.Kind.VOTER_DUE, id, false))
+            .toList());
   }
 
   /** Ends an exchange that a predecessor or an operator has left. False if there is none. */
@@ -89,9 +106,11 @@ final class VoterSpread {
     if (interim.stream().anyMatch(id -> now.voter(id).isEmpty())) {
       Optional<QuorumMember> joining = returned(now).findFirst();
       boolean isHalfMade =
-          joining.filter(it -> !now.voters().contains(it)).isPresent()
+          joining.filter(now.voters()::contains).isEmpty()
+              && due.stream().anyMatch(now.image().controllers()::containsKey)
               && now.voters().size() == Quorum.MAX_VOTERS - 1;
-      if (isHalfMade && !changes.add(joining.orElseThrow())) {
+      // It waits for a silent spare: a new leader of the quorum may not have heard from it yet.
+      if (isHalfMade && !joining.map(changes::add).orElse(false)) {
         return true;
       }
       joining.ifPresent(it -> ended.add(mark(Mark.Kind.VOTER_DUE, it.nodeId(), false)));
@@ -145,6 +164,11 @@ final class VoterSpread {
 
   private void make(Controllers now, Exchange exchange) {
     boolean hasJoined = now.voters().contains(exchange.joining());
+    if (hasJoined && now.voters().size() != ONE_TOO_MANY) {
+      // An operator has chosen these voters, and fewer would tolerate less.
+      boolean _ = changes.note(exchange.marks(false));
+      return;
+    }
     boolean removesFirst = !hasJoined && now.voters().size() == Quorum.MAX_VOTERS;
     if (removesFirst && !ReleaseLevels.hasBalancerMemory(now.image())) {
       // A successor would not know that a voter is yet to be added.

@@ -129,6 +129,19 @@ class RestraintTest {
   }
 
   @Test
+  void anEmptyBrokerThatIsDownAndHasNoRackIsNamed() {
+    begin(4, 8, 1);
+    cluster.start(5, Optional.empty());
+    cluster.kill(5);
+    IntStream.rangeClosed(1, 4).forEach(id -> restart(id, id <= 2 ? "a" : "b"));
+
+    cluster.pass(30);
+
+    assertThat(moves()).isEmpty();
+    assertThat(waiting().reason().text()).isEqualTo("broker 5 has no broker.rack");
+  }
+
+  @Test
   void aRackThatIsTooSmallIsNamed() {
     begin(4, 8, 1);
     IntStream.rangeClosed(1, 4).forEach(id -> restart(id, id == 4 ? "A" : "a"));
