@@ -41,13 +41,19 @@ class QuestionsTest {
         "produce %s %s".formatted(topic, Files.writeString(directory.resolve("in"), "a\nb\nc\n")));
   }
 
+  /** As at a prompt, the command leads its process group. */
   private static Process atTerminal(String command) throws Exception {
+    return atTerminal("exec %s", command);
+  }
+
+  private static Process atTerminal(String shell, String command) throws Exception {
     assumeTrue(System.getProperty("os.name").equals("Linux") && Files.isExecutable(SCRIPT));
     String line =
         "'%s/bin/java' -XX:TieredStopAtLevel=1 %s %s -b %s"
             .formatted(
                 System.getProperty("java.home"), Main.class.getName(), command, node.address());
-    ProcessBuilder builder = new ProcessBuilder(SCRIPT.toString(), "-qec", line, "/dev/null");
+    ProcessBuilder builder =
+        new ProcessBuilder(SCRIPT.toString(), "-qec", shell.formatted(line), "/dev/null");
     builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
     return builder.redirectErrorStream(true).start();
   }
@@ -80,6 +86,16 @@ class QuestionsTest {
     assertThat(typing("y", "topics delete orders missing --if-exists").output())
         .containsSubsequence(QUESTION, "Deleted orders.");
     assertThat(script.output("topics list")).doesNotContain("orders");
+  }
+
+  @Test
+  void aScriptThatInheritsTheTerminalIsNotAsked() throws Exception {
+    fill("scripted");
+
+    Terminal.Result result =
+        typing("n", atTerminal("%s && echo goes on", "topics delete scripted"));
+
+    assertThat(result.output()).contains("Deleted scripted.", "goes on").doesNotContain(QUESTION);
   }
 
   @Test

@@ -91,11 +91,11 @@ class TaskFaultsTest {
 
   @Test
   void eachTaskIsProvoked() throws IOException {
+    Path simulated = Path.of("../../broker/server/src/test/java/io/barnabas/server");
     String tests =
         Files.readString(Path.of("src/test/java/io/barnabas/cli/TaskFaultsTest.java"))
-            + Files.readString(
-                Path.of(
-                    "../../broker/server/src/test/java/io/barnabas/server/FailingTasksTest.java"));
+            + Files.readString(simulated.resolve("FailingTasksTest.java"))
+            + Files.readString(simulated.resolve("FailingTieringTasksTest.java"));
     assertThat(BackgroundTask.values())
         .filteredOn(task -> !Pattern.compile("fails\\(\\s*" + task + ",").matcher(tests).find())
         .containsExactlyInAnyOrderElementsOf(NOT_PROVOKED.keySet());

@@ -13,12 +13,27 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * Wraps a call. Its response goes to {@code completing}, which may change the response and must
  * send it.
  *
+ * @param completingHere the same for {@link #answerHere}
  * @param waiting hears of the handler's waits
  */
-public record InterceptedCall(Call call, Consumer<ApiMessage> completing, LongConsumer waiting)
+public record InterceptedCall(
+    Call call,
+    Consumer<ApiMessage> completing,
+    Consumer<ApiMessage> completingHere,
+    LongConsumer waiting)
     implements Call {
   public InterceptedCall(Call call, Consumer<ApiMessage> completing) {
-    this(call, completing, call::waited);
+    this(call, completing, completing, call::waited);
+  }
+
+  /** Leaves the response alone. */
+  public static InterceptedCall hearingWaits(Call call, LongConsumer waiting) {
+    return new InterceptedCall(call, call::answer, call::answerHere, waiting);
+  }
+
+  @Override
+  public void answerHere(ApiMessage response) {
+    completingHere.accept(response);
   }
 
   @Override

@@ -60,7 +60,8 @@ class PinsTest {
   }
 
   private List<Integer> replicas(int partition) {
-    return cluster.image().topicByName("t").orElseThrow().partitions().get(partition).replicas();
+    Uuid topic = cluster.image().topicByName("t").orElseThrow().id();
+    return cluster.image().partition(topic, partition).orElseThrow().replicas();
   }
 
   /** Rack c is lost under a partition that was reordered by hand. */

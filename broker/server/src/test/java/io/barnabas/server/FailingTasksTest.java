@@ -1,14 +1,11 @@
 package io.barnabas.server;
 
 import static io.barnabas.server.TaskFaults.LIMIT_MS;
-import static io.barnabas.server.TaskFaults.await;
 import static io.barnabas.server.TaskFaults.configure;
 import static io.barnabas.server.TaskFaults.createOnFourthNode;
 import static io.barnabas.server.TaskFaults.disk;
-import static io.barnabas.server.TaskFaults.failing;
 import static io.barnabas.server.TaskFaults.fails;
 import static io.barnabas.server.TaskFaults.leader;
-import static io.barnabas.server.TaskFaults.outcomes;
 import static io.barnabas.server.TaskFaults.recovers;
 import static io.barnabas.server.TaskFaults.run;
 import static io.barnabas.server.TaskFaults.sleep;
@@ -25,12 +22,8 @@ import static io.barnabas.world.tasks.BackgroundTask.HANGING_TRANSACTIONS;
 import static io.barnabas.world.tasks.BackgroundTask.HOST_LOOKUPS;
 import static io.barnabas.world.tasks.BackgroundTask.MIRRORS;
 import static io.barnabas.world.tasks.BackgroundTask.PREFERRED_LEADERS;
-import static io.barnabas.world.tasks.BackgroundTask.REMOTE_SEGMENT_LISTS;
 import static io.barnabas.world.tasks.BackgroundTask.REPLICA_CHANGES;
-import static io.barnabas.world.tasks.BackgroundTask.RESTORE;
 import static io.barnabas.world.tasks.BackgroundTask.SHARE_STATE_CHANGES;
-import static io.barnabas.world.tasks.BackgroundTask.STORE_CHECK;
-import static io.barnabas.world.tasks.BackgroundTask.SWEEP;
 import static io.barnabas.world.tasks.BackgroundTask.TOKEN_EXPIRY;
 import static io.barnabas.world.tasks.BackgroundTask.TRANSACTION_MARKERS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -39,9 +32,7 @@ import io.barnabas.metadata.DelegationTokenImage;
 import io.barnabas.metadata.Features;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.mirroring.MirrorRequest;
-import io.barnabas.reports.tiering.RestoreQuery;
 import io.barnabas.world.simulated.DiskOperation;
-import io.barnabas.world.simulated.SimulatedBucket;
 import io.barnabas.world.simulated.fixtures.Certificates;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -77,16 +68,6 @@ class FailingTasksTest {
   private static final Map<String, String> TWO_DIRECTORIES = Map.of("log.dirs", "/data,/more");
 
   private static final Map<String, String> COMPACTED = Map.of("cleanup.policy", "compact");
-
-  /** The simulated bucket takes the place of S3, so nothing connects to the endpoint. */
-  private static final Map<String, String> TIERING =
-      Map.of(
-          "remote.log.storage.system.enable", "true",
-          "remote.storage.s3.bucket", "bucket",
-          "remote.storage.s3.endpoint", "http://127.0.0.1:1",
-          "remote.storage.s3.credentials", "environment",
-          "remote.log.metadata.topic.num.partitions", "1",
-          "remote.storage.sweep.interval.ms", "120000");
 
   @Test
   void aDeadBrokerCannotBeFenced() {
@@ -375,91 +356,6 @@ class FailingTasksTest {
             pair.direct(new MirrorRequest.Pause(MirroredPair.MIRROR));
           }
           recovers(pair.target(), 10);
-        });
-  }
-
-  @Test
-  void aRestartedNodeCannotCheckTheStore() {
-    run(
-        3,
-        TIERING,
-        cluster -> {
-          createTiered(cluster);
-          cluster.world().bucket().refuse((_, key) -> key.contains("/probe-"));
-          int restarted = cluster.other();
-          cluster.kill(restarted);
-          cluster.begin(restarted).join();
-          fails(STORE_CHECK, cluster, "the store refused");
-          cluster.world().bucket().refuse(SimulatedBucket.Requests.NONE);
-          recovers(cluster, 10);
-        });
-  }
-
-  private static void createTiered(SimulatedCluster cluster) throws IOException {
-    Map<String, String> tiered = Map.of("remote.storage.enable", "true", "segment.ms", "100");
-    Uuid id = cluster.createTopic(Requests.topicOn("t", List.of(1), tiered));
-    sleep(cluster, 5_000);
-    try (TestClient client = cluster.client(1)) {
-      assertThat(Requests.produce(client, id, 0, -1, 1_000)).isEqualTo(Errors.NONE);
-    }
-    sleep(cluster, 20_000);
-  }
-
-  @Test
-  void aDeletedTopicCannotBeMarked() {
-    run(
-        1,
-        TIERING,
-        cluster -> {
-          createTiered(cluster);
-          disk(cluster, 1)
-              .refuseAlways(
-                  DiskOperation.APPEND, path -> path.toString().contains("__remote_segments"));
-          try (TestClient client = cluster.client(1)) {
-            Requests.deleteTopic(client, "t");
-          }
-          fails(REMOTE_SEGMENT_LISTS, cluster, "deletions");
-          disk(cluster, 1).heal();
-          recovers(cluster, 65);
-        });
-  }
-
-  @Test
-  void aSweepThatFailsOnceIsNoProblemAndIsRepeatedSoon() {
-    run(
-        1,
-        TIERING,
-        cluster -> {
-          createTiered(cluster);
-          cluster.world().bucket().refuse((_, key) -> key.matches("[^/]+/"));
-          await(
-              cluster,
-              LIMIT_MS,
-              _ -> outcomes(cluster).anyMatch(it -> it.task() == SWEEP && it.failedAttempts() > 0));
-          assertThat(failing(cluster)).isEmpty();
-          await(cluster, 40_000, all -> !all.isEmpty());
-          cluster.world().bucket().refuse(SimulatedBucket.Requests.NONE);
-          recovers(cluster, 40);
-        });
-  }
-
-  @Test
-  void aRestoreCannotReadTheStore() {
-    run(
-        1,
-        TIERING,
-        cluster -> {
-          sleep(cluster, 5_000);
-          cluster.world().bucket().refuse((_, _) -> true);
-          try (TestClient client = cluster.client(1)) {
-            assertThat(
-                    Requests.alterBroker(
-                        client, "", RestoreQuery.FROM, SimulatedCluster.OTHER_ID + "-0"))
-                .isEqualTo(Errors.NONE);
-          }
-          fails(RESTORE, cluster, "the store refused");
-          cluster.world().bucket().refuse(SimulatedBucket.Requests.NONE);
-          recovers(cluster, 10);
         });
   }
 

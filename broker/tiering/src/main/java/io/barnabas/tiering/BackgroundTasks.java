@@ -27,7 +27,7 @@ final class BackgroundTasks {
   /** A sweep lists the whole bucket. */
   private static final long HUNG_SWEEP_NANOS = TimeUnit.HOURS.toNanos(12);
 
-  /** The longest pause after a failure, which may be that of a failover. */
+  /** The longest pause after a first failure, which may be that of a failover. It then doubles. */
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   interface Task {
@@ -67,9 +67,16 @@ final class BackgroundTasks {
     Runnable repeat =
         () -> {
           signal.pause(pauseNanos.getAsLong());
+          long retryNanos = RETRY_NANOS;
           while (!signal.isClosed()) {
-            long limitNanos = attempt(name, kind, signal, task) ? Long.MAX_VALUE : RETRY_NANOS;
-            signal.pause(Math.min(pauseNanos.getAsLong(), limitNanos));
+            if (attempt(name, kind, signal, task)) {
+              retryNanos = RETRY_NANOS;
+              signal.pause(pauseNanos.getAsLong());
+            } else {
+              long nanos = Math.min(pauseNanos.getAsLong(), retryNanos);
+              retryNanos = Math.max(RETRY_NANOS, 2 * nanos);
+              signal.pause(nanos);
+            }
           }
         };
     threads.add(world.threads().startPlatform("barnabas-tiering-" + name, repeat));

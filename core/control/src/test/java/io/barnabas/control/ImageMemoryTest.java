@@ -141,7 +141,7 @@ class ImageMemoryTest {
     for (int i = 0; i < 220; i++) {
       pinned.add(new BalancerChange.Pinned(new PartitionId(id("a"), i), true).record());
     }
-    assertRefused(pinned, "topics and partitions");
+    assertRefused(pinned, HeapShare.PARTITIONS.contents());
     change(topic("a", 220, OTHER_BROKER));
   }
 

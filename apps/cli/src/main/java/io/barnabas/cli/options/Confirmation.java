@@ -2,6 +2,8 @@ package io.barnabas.cli.options;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.cli.text.Output;
+import io.barnabas.console.process.ProcessFiles;
+import io.barnabas.world.real.RealWorld;
 import java.io.Console;
 import java.util.List;
 import java.util.Locale;
@@ -9,7 +11,10 @@ import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Option;
 
-/** The question before a command destroys records. Only a person at a terminal is asked. */
+/**
+ * The question before a command destroys records. Only a person at a terminal is asked: a script
+ * that was started there inherits the terminal, and must not stop.
+ */
 public final class Confirmation {
   @Option(
       names = {"-y", "--yes"},
@@ -18,7 +23,10 @@ public final class Confirmation {
 
   /** Whether the command must show what is lost, and {@link #ask}. */
   public boolean isNeeded(Output out) {
-    return !yes && !out.isJson() && terminal().isPresent();
+    return !yes
+        && !out.isJson()
+        && terminal().isPresent()
+        && !new ProcessFiles(RealWorld.create().disk()).isInGroupOfAnother();
   }
 
   private static Optional<Console> terminal() {

@@ -38,12 +38,21 @@ public final class ProcessFiles {
     return kib.isPresent() ? OptionalLong.of(kib.getAsLong() * KIB) : kib;
   }
 
+  /**
+   * Whether the process is in the process group of another, as a command of a script is. A shell
+   * gives a command that is typed at its prompt a group of its own.
+   */
+  public boolean isInGroupOfAnother() {
+    OptionalLong group = find(STATUS, "NSpgid:");
+    return group.isPresent() && !group.equals(find(STATUS, "NSpid:"));
+  }
+
   /** The number behind a word at the beginning of a line. */
   private OptionalLong find(Path path, String word) {
     return read(path)
         .lines()
         .filter(line -> line.startsWith(word))
-        .map(line -> line.substring(word.length()).strip().split(" ", 2)[0])
+        .map(line -> line.substring(word.length()).strip().split("\\s", 2)[0])
         .mapToLong(Long::parseLong)
         .findFirst();
   }

@@ -80,7 +80,7 @@ public final class QuotaInterceptor<Q extends ApiMessage> extends Handler<Q> {
   private long workNanos(Q request, Call call) {
     long begin = clock.nanoTime();
     AtomicLong waitedNanos = new AtomicLong();
-    handler.handle(request, new InterceptedCall(call, call::answer, waitedNanos::addAndGet));
+    handler.handle(request, InterceptedCall.hearingWaits(call, waitedNanos::addAndGet));
     return clock.nanoTime() - begin - waitedNanos.get();
   }
 

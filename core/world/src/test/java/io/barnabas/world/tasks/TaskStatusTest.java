@@ -32,7 +32,7 @@ class TaskStatusTest {
 
   @Test
   void theFirstFailureOfARareTaskCountsUntilItsNextSuccess() {
-    TaskStatus status = board.of(BackgroundTask.SWEEP);
+    TaskStatus status = board.of(BackgroundTask.REPLICA_DELETIONS);
     status.failed("denied");
     pass(TimeUnit.DAYS.toSeconds(30));
     assertThat(status.outcomes().isFailing()).isTrue();
@@ -42,7 +42,7 @@ class TaskStatusTest {
 
   @Test
   void oneSubjectsSuccessHidesNoFailureOfAnother() {
-    TaskStatus status = board.of(BackgroundTask.SWEEP);
+    TaskStatus status = board.of(BackgroundTask.REPLICA_DELETIONS);
     status.failed("a", "denied");
     status.succeeded("b");
     assertThat(status.outcomes().isFailing()).isTrue();
@@ -50,7 +50,7 @@ class TaskStatusTest {
 
   @Test
   void havingNothingToDoIsNoSuccess() {
-    TaskStatus status = board.of(BackgroundTask.SWEEP);
+    TaskStatus status = board.of(BackgroundTask.REPLICA_DELETIONS);
     status.failed("a", "denied");
     status.isNotDue("a");
     assertThat(status.outcomes().failures()).isEmpty();
@@ -81,7 +81,7 @@ class TaskStatusTest {
 
   @Test
   void subjectsAndReasonsAreBounded() {
-    TaskStatus status = board.of(BackgroundTask.SWEEP);
+    TaskStatus status = board.of(BackgroundTask.REPLICA_DELETIONS);
     String text = "x".repeat(10_000);
     for (int i = 0; i < 1_000; i++) {
       status.failed(i + text, text);
