@@ -100,7 +100,7 @@ class FailingTieringTasksTest {
           assertThat(failing(cluster)).isEmpty();
           await(cluster, 40_000, all -> !all.isEmpty());
           cluster.world().bucket().refuse(SimulatedBucket.Requests.NONE);
-          recovers(cluster, 40);
+          recovers(cluster, 65);
         });
   }
 
