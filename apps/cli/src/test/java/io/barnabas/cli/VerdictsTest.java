@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -75,13 +76,40 @@ class VerdictsTest {
       Path away = Files.move(object, directory.resolve("away"));
 
       terminal.await(
-          3, EXPLAIN, "lacks objects of 1 committed segment", object.getFileName().toString());
+          3, EXPLAIN, "lacks objects of 1 segment of t-0", object.getFileName().toString());
       terminal.await(3, "explain topic t --json", "lacks objects");
       Alerts.assertFiring(node, directory, "BarnabasObjectStoreFails");
 
       Files.move(away, object);
       terminal.await(0, EXPLAIN);
     }
+  }
+
+  @Test
+  void aLostBackupOfIdleOffsetsIsWrittenAgain() throws Exception {
+    try (ServedNode node = startTiered()) {
+      Terminal terminal = node.terminal();
+      terminal.output("topics create plain");
+      terminal.output(produce("plain"));
+      terminal.output("consume plain --group idle --max 1");
+      TieringCommandsTest.upload(node, directory, "t", 0);
+      Path store = directory.resolve("store");
+      terminal.await("topics list", _ -> !offsetBackups(store).isEmpty());
+
+      // Twice, because the first may meet the backup of a last change.
+      for (int i = 0; i < 2; i++) {
+        for (Path backup : offsetBackups(store)) {
+          Files.deleteIfExists(backup);
+        }
+        terminal.await("topics list", _ -> !offsetBackups(store).isEmpty());
+      }
+    }
+  }
+
+  private static List<Path> offsetBackups(Path store) {
+    return TieringCommandsTest.files(store, "").stream()
+        .filter(file -> file.toString().matches(".*/_meta/offsets-0/[0-9a-f-]+"))
+        .toList();
   }
 
   @Test
@@ -102,6 +130,21 @@ class VerdictsTest {
       faults.repair();
       terminal.await(0, EXPLAIN);
       assertThat(node.get(TOPICS)).doesNotContain("TIERING_FAILS");
+    }
+  }
+
+  @Test
+  void theListOfTopicsTellsRefusedWritesFromLessRedundancy() throws Exception {
+    try (SmallCluster cluster = SmallCluster.start(directory)) {
+      Terminal terminal = cluster.terminal();
+      terminal.output("topics create strict --replicas 2 --config min.insync.replicas=2");
+      terminal.output("topics create lax --replicas 2 --config min.insync.replicas=1");
+
+      cluster.stopSecond();
+
+      terminal.await(
+          "topics list",
+          list -> list.matches("(?s).*lax .* 1 under-replicated\nstrict .* under min isr.*"));
     }
   }
 

@@ -28,6 +28,7 @@ public final class BackupWriter {
   private final Backups backups;
   private final SegmentCoordinator segments;
   private final Map<String, Written> written = new HashMap<>();
+  private long comparedNanos;
 
   /**
    * A value that this node is to copy.
@@ -40,6 +41,7 @@ public final class BackupWriter {
     this.node = node;
     this.backups = backups;
     this.segments = segments;
+    comparedNanos = backups.clock().nanoTime();
   }
 
   /** Tries all values that are due, and then fails if one has. False if none was due. */
@@ -79,7 +81,18 @@ public final class BackupWriter {
     if (failure.isPresent()) {
       throw failure.get();
     }
+    forgetLost(namespace.get());
     return hasWritten;
+  }
+
+  /** A value that no longer changes would never be written again if the store lost it. */
+  private void forgetLost(String namespace) throws IOException {
+    long nowNanos = backups.clock().nanoTime();
+    if (!written.isEmpty()
+        && nowNanos - comparedNanos >= node.nanosOf(SegmentSettings.SWEEP_INTERVAL_MS)) {
+      written.keySet().retainAll(backups.names(namespace));
+      comparedNanos = nowNanos;
+    }
   }
 
   /** The metadata is last, because it makes the cluster a source for restores. */

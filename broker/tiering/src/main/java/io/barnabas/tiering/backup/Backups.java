@@ -25,6 +25,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -132,6 +133,13 @@ public final class Backups {
     Map<String, String> byName = new TreeMap<>();
     keys(namespace, prefix).forEach(key -> byName.put(key.substring(0, key.lastIndexOf('/')), key));
     return byName.values();
+  }
+
+  /** The names of the values that have a version. */
+  Set<String> names(String namespace) throws IOException {
+    return keys(namespace, "").stream()
+        .map(key -> key.substring(folder(namespace).length(), key.lastIndexOf('/')))
+        .collect(Collectors.toSet());
   }
 
   byte[] read(String key) throws IOException {

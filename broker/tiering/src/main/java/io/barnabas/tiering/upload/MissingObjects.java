@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,11 +38,16 @@ public final class MissingObjects {
    * @param last the newest of these segments
    */
   private record Gap(int segments, String firstKey, RemoteSegment last, long foundNanos) {
-    String reason() {
-      return ("The store lacks objects of %s committed %s, such as %s. Check the bucket's lifecycle"
-              + " rules, and put the objects back. To give their records up, delete the records"
-              + " below offset %s")
-          .formatted(segments, segments == 1 ? "segment" : "segments", firstKey, last.endOffset());
+    String reason(TopicPartition partition) {
+      return ("The store lacks objects of %s %s of %s, such as %s. Check the bucket's lifecycle"
+              + " rules, and put the objects back. Otherwise trim the partition to offset %s,"
+              + " which also deletes the intact records below that")
+          .formatted(
+              segments,
+              segments == 1 ? "segment" : "segments",
+              partition,
+              firstKey,
+              last.endOffset());
     }
   }
 
@@ -91,8 +97,8 @@ public final class MissingObjects {
           search(key, each.getValue()).ifPresent(gap -> found.put(key, gap));
         }
       }
-      found.values().forEach(gap -> LOG.warn("{}", gap.reason()));
       gaps = found;
+      reports().forEach(each -> LOG.warn("{}", each.failure().orElseThrow().reason()));
     }
   }
 
@@ -175,11 +181,16 @@ public final class MissingObjects {
 
   private Optional<TieredPartition> report(LogKey key, Gap gap) {
     long ageMs = TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - gap.foundNanos());
-    var failure = new TieredPartition.Failure(ageMs, gap.reason());
     return coordinator
         .runtime()
         .image()
         .topicById(key.topicId())
-        .map(topic -> TieredPartition.failing(topic.name(), key.partition(), failure));
+        .map(topic -> new TopicPartition(topic.name(), key.partition()))
+        .map(
+            id ->
+                TieredPartition.failing(
+                    id.topic(),
+                    id.partition(),
+                    new TieredPartition.Failure(ageMs, gap.reason(id))));
   }
 }

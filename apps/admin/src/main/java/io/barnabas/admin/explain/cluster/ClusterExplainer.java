@@ -10,6 +10,7 @@ import io.barnabas.admin.cluster.ClusterHealth;
 import io.barnabas.admin.cluster.ClusterView;
 import io.barnabas.admin.cluster.ClusterView.Member;
 import io.barnabas.admin.cluster.NodeProbe;
+import io.barnabas.admin.cluster.QuorumView;
 import io.barnabas.admin.events.ClusterHistory;
 import io.barnabas.admin.events.EventSubject;
 import io.barnabas.admin.explain.Explanation;
@@ -121,12 +122,16 @@ public final class ClusterExplainer {
     for (AtNode each : problems()) {
       boolean isOnlySilent = each.finding().is(ClusterCause.NODE_SILENT) && health.isHealthy();
       Finding finding = each.finding().at(each.node());
-      out.finding(isOnlySilent ? finding.as(Severity.NOTE) : finding);
+      if (finding.is(ClusterCause.NO_ACTIVE_CONTROLLER) && isOnlySlow(view)) {
+        out.cannotTell(Unknown.Reason.NO_RESPONSE, "The quorum was not described in time.");
+      } else {
+        out.finding(isOnlySilent ? finding.as(Severity.NOTE) : finding);
+      }
     }
-    out.findings(ofRunningNodes(view));
     view.tiering()
         .flatMap(it -> TieringFindings.failure(it, Times.nowMs()))
         .ifPresent(out::finding);
+    out.findings(ofRunningNodes(view));
     // The failing tasks have the steps of mirrors too.
     MirrorFindings.read(admin, reports, nodes.byNode().keySet(), Optional.empty()).stream()
         .filter(finding -> !finding.is(MirrorCause.MIRROR_STEP_FAILS))
@@ -168,6 +173,15 @@ public final class ClusterExplainer {
     view.tasks().backupSentence().ifPresent(out::fact);
     addGaps(view, _ -> true);
     return withEvents(EventsQuery.latest(Explanation.MAX_EVENTS));
+  }
+
+  /** Whether the active controller responds, although the quorum's description came too late. */
+  private boolean isOnlySlow(ClusterView view) {
+    return view.quorum().state() == QuorumView.State.UNKNOWN
+        && nodes.byNode().entrySet().stream()
+            .anyMatch(
+                it ->
+                    it.getValue().cluster().activeController().equals(OptionalInt.of(it.getKey())));
   }
 
   /** The problems that leave every partition served. */

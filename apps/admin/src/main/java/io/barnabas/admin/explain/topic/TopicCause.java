@@ -30,6 +30,8 @@ public enum TopicCause implements Cause {
   NO_ELIGIBLE_REPLICA(ERROR),
   /** The ISR is below its minimum, and the leader has records above the high watermark. */
   HIGH_WATERMARK_STOPPED(ERROR),
+  /** Only in the list of topics, which does not look for the cause. */
+  UNDER_MIN_ISR(ERROR),
   LEADER_SILENT(WARNING),
   /** A node in the ISR does not respond, and no controller can replace it. */
   NO_ACTIVE_CONTROLLER(ERROR),

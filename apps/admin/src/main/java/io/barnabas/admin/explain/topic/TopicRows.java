@@ -10,6 +10,7 @@ import io.barnabas.admin.explain.mirror.MirrorFindings;
 import io.barnabas.admin.mirror.Mirrors;
 import io.barnabas.admin.topics.TieringView;
 import io.barnabas.admin.topics.TopicList;
+import io.barnabas.admin.units.Amounts;
 import io.barnabas.admin.units.Times;
 import io.barnabas.reports.json.Json;
 import io.barnabas.reports.mirror.MirrorsQuery;
@@ -67,11 +68,24 @@ public record TopicRows(int total, List<Row> topics, int omitted, List<MissingNo
     Map<String, Finding> problems = new HashMap<>();
     TopicRows rows = read(reports, worstFirst, tiering);
     for (Row row : rows.topics()) {
-      row.problem().ifPresent(problem -> problems.put(row.report().topic(), problem));
+      underMinIsr(row.report())
+          .or(row::problem)
+          .ifPresent(problem -> problems.put(row.report().topic(), problem));
     }
     List<MissingNode> missing = new ArrayList<>(tiering.missing());
     missing.addAll(rows.missing());
     return new Problems(problems, gaps(reports, missing));
+  }
+
+  private static Optional<Finding> underMinIsr(TopicReport topic) {
+    int count = topic.partitions().underMinIsr();
+    String what =
+        Amounts.countIs(count, "partition")
+            + " below min.insync.replicas, and acks=all is refused.";
+    return Optional.of(
+            Finding.of(TopicCause.UNDER_MIN_ISR, what)
+                .step("See why.", ShellCommand.of("explain topic", topic.topic())))
+        .filter(_ -> count > 0);
   }
 
   private static List<String> gaps(Reports reports, List<MissingNode> missing) {
