@@ -55,16 +55,17 @@ final class GroupReader {
     for (MemberDescription member : group.members()) {
       member.assignment().topicPartitions().forEach(id -> owners.put(id, member.consumerId()));
     }
+    Map<TopicPartition, Long> before;
     Set<TopicPartition> known = new HashSet<>(owners.keySet());
     if (group.type() == GroupType.SHARE) {
       QueueProgress progress = QueueProgress.read(admin, reports, group.groupId());
       queue = Optional.of(progress);
-      committed = progress.offsets().starts();
+      before = progress.offsets().starts();
       known.addAll(progress.offsets().partitions());
     } else {
       queue = Optional.empty();
       Map<TopicPartition, OffsetAndMetadata> offsets = GroupView.answers(admin, group.groupId());
-      committed = GroupView.offsets(offsets);
+      before = GroupView.offsets(offsets);
       // Some clients commit a negative offset. Kafka's client reports such a partition without one.
       known.addAll(offsets.keySet());
     }
@@ -79,7 +80,32 @@ final class GroupReader {
         topics.add(commit.topic());
       }
     }
-    unread = UnreadRecords.read(admin, client, known, topics, committed);
+    unread = UnreadRecords.read(admin, client, known, topics, before);
+    committed = queue.isPresent() ? before : notOvertaken(before);
+  }
+
+  /**
+   * Kafka Streams deletes what it has committed. If it did both after the offsets were read, the
+   * log start would seem to have passed them.
+   */
+  private Map<TopicPartition, Long> notOvertaken(Map<TopicPartition, Long> before) {
+    List<TopicPartition> overtaken =
+        before.keySet().stream()
+            .filter(
+                id ->
+                    PartitionOffsets.of(id, before).orElseThrow()
+                        < unread.starts().getOrDefault(id, 0L))
+            .toList();
+    if (overtaken.isEmpty()) {
+      return before;
+    }
+    Map<TopicPartition, Long> now = GroupView.offsets(GroupView.answers(admin, group.groupId()));
+    Map<TopicPartition, Long> offsets = new HashMap<>(before);
+    for (TopicPartition id : overtaken) {
+      long end = unread.ends().getOrDefault(id, Long.MAX_VALUE);
+      PartitionOffsets.of(id, now).ifPresent(offset -> offsets.put(id, Math.min(offset, end)));
+    }
+    return offsets;
   }
 
   GroupView view() {
