@@ -173,6 +173,15 @@ groups:
         annotations:
           summary: The node at {{ $labels.instance }} cannot use the object store.
           do: Run 'barnabas explain cluster', and see the node's log output. Segments stay on disk until they are uploaded.
+      - alert: BarnabasHeapRefusesWork
+        expr: |
+          increase(barnabas_heap_share_refusals_total{job="barnabas",
+            share!~"lag_trends|segments|active_indexes|full_indexes|leader_epochs|compaction|remote_segments|mirrored_offsets|fetch_sessions|follower_sessions"}[3m]) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: The heap share {{ $labels.share }} at {{ $labels.instance }} refuses or holds up work of clients.
+          do: Run 'barnabas explain cluster', which says what the share holds. Reduce that, or give the node a larger heap.
       - alert: BarnabasManyOpenFiles
         expr: process_open_fds{job="barnabas"} / process_max_fds > 0.8
         for: 5m

@@ -2,6 +2,7 @@ package io.barnabas.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.world.heap.HeapShare;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,8 @@ class AlertRulesTest {
   private static final String DIRECTORY = "barnabas_log_directory_%s{directory=\"/data\"} %s";
   private static final String MIRROR = "barnabas_mirror_%s{mirror=\"m\"} %s";
   private static final String MIRRORED = "barnabas_mirror_%s{mirror=\"m\",topic=\"t\"} %s";
+  private static final String HEAP_REFUSALS =
+      "barnabas_heap_share_refusals_total{share=\"%s\"} 0+1";
   private static final String QUEUE =
       "barnabas_queue_%s{group=\"g\",topic=\"t\",partition=\"0\"} %s";
 
@@ -76,6 +79,7 @@ class AlertRulesTest {
           fires("MirrorFallsBehind", MIRROR.formatted("source_failing", 1)),
           fires("ObjectStoreFails", "barnabas_tiering_failing_partitions 1"),
           fires("ObjectStoreFails", REMOTE + "fetcherrors_total 0+1"),
+          fires("HeapRefusesWork", HEAP_REFUSALS.formatted("groups")),
           fires("ManyOpenFiles", "process_open_fds 90", "process_max_fds 100"),
           fires("Busy", "kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent 0.05"));
 
@@ -104,6 +108,21 @@ class AlertRulesTest {
     Assumptions.assumeTrue(Alerts.canBeEvaluated(), "Install promtool, from Prometheus.");
     Alerts.promtool("check", Alerts.RULES);
     Alerts.evaluate(directory, CASES);
+  }
+
+  @Test
+  void theHeapAlertsForTheSharesOfWhichExplainWarns() throws Exception {
+    Assumptions.assumeTrue(Alerts.canBeEvaluated(), "Install promtool, from Prometheus.");
+    Alerts.evaluate(
+        directory,
+        Stream.of(HeapShare.values())
+            .filter(HeapShare::borrows)
+            .map(
+                share ->
+                    new Alerts.Case(
+                        List.of(HEAP_REFUSALS.formatted(share.label())),
+                        share.holdsUpClients() ? List.of("BarnabasHeapRefusesWork") : List.of()))
+            .toList());
   }
 
   @Test

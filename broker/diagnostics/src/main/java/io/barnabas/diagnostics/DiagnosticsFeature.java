@@ -168,6 +168,8 @@ public final class DiagnosticsFeature implements Feature {
     return new HeapUse(
         heap.share().label(),
         heap.share().contents(),
+        heap.share().atLimit(),
+        heap.share().holdsUpClients(),
         heap.usedBytes(),
         heap.limitBytes(),
         heap.maxBytes(),

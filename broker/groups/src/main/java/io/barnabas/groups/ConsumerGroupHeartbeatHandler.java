@@ -93,7 +93,8 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
                                 uniquePart,
                                 image,
                                 matches,
-                                isVisible))));
+                                isVisible),
+                            call.client().user())));
     groups.answer(
         call,
         submitted.thenCompose(Submitted::answer),

@@ -29,7 +29,7 @@ record Groups(Coordinator<GroupsState, GroupCommand> coordinator) {
       Function<A, ApiMessage> answer,
       Function<Errors, ApiMessage> refusal) {
     if (AccessChecks.allowsGroup(call, operation, group)) {
-      answer(call, coordinator.submit(group, command), answer, refusal);
+      answer(call, coordinator.submit(group, command, call.client().user()), answer, refusal);
     } else {
       call.answer(refusal.apply(Errors.GROUP_AUTHORIZATION_FAILED));
     }

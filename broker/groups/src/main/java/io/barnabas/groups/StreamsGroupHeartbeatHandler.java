@@ -64,7 +64,7 @@ final class StreamsGroupHeartbeatHandler extends Handler<StreamsGroupHeartbeatRe
         call,
         groups
             .coordinator()
-            .<StreamsResult>submit(request.groupId(), command)
+            .<StreamsResult>submit(request.groupId(), command, call.client().user())
             .thenApply(answer -> topics.create(request.groupId(), answer, call)),
         response -> response.setTopologyDescriptionRequired(asks && runsTopology(response)),
         error -> StreamsResult.refusal(error, error.message()).response());

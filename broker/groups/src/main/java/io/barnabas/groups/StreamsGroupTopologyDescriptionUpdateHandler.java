@@ -46,7 +46,7 @@ final class StreamsGroupTopologyDescriptionUpdateHandler
         call,
         groups
             .coordinator()
-            .<ApiError>submit(request.groupId(), command)
+            .<ApiError>submit(request.groupId(), command, call.client().user())
             .thenApply(it -> response(it)),
         response -> response,
         error -> response(new ApiError(error)));

@@ -123,6 +123,26 @@ class GroupMemoryTest {
   }
 
   @Test
+  void oneGroupLeavesRoomForKnownAndNewOnes() {
+    run(node -> coordinate(node, MAX_BYTES, GroupMemoryTest::fillWithOneGroup));
+  }
+
+  private static void fillWithOneGroup(DataNode node, Groups groups) {
+    assertThat(commit(node, groups, "small", 0)).isEqualTo(Errors.NONE);
+    assertThat(taken(i -> commit(node, groups, "large", i))).isEqualTo(500);
+    int more = taken(i -> commit(node, groups, "large", 500 + i));
+    assertThat(more).as("nine tenths of the share in all").isBetween(175, 260);
+    for (int i = 0; i < 3; i++) {
+      node.world.threads().sleep(SECOND_NANOS);
+      assertThat(commit(node, groups, "large", 500 + more))
+          .isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+    }
+
+    assertThat(commit(node, groups, "small", 1)).isEqualTo(Errors.NONE);
+    assertThat(join(node, groups, "new", 100)).isEqualTo(Errors.NONE);
+  }
+
+  @Test
   void storedGroupsBeyondTheBoundAreLoadedAndGoOn() {
     run(
         node -> {

@@ -45,7 +45,8 @@ final class InitProducerIdHandler extends Handler<InitProducerIdRequestData> {
 
   @FunctionalInterface
   interface TransactionalProducers {
-    CompletableFuture<ProducerAnswer> initialise(String id, int timeoutMs, Optional<Producer> has);
+    CompletableFuture<ProducerAnswer> initialise(
+        String id, int timeoutMs, Optional<Producer> has, String user);
   }
 
   private final ProducerIds ids;
@@ -82,7 +83,8 @@ final class InitProducerIdHandler extends Handler<InitProducerIdRequestData> {
       boolean knowsFenced = call.version() >= FIRST_WITH_FENCED;
       Futures.answer(
           call,
-          transactional.initialise(transactionalId, request.transactionTimeoutMs(), has),
+          transactional.initialise(
+              transactionalId, request.transactionTimeoutMs(), has, call.client().user()),
           decided ->
               answer(decided.producer())
                   .setErrorCode(Transactions.forClient(decided.error(), knowsFenced).code()),

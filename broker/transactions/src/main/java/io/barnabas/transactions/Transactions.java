@@ -27,16 +27,22 @@ record Transactions(
     Coordinator<TransactionsState, TransactionCommand> coordinator,
     ProducerIds producerIds) {
   /** As {@link TransactionCommand.Initialise}. */
-  CompletableFuture<ProducerAnswer> initialise(String id, int timeoutMs, Optional<Producer> has) {
+  CompletableFuture<ProducerAnswer> initialise(
+      String id, int timeoutMs, Optional<Producer> has, String user) {
     return submitWithProducerId(
-        newId -> new TransactionCommand.Initialise(id, timeoutMs, has, newId));
+        newId -> {
+          var command = new TransactionCommand.Initialise(id, timeoutMs, has, newId);
+          return ifServed(() -> coordinator.submit(id, command, user));
+        });
   }
 
   /** As {@link TransactionCommand.End}. */
   CompletableFuture<ProducerAnswer> end(
       String id, Producer producer, boolean commits, int clientVersion) {
     return submitWithProducerId(
-        newId -> new TransactionCommand.End(id, producer, commits, (short) clientVersion, newId));
+        newId ->
+            submit(
+                new TransactionCommand.End(id, producer, commits, (short) clientVersion, newId)));
   }
 
   /**
@@ -44,14 +50,13 @@ record Transactions(
    * unused id is lost.
    */
   private CompletableFuture<ProducerAnswer> submitWithProducerId(
-      Function<OptionalLong, TransactionCommand> command) {
-    return this.<ProducerAnswer>submit(command.apply(OptionalLong.empty()))
+      Function<OptionalLong, CompletableFuture<ProducerAnswer>> submit) {
+    return submit
+        .apply(OptionalLong.empty())
         .thenCompose(
             answer ->
                 answer.needsProducerId()
-                    ? producerIds
-                        .next()
-                        .thenCompose(newId -> submit(command.apply(OptionalLong.of(newId))))
+                    ? producerIds.next().thenCompose(newId -> submit.apply(OptionalLong.of(newId)))
                     : CompletableFuture.completedFuture(answer));
   }
 
@@ -61,9 +66,11 @@ record Transactions(
    * @return fails as {@link Coordinator#submit}
    */
   <A> CompletableFuture<A> submit(TransactionCommand command) {
-    return isServed()
-        ? coordinator.submit(command.id(), command)
-        : CompletableFuture.failedFuture(notCoordinator());
+    return ifServed(() -> coordinator.submit(command.id(), command));
+  }
+
+  private <A> CompletableFuture<A> ifServed(Supplier<CompletableFuture<A>> submit) {
+    return isServed() ? submit.get() : CompletableFuture.failedFuture(notCoordinator());
   }
 
   /**

@@ -37,7 +37,7 @@ class InitProducerIdHandlerTest {
                 return allocation;
               },
               () -> image),
-          (id, timeoutMs, has) ->
+          (id, timeoutMs, has, user) ->
               CompletableFuture.failedFuture(new NotCoordinatorException("not here")));
 
   private FakeCall ask(int version, @Nullable String transactionalId, long id, int epoch) {

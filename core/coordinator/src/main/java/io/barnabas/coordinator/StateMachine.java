@@ -64,6 +64,11 @@ public interface StateMachine<S, C, T> {
   /** An upper estimate of the heap that a state takes. */
   long bytes(S state);
 
+  /** The part of {@link #bytes} that belongs to a {@link HeapGrowth#name}. */
+  default long bytesOf(S state, String name) {
+    return 0;
+  }
+
   /** The change of {@link #bytes} by a command. Must cost no more than the command's decision. */
   HeapGrowth growth(C command, S before, S after);
 

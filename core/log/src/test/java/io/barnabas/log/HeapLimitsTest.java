@@ -347,7 +347,9 @@ class HeapLimitsTest {
           log.append(Compacted.batch(keyed(2_000, "last", "v")), CLIENT);
           Heaps.exhaust(world.heap());
           assertThatThrownBy(() -> Compacted.compact(world, log))
-              .isInstanceOf(CleaningAbortedException.class);
+              .isInstanceOf(CleaningAbortedException.class)
+              .as("the cleaner reports only those with a cause")
+              .hasCauseInstanceOf(IOException.class);
           Heaps.relieve(world.heap());
           assertThat(Compacted.compact(world, log)).isTrue();
           assertThat(Compacted.contents(log)).hasSize(101);

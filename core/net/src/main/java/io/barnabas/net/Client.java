@@ -73,6 +73,11 @@ public record Client(
         : remoteAddress.getAddress().getHostAddress();
   }
 
+  /** Who gets a part of a scarce heap: the principal, or the host of an anonymous client. */
+  public String user() {
+    return principal.equals(KafkaPrincipal.ANONYMOUS) ? "/" + host() : principal.toString();
+  }
+
   public Client as(KafkaPrincipal proved) {
     return new Client(
         connectionId, listenerName, localAddress, remoteAddress, proved, software, browser);

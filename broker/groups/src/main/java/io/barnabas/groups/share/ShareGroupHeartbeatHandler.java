@@ -36,7 +36,7 @@ final class ShareGroupHeartbeatHandler extends Handler<ShareGroupHeartbeatReques
     } else {
       var command = new GroupCommand.ShareHeartbeat(request, groups.clients().apply(call));
       CompletableFuture<ApiMessage> decided =
-          groups.coordinator().submit(request.groupId(), command);
+          groups.coordinator().submit(request.groupId(), command, call.client().user());
       Futures.answer(call, decided, response -> response, ShareGroupHeartbeatHandler::refusal);
     }
   }

@@ -56,7 +56,7 @@ public record ShareGroups(
       GroupCommand command,
       ApiMessage response,
       Function<Errors, ApiMessage> refusal) {
-    CompletableFuture<Errors> decided = coordinator.submit(group, command);
+    CompletableFuture<Errors> decided = coordinator.submit(group, command, call.client().user());
     call.onDrain(() -> decided.complete(Errors.COORDINATOR_NOT_AVAILABLE));
     Futures.answer(
         call, decided, error -> error == Errors.NONE ? response : refusal.apply(error), refusal);

@@ -119,6 +119,17 @@ class FetchSessionsTest {
   }
 
   @Test
+  void theSessionsOfBrokersThatAreGoneMakeRoom() {
+    for (int broker = 2; broker < 10; broker++) {
+      assertThat(sessions.open(List.of(partition(LONGEST, 0)), false, OptionalInt.of(broker)))
+          .isPresent();
+      world.runFor(TimeUnit.MINUTES.toNanos(3));
+    }
+    assertThat(world.heap().of(HeapShare.FOLLOWER_SESSIONS).usedBytes())
+        .isEqualTo(FetchSession.bytesOf(partition(LONGEST, 0).key()));
+  }
+
+  @Test
   void theSessionOfAFollowerHasABoundOfItsOwn() {
     OptionalInt broker = OptionalInt.of(2);
     assertThat(open(LONGEST)).isPresent();

@@ -357,6 +357,11 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   }
 
   @Override
+  public long bytesOf(GroupsState state, String name) {
+    return GroupBytes.of(state, name);
+  }
+
+  @Override
   public HeapGrowth growth(GroupCommand command, GroupsState before, GroupsState after) {
     return GroupBytes.growth(command, before, after);
   }

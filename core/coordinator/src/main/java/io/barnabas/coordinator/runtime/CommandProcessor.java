@@ -3,6 +3,7 @@ package io.barnabas.coordinator.runtime;
 import io.barnabas.coordinator.CoordinatorDecision;
 import io.barnabas.coordinator.CoordinatorRecord;
 import io.barnabas.coordinator.Effect;
+import io.barnabas.coordinator.HeapGrowth;
 import io.barnabas.coordinator.NamedTopic;
 import io.barnabas.coordinator.OpenTransaction;
 import io.barnabas.coordinator.Producer;
@@ -22,7 +23,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
@@ -55,7 +55,7 @@ final class CommandProcessor<S, C, T> {
   private static final int MAX_LOGGED_DEFECTS = 16;
 
   /** A command with its number, and the image that it is decided with. */
-  private record Asked<C>(C command, long waiter, ClusterImage image) {}
+  private record Asked<C>(C command, Optional<String> user, long waiter, ClusterImage image) {}
 
   /**
    * The parts that a processor works with.
@@ -75,7 +75,7 @@ final class CommandProcessor<S, C, T> {
   private final PartitionWriter partition;
   private final Timers<T> timers = new Timers<>();
   private final RareLog defects;
-  private final LongSupplier stateBytes;
+  private final CountedState stateBytes;
 
   /** The clients that have no response yet, by the numbers of their commands. */
   private final Map<Long, CompletableFuture<Object>> waiting = new HashMap<>();
@@ -111,7 +111,7 @@ final class CommandProcessor<S, C, T> {
     decidedEnd = loadedEnd;
     state = loaded.state();
     unreplicated = new UnreplicatedStates<>(state, tasks::accept);
-    stateBytes = () -> machine.bytes(state);
+    stateBytes = new CountedState(() -> machine.bytes(state), name -> machine.bytesOf(state, name));
     options.memory().add(stateBytes);
   }
 
@@ -234,8 +234,8 @@ final class CommandProcessor<S, C, T> {
     Attempt attempt = new Attempt();
     for (QueuedRequest<C> request : requests) {
       switch (request) {
-        case QueuedRequest.Command<C>(C command, CompletableFuture<Object> answer) -> {
-          Asked<C> asked = new Asked<>(command, nextWaiter++, image);
+        case QueuedRequest.Command<C>(C command, var user, CompletableFuture<Object> answer) -> {
+          Asked<C> asked = new Asked<>(command, user, nextWaiter++, image);
           waiting.put(asked.waiter(), answer);
           attempt = decideAfter(attempt, asked);
         }
@@ -273,7 +273,8 @@ final class CommandProcessor<S, C, T> {
       CoordinatorDecision<S, T> decision =
           machine.decide(after.state, asked.command(), asked.waiter(), asked.image(), nowMs());
       after.check(decision);
-      if (!options.memory().take(machine.growth(asked.command(), after.state, decision.state()))) {
+      HeapGrowth growth = machine.growth(asked.command(), after.state, decision.state());
+      if (!options.memory().take(stateBytes, growth, asked.user())) {
         refuse(asked, new CoordinatorNotAvailableException("The coordinator's heap is full"));
         return Optional.empty();
       }

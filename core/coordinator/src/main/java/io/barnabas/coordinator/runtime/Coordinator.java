@@ -211,8 +211,17 @@ public final class Coordinator<S, C> implements AutoCloseable {
    *     COORDINATOR_NOT_AVAILABLE if the coordinator is overloaded or the outcome is unknown, or
    *     the reason why the log refused the records
    */
-  @SuppressWarnings("unchecked") // What a command is answered is the state machine's promise.
   public <A> CompletableFuture<A> submit(String name, C command) {
+    return submit(name, command, Optional.empty());
+  }
+
+  /** The same for a user, whose growth is rationed while the heap is scarce. */
+  public <A> CompletableFuture<A> submit(String name, C command, String user) {
+    return submit(name, command, Optional.of(user));
+  }
+
+  @SuppressWarnings("unchecked") // What a command is answered is the state machine's promise.
+  private <A> CompletableFuture<A> submit(String name, C command, Optional<String> user) {
     return (CompletableFuture<A>)
         find(name)
             .map(
@@ -220,7 +229,10 @@ public final class Coordinator<S, C> implements AutoCloseable {
                     options
                         .memory()
                         .backlog()
-                        .submit(command, logic.machine().backlogBytes(command), each::submit))
+                        .submit(
+                            command,
+                            logic.machine().backlogBytes(command),
+                            asked -> each.submit(asked, user)))
             .orElseGet(() -> CompletableFuture.failedFuture(notCoordinator(name)));
   }
 

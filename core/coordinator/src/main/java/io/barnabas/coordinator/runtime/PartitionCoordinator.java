@@ -394,8 +394,8 @@ final class PartitionCoordinator<S, C> {
   }
 
   /** Has a command decided; the response fails with an {@link ApiException} if it cannot be. */
-  CompletableFuture<Object> submit(C asked) {
-    return submit(answer -> new QueuedRequest.Command<>(asked, answer), options.maxQueued());
+  CompletableFuture<Object> submit(C asked, Optional<String> user) {
+    return submit(answer -> new QueuedRequest.Command<>(asked, user, answer), options.maxQueued());
   }
 
   /** Writes the marker that ends a transaction here. Fails as {@link #submit}. */
@@ -405,7 +405,9 @@ final class PartitionCoordinator<S, C> {
 
   /** Has the outcome of a task decided. The number of tasks bounds how many wait. */
   private CompletableFuture<Object> submitOutcome(C outcome) {
-    return submit(answer -> new QueuedRequest.Command<>(outcome, answer), Integer.MAX_VALUE);
+    return submit(
+        answer -> new QueuedRequest.Command<>(outcome, Optional.empty(), answer),
+        Integer.MAX_VALUE);
   }
 
   private CompletableFuture<Object> submit(

@@ -1,6 +1,7 @@
 package io.barnabas.coordinator.runtime;
 
 import io.barnabas.log.partition.TransactionEnd;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A request to a partition. */
@@ -8,8 +9,9 @@ sealed interface QueuedRequest<C> {
   /** Completed once. */
   CompletableFuture<Object> answer();
 
-  /** To decide a command. */
-  record Command<C>(C command, CompletableFuture<Object> answer) implements QueuedRequest<C> {}
+  /** To decide a command, perhaps for a user. */
+  record Command<C>(C command, Optional<String> user, CompletableFuture<Object> answer)
+      implements QueuedRequest<C> {}
 
   /** To write the marker that ends a transaction. */
   record Marker<C>(TransactionEnd end, CompletableFuture<Object> answer)

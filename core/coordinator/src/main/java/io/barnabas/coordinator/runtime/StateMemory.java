@@ -8,15 +8,17 @@ import io.barnabas.world.heap.HeapAllowance;
 import io.barnabas.world.heap.HeapShare;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Bounds the heap for the states of all partitions of a coordinator. New groups or transactional
- * ids are refused first. The last fifth is a reserve, so that the known ones go on working.
+ * ids are refused first. The last fifth is a reserve, so that the known ones go on working. New
+ * ones in the reserve, and all growth in its second half, get only the rations of {@link
+ * ScarceBytes}.
  *
  * <p>Stored state is always loaded. If it exceeds the bound, as it may after a failover, the
  * reserve lies on top of it. Thread-safe.
@@ -34,7 +36,8 @@ public final class StateMemory {
   private final ReentrantLock lock = new ReentrantLock();
 
   // Under the lock.
-  private final List<LongSupplier> states = new ArrayList<>();
+  private final List<CountedState> states = new ArrayList<>();
+  private final ScarceBytes scarce = new ScarceBytes();
   private long countedBytes;
   private long countedNanos;
 
@@ -58,9 +61,9 @@ public final class StateMemory {
     return backlog;
   }
 
-  /** Counts a loaded state from now on. The supplier gives its present size. */
-  void add(LongSupplier state) {
-    long loadedBytes = state.getAsLong();
+  /** Counts a loaded state from now on. */
+  void add(CountedState state) {
+    long loadedBytes = state.bytes().getAsLong();
     lock.lock();
     try {
       states.add(state);
@@ -76,26 +79,35 @@ public final class StateMemory {
     }
   }
 
-  void remove(LongSupplier state) {
+  void remove(CountedState state) {
     lock.lock();
     try {
       states.remove(state);
+      scarce.forget(state);
     } finally {
       lock.unlock();
     }
   }
 
-  /** Whether the state may grow by so much. Counts the growth if so. */
-  boolean take(HeapGrowth growth) {
+  /**
+   * Whether the state may grow by so much. Counts the growth if so.
+   *
+   * @param user as in {@link Coordinator#submit(String, Object, String)}
+   */
+  boolean take(CountedState state, HeapGrowth growth, Optional<String> user) {
     if (growth.bytes() <= 0) {
       return true;
     }
     lock.lock();
     try {
-      if (!fits(growth) && isCountDue()) {
+      if (!fitsFreely(growth) && !fitsRation(growth, user) && isCountDue()) {
         count();
       }
-      if (fits(growth) || !growth.isRefusable()) {
+      boolean isFree = fitsFreely(growth) || !growth.isRefusable();
+      if (isFree || fitsRation(growth, user)) {
+        if (!isFree) {
+          scarce.take(growth, user, state);
+        }
         grownBytes += growth.bytes();
         claim();
         return true;
@@ -104,7 +116,7 @@ public final class StateMemory {
       if (refusals.isDue("")) {
         LOG.warn(
             "This node refuses requests with COORDINATOR_NOT_AVAILABLE, because its {} take {} MiB"
-                + " of the heap. New ones are refused at {} MiB, and any growth at {} MiB. Give the"
+                + " of the heap. They grow freely up to {} MiB, and not beyond {} MiB. Give the"
                 + " node a larger heap (-Xmx in BARNABAS_JVM_OPTIONS)",
             heap.share().contents(),
             (countedBytes + grownBytes) >> 20,
@@ -117,9 +129,21 @@ public final class StateMemory {
     }
   }
 
-  private boolean fits(HeapGrowth growth) {
-    long limitBytes = growth.isNew() ? heap.limitBytes() - reserveBytes() : ceiling();
-    return countedBytes + grownBytes + growth.bytes() <= limitBytes;
+  private boolean fitsFreely(HeapGrowth growth) {
+    long rationedBytes = growth.name().isPresent() ? reserveBytes() / 2 : 0;
+    return bytesAfter(growth)
+        <= (growth.isNew() ? heap.limitBytes() - reserveBytes() : ceiling() - rationedBytes);
+  }
+
+  /** New names leave a tenth of the reserve to the known ones, however many users there are. */
+  private boolean fitsRation(HeapGrowth growth, Optional<String> user) {
+    long limitBytes = heap.limitBytes();
+    return bytesAfter(growth) <= (growth.isNew() ? limitBytes - reserveBytes() / 10 : ceiling())
+        && scarce.allows(growth, user, limitBytes);
+  }
+
+  private long bytesAfter(HeapGrowth growth) {
+    return countedBytes + grownBytes + growth.bytes();
   }
 
   /** Short transactions can add up to the reserve within a second, and are long gone by then. */
@@ -128,11 +152,16 @@ public final class StateMemory {
   }
 
   private void count() {
-    countedBytes = states.stream().mapToLong(LongSupplier::getAsLong).sum();
+    countedBytes = states.stream().mapToLong(each -> each.bytes().getAsLong()).sum();
     countedNanos = clock.nanoTime();
     grownBytes = 0;
     loadedCeilingBytes = Math.min(loadedCeilingBytes, countedBytes + reserveBytes());
     claim();
+    if (countedBytes < heap.limitBytes() - reserveBytes() * 5 / 4) {
+      scarce.clear();
+    } else {
+      scarce.count();
+    }
   }
 
   private void recount() {

@@ -143,6 +143,11 @@ public final class TransactionMachine
     return state.transactions().values().stream().mapToLong(TransactionMachine::bytesOf).sum();
   }
 
+  @Override
+  public long bytesOf(TransactionsState state, String name) {
+    return state.find(name).map(TransactionMachine::bytesOf).orElse(0L);
+  }
+
   /** A transaction may always end. */
   @Override
   public HeapGrowth growth(
@@ -151,8 +156,10 @@ public final class TransactionMachine
       return HeapGrowth.NONE;
     }
     Optional<Long> old = before.find(command.id()).map(TransactionMachine::bytesOf);
-    long now = after.find(command.id()).map(TransactionMachine::bytesOf).orElse(0L);
-    return new HeapGrowth(now - old.orElse(0L), old.isEmpty());
+    return after
+        .find(command.id())
+        .map(now -> HeapGrowth.of(now.id(), bytesOf(now) - old.orElse(0L), old.isEmpty()))
+        .orElse(HeapGrowth.NONE);
   }
 
   /** The timer of an open transaction has its own copy of the id. */

@@ -6,6 +6,7 @@ import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.fixtures.Heaps;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.errors.NotCoordinatorException;
@@ -22,7 +23,8 @@ class CommandBacklogTest {
         command,
         bytes,
         _ -> {
-          queue.add(new QueuedRequest.Command<>(command, new CompletableFuture<>()));
+          queue.add(
+              new QueuedRequest.Command<>(command, Optional.empty(), new CompletableFuture<>()));
           return queue.getLast().answer();
         });
   }

@@ -9,7 +9,11 @@ import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import io.barnabas.world.simulated.fixtures.Heaps;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class StateMemoryTest {
@@ -19,10 +23,11 @@ class StateMemoryTest {
     StateMemory memory =
         new StateMemory(clock, Heaps.with(HeapShare.GROUPS, 1_000), HeapShare.GROUPS);
     AtomicLong bytes = new AtomicLong();
-    memory.add(bytes::get);
-    assertThat(memory.take(new HeapGrowth(2_000, false, false))).isTrue();
+    CountedState state = new CountedState(bytes::get, _ -> 0);
+    memory.add(state);
+    assertThat(memory.take(state, new HeapGrowth(2_000, false, false), Optional.empty())).isTrue();
     bytes.set(2_000);
-    assertThat(memory.take(new HeapGrowth(1, false))).isFalse();
+    assertThat(memory.take(state, new HeapGrowth(1, false), Optional.empty())).isFalse();
   }
 
   @Test
@@ -31,16 +36,93 @@ class StateMemoryTest {
     HeapAccount account = Heaps.with(HeapShare.GROUPS, 14_000);
     StateMemory memory = new StateMemory(clock, account, HeapShare.GROUPS);
     AtomicLong bytes = new AtomicLong(8_000);
-    memory.add(bytes::get);
+    CountedState state = new CountedState(bytes::get, _ -> 0);
+    memory.add(state);
     Heaps.exhaust(account);
-    assertThat(memory.take(new HeapGrowth(100, true))).as("a new group").isFalse();
-    assertThat(memory.take(new HeapGrowth(2_000, false))).isTrue();
+    assertThat(memory.take(state, new HeapGrowth(100, true), Optional.empty()))
+        .as("a new group")
+        .isFalse();
+    assertThat(memory.take(state, new HeapGrowth(2_000, false), Optional.empty())).isTrue();
     bytes.addAndGet(2_000);
-    assertThat(memory.take(new HeapGrowth(1, false))).isFalse();
+    assertThat(memory.take(state, new HeapGrowth(1, false), Optional.empty())).isFalse();
     assertThat(account.of(HeapShare.GROUPS).refusals()).isEqualTo(2);
 
     bytes.set(0);
     account.recount();
     assertThat(account.of(HeapShare.GROUPS).usedBytes()).isZero();
+  }
+
+  /** Names whose sizes follow what the memory allows. */
+  private static final class Names {
+    final HeapAccount account = Heaps.with(HeapShare.GROUPS, 1_000_000);
+    final Map<String, Long> sizes = new HashMap<>();
+    final CountedState state = new CountedState(this::total, name -> sizes.getOrDefault(name, 0L));
+    final StateMemory memory =
+        new StateMemory(
+            new SimulatedWorld(1, SimulationOptions.defaults()).clock(), account, HeapShare.GROUPS);
+
+    Names() {
+      memory.add(state);
+    }
+
+    long total() {
+      return sizes.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    boolean grow(String user, String name) {
+      HeapGrowth growth = HeapGrowth.of(name, 2_000, !sizes.containsKey(name));
+      boolean isTaken = memory.take(state, growth, Optional.of(user));
+      if (isTaken) {
+        sizes.merge(name, growth.bytes(), Long::sum);
+      }
+      return isTaken;
+    }
+
+    /** Adds names until that is refused, and then makes each as large as it can. */
+    void fill(String user) {
+      int names = 0;
+      while (grow(user, user + names)) {
+        names++;
+      }
+      for (int i = 0; i < names; i++) {
+        while (grow(user, user + i)) {
+          account.recount();
+        }
+      }
+    }
+  }
+
+  @Test
+  void oneUserGetsNearlyAllAndLeavesRoomForOthers() {
+    Names names = new Names();
+    assertThat(names.grow("bob", "known")).isTrue();
+    names.fill("alice");
+    assertThat(names.total()).isBetween(900_000L, 960_000L);
+
+    assertThat(names.grow("alice", "new")).isFalse();
+    assertThat(names.grow("alice", "alice0")).isFalse();
+    assertThat(names.grow("bob", "known")).isTrue();
+    assertThat(names.grow("bob", "new")).isTrue();
+
+    Stream.of("carol", "dave", "erin", "frank").forEach(names::fill);
+    assertThat(names.total()).isBetween(980_000L, 1_000_000L);
+  }
+
+  @Test
+  void whatIsFreedReturnsToTheRations() {
+    Names names = new Names();
+    assertThat(names.grow("bob", "busy")).isTrue();
+    names.fill("alice");
+    for (int i = 0; i < 100; i++) {
+      assertThat(names.grow("bob", "busy")).isTrue();
+      names.sizes.put("busy", 2_000L);
+      names.account.recount();
+    }
+    assertThat(names.grow("alice", "new")).as("gains nothing by that").isFalse();
+
+    names.sizes.keySet().removeIf(name -> name.startsWith("alice"));
+    names.account.recount();
+    names.fill("carol");
+    assertThat(names.grow("alice", "new")).isTrue();
   }
 }

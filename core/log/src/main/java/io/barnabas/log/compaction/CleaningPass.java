@@ -88,7 +88,8 @@ public final class CleaningPass {
       end = newest.latestOffset() + 1;
       if (end <= from && taken < wanted) {
         heap.refused();
-        throw new CleaningAbortedException("the heap has no room for the keys of one batch");
+        throw new CleaningAbortedException(
+            "the keys of one batch do not fit", new IOException("the heap is full"));
       } else if (end <= from) {
         throw new UncleanableException(
             "The keys of one batch at offset %s do not fit into log.cleaner.dedupe.buffer.size"

@@ -42,7 +42,8 @@ public final class HeavyRequests {
   private static final Set<Short> OF_LOGINS =
       Set.of(ApiKeys.API_VERSIONS.id, ApiKeys.SASL_HANDSHAKE.id, ApiKeys.SASL_AUTHENTICATE.id);
 
-  private static final Share NOTHING = new Share(0, RequestBytes.MAX_HEAP_BYTES, () -> {});
+  private static final Share NOTHING =
+      new Share(0, RequestBytes.MAX_HEAP_BYTES, () -> {}, () -> {});
 
   private final Lane withDisks;
   private final Lane ofLogins;
@@ -58,8 +59,9 @@ public final class HeavyRequests {
    * One request's part of the bound, until it is closed.
    *
    * @param maxHeapBytes what the parser may allocate for it
+   * @param unparsed notes a refusal if the request got less than the declared limit
    */
-  public record Share(long waitedNanos, long maxHeapBytes, Runnable leave)
+  public record Share(long waitedNanos, long maxHeapBytes, Runnable unparsed, Runnable leave)
       implements AutoCloseable {
     @Override
     public void close() {
@@ -127,6 +129,7 @@ public final class HeavyRequests {
         return new Share(
             clock.nanoTime() - beganNanos,
             takenBytes < wantedBytes ? takenBytes : heap.maxBytes(),
+            takenBytes < wantedBytes ? heap::refused : () -> {},
             () -> leave(bytes, takenBytes));
       } finally {
         monitor.unlock();

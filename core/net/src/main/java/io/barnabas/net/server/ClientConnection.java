@@ -372,7 +372,7 @@ final class ClientConnection {
     RequestDispatcher.Incoming incoming;
     boolean handled;
     try (HeavyRequests.Share share = shared.heavy().take(frame)) {
-      incoming = requests.read(frame, session, receivedNanos, share.maxHeapBytes());
+      incoming = read(requests, frame, receivedNanos, share);
       incoming.call().enter(memory, share.waitedNanos());
       if (incoming.request() instanceof ApiVersionsRequestData about) {
         ClientSoftware.of(about).ifPresent(software -> session = session.with(software));
@@ -397,6 +397,17 @@ final class ClientConnection {
       beforeWaiting();
       holds.awaitBytes();
       frames.handled();
+    }
+  }
+
+  private RequestDispatcher.Incoming read(
+      RequestDispatcher requests, ByteBuffer frame, long receivedNanos, HeavyRequests.Share share)
+      throws MalformedRequestException {
+    try {
+      return requests.read(frame, session, receivedNanos, share.maxHeapBytes());
+    } catch (MalformedRequestException e) {
+      share.unparsed().run();
+      throw e;
     }
   }
 

@@ -5,8 +5,10 @@ import io.barnabas.world.World;
 import io.barnabas.world.heap.HeapAllowance;
 import io.barnabas.world.heap.HeapShare;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -20,7 +22,10 @@ import org.slf4j.LoggerFactory;
  * Enforces the limit of connections. Some spare places beyond it let other nodes and an
  * administrator connect to a full node, for example to raise the limit. A connection with a spare
  * place may not produce or consume. As in Kafka, the listener for nodes allows everything there, if
- * clients have a listener of their own. Thread-safe.
+ * clients have a listener of their own.
+ *
+ * <p>Of the last tenth of the heap for connections, a user gets at most half. There a connection
+ * begins with a spare place, until a request shows its user. Thread-safe.
  */
 final class ConnectionSlots {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionSlots.class);
@@ -40,6 +45,8 @@ final class ConnectionSlots {
           ApiKeys.CONSUMER_GROUP_HEARTBEAT,
           ApiKeys.STREAMS_GROUP_HEARTBEAT);
 
+  private static final int SCARCE_PARTS = 10;
+
   private final Monitor monitor;
   private final HeapAllowance heap;
   private final int mostSpare;
@@ -50,6 +57,11 @@ final class ConnectionSlots {
 
   /** The connections with spare places, the least recently used first. */
   private final Set<ClientConnection> spare = new LinkedHashSet<>();
+
+  /** The users of the connections that got their places from the last tenth. */
+  private final Map<ClientConnection, String> scarce = new HashMap<>();
+
+  private final Map<String, Long> scarceBytesByUser = new HashMap<>();
 
   /**
    * All places are free.
@@ -87,17 +99,12 @@ final class ConnectionSlots {
   boolean take(ClientConnection connection) {
     monitor.lock();
     try {
-      if (takeOrdinary(connection)) {
+      if (takeOrdinary(connection, mostSpare == 0)) {
         return true;
       }
-      if (!full) {
-        LOG.warn(
-            "There are {} connections, the most that max.connections, half of the process's limit"
-                + " of open files and the heap allow. Further clients can neither produce nor"
-                + " consume.",
-            taken);
+      if (taken >= most || spare.size() >= mostSpare) {
+        refused();
       }
-      full = true;
       connection.setSpare(true);
       return mostSpare > 0 && spare.add(connection);
     } finally {
@@ -105,14 +112,35 @@ final class ConnectionSlots {
     }
   }
 
-  private boolean takeOrdinary(ClientConnection connection) {
-    if (taken >= most) {
-      return false;
-    }
-    if (!heap.tryTake(connection.heapBytes())) {
+  private void refused() {
+    if (taken < most) {
       heap.refused();
+    }
+    if (!full) {
+      LOG.warn(
+          "There are {} connections, the most that max.connections, half of the process's limit"
+              + " of open files and the heap allow. Further clients can neither produce nor"
+              + " consume.",
+          taken);
+    }
+    full = true;
+  }
+
+  private boolean takeOrdinary(ClientConnection connection, boolean isUserKnown) {
+    long bytes = connection.heapBytes();
+    long scarceBytes = heap.limitBytes() / SCARCE_PARTS;
+    if (taken >= most || bytes > heap.freeBytes()) {
       return false;
     }
+    if (heap.freeBytes() - bytes < scarceBytes) {
+      String user = connection.client().user();
+      if (!isUserKnown || scarceBytesByUser.getOrDefault(user, 0L) + bytes > scarceBytes / 2) {
+        return false;
+      }
+      scarce.put(connection, user);
+      scarceBytesByUser.merge(user, bytes, Long::sum);
+    }
+    heap.add(bytes);
     taken++;
     return true;
   }
@@ -131,14 +159,19 @@ final class ConnectionSlots {
     monitor.lock();
     try {
       boolean known = spare.remove(connection);
-      if (known && takeOrdinary(connection)) {
+      if (known && takeOrdinary(connection, connection.isLoggedIn())) {
         connection.setSpare(false);
         return true;
       }
-      return known
-          && spare.add(connection)
-          && (ofNodes.filter(connection.client().listenerName()::equals).isPresent()
-              || !isOfProgram(request));
+      boolean isServed =
+          known
+              && spare.add(connection)
+              && (ofNodes.filter(connection.client().listenerName()::equals).isPresent()
+                  || !isOfProgram(request));
+      if (!isServed) {
+        refused();
+      }
+      return isServed;
     } finally {
       monitor.unlock();
     }
@@ -154,9 +187,14 @@ final class ConnectionSlots {
     monitor.lock();
     try {
       if (!spare.remove(connection)) {
+        long bytes = connection.heapBytes();
         taken--;
-        heap.add(-connection.heapBytes());
+        heap.add(-bytes);
         full = false;
+        String user = scarce.remove(connection);
+        if (user != null) {
+          scarceBytesByUser.computeIfPresent(user, (_, sum) -> sum == bytes ? null : sum - bytes);
+        }
       }
     } finally {
       monitor.unlock();

@@ -43,10 +43,14 @@ class HeavyRequestsTest {
               HeavyRequests heavy = new HeavyRequests(world);
               try (HeavyRequests.Share share = heavy.take(frame)) {
                 assertThat(share.maxHeapBytes()).isEqualTo(8_000_000).isEqualTo(heap.usedBytes());
+                share.unparsed().run();
+                assertThat(heap.refusals()).as("too long for any node of this size").isZero();
               }
               Heaps.exhaust(world.heap());
               try (HeavyRequests.Share share = heavy.take(frame)) {
                 assertThat(share.maxHeapBytes()).isEqualTo(2_000_000);
+                share.unparsed().run();
+                assertThat(heap.refusals()).isOne();
               }
               assertThat(heap.usedBytes()).isZero();
             });

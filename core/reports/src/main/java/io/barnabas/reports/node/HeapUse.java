@@ -7,6 +7,8 @@ import java.util.OptionalLong;
  *
  * @param share its name, such as "groups"
  * @param contents what it holds, as a part of a sentence
+ * @param atLimit what users notice at its limit, in whole sentences
+ * @param holdsUpClients whether its refusals fail or delay requests of clients
  * @param limitBytes lower than maxBytes while the other shares have borrowed the difference
  * @param refusedMs when its limit last refused or held up work. One group or partition can reach
  *     its own part while the share has room.
@@ -14,6 +16,8 @@ import java.util.OptionalLong;
 public record HeapUse(
     String share,
     String contents,
+    String atLimit,
+    boolean holdsUpClients,
     long usedBytes,
     long limitBytes,
     long maxBytes,

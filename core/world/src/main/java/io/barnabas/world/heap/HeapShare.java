@@ -20,18 +20,23 @@ public enum HeapShare {
       3,
       0,
       "configs, ACLs, SCRAM credentials and quotas",
-      "POLICY_VIOLATION. Existing entries can be changed and deleted."),
-  DELEGATION_TOKENS(0.2, 1, 0, "delegation tokens", "As for configs."),
+      "New entries get POLICY_VIOLATION. Existing ones can be changed and deleted."),
+  DELEGATION_TOKENS(0.2, 1, 0, "delegation tokens", "New tokens get POLICY_VIOLATION."),
   GROUPS(
       3,
       14,
       0,
       "groups and offsets",
-      "COORDINATOR_NOT_AVAILABLE. New groups are refused at 80 % of the limit. Members can"
-          + " always leave, and existing offsets can always be overwritten."),
+      "New groups, members and offsets get COORDINATOR_NOT_AVAILABLE. Members can always leave."
+          + " Offsets can be overwritten, unless in a transaction or with longer metadata."),
   LAG_TRENDS(0.2, 1.4, 0, "the last hour of each group's lag", "Further groups have no lag trend."),
   TRANSACTIONS(
-      1, 5, 0, "transactional IDs", "As for groups. A transaction can always be completed."),
+      1,
+      5,
+      0,
+      "transactional IDs",
+      "New transactional IDs, and new partitions of a transaction, get COORDINATOR_NOT_AVAILABLE."
+          + " A transaction can always be completed."),
   QUEUES(
       1,
       6,
@@ -48,7 +53,12 @@ public enum HeapShare {
       "A group gets half of what the others leave of the first 60 %. Then its partitions"
           + " deliver only their oldest unfinished records: at least 8, and one at the limit. At"
           + " 80 %, new share partitions are not initialized."),
-  SHARE_SUMMARIES(0.3, 3, 0, "pending reads of share groups' offsets", "COORDINATOR_NOT_AVAILABLE"),
+  SHARE_SUMMARIES(
+      0.3,
+      3,
+      0,
+      "pending reads of share groups' offsets",
+      "Further reads get COORDINATOR_NOT_AVAILABLE."),
   DEAD_LETTERS(1.3, 8, 12, "dead letters that are being written", "The write is repeated later."),
   PRODUCERS(
       2,
@@ -105,8 +115,8 @@ public enum HeapShare {
       30,
       0,
       "connections",
-      "As at `max.connections`: further clients can neither produce nor consume, and 200"
-          + " places remain for nodes and administrators."),
+      "Further clients can neither produce nor consume. 200 places remain for nodes and"
+          + " administrators."),
   FETCH_SESSIONS(
       0.5,
       3,
@@ -127,8 +137,18 @@ public enum HeapShare {
       0,
       "requests over 64 KiB that may wait for a disk",
       "They take turns. A request that exceeds the limit alone closes its connection."),
-  LOGIN_REQUESTS(0.5, 1, 0, "requests over 64 KiB that precede authentication", "The same."),
-  REQUESTS(2, 8, 0, "other requests over 64 KiB that are being handled", "The same."),
+  LOGIN_REQUESTS(
+      0.5,
+      1,
+      0,
+      "requests over 64 KiB that precede authentication",
+      "They take turns. A request that exceeds the limit alone closes its connection."),
+  REQUESTS(
+      2,
+      8,
+      0,
+      "other requests over 64 KiB that are being handled",
+      "They take turns. A request that exceeds the limit alone closes its connection."),
   QUEUED_REQUESTS(
       0.5,
       3,
@@ -147,7 +167,7 @@ public enum HeapShare {
       1.4,
       0,
       "JoinGroup and SyncGroup requests over 8 KiB that wait for the coordinator",
-      "COORDINATOR_NOT_AVAILABLE"),
+      "The next such request gets COORDINATOR_NOT_AVAILABLE."),
   WAITING_CLIENTS(
       2,
       6,
@@ -190,8 +210,7 @@ public enum HeapShare {
 
   private final String contents;
 
-  /** What users notice at the limit. */
-  final String atLimit;
+  private final String atLimit;
 
   HeapShare(
       double reservedPercent,
@@ -214,6 +233,56 @@ public enum HeapShare {
   /** What the share holds, as a part of a sentence. */
   public String contents() {
     return contents;
+  }
+
+  /** What users notice at the limit, in whole sentences. */
+  public String atLimit() {
+    return atLimit;
+  }
+
+  /**
+   * Whether its refusals fail or delay requests of clients. The others only cost efficiency or
+   * delay background work.
+   */
+  public boolean holdsUpClients() {
+    return switch (this) {
+      case PARTITIONS,
+          CONFIGS,
+          DELEGATION_TOKENS,
+          GROUPS,
+          TRANSACTIONS,
+          QUEUES,
+          SHARE_STATE,
+          SHARE_SUMMARIES,
+          DEAD_LETTERS,
+          PRODUCERS,
+          CONNECTIONS,
+          PARTITION_REQUESTS,
+          LOGIN_REQUESTS,
+          REQUESTS,
+          QUEUED_REQUESTS,
+          QUEUED_WRITES,
+          QUEUED_JOINS,
+          WAITING_CLIENTS,
+          CONSOLE ->
+          true;
+      case LAG_TRENDS,
+          SEGMENTS,
+          ACTIVE_INDEXES,
+          FULL_INDEXES,
+          LEADER_EPOCHS,
+          COMPACTION,
+          REMOTE_SEGMENTS,
+          REMOTE_READS,
+          MIRRORED_OFFSETS,
+          MIRRORED_BATCH,
+          FETCH_SESSIONS,
+          FOLLOWER_SESSIONS,
+          CLIENTS,
+          CLIENT_METRICS,
+          EVENT_LOG ->
+          false;
+    };
   }
 
   /** Whether it can exceed its reserved part. Its owner must then use a {@link HeapAllowance}. */

@@ -48,7 +48,7 @@ class HeapDocsTest {
                   percent(BigDecimal.valueOf(share.reservedPercent)),
                   percent(BigDecimal.valueOf(share.limitPercent)),
                   share.leastLimitMib == 0 ? "" : ", at least " + share.leastLimitMib + " MiB",
-                  share.atLimit));
+                  share.atLimit()));
     }
     BigDecimal account = BigDecimal.valueOf(HeapAccount.PERCENT);
     return text

@@ -27,6 +27,10 @@ public enum ClusterCause implements Cause {
   /** A note while the next attempt may well succeed. */
   TASK_FAILS(WARNING),
   STRAY_FOLDERS(WARNING),
+
+  /** A note if the share holds up no client. */
+  HEAP_SHARE_FULL(WARNING),
+
   LEADERS_ON_ONE_NODE(NOTE),
   SINGLE_REPLICA(NOTE),
   /** For the cluster this is a note, because it is a forecast. */

@@ -183,6 +183,9 @@ public final class ClusterExplainer {
                 report
                     .disks()
                     .forEach(it -> UsageFindings.strays(id, it).ifPresent(findings::add)));
+    nodes
+        .byNode()
+        .forEach((id, it) -> findings.addAll(HeapFindings.of(id, it.heap(), it.timeMs())));
     return findings;
   }
 

@@ -72,7 +72,7 @@ public record CommittedOffsets(
         byGroup.plus(
             group, of(group).plus(partition.topic(), numbers.plus(partition.partition(), offset))),
         counted,
-        bytes + moreBytes + (numbers.isEmpty() ? ofTopic(group, partition) : 0));
+        bytes + moreBytes + (numbers.isEmpty() ? ofTopic(group, partition.topic()) : 0));
   }
 
   CommittedOffsets without(String group, TopicPartition partition) {
@@ -88,7 +88,16 @@ public record CommittedOffsets(
     return new CommittedOffsets(
         topics.isEmpty() ? byGroup.minus(group) : byGroup.plus(group, topics),
         counted(counts, topic(partition, before.get()), group, -1),
-        bytes - ofOffset(before.get()) - (left.isEmpty() ? ofTopic(group, partition) : 0));
+        bytes - ofOffset(before.get()) - (left.isEmpty() ? ofTopic(group, partition.topic()) : 0));
+  }
+
+  long bytesOfGroup(String group) {
+    long sum = 0;
+    for (var topic : of(group).entrySet()) {
+      sum += ofTopic(group, topic.getKey());
+      sum += topic.getValue().values().stream().mapToLong(CommittedOffsets::ofOffset).sum();
+    }
+    return sum;
   }
 
   private static long ofOffset(CommittedOffset offset) {
@@ -96,8 +105,8 @@ public record CommittedOffsets(
   }
 
   /** Each of the two maps may have its own copy of both names. */
-  private static long ofTopic(String group, TopicPartition partition) {
-    return TOPIC_BYTES + 2 * (bytesOf(group) + bytesOf(partition.topic()));
+  private static long ofTopic(String group, String topic) {
+    return TOPIC_BYTES + 2 * (bytesOf(group) + bytesOf(topic));
   }
 
   private static NamedTopic topic(TopicPartition partition, CommittedOffset offset) {

@@ -35,6 +35,14 @@ public final class GroupBytes {
         + state.groups().values().stream().mapToLong(GroupBytes::of).sum();
   }
 
+  /** One group, without its history. Visits each of its members and offsets. */
+  public static long of(GroupsState state, String id) {
+    Group group = state.groups().get(id);
+    return state.offsets().bytesOfGroup(id)
+        + state.pending().bytesOfGroup(id)
+        + (group == null ? 0 : of(group));
+  }
+
   /** The requests that wait for other members after their decision; zero for all others. */
   public static long inBacklog(GroupCommand command) {
     return switch (command) {
@@ -111,7 +119,7 @@ public final class GroupBytes {
     long ofHistory = Math.max(0, after.histories().bytes() - before.histories().bytes());
     return bytes <= 0
         ? HeapGrowth.NONE
-        : new HeapGrowth(bytes + ofHistory, before.group(id).isEmpty());
+        : HeapGrowth.of(id, bytes + ofHistory, before.group(id).isEmpty());
   }
 
   private static long ofOffsets(GroupsState state) {

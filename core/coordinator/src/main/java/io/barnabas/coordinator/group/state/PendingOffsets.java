@@ -169,6 +169,15 @@ public record PendingOffsets(
         bytes - ofOffset(place, at(place).get(producerId)));
   }
 
+  long bytesOfGroup(String group) {
+    long sum = 0;
+    for (TopicPartition partition : of(group)) {
+      Place place = new Place(group, partition);
+      sum += at(place).values().stream().mapToLong(each -> ofOffset(place, each)).sum();
+    }
+    return sum;
+  }
+
   private static long ofOffset(Place place, @Nullable Pending pending) {
     if (pending == null) {
       return 0;
