@@ -98,6 +98,9 @@ final class FetchSessions {
     try {
       long nowMs = nowMs();
       long size = fetched.stream().mapToLong(each -> FetchSession.bytesOf(each.key())).sum();
+      if (broker.isPresent()) {
+        evictions.add(ofBrokers.removeIdle(nowMs - EVICTION_MS));
+      }
       if (broker.isPresent() && !fetched.isEmpty() && ofBrokers.fits(broker.getAsInt(), size)) {
         FetchSession session = new FetchSession(newId(), usesTopicIds, nowMs, fetched);
         openSessions.increment();
@@ -173,11 +176,10 @@ final class FetchSessions {
   private @Nullable FetchSession use(int id) {
     lock.lock();
     try {
-      FetchSession session = sessions.get(id);
-      if (session == null) {
-        return ofBrokers.use(id);
+      FetchSession session = ofBrokers.contains(id) ? ofBrokers.use(id) : sessions.get(id);
+      if (session != null) {
+        session.usedAt(nowMs());
       }
-      session.usedAt(nowMs());
       return session;
     } finally {
       lock.unlock();

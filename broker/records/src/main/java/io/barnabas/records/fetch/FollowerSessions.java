@@ -107,6 +107,19 @@ final class FollowerSessions {
     return before - sessions.size();
   }
 
+  /** Removes the sessions that were last used before this time. Their brokers may be gone. */
+  int removeIdle(long beforeMs) {
+    List<Integer> idle =
+        byId.values().stream()
+            .map(Entry::session)
+            .filter(session -> session.lastUsedMs() < beforeMs)
+            .map(FetchSession::id)
+            .toList();
+    idle.forEach(this::remove);
+    byBroker.values().removeIf(List::isEmpty);
+    return idle.size();
+  }
+
   void remove(int id) {
     Entry entry = byId.remove(id);
     if (entry != null) {

@@ -130,6 +130,18 @@ class FetchSessionsTest {
   }
 
   @Test
+  void aFollowerThatKeepsFetchingKeepsItsSession() {
+    FetchSession session =
+        sessions.open(List.of(partition("t", 0)), false, OptionalInt.of(2)).orElseThrow();
+    for (int epoch = 1; epoch < 5; epoch++) {
+      world.runFor(TimeUnit.MINUTES.toNanos(1));
+      assertThat(sessions.open(List.of(partition("t", 0)), false, OptionalInt.of(3))).isPresent();
+      assertThat(add(session, epoch, partition("t", 0)))
+          .isInstanceOf(FetchContext.Incremental.class);
+    }
+  }
+
+  @Test
   void theSessionOfAFollowerHasABoundOfItsOwn() {
     OptionalInt broker = OptionalInt.of(2);
     assertThat(open(LONGEST)).isPresent();

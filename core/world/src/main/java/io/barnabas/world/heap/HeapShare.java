@@ -129,8 +129,8 @@ public enum HeapShare {
       6,
       0,
       "followers' fetch sessions",
-      "A broker gets at most half. Its least recently used session is evicted, or it"
-          + " fetches without one."),
+      "A broker gets at most half. Sessions that have been idle for two minutes are evicted, then"
+          + " its least recently used. A session that does not fit counts as a consumer's."),
   PARTITION_REQUESTS(
       2,
       8,
