@@ -73,7 +73,7 @@ public record Client(
         : remoteAddress.getAddress().getHostAddress();
   }
 
-  /** Who gets a part of a scarce heap: the principal, or the host of an anonymous client. */
+  /** The key for rations of the heap: the principal, or the host of an anonymous client. */
   public String user() {
     return principal.equals(KafkaPrincipal.ANONYMOUS) ? "/" + host() : principal.toString();
   }

@@ -22,20 +22,16 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
-import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData.AcquiredRecords;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -55,6 +51,7 @@ class FullHeapTest extends SmallNode {
   private static final int JOBS = 16_000;
   private static final int SHARE_GROUPS = 30;
   private static final int WAITING_CLIENTS = 40;
+  private static final int CONNECTIONS_PER_ROUND = 500;
 
   private static final List<HeapShare> STORED =
       List.of(
@@ -72,12 +69,14 @@ class FullHeapTest extends SmallNode {
           HeapShare.WAITING_CLIENTS,
           HeapShare.CONNECTIONS);
 
+  private final HeapLoads loads = new HeapLoads(this);
   private final List<Closeable> clients = new ArrayList<>();
 
   /** Open from before the heap is full, when a new connection could not produce. */
   private Optional<RawClient> early = Optional.empty();
 
   private final List<RawClient> forLongFetches = new ArrayList<>();
+  private final List<RawClient> waiting = new ArrayList<>();
 
   FullHeapTest(@TempDir Path directory) throws Exception {
     super(directory);
@@ -90,6 +89,7 @@ class FullHeapTest extends SmallNode {
     }
     clients.clear();
     forLongFetches.clear();
+    waiting.clear();
     early = Optional.empty();
   }
 
@@ -107,15 +107,18 @@ class FullHeapTest extends SmallNode {
   void allAreFullAtOnceAndAgainAfterARestart(int earlyConnections) throws Exception {
     connectEarly();
     Topic jobs = createQueues();
+    loads.prepare();
     for (int i = 0; i < earlyConnections; i++) {
       leaveWaiting();
     }
     fillQueues(jobs);
     fillStoredState(jobs);
+    fillRunningWork();
     fillConnections();
     assertRefusing(STORED);
     assertRefusing(List.of(HeapShare.SEGMENTS));
     assertRefusing(OF_CONNECTIONS);
+    fillReservedParts();
     assertServes(jobs);
 
     closeClients();
@@ -135,8 +138,9 @@ class FullHeapTest extends SmallNode {
       for (int i = 0; i < SHARE_GROUPS; i++) {
         List<AlterConfigOp> backoff =
             List.of(
-                set("share.release.backoff.mode", "fixed"),
-                set("share.release.backoff.ms", "60000"));
+                HeapLoads.set("share.release.backoff.mode", "fixed"),
+                HeapLoads.set("share.release.backoff.max.ms", "3600000"),
+                HeapLoads.set("share.release.backoff.ms", "3600000"));
         ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, "queue-" + i);
         admin.incrementalAlterConfigs(Map.of(group, backoff)).all().get();
         admin
@@ -144,25 +148,14 @@ class FullHeapTest extends SmallNode {
             .all()
             .get();
       }
-      assertThat(errors(produce("jobs", 0, JOBS))).isEmpty();
+      produce("jobs", 0, JOBS);
       return new Topic("jobs", created.topicId("jobs").get());
     }
   }
 
-  private static AlterConfigOp set(String name, String value) {
-    return new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET);
-  }
-
-  private static ApiMessage produce(String topic, long timestampMs, int records) {
+  private void produce(String topic, long timestampMs, int records) throws IOException {
     SimpleRecord record = new SimpleRecord(System.currentTimeMillis() + timestampMs, new byte[1]);
-    MemoryRecords batch =
-        MemoryRecords.withRecords(
-            Compression.NONE, Collections.nCopies(records, record).toArray(SimpleRecord[]::new));
-    var data = new ProduceRequestData.TopicProduceData().setName(topic);
-    data.partitionData().add(new ProduceRequestData.PartitionProduceData().setRecords(batch));
-    ProduceRequestData request = new ProduceRequestData().setAcks((short) 1).setTimeoutMs(60_000);
-    request.topicData().add(data);
-    return request;
+    loads.write(topic, Collections.nCopies(records, record).toArray(SimpleRecord[]::new));
   }
 
   /** Each group accepts every second record and releases the others, until it gets no more. */
@@ -206,9 +199,53 @@ class FullHeapTest extends SmallNode {
     for (int i = 0; !isRefusing(HeapShare.SEGMENTS); i++) {
       assertThat(i).as("rounds of new segments").isLessThan(100);
       for (int j = 0; j < 50; j++) {
-        assertThat(errors(produce("rolling", 10L * (50 * i + j), 1))).isEmpty();
+        produce("rolling", 10L * (50 * i + j), 1);
       }
     }
+  }
+
+  private void fillRunningWork() throws Exception {
+    for (int i = 0; i < 500; i++) {
+      loads.growIndexes();
+    }
+    loads.nameClients();
+    for (int i = 0; i < 1_500; i++) {
+      loads.pushMetrics();
+    }
+    assertThat(page()).doesNotContain("barnabas_client_metrics_omitted_total 0");
+  }
+
+  /** These get only their reserved parts, because the account has lent everything. */
+  private void fillReservedParts() throws Exception {
+    loads.startCompaction();
+    Await.until("the cleaner has its map", LIMIT_MS, () -> isFull(HeapShare.COMPACTION));
+    loads.sendTooLong(LongRequests.describeGroups(150));
+    loads.sendTooLong(LongRequests.waitingFetch(150));
+    assertRefusing(List.of(HeapShare.REQUESTS, HeapShare.PARTITION_REQUESTS));
+  }
+
+  /** The console consumes like any client, so some connections make way for it and come back. */
+  private Closeable startExport() throws Exception {
+    String label = HeapShare.CONNECTIONS.label();
+    long usedBytes = metric("used_bytes").getOrDefault(label, 0L);
+    int closed = Math.min(waiting.size(), CONNECTIONS_PER_ROUND + 50);
+    for (int i = 0; i < closed; i++) {
+      waiting.removeLast().close();
+    }
+    Await.until(
+        "places are free",
+        LIMIT_MS,
+        () -> metric("used_bytes").getOrDefault(label, 0L) < usedBytes - 500_000);
+    Closeable export = loads.startExport();
+    for (int i = 0; i < closed; i++) {
+      leaveWaiting();
+    }
+    return export;
+  }
+
+  private boolean isFull(HeapShare share) throws IOException {
+    return metric("used_bytes").getOrDefault(share.label(), 0L)
+        > metric("limit_bytes").getOrDefault(share.label(), 0L) * 0.9;
   }
 
   private void fillConnections() throws Exception {
@@ -222,7 +259,7 @@ class FullHeapTest extends SmallNode {
         "waiting fetches are closed", LIMIT_MS, () -> isRefusing(HeapShare.WAITING_CLIENTS));
     for (int i = 0; !isRefusing(HeapShare.CONNECTIONS); i++) {
       assertThat(i).as("rounds of new connections").isLessThan(12);
-      for (int j = 0; j < 500; j++) {
+      for (int j = 0; j < CONNECTIONS_PER_ROUND; j++) {
         leaveWaiting();
       }
     }
@@ -244,6 +281,7 @@ class FullHeapTest extends SmallNode {
   /** The first response shows that the node has accepted the connection. */
   private void leaveWaiting() throws IOException {
     RawClient client = connect();
+    waiting.add(client);
     client.call(ApiKeys.API_VERSIONS, 0, new ApiVersionsRequestData(), ApiMessage.class);
     client.send(ApiKeys.FETCH, version(ApiKeys.FETCH), LongRequests.waitingFetch(0));
   }
@@ -260,11 +298,17 @@ class FullHeapTest extends SmallNode {
 
   /** With nothing left to borrow, long requests, the console and known groups still work. */
   private void assertServes(Topic jobs) throws Exception {
-    String objects = node.jcmd("GC.class_histogram").strip();
-    LOG.info(
-        "Estimated: {}; live objects and bytes: {}",
-        metric("used_bytes"),
-        objects.substring(objects.lastIndexOf('\n') + 1));
+    try (Closeable _ = startExport()) {
+      assertThat(metric("used_bytes").get(HeapShare.CONSOLE.label()))
+          .isGreaterThanOrEqualTo(8L << 20);
+      String objects = node.jcmd("GC.class_histogram").strip();
+      LOG.info(
+          "Estimated: {}; limits: {}; refusals: {}; live objects and bytes: {}",
+          metric("used_bytes"),
+          metric("limit_bytes"),
+          metric("refusals_total"),
+          objects.substring(objects.lastIndexOf('\n') + 1));
+    }
     assertThat(metric("limit_bytes").get(HeapShare.COMPACTION.label()))
         .as("little more than the reserved part")
         .isLessThan(5 << 20);
@@ -275,17 +319,23 @@ class FullHeapTest extends SmallNode {
     assertThat(console.get("/topics").status()).isEqualTo(200);
     new RawShareMember(early.orElseThrow(), "queue-1", jobs).fetch(ShareRequests.fetch(jobs, 0, 1));
     assertThat(console.get("/explain/group?group=queue-1").ok()).contains("HEAP_LIMITS_DELIVERY");
+    assertThat(errors(LongRequests.groupConfig(-1))).containsExactly(Errors.POLICY_VIOLATION);
+    assertThat(console.get("/explain/cluster").ok()).contains("HEAP_SHARE_FULL", "'configs'");
   }
 
   private Map<String, Long> metric(String name) throws IOException {
-    URI page = URI.create("http://127.0.0.1:" + consolePort + "/metrics");
     Map<String, Long> byShare = new TreeMap<>();
-    try (InputStream body = page.toURL().openStream()) {
-      Pattern.compile("barnabas_heap_share_" + name + "\\{share=\"(\\w+)\"} (\\d+)")
-          .matcher(new String(body.readAllBytes(), UTF_8))
-          .results()
-          .forEach(found -> byShare.put(found.group(1), Long.parseLong(found.group(2))));
-    }
+    Pattern.compile("barnabas_heap_share_" + name + "\\{share=\"(\\w+)\"} (\\d+)")
+        .matcher(page())
+        .results()
+        .forEach(found -> byShare.put(found.group(1), Long.parseLong(found.group(2))));
     return byShare;
+  }
+
+  private String page() throws IOException {
+    URI page = URI.create("http://127.0.0.1:" + consolePort + "/metrics");
+    try (InputStream body = page.toURL().openStream()) {
+      return new String(body.readAllBytes(), UTF_8);
+    }
   }
 }

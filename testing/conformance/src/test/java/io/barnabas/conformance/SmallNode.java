@@ -62,6 +62,7 @@ abstract class SmallNode {
                 "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                 "super.users", "User:ANONYMOUS",
                 "group.initial.rebalance.delay.ms", "0",
+                "group.share.max.release.backoff.ms", "3600000",
                 "log.retention.ms", "-1",
                 "offsets.topic.num.partitions", "1",
                 "share.coordinator.state.topic.num.partitions", "1",

@@ -25,7 +25,7 @@ final class ScarceBytes {
   /**
    * What one name has taken.
    *
-   * @param user the last who made it grow
+   * @param user the last user that made it grow
    * @param bytesBefore its size before it took any
    * @param grownBytes all its growth since, also what it has freed again
    * @param bytes the part that it still has, as far as the last count knows

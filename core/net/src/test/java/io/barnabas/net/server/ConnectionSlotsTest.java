@@ -29,7 +29,7 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.junit.jupiter.api.Test;
 
-/** Who gets the last places that the heap allows. */
+/** The last places that the heap allows. */
 class ConnectionSlotsTest {
   private static final int PLACES = 200;
 

@@ -39,7 +39,8 @@ final class HeapFindings {
                 .formatted(Amounts.bytes(use.maxBytes()))
             : "";
     String why =
-        "It holds %s, and uses %s. Its limit is %s, of which one group, user or partition may get only a part.%s"
+        ("It holds %s, and uses %s. Its limit is %s, of which one group, user or partition may"
+                + " get only a part.%s")
             .formatted(
                 use.contents(),
                 Amounts.bytes(use.usedBytes()),
