@@ -148,8 +148,12 @@ record HeapLoads(SmallNode small) {
     socket.setReceiveBufferSize(4_096);
     socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), small.consolePort));
     String request =
-        ("GET /api/v1/topics/%s/records/export HTTP/1.1\r\nHost: 127.0.0.1:%s\r\n"
-                + "X-Barnabas-Request: 1\r\n\r\n")
+        """
+        GET /api/v1/topics/%s/records/export HTTP/1.1\r
+        Host: 127.0.0.1:%s\r
+        X-Barnabas-Request: 1\r
+        \r
+        """
             .formatted(EXPORTED, small.consolePort);
     socket.getOutputStream().write(request.getBytes(US_ASCII));
     assertThat(new String(socket.getInputStream().readNBytes(12), US_ASCII)).endsWith(" 200");
