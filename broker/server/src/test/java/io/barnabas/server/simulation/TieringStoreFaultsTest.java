@@ -160,9 +160,10 @@ class TieringStoreFaultsTest {
 
   @Test
   void failingReadsAreReportedUntilTheirRecordsAreReadOrDeleted() {
+    // A sweep would report the lost object before any read.
     script(
         1,
-        Map.of(),
+        Map.of("remote.storage.sweep.interval.ms", "3600000"),
         cluster -> {
           cluster.create(List.of(1), Map.of());
           writeUntilRemote(cluster);
