@@ -83,8 +83,9 @@ class AlertRulesTest {
           fires("ManyOpenFiles", "process_open_fds 90", "process_max_fds 100"),
           fires("Busy", "kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent 0.05"));
 
-  /** A node without queues, and with nothing to heal, has no samples of these. */
-  private static final Pattern ONLY_DECLARED = Pattern.compile("barnabas_(queue|balancer)_.*");
+  /** A node without queues or stuck groups, and with nothing to heal, has no samples of these. */
+  private static final Pattern ONLY_DECLARED =
+      Pattern.compile("barnabas_(queue|balancer|group_stuck)_.*");
 
   @TempDir private Path directory = Path.of("target");
 
