@@ -6,6 +6,7 @@ import io.barnabas.reports.clients.ClientsQuery;
 import io.barnabas.reports.groups.GroupEvent;
 import io.barnabas.reports.groups.GroupReport;
 import io.barnabas.reports.groups.Patience;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,6 +18,8 @@ import org.apache.kafka.common.TopicPartition;
 
 /** What the nodes have reported of a group and of its members' clients, joined by partition. */
 final class GroupEvidence {
+  private static final int CATCH_UP_SAMPLES = 3;
+
   private final GroupView group;
   private final List<ClientView> clients;
   private final boolean hasAllFetches;
@@ -107,6 +110,19 @@ final class GroupEvidence {
         && commits.values().stream()
             .flatMap(each -> each.backlog().stream())
             .allMatch(each -> each.course().isPresent());
+  }
+
+  /** Whether the lag has only fallen over the last samples. Between rare commits it would rise. */
+  boolean isCatchingUp() {
+    List<GroupView.Sample> samples = group.samples();
+    List<Long> lags = new ArrayList<>();
+    samples.stream()
+        .skip(Math.max(0, samples.size() - CATCH_UP_SAMPLES))
+        .forEach(it -> lags.add(it.lag()));
+    lags.add(group.lag());
+    return lags.size() > 2
+        && lags.getFirst() > lags.getLast()
+        && lags.equals(lags.stream().sorted(Comparator.reverseOrder()).toList());
   }
 
   /**

@@ -131,16 +131,21 @@ final class PartitionProgress {
   State state() {
     Reading reading = reading();
     if (waitedMs() < Patience.STUCK_MS) {
-      return isLeftBehind(reading) ? State.STUCK : State.FINE;
+      return isLeftBehind(reading) && !mayWaitItsTurn() ? State.STUCK : State.FINE;
     }
     boolean isAlive = backlog.filter(Backlog::isAlive).isPresent();
     State byCommits = is(Course.OVERDUE) ? State.STUCK : isAlive ? State.FINE : State.UNCLEAR;
     return switch (reading) {
-      case STOPPED -> whileNotFetching();
+      case STOPPED -> mayWaitItsTurn() ? State.UNCLEAR : whileNotFetching();
       case REPEATS -> isSampled() ? State.STUCK : State.UNCLEAR;
       case KEEPS_UP -> isSeenToKeepUp() || commitsElsewhere() ? whilePolling() : byCommits;
       case BEHIND, UNKNOWN -> ownerCommits() ? byCommits : State.UNCLEAR;
     };
+  }
+
+  /** A consumer that catches up works off what it has fetched, one partition after the other. */
+  private boolean mayWaitItsTurn() {
+    return nowMs - ownersLastCommitMs() < Patience.LEFT_BEHIND_MS && evidence.isCatchingUp();
   }
 
   /** A consumer may need minutes for what it has fetched. Its commits are then regular. */

@@ -123,8 +123,8 @@ final class StuckFindings {
       case UNKNOWN ->
           "No fetch shows whether the consumer hangs or commits rarely. The next commit will tell.";
       case STOPPED ->
-          "The consumer has stopped fetching, but may still be at work. Its commit is not overdue"
-              + " yet.";
+          "The consumer has stopped fetching them, but may still be at work on what it has. The"
+              + " next commits will tell.";
       case BEHIND, REPEATS ->
           "The consumer has not fetched all of them, and may be too slow. The next commits will"
               + " tell.";

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
@@ -35,6 +36,7 @@ final class OneMemberGroup {
   private final List<PartitionFetch> fetches = new ArrayList<>();
   private final List<TransactionSummary> transactions = new ArrayList<>();
   private final Optional<String> software;
+  private final List<GroupView.Sample> latest = new ArrayList<>();
   private int sampled = 3_000;
   private boolean hasAllFetches = true;
 
@@ -66,6 +68,14 @@ final class OneMemberGroup {
 
   OneMemberGroup sampledFor(int seconds) {
     sampled = seconds;
+    return this;
+  }
+
+  /** Adds the latest samples, the oldest first. */
+  OneMemberGroup withLags(long... lags) {
+    for (int i = 0; i < lags.length; i++) {
+      latest.add(new GroupView.Sample(ago(10 * (lags.length - i)), lags[i]));
+    }
     return this;
   }
 
@@ -190,7 +200,7 @@ final class OneMemberGroup {
         OptionalInt.of(1),
         NONE,
         Optional.of(new LagTrend(LagTrend.Direction.GROWING, produced, 1, 60_000, NONE)),
-        List.of(new GroupView.Sample(ago(sampled), 0)),
+        Stream.concat(Stream.of(new GroupView.Sample(ago(sampled), 0)), latest.stream()).toList(),
         transactions,
         List.of(),
         List.of(),

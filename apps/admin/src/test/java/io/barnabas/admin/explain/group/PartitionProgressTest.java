@@ -82,6 +82,24 @@ class PartitionProgressTest {
         .isEqualTo("PARTITION_STUCK");
   }
 
+  /** It commits both partitions, but advances only in the second. Its lag is END + 100. */
+  private static OneMemberGroup busyElsewhere() {
+    return ofJava()
+        .partition(2, standing(0, 90, OVERDUE))
+        .fetched(0, 90)
+        .partition(END - 100, 2, Optional.empty());
+  }
+
+  @Test
+  void aPartitionThatWaitsItsTurnWhileTheGroupCatchesUpIsNotStuck() {
+    assertThat(judged(busyElsewhere().withLags(END + 900, END + 600, END + 300)))
+        .isEqualTo("CANNOT_TELL");
+    assertThat(judged(busyElsewhere().withLags(END + 300, END + 600, END + 300)))
+        .isEqualTo("PARTITION_STUCK");
+    assertThat(judged(busyElsewhere().withLags(END + 100, END + 100, END + 100)))
+        .isEqualTo("PARTITION_STUCK");
+  }
+
   @Test
   void aGroupWithoutMembersAndOffsetsIsNotKnownToBeWell() {
     assertThat(judged(ofOutsider())).isEqualTo("CANNOT_TELL");
