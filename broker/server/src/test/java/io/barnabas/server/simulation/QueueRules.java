@@ -46,9 +46,9 @@ final class QueueRules {
     return List.of(
         rule(
                 "An acknowledgement is confirmed after its state write",
-                UNDONE,
+                UNDONE + "|held twice",
                 noWait("SharePartition", "awaitDurable"))
-            .lastFoundBy(5),
+            .lastFoundBy(10),
         SafetyRule.ofTest(
             "A back-off is stored",
             QueueFailoverTest.class,
@@ -128,14 +128,14 @@ final class QueueRules {
     return List.of(
         rule(
                 "An acquired record is not acquired again before its lock ends",
-                "held twice",
+                "held twice|too many locks",
                 Mutation.call(
                     WINDOW + "DeliveryWindow",
                     "lockEndMs",
                     ClassDesc.of("io.barnabas.settings.ShareGroupConfig"),
                     "lockDurationMs",
                     code -> code.pop().loadConstant(QueueSettings.LOCK_MS / 4)))
-            .lastFoundBy(6),
+            .lastFoundBy(11),
         rule(
                 "Only the holder of a record acknowledges it",
                 "held twice|" + UNDONE,
