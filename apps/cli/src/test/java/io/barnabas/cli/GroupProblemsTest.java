@@ -71,7 +71,7 @@ class GroupProblemsTest {
     try (var producer =
         new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
       for (int minutes : minutesAhead) {
-        long timeMs = System.currentTimeMillis() + minutes * 60_000L;
+        long timeMs = RealWorld.create().clock().wallTimeMillis() + minutes * 60_000L;
         producer.send(new ProducerRecord<>("jobs", 0, timeMs, "k", "v")).get();
       }
     }

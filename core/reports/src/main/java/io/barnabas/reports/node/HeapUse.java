@@ -11,7 +11,7 @@ import java.util.OptionalLong;
  * @param holdsUpClients whether its refusals fail or delay requests of clients
  * @param limitBytes lower than maxBytes while the other shares have borrowed the difference
  * @param refusedMs when its limit last refused or held up work. One group or partition can reach
- *     its own part while the share has room.
+ *     its own part while the share is not full.
  */
 public record HeapUse(
     String share,
