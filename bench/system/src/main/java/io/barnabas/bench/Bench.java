@@ -1,8 +1,6 @@
 package io.barnabas.bench;
 
 import io.barnabas.bench.cluster.ClusterLibrdkafkaMeasure;
-import io.barnabas.bench.cluster.ClusterPacedMeasure;
-import io.barnabas.bench.cluster.ClusterProduceMeasure;
 import io.barnabas.bench.cluster.ClusterRestartMeasure;
 import io.barnabas.bench.cluster.FailoverMeasure;
 import io.barnabas.bench.cluster.GroupsMeasure;
@@ -25,6 +23,10 @@ import io.barnabas.bench.node.SearchMeasure;
 import io.barnabas.bench.node.SecurityMeasure;
 import io.barnabas.bench.node.StartMeasure;
 import io.barnabas.bench.queues.QueueMeasure;
+import io.barnabas.bench.steady.Overload;
+import io.barnabas.bench.steady.OverloadMeasure;
+import io.barnabas.bench.steady.WarmMeasure;
+import io.barnabas.bench.steady.WritebackMeasure;
 import io.barnabas.bench.tiering.RemoteSegmentsMeasure;
 import io.barnabas.bench.tiering.TieringMeasure;
 import io.barnabas.bench.transactions.TransactionMeasure;
@@ -40,6 +42,7 @@ import io.barnabas.harness.Launchers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,15 +82,15 @@ public final class Bench implements Runnable {
       names = "--measures",
       split = ",",
       description =
-          "What to measure: produce-100, produce-1000, librdkafka, floor, pauses,"
-              + " latency, partitions,"
-              + " many-partitions, forced, growth, cold-readers, consume, start, crash-start,"
-              + " security, scrape, search, cluster-produce, cluster-librdkafka, cluster-paced,"
-              + " failover, cluster-restart, groups,"
-              + " transactions, cluster-transactions, transactional-ids,"
-              + " cluster-transactional-ids, queues, cluster-queues, queue-memory,"
-              + " mirror-100, mirror-1000, mirror-partitions, tiering, remote-segments."
-              + " By default all but security; tiering needs SeaweedFS's weed on the PATH.")
+          "What to measure: warm, cluster-warm, writeback, overload-loops, overload-writers,"
+              + " overload-both, overload-quota, produce-100, produce-1000, librdkafka, floor,"
+              + " pauses, latency, partitions, many-partitions, forced, growth, cold-readers,"
+              + " consume, start, crash-start, security, scrape, search, cluster-librdkafka,"
+              + " failover, cluster-restart, groups, transactions, cluster-transactions,"
+              + " transactional-ids, cluster-transactional-ids, queues, cluster-queues,"
+              + " queue-memory, mirror-100, mirror-1000, mirror-partitions, tiering,"
+              + " remote-segments. By default all but security; tiering needs SeaweedFS's weed on"
+              + " the PATH.")
   private List<String> measures = List.of();
 
   @Option(
@@ -151,16 +154,7 @@ public final class Bench implements Runnable {
       prepareLaunchers();
       int turns = repetitions > 0 ? repetitions : quick ? 1 : 3;
       for (Measure measure : chosen) {
-        for (int turn = 1; turn <= turns; turn++) {
-          for (Contender contender : contenders) {
-            if (measure.concerns(contender)) {
-              System.err.printf("%s, %s, turn %s%n", measure.name(), contender, turn);
-              takeTurn(measure, contender, results);
-              Files.writeString(output.resolve("results.md"), results.markdown());
-              Files.writeString(output.resolve("results.json"), results.json());
-            }
-          }
-        }
+        take(measure, turns, results);
       }
       System.out.print(results.markdown());
     } catch (RuntimeException e) {
@@ -212,21 +206,39 @@ public final class Bench implements Runnable {
         transactionSeconds > 0 ? transactionSeconds : usual.transactionSeconds(),
         usual.countedWords(),
         usual.transactionalIds(),
-        queueSeconds > 0 ? queueSeconds : usual.queueSeconds());
+        queueSeconds > 0 ? queueSeconds : usual.queueSeconds(),
+        usual.minuteSeconds(),
+        usual.loadSeconds());
   }
 
-  private void takeTurn(Measure measure, Contender contender, Results results) throws Exception {
-    Path program = contender == Contender.BASELINE ? baseline.orElseThrow() : launcher;
-    Turn turn =
-        new Turn(contender, sizes(), faults, results, ClassPaths.ofBuild(), program, output);
-    Directories.delete(turn.directory());
-    measure.take(turn);
-    Directories.delete(turn.directory());
+  private void take(Measure measure, int turns, Results results) throws Exception {
+    List<Turn> all = new ArrayList<>();
+    for (Contender contender : contenders) {
+      if (measure.concerns(contender)) {
+        Path program = contender == Contender.BASELINE ? baseline.orElseThrow() : launcher;
+        Turn turn =
+            new Turn(contender, sizes(), faults, results, ClassPaths.ofBuild(), program, output);
+        Directories.delete(turn.directory());
+        all.add(turn);
+      }
+    }
+    measure.takeAll(all, turns);
+    for (Turn turn : all) {
+      turn.saveResults();
+      Directories.delete(turn.directory());
+    }
   }
 
   /** All there are, in the order of the table. */
   private static List<Measure> all() {
     return List.of(
+        WarmMeasure.ofNode(),
+        WarmMeasure.ofCluster(),
+        new WritebackMeasure(),
+        new OverloadMeasure(Overload.LOOPS),
+        new OverloadMeasure(Overload.WRITERS),
+        new OverloadMeasure(Overload.BOTH),
+        new OverloadMeasure(Overload.QUOTA),
         new ProduceMeasure(100),
         new ProduceMeasure(1_000),
         new LibrdkafkaMeasure(),
@@ -244,9 +256,7 @@ public final class Bench implements Runnable {
         new SecurityMeasure(),
         new ScrapeMeasure(),
         new SearchMeasure(),
-        new ClusterProduceMeasure(),
         new ClusterLibrdkafkaMeasure(),
-        new ClusterPacedMeasure(),
         new FailoverMeasure(),
         new ClusterRestartMeasure(),
         new GroupsMeasure(),

@@ -56,6 +56,7 @@ public final class DiagnosticsFeature implements Feature {
   private final RecentTraffic traffic;
   private final DiskUsage disks;
   private final LastHour lastHour;
+  private final DiskLatency latency;
   private final Signal stop;
 
   public DiagnosticsFeature(
@@ -68,6 +69,7 @@ public final class DiagnosticsFeature implements Feature {
     traffic = new RecentTraffic(world.clock(), storage.replicas().traffic());
     disks = new DiskUsage(world, settings, storage);
     lastHour = new LastHour(world.clock(), world.counters(), storage.replicas());
+    latency = new DiskLatency(world, storage.directories());
     stop = new Signal(world);
   }
 
@@ -87,7 +89,8 @@ public final class DiagnosticsFeature implements Feature {
         Reporter.of(SetAsideQuery.class, this::setAside),
         Reporter.of(NodeQuery.class, (_, call) -> node(call.access())),
         Reporter.of(TasksQuery.class, (_, call) -> tasks(call.access())),
-        Reporter.of(SamplesQuery.class, this::samples));
+        Reporter.of(SamplesQuery.class, this::samples),
+        latency.reporter());
   }
 
   /**

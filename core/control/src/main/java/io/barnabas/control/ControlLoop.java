@@ -55,18 +55,6 @@ final class ControlLoop {
   /** The time limit for the quorum's confirmation that the image is the newest. */
   private static final long CONFIRM_NANOS = 1_000 * MILLISECOND_NANOS;
 
-  /**
-   * A confirmation is trusted for this long where an outdated response does no harm: another
-   * controller may have been elected meanwhile.
-   */
-  private static final long PROVEN_NANOS = 500 * MILLISECOND_NANOS;
-
-  private record Proof(int epoch, long nanos) {
-    static Optional<Proof> of(Decided batch) {
-      return Optional.of(new Proof(batch.epoch(), batch.beganNanos()));
-    }
-  }
-
   private final World world;
   private final Quorum quorum;
   private final Consumer<IOException> onFailure;
@@ -82,9 +70,6 @@ final class ControlLoop {
 
   /** The batch that is decided but not answered. Only the loop changes it. */
   private volatile @Nullable PendingBatch pending;
-
-  /** The last time at which this controller was certainly the only active one. */
-  private volatile Optional<Proof> proof = Optional.empty();
 
   // Only the loop uses these.
   private final ImageMemory memory;
@@ -117,16 +102,6 @@ final class ControlLoop {
     Leadership now = state.leadership();
     boolean active = now.active() && isActivated(listeners.image(), now);
     return new Leadership(now.leaderId(), now.epoch(), active);
-  }
-
-  /** As {@link Controller#isProven}. */
-  boolean isProven() {
-    Leadership now = state.leadership();
-    return now.active()
-        && proof
-            .filter(each -> each.epoch() == now.epoch())
-            .filter(each -> world.clock().nanoTime() - each.nanos() <= PROVEN_NANOS)
-            .isPresent();
   }
 
   /** Queues a request, or refuses it. */
@@ -272,7 +247,7 @@ final class ControlLoop {
     boolean lost = isLost(proposed);
     boolean shown = state.image().version() > proposed.decided().base();
     if (proposed.refusal().isPresent() || (shown && (lost || proposed.hasResponse()))) {
-      return Optional.of(() -> settle(proposed, lost));
+      return Optional.of(() -> settle(proposed));
     } else if (!lost) {
       return proposed.isUnclear() && !pausing
           ? Optional.of(() -> propose(proposed.again()))
@@ -389,7 +364,7 @@ final class ControlLoop {
     lostNanos = OptionalLong.empty();
   }
 
-  private void settle(PendingWrite proposed, boolean lost) {
+  private void settle(PendingWrite proposed) {
     IOException refusal = proposed.refusal().orElse(null);
     CommittedState.Fate fate = state.fate();
     boolean hidden = fate == CommittedState.Fate.UNKNOWN;
@@ -401,9 +376,6 @@ final class ControlLoop {
       LOG.warn("The cluster metadata could not be changed: {}", refusal.getMessage());
       fail(proposed, new KafkaStorageException(refusal.getMessage(), refusal));
     } else if (refusal == null && committed) {
-      if (!lost) {
-        proof = Proof.of(proposed.decided());
-      }
       tell();
       proposed.decided().respond().run();
     } else if (refusal == null && hidden && !proposed.isNotTaken()) {
@@ -424,7 +396,6 @@ final class ControlLoop {
     pendingIs(null);
     pauseIf(!asked.holds());
     if (asked.holds()) {
-      proof = Proof.of(asked.decided());
       asked.decided().respond().run();
     } else if (asked.isUnknown() && isLost(asked)) {
       fail(asked, notActive());

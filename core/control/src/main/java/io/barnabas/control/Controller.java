@@ -150,15 +150,6 @@ public final class Controller implements AutoCloseable {
     return loop.leadership();
   }
 
-  /**
-   * Whether this controller was certainly the only active one within the last half second. Its
-   * image then contained all decisions of the cluster up to that time. Another controller may have
-   * been elected since.
-   */
-  public boolean isProven() {
-    return loop.isProven();
-  }
-
   /** Submits a command with the default time limit; see {@link #submit(Command, int)}. */
   public <A> CompletableFuture<A> submit(Command<A> command) {
     return submit(command, MOST_WAIT_MS);

@@ -1,50 +1,189 @@
 package io.barnabas.control;
 
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.history.ClusterEvent;
+import io.barnabas.metadata.history.Flapping;
+import io.barnabas.metadata.history.StoredEvent;
 import io.barnabas.metadata.partition.RestorePreferredLeaders;
+import io.barnabas.metadata.partition.RestorePreferredLeaders.Candidate;
+import io.barnabas.world.RareLog;
+import io.barnabas.world.Signal;
 import io.barnabas.world.World;
+import io.barnabas.world.WorldThread;
 import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.TaskStatus;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.errors.NotControllerException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves the leadership of partitions back to their preferred leaders at intervals, while this
- * node's controller is active.
+ * Returns leaderships to their preferred replicas, while this node's controller is active. A
+ * partition must have been still for some seconds with that replica in its ISR, and for longer if
+ * the replica's broker has failed repeatedly. Runs on a thread of its own.
  */
-public final class PreferredLeaders {
+public final class PreferredLeaders implements AutoCloseable {
   /** Limited, so that not all clients have to look for new leaders at once. */
-  static final int MOST_AT_ONCE = 1_000;
+  private static final int BATCH_PARTITIONS = 100;
 
   private static final Logger LOG = LoggerFactory.getLogger(PreferredLeaders.class);
-  private static final Duration PAUSE_WHILE_MORE_ARE_LEFT = Duration.ofSeconds(1);
 
-  private PreferredLeaders() {}
+  private static final long STILL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** Begins after one interval. */
-  public static PeriodicCommand<?> start(World world, Controller controller, Duration interval) {
-    return PeriodicCommand.start(
-        world,
-        controller,
-        interval,
-        new PeriodicCommand.Task<>(
-            BackgroundTask.PREFERRED_LEADERS,
-            new RestorePreferredLeaders(MOST_AT_ONCE),
-            restored -> {
-              tell(restored);
-              return restored.left() > 0 ? PAUSE_WHILE_MORE_ARE_LEFT : interval;
-            },
-            cause ->
-                LOG.warn(
-                    "Partitions could not be moved back to their preferred leaders: {}",
-                    cause.getMessage())));
+  /** Each recent failure of a broker after its first makes the wait this many times as long. */
+  private static final int FLAPPING_FACTOR = 4;
+
+  private static final long BATCH_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** A scan visits all partitions, so it does not follow each change. */
+  private static final long SCAN_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final long COMMIT_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private final World world;
+  private final Controller controller;
+  private final long maxWaitNanos;
+  private final Signal signal;
+  private final RareLog complaints;
+  private final WorldThread thread;
+
+  // Only the thread uses these.
+  private Map<Candidate, Long> stillSinceNanos = Map.of();
+  private long scannedVersion = -1;
+
+  /**
+   * Starts the thread.
+   *
+   * @param maxWait the longest time for which a partition must be still
+   */
+  public PreferredLeaders(World world, Controller controller, Duration maxWait) {
+    this.world = world;
+    this.controller = controller;
+    maxWaitNanos = TimeUnit.NANOSECONDS.convert(maxWait);
+    signal = new Signal(world);
+    complaints = new RareLog(world.clock(), TimeUnit.MINUTES.toNanos(5), 1);
+    thread = world.threads().startPlatform("barnabas-preferred-leaders", this::run);
   }
 
-  private static void tell(RestorePreferredLeaders.Restored restored) {
-    if (restored.elected() > 0) {
-      LOG.info(
-          "{} partitions are led by their preferred leaders again; {} more will follow",
-          restored.elected(),
-          restored.left());
+  private void run() {
+    while (signal.goesOnAfter(SCAN_NANOS)) {
+      if (controller.isActive()) {
+        scan(controller.image());
+        restore(due());
+      } else {
+        stillSinceNanos = Map.of();
+        scannedVersion = -1;
+        status().isNotDue("");
+      }
     }
+  }
+
+  private void scan(ClusterImage image) {
+    if (image.version() == scannedVersion) {
+      return;
+    }
+    scannedVersion = image.version();
+    long now = world.clock().nanoTime();
+    Map<Candidate, Long> found = new LinkedHashMap<>();
+    for (Candidate each : RestorePreferredLeaders.candidatesIn(image)) {
+      found.put(each, stillSinceNanos.getOrDefault(each, now));
+    }
+    stillSinceNanos = found;
+  }
+
+  private List<Candidate> due() {
+    if (stillSinceNanos.isEmpty()) {
+      status().succeeded();
+      return List.of();
+    }
+    Map<Integer, Long> waitsNanos = waitsOfFailedBrokersNanos();
+    long now = world.clock().nanoTime();
+    return stillSinceNanos.entrySet().stream()
+        .filter(
+            each ->
+                now - each.getValue()
+                    >= waitsNanos.getOrDefault(each.getKey().preferred(), waitNanos(0)))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private Map<Integer, Long> waitsOfFailedBrokersNanos() {
+    long sinceMs = world.clock().wallTimeMillis() - Flapping.WINDOW_MS;
+    return controller
+        .history()
+        .ofNodes()
+        .map(StoredEvent::event)
+        .filter(event -> event.timeMs() >= sinceMs)
+        .collect(
+            Collectors.groupingBy(
+                ClusterEvent::node,
+                Collectors.collectingAndThen(
+                    Collectors.toList(), events -> waitNanos(failures(events)))));
+  }
+
+  /** A broker with a hung disk is not fenced if it has the only replica of a partition. */
+  private static long failures(List<ClusterEvent> events) {
+    return Flapping.failures(events, it -> it.kind().name(), it -> it.cause().type().name()).size()
+        + events.stream()
+            .filter(it -> it.kind() == ClusterEvent.Kind.DISK_IMPAIRED)
+            .filter(it -> it.cause().type() == Cause.Type.DISK_HUNG)
+            .count();
+  }
+
+  private long waitNanos(long failures) {
+    double nanos = STILL_NANOS * Math.pow(FLAPPING_FACTOR, Math.max(0, failures - 1));
+    return Math.min((long) nanos, maxWaitNanos);
+  }
+
+  private void restore(List<Candidate> due) {
+    int elected = 0;
+    for (int from = 0; from < due.size() && !signal.isClosed(); from += BATCH_PARTITIONS) {
+      List<Candidate> batch = due.subList(from, Math.min(from + BATCH_PARTITIONS, due.size()));
+      CompletableFuture<Integer> outcome = controller.submit(new RestorePreferredLeaders(batch));
+      Optional<Integer> count = signal.await(outcome, COMMIT_NANOS);
+      if (count.isEmpty()) {
+        if (outcome.state() == Future.State.FAILED) {
+          failed(FutureFailures.cause(outcome.exceptionNow()));
+        }
+        break;
+      }
+      elected += count.get();
+      status().succeeded();
+      signal.goesOnAfter(BATCH_PAUSE_NANOS);
+    }
+    if (elected > 0) {
+      LOG.info("{} partitions are led by their preferred leaders again", elected);
+    }
+  }
+
+  private void failed(Throwable cause) {
+    if (cause instanceof NotControllerException) {
+      return;
+    }
+    status().failed(String.valueOf(cause.getMessage()));
+    if (complaints.isDue("")) {
+      LOG.warn(
+          "Partitions could not be moved back to their preferred leaders: {}", cause.getMessage());
+    }
+  }
+
+  private TaskStatus status() {
+    return world.tasks().of(BackgroundTask.PREFERRED_LEADERS);
+  }
+
+  /** Returns when the thread has ended. A batch that was submitted before may still take effect. */
+  @Override
+  public void close() {
+    signal.close();
+    thread.join();
   }
 }

@@ -86,7 +86,9 @@ final class ClusterCommands {
       case 11 -> fence(image);
       case 12 -> oneIn(3) ? new UnregisterBroker(some) : heartbeat(image, some);
       case 13, 14 -> elect();
-      case 15 -> new RestorePreferredLeaders(1 + below(3));
+      case 15 ->
+          new RestorePreferredLeaders(
+              RestorePreferredLeaders.candidatesIn(image).stream().limit(1 + below(3)).toList());
       case 16, 17 -> reassign();
       case 18 -> directories(image);
       case 19 -> new AllocateProducerIds(broker(), epoch(image, broker()));

@@ -151,12 +151,10 @@ class ControllerTest {
           controller.submit(COUNT).join();
           Command<Long> ask = (image, nowMs) -> new Decision<>(List.of(), image.nextProducerId());
           assertThat(controller.submit(ask).join()).isEqualTo(1);
-          assertThat(controller.isProven()).isTrue();
           quorum.commitUnheard(new MetadataRecord.ProducerIdsAllocated(500));
           CompletableFuture<Long> asked = controller.submit(ask);
           world.threads().sleep(2_000_000_000);
           assertThat(asked).isNotDone();
-          assertThat(controller.isProven()).isFalse();
           quorum.letHear();
           assertThat(asked.join()).isEqualTo(500);
         });

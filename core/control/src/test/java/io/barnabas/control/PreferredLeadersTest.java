@@ -15,13 +15,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
 class PreferredLeadersTest {
   private static final Uuid TOPIC = new Uuid(1, 1);
-  private static final int PARTITIONS = 1_500;
-  private static final Duration INTERVAL = Duration.ofSeconds(10);
+  private static final int PARTITIONS = 250;
+  private static final Duration MAX_WAIT = Duration.ofSeconds(300);
 
   /** Broker 1 is the preferred leader everywhere and in sync, but broker 2 leads. */
   private static List<MetadataRecord> facts() {
@@ -65,7 +67,7 @@ class PreferredLeadersTest {
   }
 
   @Test
-  void preferredLeadersLeadAgainSomeAtATimeUntilItIsClosed() {
+  void preferredLeadersLeadAgainAfterFiveSecondsInBatchesUntilItIsClosed() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
         world.run(
@@ -77,16 +79,16 @@ class PreferredLeadersTest {
                       "cluster",
                       cause -> assertThat(cause).isNull())) {
                 controller.submit(all(facts())).join();
-                PeriodicCommand<?> restoring = PreferredLeaders.start(world, controller, INTERVAL);
-                pass(world, INTERVAL.minusMillis(100));
+                PreferredLeaders restoring = new PreferredLeaders(world, controller, MAX_WAIT);
+                pass(world, Duration.ofMillis(5_900));
                 assertThat(ledBy(controller, 1)).isZero();
-                pass(world, Duration.ofMillis(900));
-                assertThat(ledBy(controller, 1)).isEqualTo(PreferredLeaders.MOST_AT_ONCE);
+                Set<Long> counts = new TreeSet<>();
+                controller.onImage(_ -> counts.add(ledBy(controller, 1)));
                 pass(world, Duration.ofSeconds(2));
-                assertThat(ledBy(controller, 1)).isEqualTo(PARTITIONS);
+                assertThat(counts).containsExactly(0L, 100L, 200L, 250L);
                 restoring.close();
                 controller.submit(all(List.of(broken()))).join();
-                pass(world, INTERVAL.multipliedBy(3));
+                pass(world, Duration.ofSeconds(30));
                 assertThat(ledBy(controller, 2)).isEqualTo(1);
               }
             });

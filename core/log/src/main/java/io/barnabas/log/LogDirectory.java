@@ -277,6 +277,11 @@ public final class LogDirectory implements DataDirectory, Closeable {
     return disk.busyNanos();
   }
 
+  /** As {@link WatchedDisk#slowestNanos}. */
+  public long slowestNanos() {
+    return disk.slowestNanos();
+  }
+
   @Override
   public Optional<IOException> failure() {
     return failure.get();

@@ -20,10 +20,4 @@ public interface Threads {
 
   /** How many threads can run at the same time. */
   int processors();
-
-  /**
-   * The share of the last moments in which the machine's processors were busy, from 0 to 1; 0 where
-   * that is unknown. Cheap enough for every request.
-   */
-  double processorLoad();
 }

@@ -22,7 +22,7 @@ final class Wire {
             new Client(1, "PLAINTEXT", Sink.ADDRESS, Sink.ADDRESS),
             queue,
             pauses,
-            new Burst(world, queue, pauses, actions -> actions.forEach(Runnable::run)),
+            new Burst(actions -> actions.forEach(Runnable::run)),
             Admission.UNLIMITED,
             new RequestCounters(world));
   }

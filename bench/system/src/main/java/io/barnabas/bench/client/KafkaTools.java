@@ -36,6 +36,13 @@ public record KafkaTools(Map<String, String> connection, ClassPaths classPaths, 
   /** ProducerPerformance without a throttle. */
   public Produced producerPerformance(String topic, long records, int recordBytes, String acks)
       throws IOException, InterruptedException {
+    return producerPerformance(topic, records, recordBytes, acks, "none");
+  }
+
+  /** The same with a {@code compression.type}. */
+  public Produced producerPerformance(
+      String topic, long records, int recordBytes, String acks, String compression)
+      throws IOException, InterruptedException {
     String output =
         run(
             "org.apache.kafka.tools.ProducerPerformance",
@@ -49,7 +56,8 @@ public record KafkaTools(Map<String, String> connection, ClassPaths classPaths, 
                 "--throughput",
                 "-1",
                 "--command-property",
-                "acks=" + acks));
+                "acks=" + acks,
+                "compression.type=" + compression));
     return new Produced(
         last(RECORDS_PER_SECOND, output), last(MEDIAN_MS, output), last(P99_MS, output));
   }

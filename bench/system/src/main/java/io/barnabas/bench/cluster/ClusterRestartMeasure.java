@@ -3,7 +3,7 @@ package io.barnabas.bench.cluster;
 import io.barnabas.bench.client.SteadyClients;
 import io.barnabas.bench.trial.ClusterTrial;
 import io.barnabas.bench.trial.Contender;
-import io.barnabas.bench.trial.Measure;
+import io.barnabas.bench.trial.FreshMeasure;
 import io.barnabas.bench.trial.Turn;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.ClusterProcess;
@@ -15,7 +15,7 @@ import java.util.List;
  * How soon a steady producer with acks=all gets on when all three nodes have been killed at once
  * and are started together, as after a power cut.
  */
-public final class ClusterRestartMeasure implements Measure {
+public final class ClusterRestartMeasure implements FreshMeasure {
   private static final String TOPIC = "restart";
   private static final int REQUEST_TIMEOUT_MS = 1_000;
   private static final int RESTARTS = 3;

@@ -3,7 +3,7 @@ package io.barnabas.bench.cluster;
 import io.barnabas.bench.trial.ClusterTrial;
 import io.barnabas.bench.trial.Contender;
 import io.barnabas.bench.trial.Fault;
-import io.barnabas.bench.trial.Measure;
+import io.barnabas.bench.trial.FreshMeasure;
 import io.barnabas.bench.trial.Turn;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.faults.Disks;
@@ -15,7 +15,7 @@ import java.util.Optional;
  * How long a steady producer with acks=all and a consumer are without an answer when the leader of
  * their partition fails: three nodes, three replicas, two of which must be in sync.
  */
-public final class FailoverMeasure implements Measure {
+public final class FailoverMeasure implements FreshMeasure {
   private static final Disks.Kind DISK = Disks.Kind.usual(1_024);
 
   @Override

@@ -3,7 +3,7 @@ package io.barnabas.bench.cluster;
 import io.barnabas.bench.meter.ProcessUsage;
 import io.barnabas.bench.trial.ClusterTrial;
 import io.barnabas.bench.trial.Contender;
-import io.barnabas.bench.trial.Measure;
+import io.barnabas.bench.trial.FreshMeasure;
 import io.barnabas.bench.trial.Turn;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.ClusterProcess;
@@ -33,7 +33,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
  * many commits a second one consumer makes, and what ten thousand groups with ten committed offsets
  * each cost.
  */
-public final class GroupsMeasure implements Measure {
+public final class GroupsMeasure implements FreshMeasure {
   private static final String TOPIC = "shared";
   private static final int PARTITIONS = 100;
   private static final int MEMBERS = 20;

@@ -3,7 +3,7 @@ package io.barnabas.bench.limits;
 import io.barnabas.bench.client.KafkaTools;
 import io.barnabas.bench.client.KcatProducer;
 import io.barnabas.bench.trial.Contender;
-import io.barnabas.bench.trial.Measure;
+import io.barnabas.bench.trial.FreshMeasure;
 import io.barnabas.bench.trial.Turn;
 import java.util.Map;
 
@@ -11,7 +11,7 @@ import java.util.Map;
  * The loads of the produce measures without a broker: the rate that each client reaches if its
  * records are discarded, and what the kernel and the disk need to store as many bytes durably.
  */
-public final class FloorMeasure implements Measure {
+public final class FloorMeasure implements FreshMeasure {
   private static final int PARTITIONS = 6;
 
   @Override

@@ -2,7 +2,7 @@ package io.barnabas.bench.limits;
 
 import io.barnabas.bench.client.PacedProducer;
 import io.barnabas.bench.trial.Contender;
-import io.barnabas.bench.trial.Measure;
+import io.barnabas.bench.trial.FreshMeasure;
 import io.barnabas.bench.trial.Turn;
 import io.barnabas.harness.BrokerProcess;
 import java.io.IOException;
@@ -24,7 +24,7 @@ import org.apache.kafka.clients.admin.NewTopic;
  * The garbage collector's pauses in a node with 2 GiB of live objects, with each collector that the
  * launcher chooses: under load, and when the whole heap is collected.
  */
-public final class PausesMeasure implements Measure {
+public final class PausesMeasure implements FreshMeasure {
   private static final int LIVE_MIB = 2_048;
 
   /** The young generation is small, so that it is collected several times during the load. */

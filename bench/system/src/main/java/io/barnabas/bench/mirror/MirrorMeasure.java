@@ -4,7 +4,7 @@ import io.barnabas.bench.client.PipelinedProducer;
 import io.barnabas.bench.client.Workers;
 import io.barnabas.bench.meter.ProcessUsage;
 import io.barnabas.bench.trial.Contender;
-import io.barnabas.bench.trial.Measure;
+import io.barnabas.bench.trial.FreshMeasure;
 import io.barnabas.bench.trial.Trial;
 import io.barnabas.bench.trial.Turn;
 import io.barnabas.harness.ChildProcess;
@@ -26,7 +26,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
  * Copies a backlog from one Kafka broker: into Barnabas with a mirror, and into Kafka with
  * MirrorMaker 2. The clock starts when the first records have arrived, so start-up does not count.
  */
-public record MirrorMeasure(int recordBytes) implements Measure {
+public record MirrorMeasure(int recordBytes) implements FreshMeasure {
   private static final String TOPIC = "backlog";
   private static final int PARTITIONS = 6;
   private static final int POLL_MS = 50;

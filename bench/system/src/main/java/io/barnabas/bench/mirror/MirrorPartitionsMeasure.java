@@ -4,7 +4,7 @@ import io.barnabas.bench.client.PipelinedProducer;
 import io.barnabas.bench.meter.LiveHeap;
 import io.barnabas.bench.meter.ProcessUsage;
 import io.barnabas.bench.trial.Contender;
-import io.barnabas.bench.trial.Measure;
+import io.barnabas.bench.trial.FreshMeasure;
 import io.barnabas.bench.trial.Trial;
 import io.barnabas.bench.trial.Turn;
 import io.barnabas.harness.Offsets;
@@ -19,7 +19,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 
 /** Time and memory of a mirror of many partitions with 10 kB each, between two single nodes. */
-public final class MirrorPartitionsMeasure implements Measure {
+public final class MirrorPartitionsMeasure implements FreshMeasure {
   private static final int TOPIC_PARTITIONS = 100;
 
   @Override

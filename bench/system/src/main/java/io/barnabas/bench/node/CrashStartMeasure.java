@@ -3,7 +3,7 @@ package io.barnabas.bench.node;
 import io.barnabas.bench.client.PipelinedProducer;
 import io.barnabas.bench.client.RawConnection;
 import io.barnabas.bench.trial.Contender;
-import io.barnabas.bench.trial.Measure;
+import io.barnabas.bench.trial.FreshMeasure;
 import io.barnabas.bench.trial.Trial;
 import io.barnabas.bench.trial.Turn;
 import io.barnabas.harness.faults.Disks;
@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  * A node dies under a load that keeps its journal in use. The time runs from its next launch until
  * every partition has acknowledged a record. A power loss needs root, and a file system in a file.
  */
-public final class CrashStartMeasure implements Measure {
+public final class CrashStartMeasure implements FreshMeasure {
   /** Twice as many bytes as a journal holds. */
   private static final int RECORDS = 256_000;
 

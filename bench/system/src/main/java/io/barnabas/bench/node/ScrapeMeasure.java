@@ -6,7 +6,7 @@ import io.barnabas.bench.meter.Figures;
 import io.barnabas.bench.meter.MetricsPage;
 import io.barnabas.bench.meter.ProcessClock;
 import io.barnabas.bench.trial.Contender;
-import io.barnabas.bench.trial.Measure;
+import io.barnabas.bench.trial.FreshMeasure;
 import io.barnabas.bench.trial.Results;
 import io.barnabas.bench.trial.Trial;
 import io.barnabas.bench.trial.Turn;
@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
  * How long a scrape of Barnabas's metrics takes with very many partitions, and whether a producer
  * waits longer meanwhile. Each shape of the topics gets a node of its own.
  */
-public final class ScrapeMeasure implements Measure {
+public final class ScrapeMeasure implements FreshMeasure {
   private static final List<Integer> PARTITIONS_PER_TOPIC = List.of(1_000, 1);
   private static final int SCRAPES = 20;
 

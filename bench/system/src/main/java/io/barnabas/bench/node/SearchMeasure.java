@@ -10,7 +10,7 @@ import io.barnabas.bench.meter.LiveHeap;
 import io.barnabas.bench.meter.MetricsPage;
 import io.barnabas.bench.meter.ProcessUsage;
 import io.barnabas.bench.trial.Contender;
-import io.barnabas.bench.trial.Measure;
+import io.barnabas.bench.trial.FreshMeasure;
 import io.barnabas.bench.trial.Trial;
 import io.barnabas.bench.trial.Turn;
 import java.io.IOException;
@@ -33,7 +33,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * How long the console's search through a whole topic takes, how much heap the node needs
  * meanwhile, and whether a producer waits longer.
  */
-public final class SearchMeasure implements Measure {
+public final class SearchMeasure implements FreshMeasure {
   private static final String TOPIC = "searched";
   private static final String PACED_TOPIC = "paced";
   private static final int PARTITIONS = 6;

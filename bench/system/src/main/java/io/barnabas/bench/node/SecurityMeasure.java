@@ -4,7 +4,7 @@ import io.barnabas.bench.client.RawConnection;
 import io.barnabas.bench.meter.Figures;
 import io.barnabas.bench.meter.ProcessClock;
 import io.barnabas.bench.trial.Contender;
-import io.barnabas.bench.trial.Measure;
+import io.barnabas.bench.trial.FreshMeasure;
 import io.barnabas.bench.trial.Results;
 import io.barnabas.bench.trial.Trial;
 import io.barnabas.bench.trial.Turn;
@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
  * before it. The figure to judge compares the whole processes over all rounds that count. With the
  * contender BARNABAS both nodes are open, which shows the error of the method.
  */
-public final class SecurityMeasure implements Measure {
+public final class SecurityMeasure implements FreshMeasure {
   private static final double NORMAL_95_PERCENT = 1.96;
 
   /** A node, with one connection for all loads: a login would count in a load that is so short. */

@@ -3,7 +3,7 @@ package io.barnabas.bench.tiering;
 import io.barnabas.bench.meter.LiveHeap;
 import io.barnabas.bench.meter.ProcessUsage;
 import io.barnabas.bench.trial.Contender;
-import io.barnabas.bench.trial.Measure;
+import io.barnabas.bench.trial.FreshMeasure;
 import io.barnabas.bench.trial.Trial;
 import io.barnabas.bench.trial.Turn;
 import io.barnabas.harness.Directories;
@@ -26,7 +26,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  * The memory of a node with many remote segments, each of one record. The node and its store are in
  * {@code /dev/shm}, because a disk would need ten fsyncs for each segment.
  */
-public final class RemoteSegmentsMeasure implements Measure {
+public final class RemoteSegmentsMeasure implements FreshMeasure {
   private static final String TOPIC = "segments";
   private static final int PARTITIONS = 100;
 

@@ -8,7 +8,7 @@ import io.barnabas.bench.client.RawReader;
 import io.barnabas.bench.client.Workers;
 import io.barnabas.bench.meter.Figures;
 import io.barnabas.bench.trial.Contender;
-import io.barnabas.bench.trial.Measure;
+import io.barnabas.bench.trial.FreshMeasure;
 import io.barnabas.bench.trial.Turn;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.Commands;
@@ -37,7 +37,7 @@ import org.apache.kafka.common.config.ConfigResource;
  * A producer's latency on one node with SeaweedFS: alone, while a backlog is uploaded at 50 MB/s,
  * and while four readers sweep through it from the store.
  */
-public final class TieringMeasure implements Measure {
+public final class TieringMeasure implements FreshMeasure {
   private static final String OLD = "old";
   private static final String NEW = "new";
   private static final int PARTITIONS = 4;

@@ -4,7 +4,7 @@ import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.NodeHost;
 
 /** A load on three nodes of this machine that started in empty directories. */
-public interface ClusterMeasure extends Measure {
+public interface ClusterMeasure extends FreshMeasure {
   int PARTITIONS = 6;
 
   /** Does it and notes the figures. */

@@ -1,5 +1,7 @@
 package io.barnabas.bench.trial;
 
+import java.util.List;
+
 /** Something that is measured on brokers that are started for it. */
 public interface Measure {
 
@@ -14,6 +16,6 @@ public interface Measure {
   /** Whether a contender takes part: not if what sets it apart from another changes nothing. */
   boolean concerns(Contender contender);
 
-  /** Starts the contender, measures it, notes the figures and ends it. */
-  void take(Turn turn) throws Exception;
+  /** Starts the contenders, measures each this many times, notes the figures and ends them. */
+  void takeAll(List<Turn> turns, int repetitions) throws Exception;
 }

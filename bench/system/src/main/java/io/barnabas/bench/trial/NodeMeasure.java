@@ -3,7 +3,7 @@ package io.barnabas.bench.trial;
 import java.util.Map;
 
 /** Something that is measured on one node that started in an empty directory. */
-public interface NodeMeasure extends Measure {
+public interface NodeMeasure extends FreshMeasure {
 
   /** Whether a flush before the acknowledgement matters, so that both promises take part. */
   boolean dependsOnFlushing();

@@ -1,9 +1,5 @@
 package io.barnabas.bench.trial;
 
-import io.barnabas.harness.BrokerProcess;
-import io.barnabas.harness.ClusterProcess;
-import io.barnabas.harness.NodeHost;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
@@ -15,7 +11,7 @@ import java.util.Map;
  */
 public record NodesMeasure(
     String name, boolean isCluster, Map<String, String> settings, List<Part> parts)
-    implements Measure {
+    implements FreshMeasure {
   /** Measures running nodes and notes the figures. */
   public interface Part {
     void run(NodesTrial trial) throws Exception;
@@ -34,27 +30,8 @@ public record NodesMeasure(
 
   @Override
   public void take(Turn turn) throws Exception {
-    if (isCluster) {
-      takeOnCluster(turn);
-    } else {
-      try (Trial trial = Trial.start(turn, "node", settings)) {
-        run(new NodesTrial(List.of(trial.broker()), trial::createEmptyTopic, turn));
-      }
-    }
-  }
-
-  private void takeOnCluster(Turn turn) throws Exception {
-    try (ClusterProcess cluster =
-        turn.startCluster(ClusterTrial.SIZE, settings, _ -> NodeHost.LOCAL)) {
-      ClusterTrial trial = new ClusterTrial(cluster, turn);
-      trial.awaitAllNodes();
-      int controller = trial.activeController();
-      List<BrokerProcess> nodes =
-          cluster.ids().stream()
-              .sorted(Comparator.comparing(id -> id == controller))
-              .map(cluster::node)
-              .toList();
-      run(new NodesTrial(nodes, trial::createTopic, turn));
+    try (NodesTrial trial = NodesTrial.start(turn, isCluster, settings)) {
+      run(trial);
     }
   }
 

@@ -3,10 +3,17 @@ package io.barnabas.bench.trial;
 import io.barnabas.bench.meter.Figures;
 import io.barnabas.bench.meter.ProcessUsage;
 import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.ClusterProcess;
+import io.barnabas.harness.NodeHost;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -20,7 +27,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  * @param nodes the running nodes; the last one was the active controller after the start
  * @param turn names the contender and takes the values
  */
-public record NodesTrial(List<BrokerProcess> nodes, Topics topics, Turn turn) implements Figures {
+public record NodesTrial(List<BrokerProcess> nodes, Topics topics, Turn turn)
+    implements Figures, AutoCloseable {
   public static final int PARTITIONS = ClusterMeasure.PARTITIONS;
 
   /** Creates empty topics with a replica on each node, and waits for their leaders. */
@@ -30,6 +38,45 @@ public record NodesTrial(List<BrokerProcess> nodes, Topics topics, Turn turn) im
 
   public NodesTrial {
     nodes = List.copyOf(nodes);
+  }
+
+  /** Starts the contender on one node or on three, with these settings. */
+  public static NodesTrial start(Turn turn, boolean isCluster, Map<String, String> settings)
+      throws Exception {
+    if (!isCluster) {
+      Trial trial = Trial.start(turn, "node", settings);
+      return new NodesTrial(List.of(trial.broker()), trial::createEmptyTopic, turn);
+    }
+    return start(turn, settings, _ -> NodeHost.LOCAL);
+  }
+
+  /** Starts the contender on three nodes, each on its host. */
+  public static NodesTrial start(
+      Turn turn, Map<String, String> settings, IntFunction<NodeHost> hosts)
+      throws IOException, InterruptedException {
+    ClusterProcess cluster = turn.startCluster(ClusterTrial.SIZE, settings, hosts);
+    try {
+      ClusterTrial trial = new ClusterTrial(cluster, turn);
+      trial.awaitAllNodes();
+      int controller = trial.activeController();
+      List<BrokerProcess> nodes =
+          cluster.ids().stream()
+              .sorted(Comparator.comparing(id -> id == controller))
+              .map(cluster::node)
+              .toList();
+      return new NodesTrial(nodes, trial::createTopic, turn);
+    } catch (IOException | InterruptedException e) {
+      cluster.close();
+      throw e;
+    }
+  }
+
+  /** Stops the nodes together, as the last one would wait for a quorum. */
+  @Override
+  public void close() {
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      nodes.forEach(node -> threads.execute(node::close));
+    }
   }
 
   public boolean isCluster() {
@@ -48,6 +95,13 @@ public record NodesTrial(List<BrokerProcess> nodes, Topics topics, Turn turn) im
   /** User and system time of all nodes so far. */
   public double cpuSeconds() throws IOException {
     return ProcessUsage.cpuSeconds(nodes.stream().map(BrokerProcess::pid).toList());
+  }
+
+  /** Deletes topics, so that their data does not pile up. */
+  public void deleteTopics(List<String> names) throws InterruptedException, ExecutionException {
+    try (Admin admin = admin()) {
+      admin.deleteTopics(names).all().get();
+    }
   }
 
   /** The addresses of the nodes that run now. */

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Measured values by figure and contender. Not for several threads. */
+/** Measured values by figure and contender. Several threads may add values. */
 public final class Results {
 
   /** Two contenders whose medians are put in proportion. */
@@ -42,7 +42,7 @@ public final class Results {
   }
 
   /** Adds one value and tells the person who waits. */
-  void add(String figure, Contender contender, double value) {
+  synchronized void add(String figure, Contender contender, double value) {
     figures
         .computeIfAbsent(figure, f -> new EnumMap<>(Contender.class))
         .computeIfAbsent(contender, c -> new ArrayList<>())

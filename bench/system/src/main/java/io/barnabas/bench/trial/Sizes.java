@@ -20,6 +20,8 @@ package io.barnabas.bench.trial;
  * @param countedWords how many words Kafka Streams counts, after a warm-up of half as many
  * @param transactionalIds how many transactions are open at once
  * @param queueSeconds how long each load of a share group lasts
+ * @param minuteSeconds how long a warm-up or an overload lasts that should take a minute
+ * @param loadSeconds how long each load of a warm broker lasts
  */
 public record Sizes(
     int rawMiB,
@@ -38,13 +40,17 @@ public record Sizes(
     int transactionSeconds,
     int countedWords,
     int transactionalIds,
-    int queueSeconds) {
+    int queueSeconds,
+    int minuteSeconds,
+    int loadSeconds) {
 
   public static final Sizes FULL =
       new Sizes(
-          1024, 512, 20, 15, 5_000, 10, 1_000, 10_000, 5, 20_480, 1, 12, 70, 5, 600_000, 10_000, 4);
+          1024, 512, 20, 15, 5_000, 10, 1_000, 10_000, 5, 20_480, 1, 12, 70, 5, 600_000, 10_000, 4,
+          60, 3);
   public static final Sizes QUICK =
-      new Sizes(128, 64, 4, 3, 500, 2, 1_000, 2_000, 2, 2_048, 1, 12, 6, 1, 40_000, 1_000, 1);
+      new Sizes(
+          128, 64, 4, 3, 500, 2, 1_000, 2_000, 2, 2_048, 1, 12, 6, 1, 40_000, 1_000, 1, 15, 1);
 
   public long rawRecords(int recordBytes) {
     return (long) rawMiB * (1 << 20) / recordBytes;

@@ -6,6 +6,7 @@ import io.barnabas.harness.ClassPaths;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.NodeHost;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -43,7 +44,13 @@ public record Turn(
 
   /** An absent directory for what is started, deleted after the turn. */
   public Path directory() {
-    return scratch.resolve("broker");
+    return scratch.resolve("brokers").resolve(contender.name());
+  }
+
+  /** Writes all values so far, so that an interrupted run keeps them. */
+  public void saveResults() throws IOException {
+    Files.writeString(scratch.resolve("results.md"), results.markdown());
+    Files.writeString(scratch.resolve("results.json"), results.json());
   }
 
   /** The same turn with another contender. The nodes of both run side by side. */

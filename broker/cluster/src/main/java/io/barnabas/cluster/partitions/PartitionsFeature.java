@@ -43,8 +43,9 @@ public record PartitionsFeature(
       DECLARE
           .ofLong("leader.imbalance.check.interval.seconds", 300, atLeast(1))
           .doc(
-              "How often the active controller looks for partitions that their preferred replica"
-                  + " does not lead.");
+              "The longest wait before a leadership returns to a preferred replica in the ISR. The"
+                  + " wait is 5 s, and four times as long for each further failure of that broker"
+                  + " in ten minutes.");
 
   /** For the node's catalog. */
   public static final Declarations SETTINGS = DECLARE.build();
@@ -65,9 +66,9 @@ public record PartitionsFeature(
   @Override
   public void startTasks(Lifecycle lifecycle) {
     if (settings.get(AUTO_REBALANCE) && settings.cluster().hasQuorum()) {
-      Duration interval = Duration.ofSeconds(settings.get(CHECK_SECONDS));
+      Duration maxWait = Duration.ofSeconds(settings.get(CHECK_SECONDS));
       lifecycle.add(
-          "The preferred leader election", PreferredLeaders.start(world, controller, interval));
+          "The preferred leader election", new PreferredLeaders(world, controller, maxWait));
     }
   }
 }

@@ -56,7 +56,8 @@ public final class ClusterMembership implements AutoCloseable {
     Peers connections =
         lifecycle.add(
             "The connection to the controller",
-            new Peers(amongNodes, "membership", PeerLimits.forControl()));
+            new Peers(
+                amongNodes, "membership", PeerLimits.forHeartbeats(settings.sessionTimeoutMs())));
     ActiveController activeController =
         new ActiveController(
             controller, self.id(), self.peerListener(), connections, members::answer);
@@ -68,9 +69,15 @@ public final class ClusterMembership implements AutoCloseable {
           "The search for the newest records",
           new RestoreElection(world, controller, members, members.replicas()));
     }
+    Peers brokers =
+        lifecycle.add(
+            "The connections for disk latencies",
+            new Peers(amongNodes, "barnabas-disks", PeerLimits.forControl()));
+    PeerDisks peers = new PeerDisks(world.clock(), self, controller::image, brokers);
     disk =
         lifecycle.add(
-            "The watch over the disk", new DiskWatch(world, health(world, directories, news)));
+            "The watch over the disk",
+            new DiskWatch(world, health(world, directories, news, peers)));
     broker =
         settings.isBroker()
             ? Optional.of(
@@ -88,8 +95,7 @@ public final class ClusterMembership implements AutoCloseable {
     broker.ifPresent(
         each -> {
           disk.onLook(health -> each.report());
-          // The controller fences the broker unless it soon sends a heartbeat over a new
-          // connection.
+          // The controller may suspect that the process has ended.
           connections.onConnectionEnd(each::report);
         });
   }
@@ -99,12 +105,14 @@ public final class ClusterMembership implements AutoCloseable {
         settings.heartbeatIntervalMs(), settings.sessionTimeoutMs(), settings.controlledShutdown());
   }
 
-  private static DiskHealth health(World world, LogDirectories directories, DirectoryStatus news) {
+  private static DiskHealth health(
+      World world, LogDirectories directories, DirectoryStatus news, PeerDisks peers) {
     return new DiskHealth(
-        world.clock(),
+        world,
         news.failed(),
         directories::full,
         () -> directories.all().stream().mapToLong(LogDirectory::busyNanos).max().orElse(0),
+        peers::latenciesNanos,
         directories.all().size());
   }
 

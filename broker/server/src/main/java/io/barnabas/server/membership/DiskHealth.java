@@ -1,15 +1,19 @@
 package io.barnabas.server.membership;
 
 import io.barnabas.control.membership.BrokerLifecycle.Health;
-import io.barnabas.world.Clock;
+import io.barnabas.world.RareLog;
+import io.barnabas.world.World;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Judges the state of a broker's disks. For one thread. */
 public final class DiskHealth implements Supplier<Health> {
@@ -23,12 +27,26 @@ public final class DiskHealth implements Supplier<Health> {
   private static final Logger LOG = LoggerFactory.getLogger(DiskHealth.class);
 
   /**
-   * A disk that has not answered for this long keeps the broker from leading partitions that other
-   * brokers can lead.
+   * A disk that has not responded for this long is hung. If other brokers do better, it keeps the
+   * broker from leading partitions that they can lead.
    */
   public static final long HUNG_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
-  private final Clock clock;
+  /** The other brokers are asked after this time, so that their reports are there when needed. */
+  private static final long SUSPECT_NANOS = HUNG_NANOS / 3;
+
+  /** Another disk does better if its slowest recent call was this many times shorter. */
+  private static final int BETTER_FACTOR = 4;
+
+  /**
+   * Until then most of the others must do better, because ISRs that lose several replicas take no
+   * records at all. Afterwards one is enough.
+   */
+  private static final long LONG_HANG_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final World world;
+  private final RareLog complaints;
+  private final LongFunction<List<OptionalLong>> peerLatenciesNanos;
   private final Supplier<Set<Uuid>> failed;
   private final Supplier<Set<Uuid>> full;
   private final LongSupplier busyNanos;
@@ -42,15 +60,19 @@ public final class DiskHealth implements Supplier<Health> {
    * @param failed the failed data directories
    * @param full the data directories without room for more records
    * @param busyNanos the time for which a disk has not answered
+   * @param peerLatenciesNanos as {@link PeerDisks#latenciesNanos}
    * @param directories the number of data directories
    */
   DiskHealth(
-      Clock clock,
+      World world,
       Supplier<Set<Uuid>> failed,
       Supplier<Set<Uuid>> full,
       LongSupplier busyNanos,
+      LongFunction<List<OptionalLong>> peerLatenciesNanos,
       int directories) {
-    this.clock = clock;
+    this.world = world;
+    this.peerLatenciesNanos = peerLatenciesNanos;
+    complaints = new RareLog(world.clock(), TimeUnit.MINUTES.toNanos(1), 1);
     this.failed = failed;
     this.full = full;
     this.busyNanos = busyNanos;
@@ -69,19 +91,60 @@ public final class DiskHealth implements Supplier<Health> {
     if (offline.size() == directories) {
       return new Health(true, offline, withoutRoom);
     }
-    long now = clock.nanoTime();
-    if (isHung(busyNanos.getAsLong())) {
+    long now = world.clock().nanoTime();
+    if (hangsAlone(busyNanos.getAsLong(), now)) {
       if (!hung) {
-        LOG.warn(
+        log(
+            Level.WARN,
             "The disk does not respond. Other brokers take over this broker's partitions where they"
                 + " can");
       }
       hung = true;
       hungAt = now;
     } else if (hung && now - hungAt >= SOUND_AFTER_NANOS) {
-      LOG.info("The disk responds again, so this broker may lead partitions again");
+      log(
+          Level.INFO,
+          "The disk responds again or is no slower than others, so this broker may lead again");
       hung = false;
     }
     return new Health(hung, offline, withoutRoom);
+  }
+
+  /** Whether a disk hangs, and other brokers would do better. */
+  private boolean hangsAlone(long stalledNanos, long nowNanos) {
+    if (stalledNanos < SUSPECT_NANOS) {
+      return false;
+    }
+    long sinceNanos = nowNanos - stalledNanos;
+    if (hung && isHung(stalledNanos) && sinceNanos - hungAt < 0) {
+      return true;
+    }
+    List<OptionalLong> peers = peerLatenciesNanos.apply(sinceNanos);
+    if (!isHung(stalledNanos)) {
+      return false;
+    }
+    long better =
+        peers.stream()
+            .flatMapToLong(OptionalLong::stream)
+            .filter(nanos -> nanos < stalledNanos / BETTER_FACTOR)
+            .count();
+    // Without peers no partition can move, and the cluster's events record the hang.
+    if (peers.isEmpty()
+        || 2 * better > peers.size()
+        || (better > 0 && stalledNanos > LONG_HANG_NANOS)) {
+      return true;
+    }
+    if (!hung && complaints.isDue("")) {
+      log(
+          Level.WARN,
+          "The disk is very slow, but the other brokers' disks are not known to do better. This"
+              + " broker keeps its leaderships");
+    }
+    return false;
+  }
+
+  /** On another thread, because the log output may go to the same disk. */
+  private void log(Level level, String sentence) {
+    world.threads().startPlatform("barnabas-disk-log", () -> LOG.atLevel(level).log(sentence));
   }
 }

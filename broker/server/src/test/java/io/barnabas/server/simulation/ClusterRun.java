@@ -62,19 +62,19 @@ abstract class ClusterRun {
     SimulationOptions options = hasSlowFsyncs(seed) ? SLOW_FORCES : QUICK;
     world = new SimulatedWorld(seed, options.withDiskBytes(diskBytes));
     Map<String, String> all = new HashMap<>(settings);
-    all.putIfAbsent("num.replica.fetchers", isBusy(seed) ? "2" : "1");
-    nodes = new Nodes(world, 1, nodeCount, diskBytes, all, isBusy(seed) ? 1 : 0);
+    all.putIfAbsent("num.replica.fetchers", hasTwoFetchers(seed) ? "2" : "1");
+    nodes = new Nodes(world, 1, nodeCount, diskBytes, all);
   }
 
   /** A second cluster in the world of another run, with the nodes 11, 12 and so on. */
   ClusterRun(ClusterRun first, int nodeCount, Map<String, String> settings) {
     seed = first.seed;
     world = first.world;
-    nodes = new Nodes(world, 11, nodeCount, first.nodes.diskBytes(), settings, 0);
+    nodes = new Nodes(world, 11, nodeCount, first.nodes.diskBytes(), settings);
   }
 
   /** Whether nodes have two fetchers per leader, and let requests gather as if they lacked CPU. */
-  private static boolean isBusy(long seed) {
+  private static boolean hasTwoFetchers(long seed) {
     return Math.floorMod(seed, 7L) >= 5;
   }
 

@@ -44,6 +44,7 @@ final class Faults {
                 this::isolate,
                 this::cutOffClient,
                 this::pause,
+                this::overload,
                 this::jumpClock,
                 this::slowDisk,
                 this::fullDisk,
@@ -139,6 +140,14 @@ final class Faults {
     nodes.injected(Fault.PAUSE, id);
     machine.pause();
     nodes.later(run.below(1_500), machine::resume);
+  }
+
+  /** One machine, or a host that all nodes share. */
+  private void overload() {
+    long maxDelayMicros = 1_000L * (1 + run.below(30));
+    long forMs = run.below(1_500);
+    List<Integer> ids = run.below(2) == 0 ? nodes.ids() : List.of(anyNode());
+    ids.forEach(id -> nodes.overload(id, maxDelayMicros, forMs));
   }
 
   private void jumpClock() {

@@ -63,7 +63,6 @@ final class Nodes {
 
   private final SimulatedWorld world;
   private final long diskBytes;
-  private final double processorLoad;
   private final SimulatedQuorum quorum;
   private final List<Integer> ids;
   private final Map<Integer, Life> lives = new HashMap<>();
@@ -83,13 +82,7 @@ final class Nodes {
   private boolean healed;
 
   Nodes(
-      SimulatedWorld world,
-      int firstId,
-      int count,
-      long diskBytes,
-      Map<String, String> settings,
-      double processorLoad) {
-    this.processorLoad = processorLoad;
+      SimulatedWorld world, int firstId, int count, long diskBytes, Map<String, String> settings) {
     this.world = world;
     this.diskBytes = diskBytes;
     special = settings;
@@ -183,7 +176,6 @@ final class Nodes {
     }
     SimulatedMachine present = on(id);
     SimulatedMachine machine = present.isCrashed() ? world.restart(machine(id)) : present;
-    machine.setProcessorLoad(processorLoad);
     Life life = new Life();
     lives.put(id, life);
     machine.threads().startPlatform("node-" + id, () -> live(id, machine, life));
@@ -378,6 +370,7 @@ final class Nodes {
       quorum.heal(id);
       on(id).disk().crashAtOperation(-1, CrashMode.KEEP_ALL);
       on(id).resume();
+      on(id).relieve();
       if (special.entrySet().containsAll(TWO_DIRECTORIES.entrySet())) {
         // A directory that has failed is used again only after the next start.
         injected(Fault.CRASH, id);
@@ -397,6 +390,15 @@ final class Nodes {
     injected(Fault.SLOW_DISK, id);
     on(id).disk().slowDown(DelayRange.ofMicros(fromMicros, toMicros));
     later(forMs, () -> on(id).disk().heal());
+  }
+
+  /** Makes all threads of a node late and its disk slow for a while, as other processes would. */
+  void overload(int id, long maxDelayMicros, long forMs) {
+    injected(Fault.OVERLOAD, id);
+    SimulatedMachine machine = on(id);
+    machine.overload(DelayRange.ofMicros(0, maxDelayMicros));
+    later(forMs, machine::relieve);
+    slowDisk(id, 0, 10 * maxDelayMicros, forMs);
   }
 
   // --- what they know

@@ -9,16 +9,30 @@ import java.util.concurrent.TimeUnit;
  * end of the session. Not thread-safe.
  */
 final class BrokerSession {
+  /** Enough to read heartbeats that have arrived, or to open a new connection. */
+  static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
+
+  /** Without a limit, a node whose threads are always late would never fence a broker. */
+  private static final int MAX_GRACES = 5;
+
+  /** With the default timeout, the session then lasts as long as in Kafka. */
+  private static final int MAX_DOUBTS = 2;
+
   private static final int REFUSALS_PER_WARNING = 100;
 
   private final long epoch;
-  private final long beganNanos;
   private final long timeoutNanos;
-  private long dueNanos;
+
+  /** The time of the last heartbeat, or of the session's beginning. */
+  private long heardNanos;
+
   private long deadlineNanos;
   private OptionalLong connection = OptionalLong.empty();
-  private Cause.Type cause;
+  private Cause.Type cause = Cause.Type.SESSION_TIMEOUT;
   private boolean heard;
+  private boolean disconnected;
+  private int graces;
+  private int doubts;
   private int refusals;
 
   /**
@@ -29,14 +43,8 @@ final class BrokerSession {
   BrokerSession(long epoch, long nowNanos, long timeoutNanos) {
     this.epoch = epoch;
     this.timeoutNanos = timeoutNanos;
-    beganNanos = nowNanos;
-    cause = Cause.Type.SESSION_TIMEOUT;
-    endAt(nowNanos + timeoutNanos);
-  }
-
-  private void endAt(long nanos) {
-    dueNanos = nanos;
-    deadlineNanos = nanos;
+    heardNanos = nowNanos;
+    deadlineNanos = nowNanos + timeoutNanos;
   }
 
   long epoch() {
@@ -54,17 +62,25 @@ final class BrokerSession {
 
   /** Why the session ends. */
   Cause cause(int broker) {
-    long silentNanos = cause == Cause.Type.SESSION_TIMEOUT ? timeoutNanos : 0;
+    long silentNanos = cause == Cause.Type.SESSION_TIMEOUT ? (1 + doubts) * timeoutNanos : 0;
     return Cause.of(cause, broker, TimeUnit.NANOSECONDS.toMillis(silentNanos), 0);
   }
 
-  boolean isHeard() {
-    return heard;
+  /** Whether the broker's process may have ended: it was never heard, or has disconnected since. */
+  boolean isOutOfTouch() {
+    return !heard || disconnected;
   }
 
-  /** Whether the session has lasted this long without any heartbeat. */
-  boolean isSilentFor(long nanos, long nowNanos) {
-    return !heard && nowNanos - beganNanos >= nanos;
+  /**
+   * Whether the broker has disconnected, or the session has lasted this long without a heartbeat.
+   */
+  boolean isMissedAfter(long nanos, long nowNanos) {
+    return disconnected || (!heard && nowNanos - heardNanos >= nanos);
+  }
+
+  /** Whether the broker has been silent for half of the timeout, with no sign that it has ended. */
+  boolean isLate(long nowNanos) {
+    return cause == Cause.Type.SESSION_TIMEOUT && nowNanos - heardNanos > timeoutNanos / 2;
   }
 
   /**
@@ -73,15 +89,24 @@ final class BrokerSession {
    * @param by the connection that it came over; empty if the broker is this node
    */
   void hear(OptionalLong by, long nowNanos) {
-    connection = by;
+    // A heartbeat may be read late from a connection that the broker has replaced.
+    if (by.orElse(-1) > connection.orElse(-1)) {
+      connection = by;
+    }
     heard = true;
+    disconnected = false;
+    graces = 0;
+    doubts = 0;
     cause = Cause.Type.SESSION_TIMEOUT;
-    endAt(nowNanos + timeoutNanos);
+    heardNanos = nowNanos;
+    deadlineNanos = nowNanos + timeoutNanos;
   }
 
-  /** Whether the last heartbeat came over this connection. */
-  boolean isBy(long connectionId) {
-    return connection.isPresent() && connection.getAsLong() == connectionId;
+  /** Notes the end of a connection. Returns whether it was the broker's newest one. */
+  boolean disconnect(long connectionId) {
+    boolean isOwn = connection.equals(OptionalLong.of(connectionId));
+    disconnected |= isOwn;
+    return isOwn;
   }
 
   /** Ends the session at this time for this reason. Returns false if it ends earlier anyway. */
@@ -90,21 +115,28 @@ final class BrokerSession {
       return false;
     }
     cause = reason;
-    endAt(nanos);
+    deadlineNanos = nanos;
     return true;
   }
 
-  /**
-   * Postpones the end, because heartbeats may have arrived without being read yet. All
-   * postponements together last at most one more time-out. Otherwise a node whose threads are
-   * always late would never notice that a broker is gone.
-   */
-  void putOff(long untilNanos) {
-    long latest = dueNanos + timeoutNanos;
-    long end = untilNanos - latest < 0 ? untilNanos : latest;
-    if (end - deadlineNanos > 0) {
-      deadlineNanos = end;
+  /** Leaves out a time in which this node could not read heartbeats, and that has just ended. */
+  void excuse(long pauseNanos, long nowNanos) {
+    long leftNanos = Math.min(deadlineNanos - nowNanos + pauseNanos, timeoutNanos);
+    if (leftNanos < GRACE_NANOS && graces < MAX_GRACES) {
+      graces++;
+      leftNanos = GRACE_NANOS;
     }
+    deadlineNanos = nowNanos + leftNanos;
+  }
+
+  /** Adds another timeout, because the fault may be this node's. False if it has had enough. */
+  boolean extend(long nowNanos) {
+    if (doubts == MAX_DOUBTS) {
+      return false;
+    }
+    doubts++;
+    deadlineNanos = nowNanos + timeoutNanos;
+    return true;
   }
 
   /**
@@ -114,7 +146,7 @@ final class BrokerSession {
    *     taking over, and then only rarely
    */
   boolean endAgain(long nanos) {
-    endAt(nanos);
+    deadlineNanos = nanos;
     refusals++;
     return refusals % REFUSALS_PER_WARNING == REFUSALS_PER_WARNING / 2;
   }

@@ -11,8 +11,6 @@ import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
 import io.barnabas.world.tasks.BackgroundTask;
-import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,16 +24,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Watches the heartbeats of all brokers on the active controller, and fences brokers that are
- * silent for too long. A broker whose connection has closed has a short time to connect again.
- * There are no sessions while this node is not active. When it becomes active, each broker gets a
- * full session. Thread-safe.
+ * silent for too long. Only proof that a broker's process has ended shortens its session. Time in
+ * which this node could not listen does not count. There are no sessions while this node is not
+ * active. When it becomes active, each broker gets a full session. Thread-safe.
  */
 public final class BrokerSessions implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerSessions.class);
   private static final long MILLISECOND_NANOS = 1_000_000;
-  private static final long GRACE_NANOS = 150 * MILLISECOND_NANOS;
-
-  private static final long LOOK_NANOS = 500 * MILLISECOND_NANOS;
 
   /** Shorter pauses of the process are common while it starts, and clients hardly notice them. */
   private static final long LONG_PAUSE_NANOS = 1_000 * MILLISECOND_NANOS;
@@ -73,7 +68,7 @@ public final class BrokerSessions implements AutoCloseable {
     this.self = self;
     this.controller = controller;
     sessionNanos = sessionTimeoutMs * MILLISECOND_NANOS;
-    missedNanos = heartbeatIntervalMs * MILLISECOND_NANOS + GRACE_NANOS;
+    missedNanos = heartbeatIntervalMs * MILLISECOND_NANOS + BrokerSession.GRACE_NANOS;
     monitor = world.threads().newMonitor();
     thread = world.threads().startPlatform("barnabas-broker-sessions", this::run);
     controller.onLeadership(this::led);
@@ -102,59 +97,31 @@ public final class BrokerSessions implements AutoCloseable {
     } finally {
       monitor.unlock();
     }
-    unfenced.forEach(this::lookFor);
-  }
-
-  /**
-   * Checks whether a broker stopped together with the previous active controller, such as in one
-   * process. If its address refuses the connection, its session ends at once. Any other result says
-   * nothing about the broker.
-   */
-  private void lookFor(MetadataRecord.BrokerImage broker) {
-    Optional<InetSocketAddress> there = self.peerAddress(broker.endpoints());
-    if (broker.id() != self.id() && there.isPresent()) {
-      world
-          .threads()
-          .startVirtual("look-for-broker-" + broker.id(), () -> lookFor(broker, there.get()));
+    // A broker may have ended together with the previous active controller, such as in one process.
+    for (MetadataRecord.BrokerImage broker : unfenced) {
+      self.peerAddress(broker.endpoints())
+          .filter(_ -> broker.id() != self.id())
+          .ifPresent(address -> probe(broker, address, Cause.Type.CONNECTION_REFUSED));
     }
   }
 
-  private void lookFor(MetadataRecord.BrokerImage broker, InetSocketAddress there) {
-    world.threads().sleep(GRACE_NANOS);
-    if (!isSilent(broker)) {
-      return;
-    }
-    try (var _ = world.network().connect(there, LOOK_NANOS)) {
-      LOG.debug("Broker {} listens, but has sent no heartbeat yet", broker.id());
-    } catch (ConnectException e) {
-      isGone(broker);
-    } catch (IOException e) {
-      LOG.debug("Broker {} cannot be reached", broker.id(), e);
-    }
+  /** Ends the broker's session soon, if its address refuses connections and it stays silent. */
+  private void probe(
+      MetadataRecord.BrokerImage broker, InetSocketAddress address, Cause.Type cause) {
+    long endNanos = world.clock().nanoTime() + BrokerSession.GRACE_NANOS;
+    new PortProbe(world)
+        .begin(
+            address,
+            () -> monitor.locked(() -> outOfTouch(broker).isPresent()),
+            () ->
+                monitor.update(
+                    () -> outOfTouch(broker).ifPresent(it -> it.endBy(endNanos, cause))));
   }
 
-  private boolean isSilent(MetadataRecord.BrokerImage broker) {
-    monitor.lock();
-    try {
-      BrokerSession session = sessions.get(broker.id());
-      return session != null && session.epoch() == broker.epoch() && !session.isHeard();
-    } finally {
-      monitor.unlock();
-    }
-  }
-
-  private void isGone(MetadataRecord.BrokerImage broker) {
-    monitor.lock();
-    try {
-      BrokerSession session = sessions.get(broker.id());
-      if (isSilent(broker)
-          && session != null
-          && session.endBy(world.clock().nanoTime(), Cause.Type.CONNECTION_REFUSED)) {
-        monitor.signalAll();
-      }
-    } finally {
-      monitor.unlock();
-    }
+  /** The caller holds the monitor. */
+  private Optional<BrokerSession> outOfTouch(MetadataRecord.BrokerImage broker) {
+    return Optional.ofNullable(sessions.get(broker.id()))
+        .filter(session -> session.epoch() == broker.epoch() && session.isOutOfTouch());
   }
 
   /**
@@ -197,9 +164,9 @@ public final class BrokerSessions implements AutoCloseable {
   }
 
   /**
-   * Whether this incarnation of a broker has sent no heartbeat since this controller became active,
-   * although it had the time to. For this node's own id no time is needed: only this process can
-   * have its files and its address.
+   * Whether this incarnation of a broker has disconnected, or has sent no heartbeat since this
+   * controller became active although it had the time to. For this node's own id no time is needed:
+   * only this process can have its files and its address.
    */
   boolean isMissed(int broker, long epoch) {
     long now = world.clock().nanoTime();
@@ -208,7 +175,7 @@ public final class BrokerSessions implements AutoCloseable {
       BrokerSession session = sessions.get(broker);
       return session != null
           && session.epoch() == epoch
-          && session.isSilentFor(broker == self.id() ? 0 : missedNanos, now);
+          && session.isMissedAfter(broker == self.id() ? 0 : missedNanos, now);
     } finally {
       monitor.unlock();
     }
@@ -227,56 +194,83 @@ public final class BrokerSessions implements AutoCloseable {
     }
   }
 
-  /** Shortens the session of the broker that used this connection, if one did. */
+  /** Checks whether the broker that used this connection has ended, if one did. */
   public void connectionGone(long connection) {
-    long graceEnd = world.clock().nanoTime() + GRACE_NANOS;
-    monitor.lock();
-    try {
-      for (BrokerSession session : sessions.values()) {
-        if (session.isBy(connection) && session.endBy(graceEnd, Cause.Type.CONNECTION_LOST)) {
-          monitor.signalAll();
-        }
-      }
-    } finally {
-      monitor.unlock();
+    List<Integer> brokers = new ArrayList<>();
+    monitor.runLocked(
+        () ->
+            sessions.forEach(
+                (broker, session) -> {
+                  if (session.disconnect(connection)) {
+                    brokers.add(broker);
+                  }
+                }));
+    for (int id : brokers) {
+      controller
+          .image()
+          .broker(id)
+          .ifPresent(
+              broker ->
+                  self.likelyAddress(broker.endpoints())
+                      .ifPresent(address -> probe(broker, address, Cause.Type.CONNECTION_LOST)));
     }
   }
 
   // --- the thread
 
   private void run() {
-    while (true) {
-      Map<Integer, BrokerSession> ended = nextEnded();
-      if (ended.isEmpty()) {
-        return;
+    while (awaitLook()) {
+      if (monitor.locked(this::hasAnyEnded)) {
+        // Virtual threads read the heartbeats. If they do not get their turn, this is a pause too.
+        world.threads().startVirtual("heartbeats-first", () -> {}).join();
       }
-      fence(ended);
+      long now = world.clock().nanoTime();
+      long pauseNanos = standstill.atLook(now);
+      Map<Integer, BrokerSession> ended = monitor.locked(() -> takeEnded(pauseNanos, now));
+      if (!ended.isEmpty()) {
+        fence(ended);
+      }
+      if (pauseNanos >= LONG_PAUSE_NANOS) {
+        LOG.warn(
+            "This process did not run for {} ms. Its machine is overloaded, short of memory, or was"
+                + " suspended",
+            pauseNanos / MILLISECOND_NANOS);
+      }
     }
   }
 
-  /** Waits for sessions to end and returns them; none when this is closed. */
-  private Map<Integer, BrokerSession> nextEnded() {
+  /** Waits until a session may have ended, or a pause could be noticed. False once closed. */
+  private boolean awaitLook() {
     monitor.lock();
     try {
-      while (!closed) {
-        long now = world.clock().nanoTime();
-        Map<Integer, BrokerSession> ended = takeEnded(now);
-        if (!ended.isEmpty()) {
-          return ended;
-        }
-        awaitDeadline();
+      while (sessions.isEmpty() && !closed) {
+        monitor.await();
       }
-      return Map.of();
+      sessions.values().stream()
+          .mapToLong(BrokerSession::deadlineNanos)
+          .min()
+          .ifPresent(due -> monitor.awaitUntil(standstill.lookBy(world.clock().nanoTime(), due)));
+      return !closed;
     } finally {
       monitor.unlock();
     }
   }
 
-  private Map<Integer, BrokerSession> takeEnded(long now) {
+  private boolean hasAnyEnded() {
+    long now = world.clock().nanoTime();
+    return sessions.values().stream().anyMatch(session -> session.hasEnded(now));
+  }
+
+  private Map<Integer, BrokerSession> takeEnded(long pauseNanos, long now) {
+    if (pauseNanos > 0) {
+      sessions.values().forEach(session -> session.excuse(pauseNanos, now));
+    }
+    boolean doubtsItself = areMostLate(now);
     Map<Integer, BrokerSession> ended = new HashMap<>();
     sessions.forEach(
         (broker, session) -> {
-          if (session.hasEnded(now)) {
+          if (session.hasEnded(now)
+              && !(doubtsItself && session.isLate(now) && session.extend(now))) {
             ended.put(broker, session);
           }
         });
@@ -284,34 +278,11 @@ public final class BrokerSessions implements AutoCloseable {
     return ended;
   }
 
-  private static void log(long pauseNanos) {
-    long millis = pauseNanos / MILLISECOND_NANOS;
-    if (pauseNanos >= LONG_PAUSE_NANOS) {
-      LOG.warn(
-          "This process did not run for {} ms. Its machine is overloaded, short of memory, or was"
-              + " suspended",
-          millis);
-    } else {
-      LOG.debug("This process did not run for {} ms", millis);
-    }
-  }
-
-  private void awaitDeadline() {
-    OptionalLong earliest =
-        sessions.values().stream().mapToLong(BrokerSession::deadlineNanos).min();
-    if (earliest.isEmpty()) {
-      monitor.await();
-      return;
-    }
-    boolean _ =
-        monitor.awaitUntil(standstill.lookBy(world.clock().nanoTime(), earliest.getAsLong()));
-    long late = standstill.atLook(world.clock().nanoTime());
-    if (late > 0) {
-      // Heartbeats that arrived meanwhile are still unread.
-      log(late);
-      long again = world.clock().nanoTime() + GRACE_NANOS;
-      sessions.values().forEach(session -> session.putOff(again));
-    }
+  /** Whether several brokers are late, and most of the others: one fault here is more likely. */
+  private boolean areMostLate(long now) {
+    long late = sessions.values().stream().filter(session -> session.isLate(now)).count();
+    int others = sessions.size() - (sessions.containsKey(self.id()) ? 1 : 0);
+    return late > 1 && 2 * late > others;
   }
 
   private void fence(Map<Integer, BrokerSession> ended) {

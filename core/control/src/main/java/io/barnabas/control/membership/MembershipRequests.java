@@ -3,7 +3,6 @@ package io.barnabas.control.membership;
 import io.barnabas.control.Controller;
 import io.barnabas.control.FutureFailures;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MetadataRecord.Endpoint;
 import io.barnabas.metadata.MetadataRecord.FeatureRange;
@@ -51,9 +50,9 @@ public final class MembershipRequests {
   /** Stands for the epoch of files that no broker has used. */
   private static final long UNUSED = -1;
 
-  private final World world;
   private final Controller controller;
   private final BrokerSessions sessions;
+  private final HeartbeatResponses responses;
   private final ReplicaEndOffsets replicas;
 
   /** The epochs of brokers whose newest heartbeat said that their files were restored. */
@@ -64,7 +63,7 @@ public final class MembershipRequests {
   public MembershipRequests(
       World world, Controller controller, BrokerSessions sessions, ReplicaEndOffsets replicas) {
     this.replicas = replicas;
-    this.world = world;
+    responses = new HeartbeatResponses(world.clock(), controller);
     this.controller = controller;
     this.sessions = sessions;
     controller.onLeadership(
@@ -330,9 +329,7 @@ public final class MembershipRequests {
             request.offlineLogDirs(),
             Optional.ofNullable(request.cordonedLogDirs()),
             TaggedFields.fullDirectories(request));
-    return unchanged(command, image)
-        .map(CompletableFuture::completedFuture)
-        .orElseGet(() -> controller.submit(command));
+    return responses.to(command, image);
   }
 
   private void noteRestored(BrokerHeartbeatRequestData request) {
@@ -363,27 +360,6 @@ public final class MembershipRequests {
   /** Sets the callback for new restored brokers and for new registrations. It must not block. */
   void onNews(Runnable listener) {
     onNews = listener;
-  }
-
-  /**
-   * Answers a heartbeat that changes nothing, without waiting for other decisions. Never tells a
-   * broker to stop: that decision could be outdated, because this controller may have been
-   * replaced.
-   */
-  private Optional<BrokerHeartbeat.Heard> unchanged(BrokerHeartbeat command, ClusterImage image) {
-    if (!controller.isProven()) {
-      return Optional.empty();
-    }
-    try {
-      Decision<BrokerHeartbeat.Heard> decision =
-          command.decide(image, world.clock().wallTimeMillis());
-      return decision.records().isEmpty() && !decision.answer().shouldShutDown()
-          ? Optional.of(decision.answer())
-          : Optional.empty();
-    } catch (ApiException e) {
-      // The refusal may come from an outdated image, so the controller decides again.
-      return Optional.empty();
-    }
   }
 
   public CompletableFuture<ControllerRegistrationResponseData> registerController(

@@ -18,39 +18,56 @@ class BrokerSessionTest {
 
   private final BrokerSession session = new BrokerSession(7, NOW, TIMEOUT_NANOS);
 
-  /**
-   * The end of a session whose watching thread is always late, and so postpones it at each check.
-   */
-  private long endWherePutOffAtEachLook() {
+  /** The end of a session whose watching thread wakes this late at each check. */
+  private long endWhereEachLookIsLate(long lateNanos) {
     long now = NOW;
     while (!session.hasEnded(now)) {
-      now = session.deadlineNanos();
-      session.putOff(now + GRACE_NANOS);
+      now = session.deadlineNanos() + lateNanos;
+      session.excuse(lateNanos, now);
     }
     return now;
   }
 
   @Test
-  void itIsPutOffByOneMoreTimeoutAtMost() {
-    assertThat(endWherePutOffAtEachLook()).isEqualTo(NOW + 2 * TIMEOUT_NANOS);
+  void itEndsEvenIfEachCheckIsLate() {
+    long late = 200 * MILLISECOND_NANOS;
+    assertThat(endWhereEachLookIsLate(late))
+        .isEqualTo(NOW + TIMEOUT_NANOS + 6 * late + 5 * GRACE_NANOS);
   }
 
   @Test
-  void soIsOneWhoseConnectionHasEnded() {
+  void aPauseOfAnyLengthDoesNotCount() {
+    long pause = 20 * TIMEOUT_NANOS;
+    session.excuse(pause, NOW + 1_000 + pause);
+    assertThat(session.deadlineNanos()).isEqualTo(NOW + pause + TIMEOUT_NANOS);
+  }
+
+  @Test
+  void aHeartbeatThatWasReadAfterThePauseGetsNoMoreThanATimeout() {
+    session.hear(OptionalLong.of(5), NOW + TIMEOUT_NANOS);
+    session.excuse(TIMEOUT_NANOS, NOW + TIMEOUT_NANOS);
+    assertThat(session.deadlineNanos()).isEqualTo(NOW + 2 * TIMEOUT_NANOS);
+  }
+
+  @Test
+  void itIsExtendedTwiceForEachSilence() {
+    assertThat(session.extend(NOW + TIMEOUT_NANOS)).isTrue();
+    assertThat(session.extend(NOW + 2 * TIMEOUT_NANOS)).isTrue();
+    assertThat(session.extend(NOW + 3 * TIMEOUT_NANOS)).isFalse();
+    assertThat(session.cause(2)).isEqualTo(Cause.of(Cause.Type.SESSION_TIMEOUT, 2, 9_000, 0));
+    session.hear(OptionalLong.empty(), NOW + 3 * TIMEOUT_NANOS);
+    assertThat(session.extend(NOW + 4 * TIMEOUT_NANOS)).isTrue();
+  }
+
+  @Test
+  void aLateHeartbeatFromAReplacedConnectionDoesNotBindTheSessionToIt() {
+    session.hear(OptionalLong.of(6), NOW);
     session.hear(OptionalLong.of(5), NOW);
-    assertThat(session.isBy(5)).isTrue();
-    assertThat(session.endBy(NOW + GRACE_NANOS, Cause.Type.CONNECTION_LOST)).isTrue();
-    assertThat(endWherePutOffAtEachLook()).isEqualTo(NOW + GRACE_NANOS + TIMEOUT_NANOS);
-    assertThat(session.cause(2)).isEqualTo(Cause.of(Cause.Type.CONNECTION_LOST, 2));
-  }
-
-  @Test
-  void aBrokerThatIsHeardHasAWholeSessionHoweverLongItWasPutOff() {
-    session.putOff(NOW + 2 * TIMEOUT_NANOS);
-    long later = NOW + TIMEOUT_NANOS + GRACE_NANOS;
-    session.hear(OptionalLong.empty(), later);
-    assertThat(session.hasEnded(later + TIMEOUT_NANOS - 1)).isFalse();
-    assertThat(session.hasEnded(later + TIMEOUT_NANOS)).isTrue();
+    assertThat(session.disconnect(5)).isFalse();
+    assertThat(session.isOutOfTouch()).isFalse();
+    assertThat(session.disconnect(6)).isTrue();
+    assertThat(session.isOutOfTouch()).isTrue();
+    assertThat(session.deadlineNanos()).isEqualTo(NOW + TIMEOUT_NANOS);
   }
 
   /** Fencing is tried ten times a second. */
@@ -63,9 +80,7 @@ class BrokerSessionTest {
   }
 
   @Test
-  void nothingPutsItOffThatEndsLaterAnyway() {
-    session.putOff(NOW + GRACE_NANOS);
-    assertThat(session.deadlineNanos()).isEqualTo(NOW + TIMEOUT_NANOS);
+  void proofOfTheEndNeverMakesItLonger() {
     assertThat(session.endBy(NOW + 2 * TIMEOUT_NANOS, Cause.Type.CONNECTION_LOST)).isFalse();
     assertThat(session.cause(2))
         .isEqualTo(Cause.of(Cause.Type.SESSION_TIMEOUT, 2, TIMEOUT_NANOS / 1_000_000, 0));

@@ -1,6 +1,8 @@
 package io.barnabas.log.disk;
 
 import io.barnabas.world.Clock;
+import io.barnabas.world.RecentPeak;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /** How long the oldest unanswered call to a disk has been running. Thread-safe. */
@@ -21,7 +23,11 @@ final class OldestDiskCall {
    */
   private static final int APART = 8;
 
+  /** Quicker calls are not remembered. */
+  private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
   private final Clock clock;
+  private final RecentPeak slowest = new RecentPeak();
   private final AtomicLongArray sinceNanos = new AtomicLongArray(PLACES * APART);
 
   OldestDiskCall(Clock clock) {
@@ -48,8 +54,18 @@ final class OldestDiskCall {
 
   void end(int call) {
     if (call != UNNOTED) {
+      long now = clock.nanoTime();
+      long tookNanos = now - sinceNanos.getPlain(call);
+      if (tookNanos > SLOW_NANOS) {
+        slowest.add(tookNanos, now);
+      }
       sinceNanos.setRelease(call, NOT);
     }
+  }
+
+  /** The duration of the slowest call that is running or has ended lately. */
+  long slowestNanos() {
+    return Math.max(nanos(), slowest.nanos(clock.nanoTime()));
   }
 
   /** How long the oldest call has been running; 0 if there is none. */

@@ -33,6 +33,11 @@ public final class WatchedDisk implements Disk {
     return calls.nanos();
   }
 
+  /** The duration of the slowest call that is running or has ended lately. */
+  public long slowestNanos() {
+    return calls.slowestNanos();
+  }
+
   /** The same disk for calls that no client waits for. */
   public Disk unwatched() {
     return disk;

@@ -58,7 +58,7 @@ public record BrokerHeartbeat(
   @Override
   public Decision<Heard> decide(ClusterImage image, long nowMs) {
     BrokerImage broker = sender(image);
-    boolean caughtUp = appliedVersion >= Math.min(epoch, image.version());
+    boolean caughtUp = isCaughtUp(image);
     State next = next(image, broker, caughtUp);
     List<MetadataRecord> records = new ArrayList<>();
     BrokerImage online = full(cordoned(withoutOffline(broker)));
@@ -82,6 +82,18 @@ public record BrokerHeartbeat(
       records.addAll(new Elections(image.apply(records)).after(id, trigger));
     }
     return new Decision<>(records, new Heard(caughtUp, next.fenced(), next.shouldShutDown()));
+  }
+
+  /** The response while this heartbeat's changes are not committed; empty if it will be refused. */
+  public Optional<Heard> undecided(ClusterImage image) {
+    return image
+        .broker(id)
+        .filter(broker -> broker.epoch() == epoch)
+        .map(broker -> new Heard(isCaughtUp(image), broker.fenced(), false));
+  }
+
+  private boolean isCaughtUp(ClusterImage image) {
+    return appliedVersion >= Math.min(epoch, image.version());
   }
 
   private BrokerImage sender(ClusterImage image) {

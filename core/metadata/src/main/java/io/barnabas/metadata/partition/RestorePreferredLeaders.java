@@ -11,19 +11,36 @@ import io.barnabas.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
 
 /**
- * Has preferred leaders lead again where they can.
- *
- * @param most how many partitions at once, so that not all clients move together; 1 or more
+ * Has preferred leaders lead again, and responds with how many do. Skips what has changed since.
  */
-public record RestorePreferredLeaders(int most)
-    implements Command<RestorePreferredLeaders.Restored> {
+public record RestorePreferredLeaders(List<Candidate> candidates) implements Command<Integer> {
+  /** A partition that its preferred replica could lead, as of one partition epoch. */
+  public record Candidate(Uuid topicId, int partition, int partitionEpoch, int preferred) {}
+
   public RestorePreferredLeaders {
-    if (most < 1) {
-      throw new IllegalArgumentException("At most " + most);
+    candidates = List.copyOf(candidates);
+  }
+
+  /** All partitions that their preferred replicas could lead, but do not. */
+  public static List<Candidate> candidatesIn(ClusterImage image) {
+    Elections elections = new Elections(image);
+    List<Candidate> found = new ArrayList<>();
+    for (TopicImage topic : image.topics().values()) {
+      topic
+          .partitions()
+          .forEach(
+              (number, state) -> {
+                if (canBeRestored(elections, state)) {
+                  found.add(
+                      new Candidate(
+                          topic.id(), number, state.partitionEpoch(), state.replicas().getFirst()));
+                }
+              });
     }
+    return found;
   }
 
   @Override
@@ -32,23 +49,22 @@ public record RestorePreferredLeaders(int most)
   }
 
   @Override
-  public Decision<Restored> decide(ClusterImage image, long nowMs) {
+  public Decision<Integer> decide(ClusterImage image, long nowMs) {
     Elections elections = new Elections(image);
     List<MetadataRecord> records = new ArrayList<>();
-    int possible = 0;
-    for (TopicImage topic : image.topics().values()) {
-      for (int number : new TreeMap<>(topic.partitions()).keySet()) {
-        if (canBeRestored(elections, topic, number)) {
-          possible++;
-          if (records.size() < most) {
-            elect(elections, topic, number, Cause.of(Cause.Type.PREFERRED_AUTOMATIC))
-                .ifPresent(records::add);
-          }
-        }
-      }
+    for (Candidate each : candidates) {
+      image
+          .partition(each.topicId(), each.partition())
+          .filter(state -> state.partitionEpoch() == each.partitionEpoch())
+          .filter(state -> canBeRestored(elections, state))
+          .flatMap(_ -> image.topicById(each.topicId()))
+          .flatMap(
+              topic ->
+                  elect(
+                      elections, topic, each.partition(), Cause.of(Cause.Type.PREFERRED_AUTOMATIC)))
+          .ifPresent(records::add);
     }
-    return new Decision<>(
-        elections.inShort(records), new Restored(records.size(), possible - records.size()));
+    return new Decision<>(elections.inShort(records), records.size());
   }
 
   /** The changes that have one broker lead wherever it is preferred and can. */
@@ -61,7 +77,7 @@ public record RestorePreferredLeaders(int most)
           .forEach(
               (number, partition) -> {
                 if (partition.replicas().getFirst() == broker
-                    && canBeRestored(elections, topic, number)) {
+                    && canBeRestored(elections, partition)) {
                   elect(elections, topic, number, cause).ifPresent(records::add);
                 }
               });
@@ -76,11 +92,7 @@ public record RestorePreferredLeaders(int most)
         .electedRecord();
   }
 
-  private static boolean canBeRestored(Elections elections, TopicImage topic, int number) {
-    PartitionImage partition = topic.partitions().get(number);
-    if (partition == null) {
-      return false;
-    }
+  private static boolean canBeRestored(Elections elections, PartitionImage partition) {
     int preferred = partition.replicas().getFirst();
     return partition.leader() != preferred
         && partition.isr().contains(preferred)
@@ -88,12 +100,4 @@ public record RestorePreferredLeaders(int most)
         && !elections.isInMaintenance(preferred)
         && elections.hasRoom(preferred, partition.directoryOf(preferred));
   }
-
-  /**
-   * The progress of the command.
-   *
-   * @param elected how many partitions have their preferred leader again
-   * @param left how many more could have
-   */
-  public record Restored(int elected, int left) {}
 }

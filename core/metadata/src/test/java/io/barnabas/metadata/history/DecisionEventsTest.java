@@ -152,7 +152,8 @@ class DecisionEventsTest {
         .singleElement()
         .asString()
         .contains("because a client requested a preferred leader election");
-    assertThat(lines(image, new RestorePreferredLeaders(1)))
+    assertThat(
+            lines(image, new RestorePreferredLeaders(RestorePreferredLeaders.candidatesIn(image))))
         .singleElement()
         .asString()
         .contains("because the automatic leader rebalance");

@@ -123,7 +123,7 @@ class ElectLeadersTest {
   }
 
   @Test
-  void preferredLeadersAreRestoredAFewAtATime() {
+  void preferredLeadersAreRestoredOnlyWhereNothingHasChangedSince() {
     List<MetadataRecord> facts = new ArrayList<>();
     for (int number = 1; number <= 5; number++) {
       facts.add(
@@ -134,18 +134,23 @@ class ElectLeadersTest {
         new MetadataRecord.PartitionAdded(
             Partitions.TOPIC, 6, new PartitionImage(List.of(4, 1), List.of(1), 1, 2, 2)));
     ClusterImage image = Partitions.cluster("aaaa", "12 isr 12 led by 1", Map.of()).apply(facts);
-    List<RestorePreferredLeaders.Restored> steps = new ArrayList<>();
-    for (int step = 0; step < 4; step++) {
-      var decision = new RestorePreferredLeaders(2).decide(image, 0);
-      steps.add(decision.answer());
-      image = image.apply(decision.records());
-    }
-    assertThat(steps)
-        .containsExactly(
-            new RestorePreferredLeaders.Restored(2, 3),
-            new RestorePreferredLeaders.Restored(2, 1),
-            new RestorePreferredLeaders.Restored(1, 0),
-            new RestorePreferredLeaders.Restored(0, 0));
+    List<RestorePreferredLeaders.Candidate> candidates =
+        RestorePreferredLeaders.candidatesIn(image);
+    assertThat(candidates)
+        .extracting(RestorePreferredLeaders.Candidate::partition)
+        .containsExactlyInAnyOrder(1, 2, 3, 4, 5);
+    image =
+        image.apply(
+            List.of(
+                new MetadataRecord.PartitionChanged(
+                    Partitions.TOPIC,
+                    2,
+                    new PartitionImage(List.of(3, 1), List.of(1, 3), 1, 2, 4),
+                    Causes.UNRECORDED)));
+    var decision = new RestorePreferredLeaders(candidates).decide(image, 0);
+    image = image.apply(decision.records());
+    assertThat(decision.answer()).isEqualTo(4);
+    assertThat(image.partition(Partitions.TOPIC, 2).orElseThrow().leader()).isEqualTo(1);
     assertThat(image.partition(Partitions.TOPIC, 5).orElseThrow())
         .isEqualTo(new PartitionImage(List.of(3, 1), List.of(1, 3), 3, 3, 3));
   }

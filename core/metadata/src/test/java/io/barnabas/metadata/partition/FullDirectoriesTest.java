@@ -11,7 +11,6 @@ import io.barnabas.metadata.Partitions;
 import io.barnabas.metadata.cluster.BrokerHeartbeat;
 import io.barnabas.metadata.partition.AlterPartition.Change;
 import io.barnabas.metadata.partition.AlterPartition.Member;
-import io.barnabas.metadata.partition.RestorePreferredLeaders.Restored;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -119,8 +118,7 @@ class FullDirectoriesTest {
   @Test
   void aPreferredLeaderComesBackOnlyWhenItHasRoom() {
     ClusterImage image = full(cluster(ALL_IN_SYNC), 1, directory(1));
-    RestorePreferredLeaders restoring = new RestorePreferredLeaders(1);
-    assertThat(restoring.decide(image, 0)).isEqualTo(new Decision<>(List.of(), new Restored(0, 0)));
+    assertThat(RestorePreferredLeaders.candidatesIn(image)).isEmpty();
     Decision<List<ElectLeaders.Result>> elected =
         new ElectLeaders(ElectionType.PREFERRED, Optional.empty(), Optional.empty())
             .decide(image, 0);
@@ -129,8 +127,9 @@ class FullDirectoriesTest {
         .extracting(ElectLeaders.Result::error)
         .containsExactly(Errors.PREFERRED_LEADER_NOT_AVAILABLE);
     ClusterImage room = full(image, 1);
-    Decision<Restored> restored = restoring.decide(room, 0);
-    assertThat(restored.answer()).isEqualTo(new Restored(1, 0));
+    Decision<Integer> restored =
+        new RestorePreferredLeaders(RestorePreferredLeaders.candidatesIn(room)).decide(room, 0);
+    assertThat(restored.answer()).isEqualTo(1);
     assertThat(Partitions.show(room.apply(restored.records()))).isEqualTo(ALL_IN_SYNC);
   }
 

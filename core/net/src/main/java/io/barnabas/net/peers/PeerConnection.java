@@ -83,7 +83,9 @@ final class PeerConnection {
   boolean offer(Exchange exchange, int timeoutMs) {
     monitor.lock();
     try {
-      if (ended != null || LoggedInConnection.isOver(connection, world.clock().nanoTime())) {
+      if (ended != null
+          || LoggedInConnection.isOver(connection, world.clock().nanoTime())
+          || (limits.replacesLate() && hasLateReply())) {
         return false;
       }
       if (queued.size() + inFlight.size() >= limits.maxInFlight()) {
@@ -105,6 +107,11 @@ final class PeerConnection {
     } finally {
       monitor.unlock();
     }
+  }
+
+  /** A request in flight whose future is done has timed out. The caller holds the monitor. */
+  private boolean hasLateReply() {
+    return inFlight.stream().anyMatch(each -> each.reply().isDone());
   }
 
   /** The versions that the peer serves, once it has answered; empty if the connection has ended. */

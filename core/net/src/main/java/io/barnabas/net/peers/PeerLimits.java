@@ -9,9 +9,15 @@ package io.barnabas.net.peers;
  * @param maxIdleMs the connection is closed after this time without a request
  * @param maxSilenceMs once a reply is late, the connection is closed after this time without any
  *     reply, counted from the last reply or the late request, whichever is later
+ * @param replacesLate whether requests take a new connection while a reply is late on the old one
  */
 public record PeerLimits(
-    int maxInFlight, int maxReplyBytes, int connectTimeoutMs, long maxIdleMs, long maxSilenceMs) {
+    int maxInFlight,
+    int maxReplyBytes,
+    int connectTimeoutMs,
+    long maxIdleMs,
+    long maxSilenceMs,
+    boolean replacesLate) {
   public PeerLimits {
     if (maxInFlight < 1
         || maxReplyBytes < 1
@@ -20,6 +26,21 @@ public record PeerLimits(
         || maxSilenceMs < 1) {
       throw new IllegalArgumentException("No limits: " + this);
     }
+  }
+
+  public PeerLimits(
+      int maxInFlight, int maxReplyBytes, int connectTimeoutMs, long maxIdleMs, long maxSilenceMs) {
+    this(maxInFlight, maxReplyBytes, connectTimeoutMs, maxIdleMs, maxSilenceMs, false);
+  }
+
+  /**
+   * For a broker's heartbeats. A connection with a late reply may be broken or only slow. So the
+   * next heartbeat takes a new one, and the old one stays open for the rest of the session: a
+   * controller of an earlier release takes its end for that of the process.
+   */
+  public static PeerLimits forHeartbeats(int sessionTimeoutMs) {
+    int patienceMs = Math.max(2_000, sessionTimeoutMs);
+    return new PeerLimits(1_000, 1 << 20, patienceMs, 2L * patienceMs, sessionTimeoutMs, true);
   }
 
   /**

@@ -82,7 +82,7 @@ final class ClientConnection {
     writer = new ResponseWriter(connection, shared.pool());
     answers = new ResponseQueue(shared.world().threads().newMonitor(), writer, new Answering());
     holds = new ReadPauses(shared.world());
-    burst = new Burst(shared.world(), answers, holds, this::tell);
+    burst = new Burst(this::tell);
     memory = shared.waiting().open(() -> end("it has waited longest, and the heap is scarce"));
     tracker = shared.clients().track();
     login = serving.newLogin(shared, this::credentialsRefused).orElse(null);
@@ -318,7 +318,7 @@ final class ClientConnection {
         }
         carryOut();
         if (burst.isOpen() && !frames.hasNext(ApiKeys.PRODUCE)) {
-          endBurst();
+          burst.end();
         }
       }
       if (draining) {
@@ -332,17 +332,6 @@ final class ClientConnection {
       // time.
       finishAnswers();
       end(e.reason());
-    }
-  }
-
-  private void endBurst() throws IOException {
-    // With TLS a read returns one record, however many have gathered.
-    if (frames.couldReadMoreAtOnce()
-        && !(connection instanceof TlsConnection || connection instanceof NodeConnection)) {
-      beforeWaiting();
-      burst.letNextGather();
-    } else {
-      burst.end();
     }
   }
 

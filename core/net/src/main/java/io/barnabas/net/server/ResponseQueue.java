@@ -11,7 +11,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -388,28 +387,6 @@ final class ResponseQueue {
       while (!queue.isEmpty() && !ended) {
         monitor.await();
       }
-    } finally {
-      monitor.unlock();
-    }
-  }
-
-  /** The same with a deadline. Returns whether the queue is empty. */
-  boolean awaitEmpty(long deadlineNanos) {
-    monitor.lock();
-    try {
-      while (!queue.isEmpty() && monitor.awaitUntil(deadlineNanos)) {}
-      return queue.isEmpty();
-    } finally {
-      monitor.unlock();
-    }
-  }
-
-  /** Whether the queue has at least so many calls, and all of them are Produce requests. */
-  boolean hasOnlyProduce(int leastCalls) {
-    monitor.lock();
-    try {
-      return queue.size() >= leastCalls
-          && queue.stream().allMatch(call -> call.api() == ApiKeys.PRODUCE);
     } finally {
       monitor.unlock();
     }

@@ -91,11 +91,6 @@ class PeersTest {
     }
 
     @Override
-    public double processorLoad() {
-      return world.threads().processorLoad();
-    }
-
-    @Override
     public Monitor newMonitor() {
       return world.threads().newMonitor();
     }

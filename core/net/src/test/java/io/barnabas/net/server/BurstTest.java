@@ -12,7 +12,6 @@ import io.barnabas.world.simulated.SimulationOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -26,15 +25,11 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * When the actions of Produce requests run, and when a connection lets requests gather. In the
- * events, P is the handler of a Produce request, ! its action, and M the handler of a Metadata
- * request.
+ * When the actions of Produce requests run. In the events, P is the handler of a Produce request, !
+ * its action, and M the handler of a Metadata request.
  */
 class BurstTest {
   private static final int PORT = 9092;
@@ -46,10 +41,9 @@ class BurstTest {
   private final SimulatedMachine machine = world.machine("n1");
   private final AtomicLong unreadBytes = new AtomicLong();
   private final StringBuilder events = new StringBuilder();
-  private final List<Long> handledNanos = new ArrayList<>();
 
   /** From a request's action to its response. */
-  private long roundMs = 10;
+  private static final long ROUND_MS = 10;
 
   private Consumer<Call> inHandler = _ -> {};
 
@@ -95,13 +89,12 @@ class BurstTest {
 
   private void handleProduce(ProduceRequestData unused, Call call) {
     events.append('P');
-    handledNanos.add(machine.clock().nanoTime());
     call.afterBurst(
         () -> {
           events.append('!');
           machine
               .clock()
-              .schedule(roundMs * MILLISECOND_NANOS, () -> call.answer(new ProduceResponseData()));
+              .schedule(ROUND_MS * MILLISECOND_NANOS, () -> call.answer(new ProduceResponseData()));
         });
     inHandler.accept(call);
   }
@@ -148,7 +141,7 @@ class BurstTest {
     run(
         client -> {
           send(client, bytes);
-          sleepMs(roundMs / 2);
+          sleepMs(ROUND_MS / 2);
         });
     return events.toString();
   }
@@ -156,6 +149,18 @@ class BurstTest {
   @Test
   void actionsWaitForTheProduceRequestsThatHaveArrivedAndForNoOthers() {
     assertThat(eventsOf(together(produces(3), metadata(), produce()))).isEqualTo("PPP!!!MP!");
+  }
+
+  @Test
+  void aRequestDoesNotWaitForTheResponsesToEarlierOnes() {
+    run(
+        client -> {
+          send(client, produces(4));
+          sleepMs(1);
+          send(client, produce());
+          sleepMs(1);
+          assertThat(events).hasToString("PPPP!!!!P!");
+        });
   }
 
   @Test
@@ -197,58 +202,5 @@ class BurstTest {
     int most = ResponseQueue.MAX_WAITING;
 
     assertThat(eventsOf(produces(most + 1))).isEqualTo("P".repeat(most) + "!".repeat(most) + "P!");
-  }
-
-  @Test
-  void theRequestsOfAClientThatBatchesByItselfDoNotGather() {
-    machine.setProcessorLoad(1);
-    ProduceRequestData large = new ProduceRequestData();
-    large
-        .topicData()
-        .add(
-            new ProduceRequestData.TopicProduceData()
-                .setPartitionData(
-                    List.of(
-                        new ProduceRequestData.PartitionProduceData()
-                            .setRecords(
-                                MemoryRecords.readableRecords(ByteBuffer.allocate(200_000))))));
-    run(
-        client -> {
-          send(client, TestClient.frame(ApiKeys.PRODUCE, (short) 9, 1, large));
-          sleepMs(100);
-          send(client, produces(2));
-          sleepMs(1);
-          send(client, produce());
-          sleepMs(1);
-          assertThat(events).hasToString("P!PP!!P!");
-        });
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    // processor load, requests in flight, duration of a round, when the next request is handled
-    "0, 2, 10, 1",
-    "0.8, 2, 10, 1",
-    "0.81, 2, 10, 6",
-    "0.9, 2, 10, 15",
-    "1, 2, 10, 20",
-    "1, 1, 10, 1",
-    "1, 2, 5000, 30"
-  })
-  void requestsGatherOnlyWhenProcessorsAreBusyAndSeveralAreInFlight(
-      double load, int inFlight, long round, long expectedMs) {
-    machine.setProcessorLoad(load);
-    roundMs = round;
-    run(
-        client -> {
-          send(client, produces(inFlight));
-          sleepMs(1);
-          send(client, produce());
-          sleepMs(100);
-        });
-
-    assertThat(handledNanos).hasSize(inFlight + 1);
-    double ms = (handledNanos.getLast() - handledNanos.getFirst()) / (double) MILLISECOND_NANOS;
-    assertThat(Math.round(ms)).isEqualTo(expectedMs);
   }
 }

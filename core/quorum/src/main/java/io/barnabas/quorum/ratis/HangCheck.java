@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Notices that Ratis's server hangs on this node, so that it has to begin anew. The server hangs if
  * it does not finish a request, take a proposal, or flush entries. It may hang if it hears no
- * leader although the other voters run. If a restart does not help against that, the next one waits
- * twice as long. For one thread.
+ * leader and sees no election although the other voters run. A restart costs processor time and
+ * fsyncs, and does not help against an overloaded machine. So each one doubles the wait for the
+ * next, and the waits grow with the election timeouts. For one thread.
  */
 public final class HangCheck {
   /** Raft finds a leader within a few election time-outs. */
@@ -29,12 +30,14 @@ public final class HangCheck {
   private final Clock clock;
   private final long hungNanos;
 
-  /** For so long, no leader may be heard. */
+  /** For so long, the server may be busy or hear no leader. */
   private long patienceNanos;
 
   /** When the server began anew because it seemed to hang, or when this check began. */
   private long beganNanos;
 
+  private long term;
+  private long termNanos;
   private int busyRounds;
   private int unledRounds;
 
@@ -46,6 +49,7 @@ public final class HangCheck {
     hungNanos = HUNG_TIMEOUTS * (electionTimeoutMaxMs * MILLISECOND_NANOS);
     patienceNanos = hungNanos;
     beganNanos = clock.nanoTime();
+    termNanos = beganNanos;
     askedNanos = beganNanos - ASK_AGAIN_NANOS;
   }
 
@@ -57,11 +61,14 @@ public final class HangCheck {
   void look(RatisGroup group, RaftServer.Division division, boolean led) {
     RaftRequestAdmission gate = group.node().gate();
     long refusedNanos = gate.entries().refusedNanos(division.getRaftLog().getFlushIndex());
+    long term = division.getInfo().getCurrentTerm();
+    int factor = group.node().factor();
     if (division.getInfo().isLeader()) {
       gate.led();
-      look(led, Math.max(gate.busyNanos(), group.waitingNanos()), 0);
+      look(led, term, Math.max(gate.busyNanos(), group.waitingNanos()) / factor, 0);
     } else {
-      look(led, Math.max(gate.busyNanos(), refusedNanos), gate.unledNanos());
+      look(
+          led, term, Math.max(gate.busyNanos(), refusedNanos) / factor, gate.unledNanos() / factor);
     }
   }
 
@@ -72,11 +79,17 @@ public final class HangCheck {
    * @param busyNanos for how long the server has not finished what it was given
    * @param unledNanos for how long no leader was heard; 0 on the leader
    */
-  void look(boolean led, long busyNanos, long unledNanos) {
-    long runningNanos = clock.nanoTime() - beganNanos;
-    busyRounds = Math.min(busyNanos, runningNanos) > hungNanos ? busyRounds + 1 : 0;
-    unledRounds = Math.min(unledNanos, runningNanos) > patienceNanos ? unledRounds + 1 : 0;
-    if (led && unledNanos <= hungNanos) {
+  void look(boolean led, long currentTerm, long busyNanos, long unledNanos) {
+    long now = clock.nanoTime();
+    if (currentTerm != term) {
+      term = currentTerm;
+      termNanos = now;
+    }
+    long runningNanos = now - beganNanos;
+    long silentNanos = Math.min(unledNanos, now - termNanos);
+    busyRounds = Math.min(busyNanos, runningNanos) > patienceNanos ? busyRounds + 1 : 0;
+    unledRounds = Math.min(silentNanos, runningNanos) > patienceNanos ? unledRounds + 1 : 0;
+    if (led && unledNanos <= hungNanos && busyNanos == 0 && runningNanos > hungNanos) {
       patienceNanos = hungNanos;
     }
     if (unledRounds == 0) {
@@ -96,11 +109,9 @@ public final class HangCheck {
       reason = Optional.of("The quorum's server hangs on this node");
     } else if (unledRounds >= HUNG_ROUNDS) {
       reason = ask(others);
-      if (reason.isPresent()) {
-        patienceNanos = Math.min(2 * patienceNanos, Math.max(hungNanos, MAX_PATIENCE_NANOS));
-      }
     }
     if (reason.isPresent()) {
+      patienceNanos = Math.min(2 * patienceNanos, Math.max(hungNanos, MAX_PATIENCE_NANOS));
       beganNanos = clock.nanoTime();
       busyRounds = 0;
       unledRounds = 0;

@@ -79,6 +79,7 @@ final class QuorumSupervisor {
   private final WaitWarnings obstacles;
   private final NamedVoters named;
   private final LeaderDisk disk = new LeaderDisk();
+  private final ElectionBackoff backoff;
   private int forgottenRounds;
   private boolean stoppedByOthers;
   private final LeaderSilence silence;
@@ -98,6 +99,7 @@ final class QuorumSupervisor {
     obstacles = new WaitWarnings(world.clock());
     named = new NamedVoters(options);
     silence = new LeaderSilence(world.clock());
+    backoff = new ElectionBackoff(options.tuning().electionTimeoutMinMs());
     hangCheck = new HangCheck(world.clock(), options.tuning().electionTimeoutMaxMs());
     monitor = world.threads().newMonitor();
   }
@@ -263,7 +265,7 @@ final class QuorumSupervisor {
   }
 
   private void keepGroup(RatisGroup kept) throws IOException {
-    kept.awaitNews(ROUND_NANOS);
+    long lateNanos = kept.awaitNews(ROUND_NANOS);
     IOException failure = kept.failure();
     if (failure != null) {
       throw failure;
@@ -273,6 +275,9 @@ final class QuorumSupervisor {
     if (division == null || isClosed()) {
       return;
     }
+    long now = world.clock().nanoTime();
+    long term = division.getInfo().getCurrentTerm();
+    kept.node().stretchTimeouts(backoff.look(term, lateNanos, kept.node().takeVoteNanos(), now));
     if (progress != null) {
       progress.observe();
       if (givesUpLeading(kept, progress, division)) {
@@ -280,7 +285,7 @@ final class QuorumSupervisor {
         return;
       }
     }
-    if (disk.hangs(division, world.clock().nanoTime())) {
+    if (disk.hangs(division, kept.node().factor(), now)) {
       LOG.warn("The disk of this node, which leads the quorum, hangs: another one is to lead");
       kept.handOver();
     }

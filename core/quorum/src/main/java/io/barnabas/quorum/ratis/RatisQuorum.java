@@ -142,6 +142,7 @@ public final class RatisQuorum implements Quorum {
     PortTraffic traffic = new PortTraffic(world.counters());
     RaftNode listening =
         RaftNode.listen(
+            world.clock(),
             options,
             self,
             traffic.counting(

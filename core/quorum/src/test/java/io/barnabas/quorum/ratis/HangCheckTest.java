@@ -14,13 +14,14 @@ class HangCheckTest {
   private final ManualClock clock = new ManualClock();
   private final HangCheck check = new HangCheck(clock, 500);
   private CompletableFuture<Optional<String>> answer = CompletableFuture.completedFuture(REASON);
+  private long term;
   private long ledNanos = clock.nanoTime();
 
   /** The number of rounds until a restart; at most so many. */
   private int roundsUntilRestart(int most) {
     for (int round = 1; round <= most; round++) {
       clock.advance(ROUND_NANOS);
-      check.look(false, 0, clock.nanoTime() - ledNanos);
+      check.look(false, term, 0, clock.nanoTime() - ledNanos);
       if (check.find(() -> answer).isPresent()) {
         ledNanos = clock.nanoTime();
         return round;
@@ -37,7 +38,9 @@ class HangCheckTest {
     for (int i = 0; i < 10; i++) {
       assertThat(roundsUntilRestart(10_000)).isBetween(800, 6_030);
     }
-    check.look(true, 0, 0);
+    clock.advance(101 * ROUND_NANOS);
+    ledNanos = clock.nanoTime();
+    check.look(true, term, 0, 0);
     assertThat(roundsUntilRestart(1_000)).isBetween(100, 130);
   }
 
@@ -47,7 +50,7 @@ class HangCheckTest {
     answer = late;
     assertThat(roundsUntilRestart(130)).isEqualTo(130);
     ledNanos = clock.nanoTime();
-    check.look(true, 0, 0);
+    check.look(true, term, 0, 0);
     late.complete(REASON);
     answer = new CompletableFuture<>();
     assertThat(roundsUntilRestart(130)).isEqualTo(130);
@@ -56,12 +59,26 @@ class HangCheckTest {
   @Test
   void aServerThatIsBusyForLongHangsWhateverTheOthersSay() {
     answer = CompletableFuture.completedFuture(Optional.empty());
+    assertThat(busyRoundsUntilRestart()).isBetween(100, 130);
+    assertThat(busyRoundsUntilRestart()).as("after a restart in vain").isBetween(200, 230);
+  }
+
+  @Test
+  void aServerThatTakesPartInElectionsDoesNotHang() {
+    for (int i = 0; i < 10; i++) {
+      term++;
+      assertThat(roundsUntilRestart(90)).isEqualTo(90);
+    }
+    assertThat(roundsUntilRestart(1_000)).isBetween(10, 40);
+  }
+
+  private int busyRoundsUntilRestart() {
     int rounds = 0;
     do {
       clock.advance(ROUND_NANOS);
       rounds++;
-      check.look(true, rounds * ROUND_NANOS, 0);
+      check.look(true, term, rounds * ROUND_NANOS, 0);
     } while (check.find(() -> answer).isEmpty());
-    assertThat(rounds).isBetween(100, 130);
+    return rounds;
   }
 }

@@ -12,35 +12,58 @@ class LeaderDiskTest {
 
   private final LeaderDisk disk = new LeaderDisk();
 
+  /** While the other voters have each entry at once. */
+  private boolean hangs(long flushed, long last, long nowNanos) {
+    return disk.hangs(flushed, last, true, 1, nowNanos);
+  }
+
+  @Test
+  void theLeadershipStaysWhileTheOtherDisksAreNotMuchQuicker() {
+    for (int second = 0; second < 3; second++) {
+      assertThat(disk.hangs(4, 5, false, 1, BEGIN + second * SECOND)).isFalse();
+    }
+    for (int second = 3; second < 12; second++) {
+      assertThat(hangs(4, 5, BEGIN + second * SECOND)).isFalse();
+    }
+    assertThat(hangs(4, 5, BEGIN + 12 * SECOND)).isTrue();
+  }
+
+  @Test
+  void thePatienceGrowsWithTheElectionTimeouts() {
+    assertThat(disk.hangs(4, 5, true, 4, BEGIN)).isFalse();
+    assertThat(disk.hangs(4, 5, true, 4, BEGIN + 5 * SECOND)).isFalse();
+    assertThat(disk.hangs(4, 5, true, 4, BEGIN + 6 * SECOND)).isTrue();
+  }
+
   @Test
   void whatDoesNotMoveForLongHangs() {
-    assertThat(disk.hangs(4, 5, BEGIN)).isFalse();
-    assertThat(disk.hangs(4, 6, BEGIN + SECOND)).isFalse();
-    assertThat(disk.hangs(4, 7, BEGIN + 2 * SECOND)).isTrue();
-    assertThat(disk.hangs(4, 7, BEGIN + 3 * SECOND)).as("said already").isFalse();
-    assertThat(disk.hangs(4, 7, BEGIN + 4 * SECOND)).as("it goes on").isTrue();
+    assertThat(hangs(4, 5, BEGIN)).isFalse();
+    assertThat(hangs(4, 6, BEGIN + SECOND)).isFalse();
+    assertThat(hangs(4, 7, BEGIN + 2 * SECOND)).isTrue();
+    assertThat(hangs(4, 7, BEGIN + 3 * SECOND)).as("said already").isFalse();
+    assertThat(hangs(4, 7, BEGIN + 4 * SECOND)).as("it goes on").isTrue();
   }
 
   @Test
   void whatMovesDoesNotHang() {
     for (int i = 0; i < 10; i++) {
-      assertThat(disk.hangs(i, 20, BEGIN + i * SECOND)).isFalse();
+      assertThat(hangs(i, 20, BEGIN + i * SECOND)).isFalse();
     }
   }
 
   @Test
   void whereNothingIsToBeWrittenNothingHangs() {
-    assertThat(disk.hangs(5, 5, BEGIN)).isFalse();
-    assertThat(disk.hangs(5, 5, BEGIN + 9 * SECOND)).isFalse();
-    assertThat(disk.hangs(5, 6, BEGIN + 10 * SECOND)).isFalse();
-    assertThat(disk.hangs(6, 6, BEGIN + 11 * SECOND)).isFalse();
-    assertThat(disk.hangs(6, 7, BEGIN + 12 * SECOND)).isFalse();
+    assertThat(hangs(5, 5, BEGIN)).isFalse();
+    assertThat(hangs(5, 5, BEGIN + 9 * SECOND)).isFalse();
+    assertThat(hangs(5, 6, BEGIN + 10 * SECOND)).isFalse();
+    assertThat(hangs(6, 6, BEGIN + 11 * SECOND)).isFalse();
+    assertThat(hangs(6, 7, BEGIN + 12 * SECOND)).isFalse();
   }
 
   @Test
   void aNodeThatLeadsAnewHasItsTime() {
-    assertThat(disk.hangs(4, 5, BEGIN)).isFalse();
+    assertThat(hangs(4, 5, BEGIN)).isFalse();
     disk.forget();
-    assertThat(disk.hangs(4, 5, BEGIN + 9 * SECOND)).isFalse();
+    assertThat(hangs(4, 5, BEGIN + 9 * SECOND)).isFalse();
   }
 }

@@ -188,6 +188,7 @@ class LeaderWatchTest {
       QuorumMember self = member(options);
       RaftNode listening =
           RaftNode.listen(
+              nodes.world.clock(),
               options,
               self,
               (builder, types) -> builder,

@@ -146,6 +146,7 @@ class ReadIndexTest {
               MembershipMessage.Kind.GREET, Optional.empty(), old.self(), false);
       RaftNode listening =
           RaftNode.listen(
+              nodes.world.clock(),
               old,
               old.self(),
               (builder, types) -> builder,

@@ -26,7 +26,9 @@ import java.util.stream.Stream;
 
 /** The machine's file systems. */
 final class RealDisk implements Disk {
-  private final SharedFsyncs directories = new SharedFsyncs(RealDisk::forceNow);
+  private final Carriers carriers = Carriers.ofProcess();
+  private final ShortSlices slices = new ShortSlices();
+  private final SharedFsyncs directories = new SharedFsyncs(this::forceNow);
 
   @Override
   public DiskFile openForRead(Path path) throws IOException {
@@ -38,13 +40,9 @@ final class RealDisk implements Disk {
     return open(path, READ, WRITE, CREATE);
   }
 
-  private interface Opening<T> {
-    T run() throws IOException;
-  }
-
-  private static <T> T opened(Path path, Opening<T> opening) throws IOException {
+  private <T> T opened(Path path, Carriers.FileCall<T> opening) throws IOException {
     try {
-      return opening.run();
+      return carriers.run(opening);
     } catch (FileSystemException e) {
       String reason = e.getReason();
       if (reason == null) {
@@ -60,10 +58,10 @@ final class RealDisk implements Disk {
     }
   }
 
-  private static DiskFile open(Path path, OpenOption... options) throws IOException {
+  private DiskFile open(Path path, OpenOption... options) throws IOException {
     FileChannel channel = opened(path, () -> FileChannel.open(path, options));
     try {
-      return new RealDiskFile(path, channel);
+      return new RealDiskFile(path, channel, carriers, slices);
     } catch (IOException e) {
       channel.close();
       throw e;
@@ -81,7 +79,7 @@ final class RealDisk implements Disk {
           });
       forceDirectory(path.toAbsolutePath().resolveSibling(""));
     }
-    return opened(path, () -> RealWriteThroughFile.open(path));
+    return opened(path, () -> RealWriteThroughFile.open(path, slices));
   }
 
   @Override
@@ -132,7 +130,7 @@ final class RealDisk implements Disk {
   /** Empty if nothing has this path. {@link Files#exists} would also say so after an I/O error. */
   private Optional<BasicFileAttributes> attributes(Path path) throws IOException {
     try {
-      return Optional.of(Files.readAttributes(path, BasicFileAttributes.class));
+      return Optional.of(carriers.run(() -> Files.readAttributes(path, BasicFileAttributes.class)));
     } catch (NoSuchFileException e) {
       return Optional.empty();
     } catch (FileSystemException e) {
@@ -147,22 +145,22 @@ final class RealDisk implements Disk {
 
   @Override
   public long size(Path path) throws IOException {
-    return Files.size(path);
+    return carriers.run(() -> Files.size(path));
   }
 
   @Override
   public long lastModifiedMillis(Path path) throws IOException {
-    return Files.getLastModifiedTime(path).toMillis();
+    return carriers.run(() -> Files.getLastModifiedTime(path)).toMillis();
   }
 
   @Override
   public void rename(Path from, Path to) throws IOException {
-    Files.move(from, to, ATOMIC_MOVE);
+    carriers.run(() -> Files.move(from, to, ATOMIC_MOVE));
   }
 
   @Override
   public void delete(Path path) throws IOException {
-    Files.deleteIfExists(path);
+    carriers.run(() -> Files.deleteIfExists(path));
   }
 
   @Override
@@ -170,7 +168,7 @@ final class RealDisk implements Disk {
     directories.force(directory);
   }
 
-  private static void forceNow(Path directory) throws IOException {
+  private void forceNow(Path directory) throws IOException {
     try (FileChannel channel = opened(directory, () -> FileChannel.open(directory, READ))) {
       channel.force(true);
     }
@@ -178,12 +176,16 @@ final class RealDisk implements Disk {
 
   @Override
   public long usableBytes(Path path) throws IOException {
-    return RealDiskSpace.of(path, Files::getFileStore).usableBytes();
+    return space(path).usableBytes();
   }
 
   @Override
   public long totalBytes(Path path) throws IOException {
-    return RealDiskSpace.of(path, Files::getFileStore).totalBytes();
+    return space(path).totalBytes();
+  }
+
+  private RealDiskSpace space(Path path) throws IOException {
+    return carriers.run(() -> RealDiskSpace.of(path, Files::getFileStore));
   }
 
   @Override

@@ -29,6 +29,8 @@ final class RealDiskFile implements DiskFile {
 
   private final Path path;
   private final FileChannel channel;
+  private final Carriers carriers;
+  private final ShortSlices slices;
 
   /** All bytes after this position were written through this object. */
   private final long endWhenOpened;
@@ -52,7 +54,10 @@ final class RealDiskFile implements DiskFile {
    */
   private @Nullable FileChannel readOnly;
 
-  RealDiskFile(Path path, FileChannel channel) throws IOException {
+  RealDiskFile(Path path, FileChannel channel, Carriers carriers, ShortSlices slices)
+      throws IOException {
+    this.slices = slices;
+    this.carriers = carriers;
     this.path = path;
     this.channel = channel;
     end = channel.size();
@@ -70,6 +75,10 @@ final class RealDiskFile implements DiskFile {
 
   @Override
   public int read(ByteBuffer target, long position) throws IOException {
+    return carriers.run(() -> readAll(target, position));
+  }
+
+  private int readAll(ByteBuffer target, long position) throws IOException {
     int total = 0;
     while (target.hasRemaining()) {
       int read = channel.read(target, position + total);
@@ -138,14 +147,14 @@ final class RealDiskFile implements DiskFile {
   @Override
   public void append(ByteBuffer... sources) throws IOException {
     try {
-      appendAll(sources);
+      long start = end;
+      end = start + carriers.run(() -> appendAll(start, sources));
     } catch (IOException e) {
       throw RealErrors.ofWrite(e);
     }
   }
 
-  private void appendAll(ByteBuffer... sources) throws IOException {
-    long start = end;
+  private long appendAll(long start, ByteBuffer... sources) throws IOException {
     long written = 0;
     if (sources.length == 1) {
       // A single buffer needs one system call. A gathering write would need another one to set the
@@ -153,8 +162,7 @@ final class RealDiskFile implements DiskFile {
       while (sources[0].hasRemaining()) {
         written += channel.write(sources[0], start + written);
       }
-      end = start + written;
-      return;
+      return written;
     }
     channel.position(start);
     int first = 0;
@@ -165,7 +173,7 @@ final class RealDiskFile implements DiskFile {
         first++;
       }
     }
-    end = start + written;
+    return written;
   }
 
   @Override
@@ -173,7 +181,8 @@ final class RealDiskFile implements DiskFile {
     long at = position;
     try {
       while (source.hasRemaining()) {
-        at += channel.write(source, at);
+        long from = at;
+        at += carriers.run(() -> channel.write(source, from));
       }
     } catch (IOException e) {
       throw RealErrors.ofWrite(e);
@@ -184,7 +193,7 @@ final class RealDiskFile implements DiskFile {
   @Override
   public void truncate(long size) throws IOException {
     try {
-      channel.truncate(size);
+      carriers.run(() -> channel.truncate(size));
     } catch (IOException e) {
       throw RealErrors.ofWrite(e);
     }
@@ -206,6 +215,7 @@ final class RealDiskFile implements DiskFile {
 
   @Override
   public void force() throws IOException {
+    slices.beforeFsync();
     try {
       channel.force(false);
     } catch (IOException e) {

@@ -1,23 +1,17 @@
 package io.barnabas.world.real;
 
-import io.barnabas.world.Clock;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.Threads;
 import io.barnabas.world.WorldThread;
 import java.lang.Thread.UncaughtExceptionHandler;
-import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /** The JDK's threads. They do not keep the process alive. */
 final class RealThreads implements Threads {
   private final UncaughtExceptionHandler uncaught;
-  private final Clock clock;
-  private final RealProcessorLoad load;
 
-  RealThreads(UncaughtExceptionHandler uncaught, Clock clock) {
+  RealThreads(UncaughtExceptionHandler uncaught) {
     this.uncaught = uncaught;
-    this.clock = clock;
-    load = new RealProcessorLoad(Path.of("/proc/stat"), clock.nanoTime());
   }
 
   @Override
@@ -52,11 +46,6 @@ final class RealThreads implements Threads {
   @Override
   public int processors() {
     return Runtime.getRuntime().availableProcessors();
-  }
-
-  @Override
-  public double processorLoad() {
-    return load.at(clock.nanoTime());
   }
 
   /** The program never interrupts a thread, so an interrupt is a defect. */

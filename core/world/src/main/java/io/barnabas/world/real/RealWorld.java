@@ -33,7 +33,7 @@ public final class RealWorld implements World {
     this.network = network;
     clock = new RealClock(uncaught);
     tasks = new TaskBoard(clock::nanoTime);
-    threads = new RealThreads(uncaught, clock);
+    threads = new RealThreads(uncaught);
     heap = HeapAccount.ofProcess(clock::wallTimeMillis);
   }
 

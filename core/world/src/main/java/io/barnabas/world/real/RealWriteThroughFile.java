@@ -23,6 +23,7 @@ final class RealWriteThroughFile implements WriteThroughFile {
   private static final Optional<OpenOption> DIRECT = direct();
 
   private final FileChannel channel;
+  private final ShortSlices slices;
 
   /**
    * Whether {@code O_DSYNC} is not known to flush the drive's cache. On macOS only {@code
@@ -30,7 +31,8 @@ final class RealWriteThroughFile implements WriteThroughFile {
    */
   private final boolean forcesEachWrite;
 
-  private RealWriteThroughFile(FileChannel channel, boolean forcesEachWrite) {
+  private RealWriteThroughFile(FileChannel channel, ShortSlices slices, boolean forcesEachWrite) {
+    this.slices = slices;
     this.forcesEachWrite = forcesEachWrite;
     this.channel = channel;
   }
@@ -71,13 +73,13 @@ final class RealWriteThroughFile implements WriteThroughFile {
   /**
    * Opens a file for direct writes, or for synchronous ones where its file system has no others.
    */
-  static WriteThroughFile open(Path path) throws IOException {
-    return open(path, System.getProperty("os.name", ""));
+  static WriteThroughFile open(Path path, ShortSlices slices) throws IOException {
+    return open(path, slices, System.getProperty("os.name", ""));
   }
 
   /** The same on an operating system of this name. */
-  static WriteThroughFile open(Path path, String system) throws IOException {
-    return new RealWriteThroughFile(channel(path), !system.equals("Linux"));
+  static WriteThroughFile open(Path path, ShortSlices slices, String system) throws IOException {
+    return new RealWriteThroughFile(channel(path), slices, !system.equals("Linux"));
   }
 
   private static FileChannel channel(Path path) throws IOException {
@@ -106,6 +108,7 @@ final class RealWriteThroughFile implements WriteThroughFile {
 
   @Override
   public void write(ByteBuffer source, long position) throws IOException {
+    slices.beforeFsync();
     long at = position;
     while (source.hasRemaining()) {
       at += channel.write(source, at);

@@ -75,7 +75,7 @@ public enum BackgroundTask {
       "A dead broker may still be the leader of partitions.",
       Remedy.QUORUM),
   PREFERRED_LEADERS(
-      AT_INTERVALS,
+      quickly(10),
       "returns leaderships to the preferred replicas",
       "Some brokers lead more than their share.",
       Remedy.QUORUM),

@@ -79,7 +79,8 @@ class RealDiskTest {
       }
       recording.start();
       for (String system : List.of("Linux", "Mac OS X")) {
-        try (WriteThroughFile file = RealWriteThroughFile.open(directory.resolve(system), system)) {
+        try (WriteThroughFile file =
+            RealWriteThroughFile.open(directory.resolve(system), new ShortSlices(), system)) {
           file.write(WriteThroughFile.newBuffer(WriteThroughFile.BLOCK_BYTES), 0);
         }
       }

@@ -167,6 +167,7 @@ public final class Nemesis {
       case STOP -> processes.stop(step.node());
       case CONTROLLER -> processes.controller(step);
       case RESTART_ALL -> processes.restartAll(step);
+      case OVERLOAD -> processes.overload(step);
       case ELECT -> operator.elect(step);
       case REASSIGN -> operator.reassign(step);
       case VOTERS -> operator.voters(step);

@@ -2,14 +2,20 @@ package io.barnabas.chaos.nemesis;
 
 import io.barnabas.chaos.plan.Step;
 import io.barnabas.harness.ClusterProcess;
+import io.barnabas.harness.faults.Neighbours;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 
-/** Faults by signals. */
+/** Faults by signals, and by other processes. */
 final class ProcessFaults {
+  private static final int LOOPS_PER_PROCESSOR = 15;
+  private static final int WRITERS = 4;
+  private static final int WRITER_MIB = 256;
+
   private final ClusterProcess cluster;
   private final Admin admin;
 
@@ -48,6 +54,21 @@ final class ProcessFaults {
     }
     ActiveFault wound = step.variant() % 2 == 0 ? kill(node) : pause(node);
     return new ActiveFault(who + wound.what(), wound.healing());
+  }
+
+  ActiveFault overload(Step step) throws IOException {
+    int loops =
+        step.variant() % 3 == 0
+            ? 0
+            : LOOPS_PER_PROCESSOR * Runtime.getRuntime().availableProcessors();
+    int writers = step.variant() % 3 == 1 ? 0 : WRITERS;
+    // Above the nodes' folders, which may be small disks of their own.
+    Path folder = cluster.node(step.node()).dataDirectory().resolve("../..").normalize();
+    Neighbours neighbours = new Neighbours();
+    neighbours.startLoops(loops, List.of());
+    neighbours.startWriters(writers, WRITER_MIB, folder);
+    return new ActiveFault(
+        "%s busy loops and %s writers".formatted(loops, writers), neighbours::close);
   }
 
   ActiveFault restartAll(Step step) throws IOException, InterruptedException {

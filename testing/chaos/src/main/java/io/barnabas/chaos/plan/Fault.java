@@ -15,6 +15,10 @@ public enum Fault {
   /** All nodes at once. */
   RESTART_ALL(
       Needs.NOTHING, true, 0, 3_000, "SIGKILL or SIGTERM of all nodes at once, then all started"),
+  /** Other processes take the processors and the disk. */
+  OVERLOAD(
+      Needs.NOTHING, false, 2_000, 12_000, "busy loops, writers with fsync or both on the machine"),
+
   /** Leaders are elected anew. */
   ELECT(
       Needs.NOTHING, false, 0, 1_000, "replicas in another order, and elections of the preferred"),

@@ -7,6 +7,7 @@ import static io.barnabas.server.simulation.causes.InjectedFaults.Fault.DISK_ERR
 import static io.barnabas.server.simulation.causes.InjectedFaults.Fault.FULL_DISK;
 import static io.barnabas.server.simulation.causes.InjectedFaults.Fault.LATE_METADATA;
 import static io.barnabas.server.simulation.causes.InjectedFaults.Fault.NETWORK;
+import static io.barnabas.server.simulation.causes.InjectedFaults.Fault.OVERLOAD;
 import static io.barnabas.server.simulation.causes.InjectedFaults.Fault.PAUSE;
 import static io.barnabas.server.simulation.causes.InjectedFaults.Fault.POWER_LOSS;
 import static io.barnabas.server.simulation.causes.InjectedFaults.Fault.PREFERRED_ELECTION;
@@ -112,7 +113,16 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
 
   private boolean isDisturbed(int node) {
     return faults.hit(
-        node, CRASH, STOP, PAUSE, NETWORK, LATE_METADATA, SLOW_DISK, FULL_DISK, DISK_ERROR);
+        node,
+        CRASH,
+        STOP,
+        PAUSE,
+        OVERLOAD,
+        NETWORK,
+        LATE_METADATA,
+        SLOW_DISK,
+        FULL_DISK,
+        DISK_ERROR);
   }
 
   private static int leader(ClusterEvent event) {

@@ -17,6 +17,7 @@ public final class InjectedFaults {
     POWER_LOSS,
     STOP,
     PAUSE,
+    OVERLOAD,
     /** Of a link to another node. */
     NETWORK,
     /** The node does not hear of committed metadata. */

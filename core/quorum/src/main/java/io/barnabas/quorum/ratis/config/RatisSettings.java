@@ -71,6 +71,14 @@ public final class RatisSettings {
         properties, votes ? ms(tuning.electionTimeoutMaxMs()) : day);
   }
 
+  /** Until its first election has ended, a group reads these settings instead, each time anew. */
+  public static void setFirstElectionTimeouts(RaftProperties properties, int factor) {
+    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(
+        properties, RaftServerConfigKeys.Rpc.timeoutMin(properties, null).multiply(factor));
+    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(
+        properties, RaftServerConfigKeys.Rpc.timeoutMax(properties, null).multiply(factor));
+  }
+
   private static void times(RaftProperties properties, RatisTuning tuning) {
     TimeDuration max = ms(tuning.electionTimeoutMaxMs());
     RaftServerConfigKeys.Rpc.setSlownessTimeout(properties, TimeDuration.valueOf(1, TimeUnit.DAYS));

@@ -12,6 +12,7 @@ import io.barnabas.quorum.ratis.transport.PeerNames;
 import io.barnabas.quorum.ratis.transport.RaftChannels;
 import io.barnabas.quorum.ratis.transport.RaftRequestAdmission;
 import io.barnabas.quorum.ratis.transport.RatisGlobals;
+import io.barnabas.world.Clock;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.server.GrpcServices;
@@ -45,6 +47,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Ratis's server, and its one group once there is one. */
 public final class RaftNode {
+  private final Clock clock;
   private final RatisOptions options;
   private final QuorumMember self;
   private final RaftPeerId id;
@@ -56,12 +59,19 @@ public final class RaftNode {
   /** Whether the group started as one that may stand for election. */
   private volatile boolean mayStand;
 
+  private volatile int timeoutFactor = 1;
+
+  /** The longest time that storing a vote has taken since it was last asked for. */
+  private final AtomicLong voteNanos = new AtomicLong();
+
   private RaftNode(
+      Clock clock,
       RatisOptions options,
       QuorumMember self,
       RaftProperties properties,
       RaftServer server,
       RaftRequestAdmission gate) {
+    this.clock = clock;
     this.options = options;
     this.self = self;
     this.id = PeerNames.peerId(self);
@@ -78,6 +88,7 @@ public final class RaftNode {
    * @throws IOException with a message for the operator, if it cannot
    */
   public static RaftNode listen(
+      Clock clock,
       RatisOptions options,
       QuorumMember self,
       GrpcServices.Customizer services,
@@ -110,7 +121,7 @@ public final class RaftNode {
           "The quorum cannot listen at port %s: %s".formatted(options.bindPort(), rootMessage(e)),
           e);
     }
-    return new RaftNode(options, self, properties, server, gate);
+    return new RaftNode(clock, options, self, properties, server, gate);
   }
 
   private static String rootMessage(Throwable failure) {
@@ -179,6 +190,7 @@ public final class RaftNode {
   private void add(ClusterFile cluster, boolean votes) throws IOException {
     RatisSettings.setElectionTimeouts(properties, options.tuning(), votes);
     mayStand = votes;
+    RatisSettings.setFirstElectionTimeouts(properties, factor());
     RaftGroupId groupId = RaftGroupId.valueOf(cluster.generation().group());
     RaftGroup group = RaftGroup.valueOf(groupId, peers(cluster));
     await(
@@ -186,7 +198,8 @@ public final class RaftNode {
             GroupManagementRequest.newAdd(ClientId.randomId(), id, 1, group, false)));
     RaftServer.Division begun = server.getDivision(groupId);
     division = begun;
-    VoteFile.install(begun);
+    ElectionTimeouts.install(begun, this::factor);
+    VoteFile.install(begun, clock, nanos -> voteNanos.accumulateAndGet(nanos, Math::max));
     gate.watch(new UnflushedEntries(begun));
     gate.open();
   }
@@ -251,6 +264,24 @@ public final class RaftNode {
           .handleException(
               PeerNames.peerId(started), new ConnectException("It did not listen before"), true);
     }
+  }
+
+  /** Makes the election timeouts this many times their settings, also after a restart. */
+  public void stretchTimeouts(int factor) {
+    if (factor != timeoutFactor) {
+      timeoutFactor = factor;
+      RatisSettings.setFirstElectionTimeouts(properties, factor());
+    }
+  }
+
+  /** The factor in effect. The timer of a member without a vote sleeps for a day anyway. */
+  public int factor() {
+    return mayStand ? timeoutFactor : 1;
+  }
+
+  /** The longest time that storing a vote has taken since the last call. */
+  public long takeVoteNanos() {
+    return voteNanos.getAndSet(0);
   }
 
   /** Whether this node leads, and may propose. */

@@ -415,13 +415,18 @@ public final class RatisGroup implements QuorumStateMachine.Events {
     }
   }
 
-  /** Waits for something new about the leader or the members, at most for some time. */
-  public void awaitNews(long nanos) {
+  /**
+   * Waits for something new about the leader or the members, at most for some time.
+   *
+   * @return by how many nanoseconds it returns late; negative if early
+   */
+  public long awaitNews(long nanos) {
     long deadlineNanos = world.clock().nanoTime() + nanos;
     monitor.lock();
     try {
       while (!news && !stopping && monitor.awaitUntil(deadlineNanos)) {}
       news = false;
+      return world.clock().nanoTime() - deadlineNanos;
     } finally {
       monitor.unlock();
     }

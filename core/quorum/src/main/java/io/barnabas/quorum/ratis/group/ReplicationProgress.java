@@ -7,6 +7,7 @@ import io.barnabas.quorum.ratis.rpc.VoterAddresses;
 import io.barnabas.quorum.ratis.transport.PeerNames;
 import io.barnabas.world.Clock;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -64,6 +65,15 @@ public final class ReplicationProgress {
   static long matchIndex(RaftServer.Division division, RaftPeerId id) {
     Follower follower = followers(division).get(id);
     return follower == null ? -1 : follower.matchIndex();
+  }
+
+  /**
+   * Whether the other voters that have a Raft entry on their disks are a majority by themselves.
+   */
+  public static boolean isOnMajorityOfOthers(RaftServer.Division division, long index) {
+    Collection<RaftPeer> voters = division.getRaftConf().getCurrentPeers();
+    return 2 * voters.stream().filter(voter -> matchIndex(division, voter.getId()) >= index).count()
+        > voters.size();
   }
 
   private static Map<RaftPeerId, Follower> followers(RaftServer.Division division) {

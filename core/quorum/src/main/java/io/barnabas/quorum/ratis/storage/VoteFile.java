@@ -1,5 +1,6 @@
 package io.barnabas.quorum.ratis.storage;
 
+import io.barnabas.world.Clock;
 import java.io.IOException;
 import java.io.StringReader;
 import java.lang.reflect.Field;
@@ -8,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Properties;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
@@ -28,20 +30,34 @@ public final class VoteFile implements RaftStorageMetadataFile {
   public static final String NAME = "raft-meta";
 
   private final Path file;
+  private final Clock clock;
+  private final LongConsumer tookNanos;
   private final Consumer<IOException> failed;
   private final ReentrantLock lock = new ReentrantLock();
 
   /** Written under the lock. */
   private volatile RaftStorageMetadata stored;
 
-  private VoteFile(Path file, RaftStorageMetadata stored, Consumer<IOException> failed) {
+  private VoteFile(
+      Path file,
+      RaftStorageMetadata stored,
+      Clock clock,
+      LongConsumer tookNanos,
+      Consumer<IOException> failed) {
+    this.clock = clock;
+    this.tookNanos = tookNanos;
     this.failed = failed;
     this.file = file;
     this.stored = stored;
   }
 
-  /** Makes a group that has just begun store its votes through this class. */
-  public static void install(RaftServer.Division division) throws IOException {
+  /**
+   * Makes a group that has just begun store its votes through this class.
+   *
+   * @param tookNanos hears how long each write has taken
+   */
+  public static void install(RaftServer.Division division, Clock clock, LongConsumer tookNanos)
+      throws IOException {
     RaftStorage storage = division.getRaftStorage();
     Path file = storage.getStorageDir().getCurrentDir().toPath().resolve(NAME);
     // Ratis holds this monitor while it changes the term or the vote.
@@ -50,6 +66,8 @@ public final class VoteFile implements RaftStorageMetadataFile {
           new VoteFile(
               file,
               storage.getMetadataFile().getMetadata(),
+              clock,
+              tookNanos,
               cause ->
                   division
                       .getStateMachine()
@@ -76,7 +94,9 @@ public final class VoteFile implements RaftStorageMetadataFile {
     lock.lock();
     try {
       if (!newer.equals(stored)) {
+        long beganNanos = clock.nanoTime();
         write(file, newer);
+        tookNanos.accept(clock.nanoTime() - beganNanos);
         stored = newer;
       }
     } catch (IOException e) {

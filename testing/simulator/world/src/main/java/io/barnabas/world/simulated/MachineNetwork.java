@@ -80,7 +80,7 @@ final class MachineNetwork implements Network {
   /** Null if no answer comes. */
   private @Nullable SimulatedListener reach(@Nullable SimulatedMachine target, int port)
       throws ConnectException {
-    if (target == null || target.isCrashed()) {
+    if (target == null || (target.isCrashed() && !target.isKilled())) {
       return null;
     }
     NetworkFabric.Link link = fabric.link(machine, target);
@@ -88,7 +88,7 @@ final class MachineNetwork implements Network {
       return null;
     }
     SimulatedListener listener = target.ports().listeners.get(port);
-    if (listener == null) {
+    if (listener == null || target.isKilled()) {
       throw new ConnectException("Connection refused: " + target.name() + ":" + port);
     }
     return listener.isFull() ? null : listener;

@@ -90,8 +90,10 @@ final class Scheduler {
 
   // --- for simulated threads
 
-  SimulatedThread start(SimulatedMachine machine, String name, SimulatedThread.Body body) {
-    SimulatedThread thread = new SimulatedThread(this, machine, name + "#" + nextThreadId++, body);
+  SimulatedThread start(
+      SimulatedMachine machine, String name, boolean isVirtual, SimulatedThread.Body body) {
+    SimulatedThread thread =
+        new SimulatedThread(this, machine, name + "#" + nextThreadId++, isVirtual, body);
     threads.add(thread);
     trace.add("start", thread.name(), 0);
     thread.start();
@@ -260,11 +262,18 @@ final class Scheduler {
 
   private void takeArrivals() {
     for (Turn turn = arrivals.poll(); turn != null; turn = arrivals.poll()) {
-      SimulatedMachine machine = turn.thread().machine();
-      if (!machine.isCrashed()) {
-        held.getOrDefault(machine, runnable).add(turn);
+      if (!turn.thread().machine().isCrashed()) {
+        enqueue(turn);
       }
     }
+  }
+
+  private void enqueue(Turn turn) {
+    SimulatedMachine machine = turn.thread().machine();
+    Runnable admit = () -> held.getOrDefault(machine, runnable).add(turn);
+    machine
+        .turnDelay(turn.thread().isVirtual())
+        .ifPresentOrElse(delay -> at(nanos + delay.pick(random), machine, admit), admit);
   }
 
   private void fireTimeouts() {

@@ -44,7 +44,7 @@ final class SimulatedClock implements Clock {
     machine.enter();
     if (!timerThreadStarted) {
       timerThreadStarted = true;
-      scheduler.start(machine, machine.name() + "-timers", this::runTimers);
+      scheduler.start(machine, machine.name() + "-timers", /* isVirtual= */ false, this::runTimers);
     }
     PendingTimer timer = new PendingTimer(action);
     long atNanos = scheduler.nanoTime() + Math.max(0, delayNanos);

@@ -12,6 +12,7 @@ import io.barnabas.world.simulated.filesystem.CrashMode;
 import io.barnabas.world.simulated.seeds.SeededRandom;
 import io.barnabas.world.tasks.TaskBoard;
 import java.net.InetAddress;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -33,7 +34,10 @@ public final class SimulatedMachine implements World {
   private final TaskBoard tasks;
 
   private HeapAccount heap;
+  private Optional<DelayRange> virtualDelay = Optional.empty();
+  private Optional<DelayRange> platformDelay = Optional.empty();
   private boolean crashed;
+  private boolean killed;
   private boolean paused;
 
   SimulatedMachine(
@@ -156,9 +160,30 @@ public final class SimulatedMachine implements World {
     threads.setProcessors(count);
   }
 
-  /** Sets what {@link Threads#processorLoad} says, which is 0 at first. Threads are no slower. */
-  public void setProcessorLoad(double load) {
-    threads.setProcessorLoad(load);
+  /** Makes each thread wait this long for each of its turns, as other processes would. */
+  public void overload(DelayRange delay) {
+    virtualDelay = Optional.of(delay);
+    platformDelay = virtualDelay;
+  }
+
+  /** The same for virtual threads only, as when their carriers are blocked. */
+  public void overloadCarriers(DelayRange delay) {
+    virtualDelay = Optional.of(delay);
+  }
+
+  /** Ends an overload. Threads that wait for a turn keep their delay. */
+  public void relieve() {
+    virtualDelay = Optional.empty();
+    platformDelay = Optional.empty();
+  }
+
+  Optional<DelayRange> turnDelay(boolean isVirtual) {
+    return isVirtual ? virtualDelay : platformDelay;
+  }
+
+  /** Whether only its process has ended, so that its ports refuse connections. */
+  boolean isKilled() {
+    return killed;
   }
 
   /** Moves this machine's wall clock, forwards or backwards; durations are not touched. */
@@ -168,13 +193,16 @@ public final class SimulatedMachine implements World {
 
   /**
    * Takes the power away. Its threads never run again, its connections break, and the mode says
-   * which data its disk keeps. A thread of the machine itself does not come back from this call.
+   * which data its disk keeps. A mode that keeps all stands for the end of the process alone, after
+   * which connections are refused. A thread of the machine itself does not come back from this
+   * call.
    */
   public void crash(CrashMode mode) {
     if (crashed) {
       return;
     }
     crashed = true;
+    killed = mode == CrashMode.KEEP_ALL;
     paused = false;
     scheduler.trace().add("crash " + mode, name, 0);
     network.crash();

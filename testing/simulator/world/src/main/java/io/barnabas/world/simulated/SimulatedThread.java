@@ -20,12 +20,15 @@ final class SimulatedThread implements WorldThread, Executor {
   private final Scheduler scheduler;
   private final SimulatedMachine machine;
   private final String name;
+  private final boolean isVirtual;
   private final Body body;
   private final WaitQueue joiners;
   private final Thread thread;
   private boolean ended;
 
-  SimulatedThread(Scheduler scheduler, SimulatedMachine machine, String name, Body body) {
+  SimulatedThread(
+      Scheduler scheduler, SimulatedMachine machine, String name, boolean isVirtual, Body body) {
+    this.isVirtual = isVirtual;
     this.scheduler = scheduler;
     this.machine = machine;
     this.name = name;
@@ -78,6 +81,11 @@ final class SimulatedThread implements WorldThread, Executor {
 
   String name() {
     return name;
+  }
+
+  /** Whether the program has asked for a virtual thread. */
+  boolean isVirtual() {
+    return isVirtual;
   }
 
   SimulatedMachine machine() {

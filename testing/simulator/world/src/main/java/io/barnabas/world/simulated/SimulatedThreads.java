@@ -4,11 +4,10 @@ import io.barnabas.world.Monitor;
 import io.barnabas.world.Threads;
 import io.barnabas.world.WorldThread;
 
-/** Threads of one machine; both kinds are the same here. */
+/** Threads of one machine; the two kinds differ only under an overload. */
 final class SimulatedThreads implements Threads {
   private final SimulatedMachine machine;
   private int processors = 2;
-  private double processorLoad;
 
   SimulatedThreads(SimulatedMachine machine) {
     this.machine = machine;
@@ -17,12 +16,13 @@ final class SimulatedThreads implements Threads {
   @Override
   public WorldThread startVirtual(String name, Runnable body) {
     machine.enter();
-    return machine.scheduler().start(machine, name, body::run);
+    return machine.scheduler().start(machine, name, /* isVirtual= */ true, body::run);
   }
 
   @Override
   public WorldThread startPlatform(String name, Runnable body) {
-    return startVirtual(name, body);
+    machine.enter();
+    return machine.scheduler().start(machine, name, /* isVirtual= */ false, body::run);
   }
 
   @Override
@@ -41,16 +41,7 @@ final class SimulatedThreads implements Threads {
     return processors;
   }
 
-  @Override
-  public double processorLoad() {
-    return processorLoad;
-  }
-
   void setProcessors(int count) {
     processors = count;
-  }
-
-  void setProcessorLoad(double load) {
-    processorLoad = load;
   }
 }

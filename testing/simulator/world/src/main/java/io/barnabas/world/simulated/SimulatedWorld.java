@@ -71,7 +71,7 @@ public final class SimulatedWorld implements World {
    *     the message has the seed
    */
   public RunEnd run(Body body) {
-    SimulatedThread main = scheduler.start(first, "main", body::run);
+    SimulatedThread main = scheduler.start(first, "main", /* isVirtual= */ false, body::run);
     if (!scheduler.runUntil(() -> first.isCrashed() || !main.isAlive())) {
       throw scheduler.exception("deadlock:" + scheduler.describeThreads(), null);
     }

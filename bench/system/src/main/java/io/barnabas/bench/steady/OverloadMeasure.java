@@ -1,0 +1,104 @@
+package io.barnabas.bench.steady;
+
+import io.barnabas.bench.client.Workers;
+import io.barnabas.bench.trial.ClusterTrial;
+import io.barnabas.bench.trial.Contender;
+import io.barnabas.bench.trial.Measure;
+import io.barnabas.bench.trial.NodesTrial;
+import io.barnabas.bench.trial.Turn;
+import io.barnabas.harness.NodeHost;
+import io.barnabas.harness.faults.CpuGroup;
+import io.barnabas.harness.faults.Neighbours;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * Whether three nodes stay calm on an overloaded machine. Such a load differs from one minute to
+ * the next, so the contenders' clusters run at the same time.
+ */
+public record OverloadMeasure(Overload overload) implements Measure {
+  private static final double QUOTA_PROCESSORS = 0.25;
+  private static final int WRITER_MIB = 1_500;
+
+  @Override
+  public String name() {
+    return "overload-" + overload.name().toLowerCase(Locale.ROOT);
+  }
+
+  @Override
+  public boolean concerns(Contender contender) {
+    return contender.isDefault();
+  }
+
+  @Override
+  public void takeAll(List<Turn> turns, int repetitions) throws Exception {
+    if (overload == Overload.QUOTA && CpuGroup.missing().isPresent()) {
+      System.err.printf("left out, %s: %s%n", CpuGroup.missing().get(), name());
+      return;
+    }
+    Deque<AutoCloseable> started = new ArrayDeque<>();
+    try {
+      List<WatchedCluster> clusters = new ArrayList<>();
+      for (Turn turn : turns) {
+        List<NodeHost> hosts = hosts(started);
+        NodesTrial trial = NodesTrial.start(turn, Map.of(), id -> hosts.get(id - 1));
+        started.push(trial);
+        clusters.add(new WatchedCluster(trial));
+        started.push(clusters.getLast());
+      }
+      for (int i = 0; i < repetitions && !turns.isEmpty(); i++) {
+        run(turns, clusters);
+      }
+    } finally {
+      for (AutoCloseable each : started) {
+        each.close();
+      }
+    }
+  }
+
+  /** The nodes start under their quota, so that their JVMs adapt to it as in a container. */
+  private List<NodeHost> hosts(Deque<AutoCloseable> started) throws IOException {
+    List<NodeHost> hosts = new ArrayList<>();
+    for (int i = 0; i < ClusterTrial.SIZE; i++) {
+      if (overload == Overload.QUOTA) {
+        CpuGroup group = CpuGroup.withQuota(QUOTA_PROCESSORS);
+        started.push(group);
+        hosts.add(new NodeHost(NodeHost.LOCAL.address(), group.runner()));
+      } else {
+        hosts.add(NodeHost.LOCAL);
+      }
+    }
+    return hosts;
+  }
+
+  private void run(List<Turn> turns, List<WatchedCluster> clusters) throws Exception {
+    Turn first = turns.getFirst();
+    int seconds = first.sizes().minuteSeconds();
+    List<Workers.Job> jobs = new ArrayList<>();
+    for (WatchedCluster cluster : clusters) {
+      cluster.remember();
+      jobs.add(() -> cluster.produce(overload.title(), seconds));
+      jobs.add(() -> cluster.changeMetadata(overload.title(), seconds));
+    }
+    jobs.add(
+        () -> {
+          double slowestMs = PlainWriter.run(first.scratch(), seconds).longestNanos(0) / 1e6;
+          turns.forEach(
+              it -> it.add(overload.title() + ": a plain program's slowest fsync, ms", slowestMs));
+        });
+    try (Neighbours neighbours = new Neighbours()) {
+      neighbours.startLoops(overload.loops(), List.of());
+      neighbours.startWriters(overload.writers(), WRITER_MIB, first.scratch());
+      Workers.run(jobs);
+    }
+    for (WatchedCluster cluster : clusters) {
+      cluster.reportChanges(overload.title());
+    }
+    first.saveResults();
+  }
+}

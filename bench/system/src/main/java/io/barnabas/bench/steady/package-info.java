@@ -1,0 +1,9 @@
+/**
+ * Measures of brokers that have run for a while, alone and beside other processes. Start with
+ * {@link io.barnabas.bench.steady.WarmMeasure} and {@link
+ * io.barnabas.bench.steady.OverloadMeasure}.
+ */
+@NullMarked
+package io.barnabas.bench.steady;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,107 @@
+package io.barnabas.diagnostics;
+
+import io.barnabas.api.Reporter;
+import io.barnabas.log.LogDirectories;
+import io.barnabas.log.LogDirectory;
+import io.barnabas.reports.node.DiskLatencyQuery;
+import io.barnabas.reports.node.DiskLatencyReport;
+import io.barnabas.world.DiskFile;
+import io.barnabas.world.RecentPeak;
+import io.barnabas.world.World;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells a broker with a slow disk whether this one would do better. An idle disk proves nothing, so
+ * each report follows an fsync of a new file, which is the slowest call that a log makes.
+ * Thread-safe.
+ */
+final class DiskLatency {
+  private static final Logger LOG = LoggerFactory.getLogger(DiskLatency.class);
+
+  private static final String PROBE_FILE = "fsync-probe.tmp";
+
+  private final World world;
+  private final LogDirectories directories;
+  private final RecentPeak probes = new RecentPeak();
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /** Shared by all queries that arrive while it runs. Guarded by the lock. */
+  private CompletableFuture<Void> probe = CompletableFuture.completedFuture(null);
+
+  DiskLatency(World world, LogDirectories directories) {
+    this.world = world;
+    this.directories = directories;
+  }
+
+  Reporter<?, ?> reporter() {
+    return Reporter.async(
+            DiskLatencyQuery.class,
+            (_, call) -> {
+              if (!call.access().allowsAsNode()) {
+                throw Errors.CLUSTER_AUTHORIZATION_FAILED.exception();
+              }
+              return probe().thenApply(_ -> report());
+            })
+        .forNodes();
+  }
+
+  private CompletableFuture<Void> probe() {
+    lock.lock();
+    try {
+      if (probe.isDone()) {
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        world
+            .threads()
+            .startPlatform(
+                "barnabas-fsync-probe",
+                () -> {
+                  online().forEach(this::probe);
+                  begun.complete(null);
+                });
+        probe = begun;
+      }
+      return probe;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void probe(LogDirectory directory) {
+    Path path = directory.path().resolve(PROBE_FILE);
+    long beganNanos = world.clock().nanoTime();
+    try {
+      try (DiskFile file = world.disk().openForAppend(path)) {
+        file.append(ByteBuffer.allocate(1));
+        file.force();
+      } finally {
+        world.disk().delete(path);
+      }
+    } catch (IOException e) {
+      // Only the time matters here. The logs' own writes find a disk that is full or has failed.
+      LOG.debug("{} could not be written", path, e);
+    }
+    long now = world.clock().nanoTime();
+    probes.add(now - beganNanos, now);
+  }
+
+  private DiskLatencyReport report() {
+    long nanos =
+        online().stream()
+            .mapToLong(LogDirectory::slowestNanos)
+            .reduce(probes.nanos(world.clock().nanoTime()), Math::max);
+    return new DiskLatencyReport(TimeUnit.NANOSECONDS.toMillis(nanos));
+  }
+
+  private List<LogDirectory> online() {
+    return directories.all().stream().filter(each -> each.failure().isEmpty()).toList();
+  }
+}

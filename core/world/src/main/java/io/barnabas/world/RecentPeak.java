@@ -1,0 +1,28 @@
+package io.barnabas.world;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * The longest of recent durations. A duration counts half as much every five seconds. Thread-safe.
+ */
+public final class RecentPeak {
+  private static final double HALF_LIFE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private record Peak(long nanos, long atNanos) {
+    long at(long nowNanos) {
+      return (long) (nanos * Math.pow(0.5, Math.max(0, nowNanos - atNanos) / HALF_LIFE_NANOS));
+    }
+  }
+
+  private final AtomicReference<Peak> peak = new AtomicReference<>(new Peak(0, 0));
+
+  /** Notes a duration that ends now. */
+  public void add(long nanos, long nowNanos) {
+    peak.updateAndGet(known -> known.at(nowNanos) > nanos ? known : new Peak(nanos, nowNanos));
+  }
+
+  public long nanos(long nowNanos) {
+    return peak.get().at(nowNanos);
+  }
+}
