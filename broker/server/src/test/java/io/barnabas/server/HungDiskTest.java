@@ -204,7 +204,7 @@ class HungDiskTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void whereAllDisksHangThereIsALeaderAllTheTime(long seed) {
+  void whereAllDisksHangNoLeadershipMoves(long seed) {
     SimulatedCluster.run(seed, NODES, HungDiskTest::hangEverywhere);
   }
 
@@ -230,9 +230,7 @@ class HungDiskTest {
         "all are in sync",
         BACK_MS + HANGS_MS,
         () -> states(cluster, topic).stream().allMatch(p -> p.isr().size() == NODES));
-    // The leadership moves from the first node to the second and third, and to one that is in sync
-    // before its disk is healthy.
-    assertThat(states(cluster, topic)).allMatch(p -> p.leaderEpoch() <= NODES);
+    assertThat(states(cluster, topic)).allMatch(p -> p.leaderEpoch() == 0);
   }
 
   /** The active controller names a leader before that node has heard of it. */

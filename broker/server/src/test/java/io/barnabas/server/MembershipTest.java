@@ -78,7 +78,7 @@ class MembershipTest {
           int victim = cluster.other();
           Uuid topic = cluster.createTopic("t", 6, NODES);
           long epoch = broker(cluster, controller, victim).epoch();
-          cluster.crash(victim);
+          cluster.kill(victim);
           cluster.await("it is fenced", GRACE_MS + COMMIT_MS, () -> cluster.isFenced(victim));
           assertThat(partitions(cluster, controller, topic))
               .allSatisfy(

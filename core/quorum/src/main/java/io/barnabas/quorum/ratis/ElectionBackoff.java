@@ -8,14 +8,28 @@ import java.util.concurrent.TimeUnit;
  * Decides by which factor this node stretches its election timeouts. An election that takes longer
  * than the timeout is interrupted by the next one, which costs more fsyncs and processor time. So
  * the factor doubles when signs of slowness follow each other, and halves after a calm time. One
- * election or one pause alone changes nothing. For one thread.
+ * election or one pause alone changes nothing. The factor also rises ahead of any election while
+ * this node's threads keep waking late, because a leader on such a machine pauses now and then. For
+ * one thread.
  */
 final class ElectionBackoff {
-  static final int MAX_FACTOR = 16;
+  private static final int MAX_FACTOR = 16;
 
   private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  /** Beside 30 busy loops threads woke 5 ms late on average, and processes paused for a second. */
+  private static final int PAUSE_PER_LATENESS = 256;
+
+  /** Keeps one long pause from dominating the average. */
+  private static final long MAX_LATENESS_NANOS = TimeUnit.MILLISECONDS.toNanos(12);
+
+  private static final int AVERAGED_ROUNDS = 16;
+
+  /** With the default setting, this gives about the timeout of Kafka's voters. */
+  private static final int MAX_FACTOR_FOR_LOAD = 8;
+
   private final long timeoutNanos;
+  private long latenessNanos;
   private OptionalLong term = OptionalLong.empty();
   private OptionalLong signNanos = OptionalLong.empty();
   private long changedNanos;
@@ -30,10 +44,11 @@ final class ElectionBackoff {
    * Returns the factor. To be called in each round. A new term needs a majority in the pre-vote, so
    * a node that merely lacks its peers does not back off.
    *
-   * @param pauseNanos by how much this round began late
+   * @param led whether a leader is known
+   * @param pauseNanos by how much this round began late; negative if early
    * @param voteNanos the longest time that storing a vote has taken since the last round
    */
-  int look(long currentTerm, long pauseNanos, long voteNanos, long nowNanos) {
+  int look(long currentTerm, boolean led, long pauseNanos, long voteNanos, long nowNanos) {
     int before = factor;
     boolean isNewTerm = term.isPresent() && term.getAsLong() != currentTerm;
     term = OptionalLong.of(currentTerm);
@@ -43,6 +58,10 @@ final class ElectionBackoff {
     while (isSlow(voteNanos) && factor < MAX_FACTOR) {
       change(2 * factor, nowNanos);
     }
+    int forLoad = factorForLoad(pauseNanos);
+    if (led && forLoad >= factor) {
+      change(forLoad, nowNanos);
+    }
     if (factor > 1 && !isRecent(changedNanos, nowNanos) && !hasRecentSign(nowNanos)) {
       change(factor / 2, nowNanos);
     }
@@ -50,6 +69,18 @@ final class ElectionBackoff {
       QuorumLogger.LOG.debug("The election timeouts are now {} times their setting", factor);
     }
     return factor;
+  }
+
+  private int factorForLoad(long pauseNanos) {
+    if (pauseNanos >= 0) {
+      latenessNanos += (Math.min(pauseNanos, MAX_LATENESS_NANOS) - latenessNanos) / AVERAGED_ROUNDS;
+    }
+    int needed = 1;
+    while (needed * timeoutNanos < PAUSE_PER_LATENESS * latenessNanos
+        && needed < MAX_FACTOR_FOR_LOAD) {
+      needed *= 2;
+    }
+    return needed;
   }
 
   /** Whether a delay takes as long as the interval between a leader's heartbeats would. */

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * it does not finish a request, take a proposal, or flush entries. It may hang if it hears no
  * leader and sees no election although the other voters run. A restart costs processor time and
  * fsyncs, and does not help against an overloaded machine. So each one doubles the wait for the
- * next, and the waits grow with the election timeouts. For one thread.
+ * next, and a silence must last for at least five of the stretched election timeouts. For one
+ * thread.
  */
 public final class HangCheck {
   /** Raft finds a leader within a few election time-outs. */
@@ -62,13 +63,15 @@ public final class HangCheck {
     RaftRequestAdmission gate = group.node().gate();
     long refusedNanos = gate.entries().refusedNanos(division.getRaftLog().getFlushIndex());
     long term = division.getInfo().getCurrentTerm();
-    int factor = group.node().factor();
     if (division.getInfo().isLeader()) {
       gate.led();
-      look(led, term, Math.max(gate.busyNanos(), group.waitingNanos()) / factor, 0);
+      look(led, term, Math.max(gate.busyNanos(), group.waitingNanos()), 0);
     } else {
       look(
-          led, term, Math.max(gate.busyNanos(), refusedNanos) / factor, gate.unledNanos() / factor);
+          led,
+          term,
+          Math.max(gate.busyNanos(), refusedNanos),
+          gate.unledNanos() / Math.max(1, group.node().factor() / 4));
     }
   }
 

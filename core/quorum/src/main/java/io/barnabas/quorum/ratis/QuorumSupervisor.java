@@ -277,7 +277,9 @@ final class QuorumSupervisor {
     }
     long now = world.clock().nanoTime();
     long term = division.getInfo().getCurrentTerm();
-    kept.node().stretchTimeouts(backoff.look(term, lateNanos, kept.node().takeVoteNanos(), now));
+    boolean led = kept.leadership().leaderId().isPresent();
+    kept.node()
+        .stretchTimeouts(backoff.look(term, led, lateNanos, kept.node().takeVoteNanos(), now));
     if (progress != null) {
       progress.observe();
       if (givesUpLeading(kept, progress, division)) {
@@ -294,7 +296,6 @@ final class QuorumSupervisor {
     if (division.getInfo().isLeader()) {
       tasks.remindBootstrapServers(kept.cluster(), division.getRaftConf());
     }
-    boolean led = kept.leadership().leaderId().isPresent();
     if (!led || kept.cluster().generation().number() > 0) {
       Optional<String> obstacle =
           tasks.checkAgreement(

@@ -44,7 +44,7 @@ public final class RatisSettings {
     setStorage(properties, options.directory().resolve("none"));
     RaftServerConfigKeys.setRemovedGroupsDir(
         properties, options.directory().resolve("removed").toFile());
-    times(properties, tuning);
+    times(properties);
     log(properties, tuning);
     snapshots(properties, tuning);
     threads(properties);
@@ -69,6 +69,9 @@ public final class RatisSettings {
         properties, votes ? ms(tuning.electionTimeoutMinMs()) : day);
     RaftServerConfigKeys.Rpc.setTimeoutMax(
         properties, votes ? ms(tuning.electionTimeoutMaxMs()) : day);
+    // As a group reads it, a leader that lost its majority does not stand again for so long.
+    RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
+        properties, ms(tuning.electionTimeoutMaxMs()));
   }
 
   /** Until its first election has ended, a group reads these settings instead, each time anew. */
@@ -79,11 +82,11 @@ public final class RatisSettings {
         properties, RaftServerConfigKeys.Rpc.timeoutMax(properties, null).multiply(factor));
   }
 
-  private static void times(RaftProperties properties, RatisTuning tuning) {
-    TimeDuration max = ms(tuning.electionTimeoutMaxMs());
+  private static void times(RaftProperties properties) {
     RaftServerConfigKeys.Rpc.setSlownessTimeout(properties, TimeDuration.valueOf(1, TimeUnit.DAYS));
-    // For so long, a leader that lost touch with the majority does not stand for election again.
-    RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, max);
+    // As the server reads it, a leader resigns after a pause of this length. Only its followers can
+    // tell whether another one is needed.
+    RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, TimeDuration.ONE_DAY);
     // A process that was stopped for a minute would otherwise close its server for good.
     RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(9999, TimeUnit.DAYS));
     RaftServerConfigKeys.setStagingTimeout(properties, ms(5_000));
