@@ -1,6 +1,7 @@
 package io.barnabas.cli;
 
 import io.barnabas.admin.ErrorMessages;
+import io.barnabas.world.real.RealWorld;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -17,6 +18,7 @@ public final class Main {
   public static void main(String[] arguments) {
     // The code itself asks for no locale; libraries write dates and numbers in the default one.
     Locale.setDefault(Locale.ROOT);
+    RealWorld.addCarrier();
     Logging.configure(arguments);
     Runtime.getRuntime().exit(run(arguments));
   }

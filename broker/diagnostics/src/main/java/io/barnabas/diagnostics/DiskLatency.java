@@ -35,7 +35,7 @@ final class DiskLatency {
   private final ReentrantLock lock = new ReentrantLock();
 
   /** Shared by all queries that arrive while it runs. Guarded by the lock. */
-  private CompletableFuture<Void> probe = CompletableFuture.completedFuture(null);
+  private CompletableFuture<Boolean> probe = CompletableFuture.completedFuture(false);
 
   DiskLatency(World world, LogDirectories directories) {
     this.world = world;
@@ -49,24 +49,22 @@ final class DiskLatency {
               if (!call.access().allowsAsNode()) {
                 throw Errors.CLUSTER_AUTHORIZATION_FAILED.exception();
               }
-              return probe().thenApply(_ -> report());
+              return probe().thenApply(this::report);
             })
         .forNodes();
   }
 
-  private CompletableFuture<Void> probe() {
+  /** Completes with whether any directory could be written. */
+  private CompletableFuture<Boolean> probe() {
     lock.lock();
     try {
       if (probe.isDone()) {
-        CompletableFuture<Void> begun = new CompletableFuture<>();
+        CompletableFuture<Boolean> begun = new CompletableFuture<>();
         world
             .threads()
             .startPlatform(
                 "barnabas-fsync-probe",
-                () -> {
-                  online().forEach(this::probe);
-                  begun.complete(null);
-                });
+                () -> begun.complete(online().stream().filter(this::isWritable).count() > 0));
         probe = begun;
       }
       return probe;
@@ -75,7 +73,7 @@ final class DiskLatency {
     }
   }
 
-  private void probe(LogDirectory directory) {
+  private boolean isWritable(LogDirectory directory) {
     Path path = directory.path().resolve(PROBE_FILE);
     long beganNanos = world.clock().nanoTime();
     try {
@@ -85,15 +83,21 @@ final class DiskLatency {
       } finally {
         world.disk().delete(path);
       }
+      return true;
     } catch (IOException e) {
-      // Only the time matters here. The logs' own writes find a disk that is full or has failed.
+      // The logs' own writes find and report a disk that is full or has failed.
       LOG.debug("{} could not be written", path, e);
+      return false;
+    } finally {
+      long now = world.clock().nanoTime();
+      probes.add(now - beganNanos, now);
     }
-    long now = world.clock().nanoTime();
-    probes.add(now - beganNanos, now);
   }
 
-  private DiskLatencyReport report() {
+  private DiskLatencyReport report(boolean isWritable) {
+    if (!isWritable) {
+      throw Errors.KAFKA_STORAGE_ERROR.exception("No log directory can be written.");
+    }
     long nanos =
         online().stream()
             .mapToLong(LogDirectory::slowestNanos)

@@ -4,6 +4,7 @@ import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -34,6 +35,11 @@ final class DirectoryCopy {
           ByteBuffer content = ByteBuffer.allocate((int) file.size());
           file.read(content, 0);
           files.put(path, content.array());
+        } catch (NoSuchFileException e) {
+          // A running node has given a temporary file its final name meanwhile.
+          if (!name.toString().endsWith(".tmp")) {
+            throw e;
+          }
         }
       }
     }

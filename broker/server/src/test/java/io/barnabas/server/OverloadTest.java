@@ -1,8 +1,5 @@
 package io.barnabas.server;
 
-import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
-import org.apache.kafka.common.message.BrokerHeartbeatResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.PartitionImage;
@@ -16,6 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
+import org.apache.kafka.common.message.BrokerHeartbeatResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -140,7 +140,8 @@ class OverloadTest {
           long beganNanos = cluster.world().clock().nanoTime();
           try (TestClient client = cluster.client(controller)) {
             BrokerHeartbeatResponseData response =
-                client.call(ApiKeys.BROKER_HEARTBEAT, 1, heartbeat, BrokerHeartbeatResponseData.class);
+                client.call(
+                    ApiKeys.BROKER_HEARTBEAT, 1, heartbeat, BrokerHeartbeatResponseData.class);
             assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.NONE);
             assertThat(response.isFenced()).isFalse();
           }

@@ -24,6 +24,7 @@ class TransactionsInAClusterTest {
   private static final String ID = "producer";
   private static final Map<String, String> SETTINGS =
       Map.of(
+          "auto.leader.rebalance.enable", "false",
           "transaction.state.log.num.partitions", "1",
           "transactional.id.expiration.ms", "30000",
           "transaction.remove.expired.transaction.cleanup.interval.ms", "1000");

@@ -29,7 +29,7 @@ class UnforcedBrokerTest {
                   Requests.topic("t", 1, NODES, Map.of("min.insync.replicas", "3")));
           int victim = cluster.other();
           long epoch = broker(cluster, victim).epoch();
-          cluster.crash(victim);
+          cluster.kill(victim);
           cluster.await("it is fenced", 1_000, () -> cluster.isFenced(victim));
           assertThat(state(cluster, topic).elr()).contains(victim);
           var _ = cluster.begin(victim);

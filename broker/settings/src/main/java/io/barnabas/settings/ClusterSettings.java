@@ -79,7 +79,8 @@ public record ClusterSettings(
           .doc(
               LOW,
               "How long voters hear nothing from the active controller before they elect another."
-                  + " Each waits a random time of up to twice this value.");
+                  + " Each waits a random time of up to twice this value, and up to 16 times as"
+                  + " long while its machine is overloaded or elections are slow.");
   static final Setting<Long> SNAPSHOT_BYTES =
       DECLARE
           .ofLong("metadata.log.max.record.bytes.between.snapshots", 20L << 20, atLeast(1))
@@ -106,7 +107,8 @@ public record ClusterSettings(
           .unlessGiven(ClusterSettings::defaultSessionTimeoutMs)
           .doc(
               "The active controller fences a broker, which loses its leaderships, after this long"
-                  + " without a heartbeat. At least twice broker.heartbeat.interval.ms.");
+                  + " without a heartbeat; up to three times as long if most brokers are silent."
+                  + " At least twice broker.heartbeat.interval.ms.");
   static final Setting<Boolean> CONTROLLED_SHUTDOWN =
       DECLARE
           .ofBoolean("controlled.shutdown.enable", true)

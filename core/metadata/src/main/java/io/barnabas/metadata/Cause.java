@@ -33,7 +33,7 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
     /** A broker has started with an empty disk, or with older files than it had. */
     OLD_FILES,
     CONTROLLED_SHUTDOWN,
-    /** A broker's connection to the active controller was closed, and it made no new one. */
+    /** A broker's connection to the active controller was closed, and its address refused one. */
     CONNECTION_LOST,
     /** A new active controller found nothing listening at a broker's address. */
     CONNECTION_REFUSED,

@@ -43,8 +43,9 @@ public record PartitionsFeature(
       DECLARE
           .ofLong("leader.imbalance.check.interval.seconds", 300, atLeast(1))
           .doc(
-              "The longest wait before a leadership returns to a preferred replica in the ISR. The"
-                  + " wait is 5 s, and four times as long for each further failure of that broker"
+              "The longest time for which a partition must be unchanged before its preferred"
+                  + " replica leads again. The"
+                  + " time is 5 s, and four times as long for each further failure of that broker"
                   + " in ten minutes.");
 
   /** For the node's catalog. */

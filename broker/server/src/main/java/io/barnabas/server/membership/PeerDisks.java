@@ -2,6 +2,7 @@ package io.barnabas.server.membership;
 
 import io.barnabas.control.membership.NodeIdentity;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.net.peers.Peers;
 import io.barnabas.reports.ReportFields;
 import io.barnabas.reports.node.DiskLatencyQuery;
@@ -83,7 +84,7 @@ final class PeerDisks {
         .filter(partition -> partition.replicas().contains(self.id()))
         .flatMap(partition -> partition.isr().stream())
         .distinct()
-        .filter(id -> id != self.id() && image.broker(id).filter(it -> !it.fenced()).isPresent())
+        .filter(id -> id != self.id() && image.broker(id).filter(BrokerImage::isActive).isPresent())
         .limit(MAX_PEERS)
         .toList();
   }

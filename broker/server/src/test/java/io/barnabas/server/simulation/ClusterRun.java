@@ -73,7 +73,6 @@ abstract class ClusterRun {
     nodes = new Nodes(world, 11, nodeCount, first.nodes.diskBytes(), settings);
   }
 
-  /** Whether nodes have two fetchers per leader, and let requests gather as if they lacked CPU. */
   private static boolean hasTwoFetchers(long seed) {
     return Math.floorMod(seed, 7L) >= 5;
   }

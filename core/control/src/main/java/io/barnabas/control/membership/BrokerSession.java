@@ -1,6 +1,8 @@
 package io.barnabas.control.membership;
 
 import io.barnabas.metadata.Cause;
+import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
@@ -29,6 +31,7 @@ final class BrokerSession {
   private long deadlineNanos;
   private OptionalLong connection = OptionalLong.empty();
   private Cause.Type cause = Cause.Type.SESSION_TIMEOUT;
+  private Optional<InetSocketAddress> address = Optional.empty();
   private boolean heard;
   private boolean disconnected;
   private int graces;
@@ -64,6 +67,19 @@ final class BrokerSession {
   Cause cause(int broker) {
     long silentNanos = cause == Cause.Type.SESSION_TIMEOUT ? (1 + doubts) * timeoutNanos : 0;
     return Cause.of(cause, broker, TimeUnit.NANOSECONDS.toMillis(silentNanos), 0);
+  }
+
+  /** Where the broker accepts this node's connections; empty while that is not known. */
+  Optional<InetSocketAddress> address() {
+    return address;
+  }
+
+  void acceptsAt(InetSocketAddress found) {
+    address = Optional.of(found);
+  }
+
+  boolean isHeard() {
+    return heard;
   }
 
   /** Whether the broker's process may have ended: it was never heard, or has disconnected since. */

@@ -37,6 +37,12 @@ public final class BrokerSessions implements AutoCloseable {
 
   private static final long RETRY_NANOS = 100 * MILLISECOND_NANOS;
 
+  /** By then a living broker has usually sent a new controller a heartbeat, and is left alone. */
+  private static final List<Integer> AFTER_ELECTION_MS = List.of(100);
+
+  /** An ending process may close its port last, and its container's address vanishes soon after. */
+  private static final List<Integer> AFTER_DISCONNECT_MS = List.of(5, 20, 75);
+
   private final World world;
   private final NodeIdentity self;
   private final Controller controller;
@@ -101,44 +107,64 @@ public final class BrokerSessions implements AutoCloseable {
     for (MetadataRecord.BrokerImage broker : unfenced) {
       self.peerAddress(broker.endpoints())
           .filter(_ -> broker.id() != self.id())
-          .ifPresent(address -> probe(broker, address, Cause.Type.CONNECTION_REFUSED));
+          .ifPresent(
+              address ->
+                  probe(broker.id(), broker.epoch(), address, Cause.Type.CONNECTION_REFUSED));
     }
   }
 
   /** Ends the broker's session soon, if its address refuses connections and it stays silent. */
-  private void probe(
-      MetadataRecord.BrokerImage broker, InetSocketAddress address, Cause.Type cause) {
+  private void probe(int broker, long epoch, InetSocketAddress address, Cause.Type cause) {
     long endNanos = world.clock().nanoTime() + BrokerSession.GRACE_NANOS;
     new PortProbe(world)
-        .begin(
+        .findRefusal(
             address,
-            () -> monitor.locked(() -> outOfTouch(broker).isPresent()),
+            cause == Cause.Type.CONNECTION_LOST ? AFTER_DISCONNECT_MS : AFTER_ELECTION_MS,
+            () -> monitor.locked(() -> outOfTouch(broker, epoch).isPresent()),
             () ->
                 monitor.update(
-                    () -> outOfTouch(broker).ifPresent(it -> it.endBy(endNanos, cause))));
+                    () -> outOfTouch(broker, epoch).ifPresent(it -> it.endBy(endNanos, cause))));
   }
 
   /** The caller holds the monitor. */
-  private Optional<BrokerSession> outOfTouch(MetadataRecord.BrokerImage broker) {
-    return Optional.ofNullable(sessions.get(broker.id()))
-        .filter(session -> session.epoch() == broker.epoch() && session.isOutOfTouch());
+  private Optional<BrokerSession> outOfTouch(int broker, long epoch) {
+    return Optional.ofNullable(sessions.get(broker))
+        .filter(session -> session.epoch() == epoch && session.isOutOfTouch());
+  }
+
+  /**
+   * A node that is only a controller does not know the brokers' listener for nodes, and a firewall
+   * may keep it from all of their listeners. The caller holds the monitor.
+   */
+  private void findAddress(MetadataRecord.BrokerImage broker, BrokerSession session) {
+    self.peerAddress(broker.endpoints())
+        .ifPresentOrElse(
+            session::acceptsAt,
+            () ->
+                new PortProbe(world)
+                    .findAccepting(
+                        broker.endpoints(),
+                        address -> monitor.runLocked(() -> session.acceptsAt(address))));
   }
 
   /**
    * Notes a heartbeat of a broker.
    *
-   * @param epoch the epoch of its registration, which must be the newest
+   * @param broker its newest registration
    * @param connection the connection that the heartbeat came over; empty if the broker is this node
    */
-  void heard(int broker, long epoch, OptionalLong connection) {
+  void heard(MetadataRecord.BrokerImage broker, OptionalLong connection) {
     long now = world.clock().nanoTime();
     monitor.lock();
     try {
       if (active) {
-        BrokerSession session = sessions.get(broker);
-        if (session == null || session.epoch() != epoch) {
-          session = session(epoch, now);
-          sessions.put(broker, session);
+        BrokerSession session = sessions.get(broker.id());
+        if (session == null || session.epoch() != broker.epoch()) {
+          session = session(broker.epoch(), now);
+          sessions.put(broker.id(), session);
+        }
+        if (!session.isHeard() && connection.isPresent()) {
+          findAddress(broker, session);
         }
         session.hear(connection, now);
         monitor.signalAll();
@@ -196,24 +222,17 @@ public final class BrokerSessions implements AutoCloseable {
 
   /** Checks whether the broker that used this connection has ended, if one did. */
   public void connectionGone(long connection) {
-    List<Integer> brokers = new ArrayList<>();
     monitor.runLocked(
         () ->
             sessions.forEach(
                 (broker, session) -> {
                   if (session.disconnect(connection)) {
-                    brokers.add(broker);
+                    session
+                        .address()
+                        .ifPresent(
+                            it -> probe(broker, session.epoch(), it, Cause.Type.CONNECTION_LOST));
                   }
                 }));
-    for (int id : brokers) {
-      controller
-          .image()
-          .broker(id)
-          .ifPresent(
-              broker ->
-                  self.likelyAddress(broker.endpoints())
-                      .ifPresent(address -> probe(broker, address, Cause.Type.CONNECTION_LOST)));
-    }
   }
 
   // --- the thread

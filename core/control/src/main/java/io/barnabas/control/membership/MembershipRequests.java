@@ -315,10 +315,14 @@ public final class MembershipRequests {
     }
     ClusterImage image = controller.image();
     int id = request.brokerId();
-    if (image.broker(id).filter(known -> known.epoch() == request.brokerEpoch()).isPresent()) {
-      sessions.heard(id, request.brokerEpoch(), connection);
-      noteRestored(request);
-    }
+    image
+        .broker(id)
+        .filter(known -> known.epoch() == request.brokerEpoch())
+        .ifPresent(
+            broker -> {
+              sessions.heard(broker, connection);
+              noteRestored(request);
+            });
     BrokerHeartbeat command =
         new BrokerHeartbeat(
             id,

@@ -6,7 +6,6 @@ import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MetadataRecord.Endpoint;
 import io.barnabas.metadata.MetadataRecord.FeatureRange;
 import java.net.InetSocketAddress;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
@@ -56,23 +55,6 @@ public record NodeIdentity(
 
   public Optional<InetSocketAddress> brokerAddress(ClusterImage image, int node) {
     return ControllerEndpoints.ofBroker(image, node, peerListener);
-  }
-
-  /**
-   * The same, or else the endpoint that is most likely to reach the broker. A node that is only a
-   * controller does not know which listener the brokers use among each other.
-   */
-  Optional<InetSocketAddress> likelyAddress(List<Endpoint> others) {
-    return peerAddress(others)
-        .or(
-            () ->
-                others.stream()
-                    .min(Comparator.comparing(NodeIdentity::isLoopback))
-                    .map(each -> InetSocketAddress.createUnresolved(each.host(), each.port())));
-  }
-
-  private static boolean isLoopback(Endpoint endpoint) {
-    return endpoint.host().equals("localhost") || endpoint.host().startsWith("127.");
   }
 
   /** The address among these endpoints that other nodes use. */

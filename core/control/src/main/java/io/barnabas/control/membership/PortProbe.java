@@ -1,53 +1,84 @@
 package io.barnabas.control.membership;
 
+import io.barnabas.metadata.MetadataRecord.Endpoint;
 import io.barnabas.world.World;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Looks for proof that a broker's process has ended: its address refuses a connection. The kernel
- * accepts connections for a process however slow that is. Thread-safe; never waits.
+ * accepts connections for a process however slow that is. Callbacks run on the probe's own thread.
+ * Thread-safe; never waits.
  */
 record PortProbe(World world) {
   private static final Logger LOG = LoggerFactory.getLogger(PortProbe.class);
 
-  /** Within this time a living broker has usually sent its next heartbeat, and is left alone. */
-  private static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
   private static final long TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /**
-   * Connects after a short delay.
-   *
-   * @param isNeeded asked after the delay
-   * @param onRefusal runs on the probe's own thread
-   */
-  void begin(InetSocketAddress address, BooleanSupplier isNeeded, Runnable onRefusal) {
-    world
-        .threads()
-        .startVirtual(
-            "probe-" + address.getHostString(),
-            () -> {
-              world.threads().sleep(DELAY_NANOS);
-              if (isNeeded.getAsBoolean() && refuses(address)) {
-                onRefusal.run();
-              }
-            });
+  private enum Outcome {
+    ACCEPTED,
+    REFUSED,
+    UNREACHABLE
   }
 
-  private boolean refuses(InetSocketAddress address) {
+  /**
+   * Connects after each of some pauses, until the address refuses.
+   *
+   * @param isNeeded asked after each pause
+   */
+  void findRefusal(
+      InetSocketAddress address,
+      List<Integer> pausesMs,
+      BooleanSupplier isNeeded,
+      Runnable onRefusal) {
+    start(
+        () -> {
+          for (int pauseMs : pausesMs) {
+            world.threads().sleep(TimeUnit.MILLISECONDS.toNanos(pauseMs));
+            if (isNeeded.getAsBoolean() && connect(address) == Outcome.REFUSED) {
+              onRefusal.run();
+              return;
+            }
+          }
+        });
+  }
+
+  /**
+   * Finds the first endpoint that accepts a connection. A refusal at another one proves nothing.
+   */
+  void findAccepting(List<Endpoint> endpoints, Consumer<InetSocketAddress> onFound) {
+    start(
+        () -> {
+          for (Endpoint each : endpoints) {
+            InetSocketAddress address =
+                InetSocketAddress.createUnresolved(each.host(), each.port());
+            if (connect(address) == Outcome.ACCEPTED) {
+              onFound.accept(address);
+              return;
+            }
+          }
+        });
+  }
+
+  private void start(Runnable body) {
+    world.threads().startVirtual("port-probe", body);
+  }
+
+  private Outcome connect(InetSocketAddress address) {
     try (var _ = world.network().connect(address, TIMEOUT_NANOS)) {
-      return false;
+      return Outcome.ACCEPTED;
     } catch (ConnectException e) {
-      return true;
+      return Outcome.REFUSED;
     } catch (IOException e) {
       LOG.debug("{} cannot be reached", address, e);
-      return false;
+      return Outcome.UNREACHABLE;
     }
   }
 }

@@ -17,10 +17,10 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
  * Sends requests to other nodes for one purpose, such as heartbeats. Each purpose has its own
- * connections, so that none waits for another. There is one connection to each peer; it opens with
- * the first request and closes when it is idle for long. Requests to one peer are sent in the order
- * of the calls, without waiting for replies. A late reply ends the connection only if no other
- * replies arrive. Thread-safe; never sends a request twice.
+ * connections, so that none waits for another. One connection to each peer takes requests; it opens
+ * with the first request and closes when it is idle for long. Requests to one peer are sent in the
+ * order of the calls, without waiting for replies. A late reply ends the connection only if no
+ * other replies arrive. Thread-safe; never sends a request twice.
  */
 public final class Peers implements AutoCloseable {
   private final World world;

@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
  * Decides by which factor this node stretches its election timeouts. An election that takes longer
  * than the timeout is interrupted by the next one, which costs more fsyncs and processor time. So
  * the factor doubles when signs of slowness follow each other, and halves after a calm time. One
- * election or one pause alone changes nothing. The factor also rises ahead of any election while
- * this node's threads keep waking late, because a leader on such a machine pauses now and then. For
- * one thread.
+ * quick election or one pause alone changes nothing. The factor also rises ahead of any election
+ * while this node's threads keep waking late, because a leader on such a machine pauses now and
+ * then. For one thread.
  */
 final class ElectionBackoff {
   private static final int MAX_FACTOR = 16;
@@ -55,7 +55,8 @@ final class ElectionBackoff {
     if (isNewTerm || isSlow(pauseNanos)) {
       noteSign(nowNanos);
     }
-    while (isSlow(voteNanos) && factor < MAX_FACTOR) {
+    // Storing a vote is a part of each election, but one write may have been a rare stall.
+    while (isSlow(voteNanos) && factor < Math.min(4 * before, MAX_FACTOR)) {
       change(2 * factor, nowNanos);
     }
     int forLoad = factorForLoad(pauseNanos);

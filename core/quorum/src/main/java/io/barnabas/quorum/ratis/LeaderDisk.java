@@ -18,6 +18,9 @@ final class LeaderDisk {
   /** The others do better if they were this many times as quick. */
   private static final int BETTER_FACTOR = 4;
 
+  /** A handover is dear on an overloaded machine, but until then no broker can be fenced. */
+  private static final int MAX_FACTOR = 4;
+
   private boolean waits;
   private long flushedIndex;
   private long sinceNanos;
@@ -50,7 +53,7 @@ final class LeaderDisk {
       othersNanos = OptionalLong.of(waitedNanos);
     }
     if (othersNanos.isEmpty()
-        || waitedNanos < factor * PATIENCE_NANOS
+        || waitedNanos < Math.min(factor, MAX_FACTOR) * PATIENCE_NANOS
         || waitedNanos < BETTER_FACTOR * othersNanos.getAsLong()) {
       return false;
     }

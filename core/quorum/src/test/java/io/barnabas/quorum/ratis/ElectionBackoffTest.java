@@ -49,6 +49,7 @@ class ElectionBackoffTest {
   @Test
   void theTimeoutOutlastsTwoWritesOfAVote() {
     assertThat(round(0, 100)).isEqualTo(1);
+    assertThat(round(0, 1_000)).as("after one slow write").isEqualTo(4);
     assertThat(round(0, 1_000)).isEqualTo(8);
   }
 

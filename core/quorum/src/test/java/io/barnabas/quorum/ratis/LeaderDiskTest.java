@@ -29,10 +29,10 @@ class LeaderDiskTest {
   }
 
   @Test
-  void thePatienceGrowsWithTheElectionTimeouts() {
-    assertThat(disk.hangs(4, 5, true, 4, BEGIN)).isFalse();
-    assertThat(disk.hangs(4, 5, true, 4, BEGIN + 5 * SECOND)).isFalse();
-    assertThat(disk.hangs(4, 5, true, 4, BEGIN + 6 * SECOND)).isTrue();
+  void thePatienceGrowsWithTheElectionTimeoutsUpToSixSeconds() {
+    assertThat(disk.hangs(4, 5, true, 16, BEGIN)).isFalse();
+    assertThat(disk.hangs(4, 5, true, 16, BEGIN + 5 * SECOND)).isFalse();
+    assertThat(disk.hangs(4, 5, true, 16, BEGIN + 6 * SECOND)).isTrue();
   }
 
   @Test

@@ -34,14 +34,18 @@ final class Carriers {
     carriers = new Semaphore(count - 1);
   }
 
-  /**
-   * Asks the JDK for one more carrier than there are processors, unless the operator has chosen the
-   * number. The JDK reads it when the first virtual thread is made.
-   */
+  /** For the carriers that the JDK has by its settings. */
   static Carriers ofProcess() {
-    int count = Integer.getInteger(PARALLELISM, Runtime.getRuntime().availableProcessors() + 1);
-    System.setProperty(PARALLELISM, Integer.toString(count));
-    return new Carriers(count);
+    return new Carriers(
+        Integer.getInteger(PARALLELISM, Runtime.getRuntime().availableProcessors()));
+  }
+
+  /** As {@link RealWorld#addCarrier}. */
+  static void add() {
+    if (System.getProperty(PARALLELISM) == null) {
+      System.setProperty(
+          PARALLELISM, Integer.toString(Runtime.getRuntime().availableProcessors() + 1));
+    }
   }
 
   <T> T run(FileCall<T> call) throws IOException {

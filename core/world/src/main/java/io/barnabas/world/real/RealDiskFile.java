@@ -116,9 +116,8 @@ final class RealDiskFile implements DiskFile {
   }
 
   private boolean askSystem(long position, long length) {
-    try (Arena arena = Arena.ofConfined()) {
-      boolean isLoaded =
-          readOnly().map(FileChannel.MapMode.READ_ONLY, position, length, arena).isLoaded();
+    try {
+      boolean isLoaded = carriers.run(() -> isLoaded(position, length));
       if (isLoaded) {
         lastFound = new Found(position, position + length, System.nanoTime());
       }
@@ -126,6 +125,12 @@ final class RealDiskFile implements DiskFile {
     } catch (IOException e) {
       // The file was cut or removed meanwhile; the read itself will report that.
       return true;
+    }
+  }
+
+  private boolean isLoaded(long position, long length) throws IOException {
+    try (Arena arena = Arena.ofConfined()) {
+      return readOnly().map(FileChannel.MapMode.READ_ONLY, position, length, arena).isLoaded();
     }
   }
 
@@ -225,6 +230,14 @@ final class RealDiskFile implements DiskFile {
 
   @Override
   public void close() throws IOException {
+    carriers.run(
+        () -> {
+          closeChannels();
+          return this;
+        });
+  }
+
+  private void closeChannels() throws IOException {
     channel.close();
     mapping.lock();
     try {

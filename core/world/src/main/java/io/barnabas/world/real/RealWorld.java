@@ -37,6 +37,15 @@ public final class RealWorld implements World {
     heap = HeapAccount.ofProcess(clock::wallTimeMillis);
   }
 
+  /**
+   * Asks the JDK for one more carrier of virtual threads than there are processors, unless the
+   * operator has chosen the number. One carrier never enters a file call, so with it all processors
+   * can. Must precede the process's first virtual thread and first world.
+   */
+  public static void addCarrier() {
+    Carriers.add();
+  }
+
   /** Halts the process when an exception leaves a thread's body or a timer. */
   public static RealWorld create() {
     return withNetwork(new RealNetwork());

@@ -13,6 +13,7 @@ import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
@@ -69,10 +70,10 @@ final class ShortSlices {
 
   @SuppressWarnings("restricted") // Only where native access is enabled.
   void link() {
-    Long setattr = SETATTR.get(System.getProperty("os.arch"));
-    if (setattr == null || !getClass().getModule().isNativeAccessEnabled() || !isHarmless()) {
+    if (!isPossible()) {
       return;
     }
+    long setattr = Objects.requireNonNull(SETATTR.get(System.getProperty("os.arch")));
     Linker linker = Linker.nativeLinker();
     FunctionDescriptor type =
         FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, ADDRESS, JAVA_LONG, JAVA_LONG);
@@ -82,6 +83,12 @@ final class ShortSlices {
             .find("syscall")
             .map(address -> linker.downcallHandle(address, type, Linker.Option.firstVariadicArg(1)))
             .map(handle -> new Syscall(handle, setattr));
+  }
+
+  static boolean isPossible() {
+    return SETATTR.containsKey(System.getProperty("os.arch"))
+        && ShortSlices.class.getModule().isNativeAccessEnabled()
+        && isHarmless();
   }
 
   /** A container's filter of system calls refuses one, but systemd's ends the process. */

@@ -36,6 +36,7 @@ class ShortSlicesTest {
   @Test
   void aThreadThatFsyncsGetsAShortSliceAndItsChildrenDoNot() throws Exception {
     assumeTrue(Files.exists(SCHED) && isAtLeastLinux612() && !slice().isEmpty());
+    assumeTrue(ShortSlices.isPossible());
     ShortSlices slices = new ShortSlices();
     slices.link();
     List<String> seen =

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.barnabas.admin.AdminException;
 import io.barnabas.api.StartupException;
 import io.barnabas.cli.Logging;
+import io.barnabas.world.real.RealWorld;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -38,6 +39,7 @@ public final class NodeMain {
     Locale.setDefault(Locale.ROOT);
     // Test nodes skip the fsync of records on purpose.
     System.setProperty("org.slf4j.simpleLogger.log.io.barnabas.server.DeferredFsyncWarning", "off");
+    RealWorld.addCarrier();
     Logging.configure("start");
     new NodeMain().run(Path.of(arguments[0]));
   }

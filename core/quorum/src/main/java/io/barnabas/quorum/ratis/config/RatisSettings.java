@@ -76,10 +76,14 @@ public final class RatisSettings {
 
   /** Until its first election has ended, a group reads these settings instead, each time anew. */
   public static void setFirstElectionTimeouts(RaftProperties properties, int factor) {
-    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(
-        properties, RaftServerConfigKeys.Rpc.timeoutMin(properties, null).multiply(factor));
-    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(
-        properties, RaftServerConfigKeys.Rpc.timeoutMax(properties, null).multiply(factor));
+    TimeDuration min = RaftServerConfigKeys.Rpc.timeoutMin(properties, null).multiply(factor);
+    TimeDuration max = RaftServerConfigKeys.Rpc.timeoutMax(properties, null).multiply(factor);
+    // Ratis's timer ends if it ever reads a minimum above the maximum.
+    if (max.compareTo(RaftServerConfigKeys.Rpc.firstElectionTimeoutMax(properties)) > 0) {
+      RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, max);
+    }
+    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, min);
+    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, max);
   }
 
   private static void times(RaftProperties properties) {
