@@ -140,7 +140,7 @@ public final class PreferredLeaders implements AutoCloseable {
   }
 
   private long waitNanos(long failures) {
-    double nanos = STILL_NANOS * Math.pow(FLAPPING_FACTOR, Math.max(0, failures - 1));
+    double nanos = STILL_NANOS * Math.pow(FLAPPING_FACTOR, Math.max(0, failures - 1.0));
     return Math.min((long) nanos, maxWaitNanos);
   }
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class PreferredLeadersTest {
   private static final Uuid TOPIC = new Uuid(1, 1);
   private static final int PARTITIONS = 250;
-  private static final Duration MAX_WAIT = Duration.ofSeconds(300);
+  private static final Duration MAX_WAIT = Duration.ofMinutes(5);
 
   /** Broker 1 is the preferred leader everywhere and in sync, but broker 2 leads. */
   private static List<MetadataRecord> facts() {

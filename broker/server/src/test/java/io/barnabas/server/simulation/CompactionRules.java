@@ -36,7 +36,7 @@ final class CompactionRules {
                     "io.barnabas.log.producer.TransactionIndexLoader",
                     "scan",
                     CodeBuilder::return_))
-            .lastFoundBy(70));
+            .lastFoundBy(92));
   }
 
   private static SafetyRule ofAbsences(String text, String signs, Mutation bug) {

@@ -48,7 +48,7 @@ final class QueueRules {
                 "An acknowledgement is confirmed after its state write",
                 UNDONE + "|held twice",
                 noWait("SharePartition", "awaitDurable"))
-            .lastFoundBy(10),
+            .lastFoundBy(17),
         SafetyRule.ofTest(
             "A back-off is stored",
             QueueFailoverTest.class,
@@ -89,7 +89,7 @@ final class QueueRules {
                     WRITER,
                     "isConfirmed",
                     code -> code.pop2().pop().iconst_1()))
-            .lastFoundBy(167));
+            .lastFoundBy(446));
   }
 
   private static List<SafetyRule> deadLetters() {
@@ -98,12 +98,12 @@ final class QueueRules {
                 "A record is archived only after its dead letter is acknowledged",
                 "lost record|lost dead letter",
                 archivingStoredAsArchived())
-            .lastFoundBy(21),
+            .lastFoundBy(33),
         rule(
                 "A dead letter is written only after its record is stored as archiving",
                 "dead letter despite accept",
                 noWait("DeadLetterSender", "run"))
-            .lastFoundBy(37));
+            .lastFoundBy(92));
   }
 
   private static Mutation archivingStoredAsArchived() {
@@ -135,12 +135,12 @@ final class QueueRules {
                     ClassDesc.of("io.barnabas.settings.ShareGroupConfig"),
                     "lockDurationMs",
                     code -> code.pop().loadConstant(QueueSettings.LOCK_MS / 4)))
-            .lastFoundBy(11),
+            .lastFoundBy(15),
         rule(
                 "Only the holder of a record acknowledges it",
                 "held twice|" + UNDONE,
                 Mutation.body(WINDOW + "DeliveryWindow", "check", CodeBuilder::return_))
-            .lastFoundBy(22),
+            .lastFoundBy(37),
         rule(
                 "A partition has no more locks than its group allows",
                 "too many locks",

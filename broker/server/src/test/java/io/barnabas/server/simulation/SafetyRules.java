@@ -121,29 +121,31 @@ final class SafetyRules {
                     code ->
                         code.invokevirtual(LOG, "view", MethodTypeDesc.of(VIEW))
                             .invokevirtual(VIEW, "logEndOffset", TO_LONG)))
-            .lastFoundBy(563),
+            .lastFoundBy(1235),
         rule(
                 "A follower tells its leader only of what is on its disk",
                 Moment.FETCH,
                 LOSS,
                 followerThatDoesNotForce())
-            .lastFoundBy(404),
+            .lastFoundBy(950),
         rule(
             "The high watermark counts every in-sync replica",
             Moment.FETCH,
             LOSS,
             Mutation.call(REPLICA + "isr.LeaderState", "replicatedEnd", LIST, "iterator", none())),
         rule(
-            "The high watermark counts replicas that were proposed and may be in sync",
-            Moment.PROPOSAL,
-            LOSS,
-            Mutation.call(REPLICA + "isr.LeaderState", "replicatedEnd", SET, "iterator", none())),
+                "The high watermark counts replicas that were proposed and may be in sync",
+                Moment.PROPOSAL,
+                LOSS,
+                Mutation.call(
+                    REPLICA + "isr.LeaderState", "replicatedEnd", SET, "iterator", none()))
+            .lastFoundBy(78),
         rule(
                 "Nothing is acknowledged while fewer than min.insync.replicas are in sync",
                 Moment.PROPOSAL,
                 LOSS,
                 Mutation.body(REPLICA + "isr.Role$Leader", "enough", returning(1)))
-            .lastFoundBy(1646));
+            .lastFoundBy(1814));
   }
 
   private static Mutation followerThatDoesNotForce() {
@@ -200,7 +202,7 @@ final class SafetyRules {
                 Moment.EPOCH,
                 "stale-end|end-back",
                 Mutation.body(REPLICA + "ReplicationState", "isSettled", returning(1)))
-            .lastFoundBy(97),
+            .lastFoundBy(314),
         new SafetyRule(
             "A deletion of records is answered only once every in-sync replica has made it",
             new SafetyRule.Guard(
@@ -274,7 +276,7 @@ final class SafetyRules {
                     code ->
                         code.pop()
                             .invokeinterface(stream, "findFirst", MethodTypeDesc.of(OPTIONAL))))
-            .lastFoundBy(1580));
+            .lastFoundBy(36));
   }
 
   // --- groups
@@ -288,7 +290,7 @@ final class SafetyRules {
                 "groups are settled|lost: |went back|two in one epoch|refused, and there"
                     + "|but since then|impossible: UNKNOWN_SERVER_ERROR",
                 coordinatorThatRemembersTooMuch())
-            .lastFoundBy(129),
+            .lastFoundBy(1431),
         ofGroups(
                 "A member commits only in the present generation of its group",
                 Moment.NONE,
@@ -297,7 +299,7 @@ final class SafetyRules {
                     "io.barnabas.coordinator.group.state.ClassicGroup",
                     "commitError",
                     code -> code.getstatic(ERRORS, "NONE", ERRORS).areturn()))
-            .lastFoundBy(42),
+            .lastFoundBy(49),
         ofGroups(
             "A partition is assigned only after its last owner has given it up",
             Moment.NONE,
@@ -358,7 +360,7 @@ final class SafetyRules {
                 "A transaction begins in a partition only with the word of its coordinator",
                 "holds up|have compacted|" + WRONG_READ,
                 unaskedCoordinator())
-            .lastFoundBy(216),
+            .lastFoundBy(232),
         ofTransactions(
             "The offsets of a committed transaction count",
             "offsets of",

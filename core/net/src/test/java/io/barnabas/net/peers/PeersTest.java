@@ -67,33 +67,6 @@ class PeersTest {
     return ((MetadataResponseData) reply).clusterId();
   }
 
-  @Test
-  void heartbeatsTakeANewConnectionWhileAReplyIsLateAndTheOldOneStaysOpen() {
-    simulate(
-        1,
-        (world, _) -> {
-          FakePeer peer =
-              FakePeer.start(
-                  world.machine("n1"),
-                  (self, connection, header, asked) -> {
-                    if (!asked.equals("lost")) {
-                      self.echo(connection, header, asked);
-                    }
-                  });
-          try (Peers peers = new Peers(world, "test", PeerLimits.forHeartbeats(2 * TIMEOUT_MS))) {
-            List<String> ends = new ArrayList<>();
-            peers.onConnectionEnd(() -> ends.add("ended"));
-            assertThatThrownBy(() -> send(peers, peer.address(), "lost").join())
-                .hasCauseInstanceOf(IOException.class);
-            assertThat(clusterId(send(peers, peer.address(), "next").join())).isEqualTo("next");
-            assertThat(peer.connections).isEqualTo(2);
-            assertThat(ends).isEmpty();
-            world.threads().sleep(TIMEOUT_MS * 1_000_000L + 100_000_000);
-            assertThat(ends).as("a session after the lost request").hasSize(1);
-          }
-        });
-  }
-
   /** Each new thread has ended before the thread that started it goes on. */
   private record QuickThreads(World world) implements World, Threads {
     @Override

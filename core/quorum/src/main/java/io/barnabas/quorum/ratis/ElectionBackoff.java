@@ -1,8 +1,11 @@
 package io.barnabas.quorum.ratis;
 
 import io.barnabas.quorum.QuorumLogger;
+import io.barnabas.quorum.ratis.group.RaftNode;
+import io.barnabas.quorum.ratis.group.RatisGroup;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.server.RaftServer;
 
 /**
  * Decides by which factor this node stretches its election timeouts. An election that takes longer
@@ -40,9 +43,17 @@ final class ElectionBackoff {
     timeoutNanos = TimeUnit.MILLISECONDS.toNanos(electionTimeoutMinMs);
   }
 
+  /** Stretches the timeouts of a running group. To be called in each round. */
+  void look(RatisGroup group, RaftServer.Division division, long pauseNanos, long nowNanos) {
+    long currentTerm = division.getInfo().getCurrentTerm();
+    boolean led = group.leadership().leaderId().isPresent();
+    RaftNode node = group.node();
+    node.stretchTimeouts(look(currentTerm, led, pauseNanos, node.takeVoteNanos(), nowNanos));
+  }
+
   /**
-   * Returns the factor. To be called in each round. A new term needs a majority in the pre-vote, so
-   * a node that merely lacks its peers does not back off.
+   * Returns the factor. A new term needs a majority in the pre-vote, so a node that merely lacks
+   * its peers does not back off.
    *
    * @param led whether a leader is known
    * @param pauseNanos by how much this round began late; negative if early
@@ -106,7 +117,7 @@ final class ElectionBackoff {
 
   /** The longer the timeouts, the further apart are the elections of one storm. */
   private boolean isRecent(long nanos, long nowNanos) {
-    return nowNanos - nanos < CALM_NANOS + 2 * factor * timeoutNanos;
+    return nowNanos - nanos < CALM_NANOS + 2 * timeoutNanos * factor;
   }
 
   private void change(int newFactor, long nowNanos) {

@@ -275,11 +275,7 @@ final class QuorumSupervisor {
     if (division == null || isClosed()) {
       return;
     }
-    long now = world.clock().nanoTime();
-    long term = division.getInfo().getCurrentTerm();
-    boolean led = kept.leadership().leaderId().isPresent();
-    kept.node()
-        .stretchTimeouts(backoff.look(term, led, lateNanos, kept.node().takeVoteNanos(), now));
+    backoff.look(kept, division, lateNanos, world.clock().nanoTime());
     if (progress != null) {
       progress.observe();
       if (givesUpLeading(kept, progress, division)) {
@@ -287,7 +283,7 @@ final class QuorumSupervisor {
         return;
       }
     }
-    if (disk.hangs(division, kept.node().factor(), now)) {
+    if (disk.hangs(division, kept.node().factor(), world.clock().nanoTime())) {
       LOG.warn("The disk of this node, which leads the quorum, hangs: another one is to lead");
       kept.handOver();
     }
@@ -296,6 +292,7 @@ final class QuorumSupervisor {
     if (division.getInfo().isLeader()) {
       tasks.remindBootstrapServers(kept.cluster(), division.getRaftConf());
     }
+    boolean led = kept.leadership().leaderId().isPresent();
     if (!led || kept.cluster().generation().number() > 0) {
       Optional<String> obstacle =
           tasks.checkAgreement(

@@ -10,8 +10,6 @@ import java.util.List;
 
 /** Other processes that compete for the machine. They end at the latest soon after this JVM. */
 public final class Neighbours implements Closeable {
-  private static final String WHILE_PARENT_RUNS = "while kill -0 $PPID; do %s; done";
-
   private final List<Process> processes = new ArrayList<>();
   private final List<Path> files = new ArrayList<>();
 
@@ -38,7 +36,8 @@ public final class Neighbours implements Closeable {
 
   private void start(List<String> runner, String step, String argument) throws IOException {
     List<String> command = new ArrayList<>(runner);
-    command.addAll(List.of("sh", "-c", WHILE_PARENT_RUNS.formatted(step), argument));
+    command.addAll(
+        List.of("sh", "-c", "while kill -0 $PPID; do %s; done".formatted(step), argument));
     processes.add(
         new ProcessBuilder(command)
             .redirectErrorStream(true)
