@@ -18,8 +18,8 @@ public final class Main {
   public static void main(String[] arguments) {
     // The code itself asks for no locale; libraries write dates and numbers in the default one.
     Locale.setDefault(Locale.ROOT);
-    RealWorld.addCarrier();
     Logging.configure(arguments);
+    RealWorld.addCarrier();
     Runtime.getRuntime().exit(run(arguments));
   }
 

@@ -8,15 +8,22 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Decides by which factor this node stretches its election timeouts. An election that takes longer
- * than the timeout is interrupted by the next one, which costs more fsyncs and processor time. So
- * the factor doubles when signs of slowness follow each other, and halves after a calm time. One
- * quick election or one pause alone changes nothing. The factor also rises ahead of any election
- * while this node's threads keep waking late, because a leader on such a machine pauses now and
- * then. For one thread.
+ * Decides by which factor this node stretches its election timeouts. It is the larger of two. For
+ * one thread.
+ *
+ * <ul>
+ *   <li>An election that takes longer than the timeout is interrupted by the next one, which costs
+ *       more fsyncs. So one factor doubles when elections follow each other or a vote is slow to
+ *       store, and halves after a calm time.
+ *   <li>A leader on an overloaded machine pauses now and then. So the other factor follows how late
+ *       this node's threads wake, and falls as soon as they are punctual again.
+ * </ul>
  */
 final class ElectionBackoff {
   private static final int MAX_FACTOR = 16;
+
+  /** With the default setting, this gives about the timeout of Kafka's voters. */
+  private static final int MAX_LOAD_FACTOR = 8;
 
   private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -28,15 +35,13 @@ final class ElectionBackoff {
 
   private static final int AVERAGED_ROUNDS = 16;
 
-  /** With the default setting, this gives about the timeout of Kafka's voters. */
-  private static final int MAX_FACTOR_FOR_LOAD = 8;
-
   private final long timeoutNanos;
-  private long latenessNanos;
   private OptionalLong term = OptionalLong.empty();
-  private OptionalLong signNanos = OptionalLong.empty();
+  private OptionalLong electedNanos = OptionalLong.empty();
   private long changedNanos;
-  private int factor = 1;
+  private int electionFactor = 1;
+  private long latenessNanos;
+  private int loadFactor = 1;
 
   /** Begins with a factor of 1 for this shortest election timeout. */
   ElectionBackoff(int electionTimeoutMinMs) {
@@ -44,84 +49,65 @@ final class ElectionBackoff {
   }
 
   /** Stretches the timeouts of a running group. To be called in each round. */
-  void look(RatisGroup group, RaftServer.Division division, long pauseNanos, long nowNanos) {
+  void look(RatisGroup group, RaftServer.Division division, long lateNanos, long nowNanos) {
     long currentTerm = division.getInfo().getCurrentTerm();
     boolean led = group.leadership().leaderId().isPresent();
     RaftNode node = group.node();
-    node.stretchTimeouts(look(currentTerm, led, pauseNanos, node.takeVoteNanos(), nowNanos));
+    node.stretchTimeouts(look(currentTerm, led, lateNanos, node.takeVoteNanos(), nowNanos));
   }
 
   /**
-   * Returns the factor. A new term needs a majority in the pre-vote, so a node that merely lacks
-   * its peers does not back off.
+   * Returns the factor.
    *
    * @param led whether a leader is known
-   * @param pauseNanos by how much this round began late; negative if early
+   * @param lateNanos by how much this round began late; negative if early
    * @param voteNanos the longest time that storing a vote has taken since the last round
    */
-  int look(long currentTerm, boolean led, long pauseNanos, long voteNanos, long nowNanos) {
-    int before = factor;
+  int look(long currentTerm, boolean led, long lateNanos, long voteNanos, long nowNanos) {
+    int before = factor();
+    followElections(currentTerm, voteNanos, nowNanos);
+    followLoad(led, lateNanos);
+    if (factor() != before) {
+      QuorumLogger.LOG.debug("The election timeouts are now {} times their setting", factor());
+    }
+    return factor();
+  }
+
+  private int factor() {
+    return Math.max(electionFactor, loadFactor);
+  }
+
+  /** A new term needs a majority in the pre-vote, so a node that lacks its peers sees none. */
+  private void followElections(long currentTerm, long voteNanos, long nowNanos) {
     boolean isNewTerm = term.isPresent() && term.getAsLong() != currentTerm;
+    boolean followsAnother = electedNanos.stream().anyMatch(nanos -> isRecent(nanos, nowNanos));
     term = OptionalLong.of(currentTerm);
-    if (isNewTerm || isSlow(pauseNanos)) {
-      noteSign(nowNanos);
+    if (isNewTerm) {
+      electedNanos = OptionalLong.of(nowNanos);
     }
-    // Storing a vote is a part of each election, but one write may have been a rare stall.
-    while (isSlow(voteNanos) && factor < Math.min(4 * before, MAX_FACTOR)) {
-      change(2 * factor, nowNanos);
+    if ((isNewTerm && followsAnother) || voteNanos > electionFactor * timeoutNanos / 2) {
+      electionFactor = Math.min(2 * electionFactor, MAX_FACTOR);
+      changedNanos = nowNanos;
+    } else if (electionFactor > 1 && !isRecent(changedNanos, nowNanos)) {
+      electionFactor /= 2;
+      changedNanos = nowNanos;
     }
-    int forLoad = factorForLoad(pauseNanos);
-    if (led && forLoad >= factor) {
-      change(forLoad, nowNanos);
-    }
-    if (factor > 1 && !isRecent(changedNanos, nowNanos) && !hasRecentSign(nowNanos)) {
-      change(factor / 2, nowNanos);
-    }
-    if (factor != before) {
-      QuorumLogger.LOG.debug("The election timeouts are now {} times their setting", factor);
-    }
-    return factor;
-  }
-
-  private int factorForLoad(long pauseNanos) {
-    if (pauseNanos >= 0) {
-      latenessNanos += (Math.min(pauseNanos, MAX_LATENESS_NANOS) - latenessNanos) / AVERAGED_ROUNDS;
-    }
-    int needed = 1;
-    while (needed * timeoutNanos < PAUSE_PER_LATENESS * latenessNanos
-        && needed < MAX_FACTOR_FOR_LOAD) {
-      needed *= 2;
-    }
-    return needed;
-  }
-
-  /** Whether a delay takes as long as the interval between a leader's heartbeats would. */
-  private boolean isSlow(long nanos) {
-    return nanos > factor * timeoutNanos / 2;
-  }
-
-  private void noteSign(long nowNanos) {
-    // A node that was frozen sees its pause and the new term together.
-    if (signNanos.isPresent() && nowNanos - signNanos.getAsLong() < timeoutNanos) {
-      return;
-    }
-    if (hasRecentSign(nowNanos)) {
-      change(Math.min(2 * factor, MAX_FACTOR), nowNanos);
-    }
-    signNanos = OptionalLong.of(nowNanos);
-  }
-
-  private boolean hasRecentSign(long nowNanos) {
-    return signNanos.isPresent() && isRecent(signNanos.getAsLong(), nowNanos);
   }
 
   /** The longer the timeouts, the further apart are the elections of one storm. */
   private boolean isRecent(long nanos, long nowNanos) {
-    return nowNanos - nanos < CALM_NANOS + 2 * timeoutNanos * factor;
+    return nowNanos - nanos < CALM_NANOS + 2 * timeoutNanos * factor();
   }
 
-  private void change(int newFactor, long nowNanos) {
-    factor = newFactor;
-    changedNanos = nowNanos;
+  /** Without a leader to protect the factor does not rise, so a busy start is not delayed. */
+  private void followLoad(boolean led, long lateNanos) {
+    if (lateNanos >= 0) {
+      latenessNanos += (Math.min(lateNanos, MAX_LATENESS_NANOS) - latenessNanos) / AVERAGED_ROUNDS;
+    }
+    int most = led ? MAX_LOAD_FACTOR : loadFactor;
+    loadFactor = 1;
+    while (loadFactor < most && loadFactor * timeoutNanos < PAUSE_PER_LATENESS * latenessNanos) {
+      loadFactor *= 2;
+    }
   }
 }

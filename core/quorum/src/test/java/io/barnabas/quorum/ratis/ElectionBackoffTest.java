@@ -47,10 +47,11 @@ class ElectionBackoffTest {
   }
 
   @Test
-  void theTimeoutOutlastsTwoWritesOfAVote() {
+  void eachVoteThatTakesHalfTheTimeoutToStoreDoublesIt() {
     assertThat(round(0, 100)).isEqualTo(1);
-    assertThat(round(0, 1_000)).as("after one slow write").isEqualTo(4);
-    assertThat(round(0, 1_000)).isEqualTo(8);
+    for (int expected : new int[] {2, 4, 8, 8}) {
+      assertThat(round(0, 1_000)).isEqualTo(expected);
+    }
   }
 
   @Test
@@ -58,7 +59,7 @@ class ElectionBackoffTest {
     assertThat(after(5, 1)).isEqualTo(1);
     assertThat(after(5, 6)).isEqualTo(8);
     assertThat(after(60, 6)).isEqualTo(8);
-    assertThat(after(45, 0)).isEqualTo(1);
+    assertThat(after(3, 0)).isEqualTo(1);
   }
 
   @Test

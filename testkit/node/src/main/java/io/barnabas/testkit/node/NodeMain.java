@@ -39,8 +39,8 @@ public final class NodeMain {
     Locale.setDefault(Locale.ROOT);
     // Test nodes skip the fsync of records on purpose.
     System.setProperty("org.slf4j.simpleLogger.log.io.barnabas.server.DeferredFsyncWarning", "off");
-    RealWorld.addCarrier();
     Logging.configure("start");
+    RealWorld.addCarrier();
     new NodeMain().run(Path.of(arguments[0]));
   }
 
