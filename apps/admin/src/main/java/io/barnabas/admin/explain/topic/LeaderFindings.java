@@ -94,7 +94,8 @@ final class LeaderFindings {
     return !latest.event().cause().equals(Cause.Type.MAINTENANCE.name())
             && elections.stream().map(Election::partition).anyMatch(LeaderFindings::mayReturn)
         ? finding.step(
-            "The preferred leader is in the ISR, and can take the leadership back.",
+            "The preferred leader is in the ISR. With auto.leader.rebalance.enable it leads again"
+                + " after seconds, or minutes if it keeps failing. This does it at once.",
             ShellCommand.of("cluster elect-leaders"))
         : finding;
   }
