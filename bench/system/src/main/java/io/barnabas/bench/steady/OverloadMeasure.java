@@ -10,6 +10,7 @@ import io.barnabas.harness.NodeHost;
 import io.barnabas.harness.faults.CpuGroup;
 import io.barnabas.harness.faults.Neighbours;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -76,6 +77,19 @@ public record OverloadMeasure(Overload overload) implements Measure {
     return hosts;
   }
 
+  /** Ends in time, also if a cluster takes no change for as long as the overload lasts. */
+  private void overload(List<Turn> turns, int seconds) throws IOException, InterruptedException {
+    Path folder = turns.getFirst().scratch();
+    try (Neighbours neighbours = new Neighbours()) {
+      neighbours.startLoops(overload.loops(), List.of());
+      neighbours.startWriters(overload.writers(), WRITER_MIB, folder);
+      double slowestMs = PlainWriter.run(folder, seconds).longestNanos(0) / 1e6;
+      for (Turn turn : turns) {
+        turn.add(overload.title() + ": a plain program's slowest fsync, ms", slowestMs);
+      }
+    }
+  }
+
   private void run(List<Turn> turns, List<WatchedCluster> clusters) throws Exception {
     Turn first = turns.getFirst();
     int seconds = first.sizes().minuteSeconds();
@@ -85,17 +99,8 @@ public record OverloadMeasure(Overload overload) implements Measure {
       jobs.add(() -> cluster.produce(overload.title(), seconds));
       jobs.add(() -> cluster.changeMetadata(overload.title(), seconds));
     }
-    jobs.add(
-        () -> {
-          double slowestMs = PlainWriter.run(first.scratch(), seconds).longestNanos(0) / 1e6;
-          turns.forEach(
-              it -> it.add(overload.title() + ": a plain program's slowest fsync, ms", slowestMs));
-        });
-    try (Neighbours neighbours = new Neighbours()) {
-      neighbours.startLoops(overload.loops(), List.of());
-      neighbours.startWriters(overload.writers(), WRITER_MIB, first.scratch());
-      Workers.run(jobs);
-    }
+    jobs.add(() -> overload(turns, seconds));
+    Workers.run(jobs);
     for (WatchedCluster cluster : clusters) {
       cluster.reportChanges(overload.title());
     }
