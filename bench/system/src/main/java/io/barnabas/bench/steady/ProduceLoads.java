@@ -59,7 +59,7 @@ final class ProduceLoads {
   /** Runs all loads, and leaves no dirty pages to the next contender. */
   void run(Figures figures) throws Exception {
     String topic = "round-" + ++rounds;
-    trial.topics().create(topic, NodesTrial.PARTITIONS);
+    trial.createServedTopic(topic);
     paced(figures, "5000/s of 1000 B, acks=all", topic);
     if (!trial.isCluster()) {
       besideNeighbours(figures, topic);

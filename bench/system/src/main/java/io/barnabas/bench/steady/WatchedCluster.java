@@ -45,7 +45,7 @@ final class WatchedCluster implements AutoCloseable {
   /** Creates the topic, and has the clients connect. */
   WatchedCluster(NodesTrial trial) throws Exception {
     this.trial = trial;
-    trial.topics().create(TOPIC, NodesTrial.PARTITIONS);
+    trial.createServedTopic(TOPIC);
     admin = trial.admin();
     producer = trial.producer(Map.of("acks", "all"));
     var _ = longestWaitNanos(WARM_UP_SECONDS);

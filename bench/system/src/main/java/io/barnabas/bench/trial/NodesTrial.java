@@ -16,8 +16,10 @@ import java.util.concurrent.Executors;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
@@ -95,6 +97,22 @@ public record NodesTrial(List<BrokerProcess> nodes, Topics topics, Turn turn)
   /** User and system time of all nodes so far. */
   public double cpuSeconds() throws IOException {
     return ProcessUsage.cpuSeconds(nodes.stream().map(BrokerProcess::pid).toList());
+  }
+
+  /**
+   * Creates a topic, and waits until its leaders serve. A Kafka broker that refuses a producer's
+   * first batch and takes the second never takes the first.
+   */
+  public void createServedTopic(String name)
+      throws IOException, InterruptedException, ExecutionException {
+    topics.create(name, PARTITIONS);
+    Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
+    for (int i = 0; i < PARTITIONS; i++) {
+      ends.put(new TopicPartition(name, i), OffsetSpec.latest());
+    }
+    try (Admin admin = admin()) {
+      admin.listOffsets(ends).all().get();
+    }
   }
 
   /** Deletes topics, so that their data does not pile up. */
