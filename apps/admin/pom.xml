@@ -27,6 +27,14 @@
       <artifactId>barnabas-reports</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.barnabas</groupId>
+      <artifactId>barnabas-balancer</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.barnabas</groupId>
+      <artifactId>barnabas-mirror</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
     </dependency>

@@ -71,6 +71,10 @@
       <artifactId>barnabas-admin</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.barnabas</groupId>
+      <artifactId>barnabas-balancer</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
     </dependency>

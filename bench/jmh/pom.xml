@@ -19,6 +19,10 @@
       <artifactId>barnabas-server</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.barnabas</groupId>
+      <artifactId>barnabas-balancer</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
       <version>${jmh.version}</version>

@@ -47,12 +47,21 @@
       <artifactId>kafka-clients</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.pcollections</groupId>
+      <artifactId>pcollections</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
       <groupId>io.barnabas</groupId>
       <artifactId>barnabas-world-simulated</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.barnabas</groupId>
+      <artifactId>barnabas-api-simulated</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.mirror.MirrorStop;
 import io.barnabas.metadata.mirror.MirrorTopic;
-import io.barnabas.metadata.mirroring.StopPartitions;
+import io.barnabas.mirror.commands.StopPartitions;
 import io.barnabas.world.simulated.fixtures.Certificates;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -5,6 +5,9 @@ import io.barnabas.api.InternalTopic;
 import io.barnabas.api.Lifecycle;
 import io.barnabas.api.Route;
 import io.barnabas.api.pipeline.InternalClient;
+import io.barnabas.balancer.handlers.AlterPartitionReassignmentsHandler;
+import io.barnabas.balancer.handlers.ListPartitionReassignmentsHandler;
+import io.barnabas.balancer.handlers.ReassignmentChanges;
 import io.barnabas.control.Controller;
 import io.barnabas.settings.LiveSettings;
 import io.barnabas.world.World;
@@ -13,8 +16,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Heals and balances the cluster. It serves no API of its own: operators' requests are fields of
- * AlterPartitionReassignments.
+ * Heals and balances the cluster. It serves Kafka's APIs for reassignments, which also carry
+ * operators' requests to the balancer.
  *
  * @param internalTopics finds a feature's topic by its name
  */
@@ -27,7 +30,10 @@ public record BalancerFeature(
     implements Feature {
   @Override
   public List<Route<?>> routes() {
-    return List.of();
+    return List.of(
+        Route.forwarded(new AlterPartitionReassignmentsHandler(world, controller))
+            .audited(new ReassignmentChanges()),
+        Route.local(new ListPartitionReassignmentsHandler(controller::image)));
   }
 
   @Override

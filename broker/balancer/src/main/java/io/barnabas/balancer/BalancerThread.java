@@ -1,5 +1,7 @@
 package io.barnabas.balancer;
 
+import io.barnabas.balancer.control.Balancer;
+import io.barnabas.balancer.control.BalancerSettings;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.world.Signal;

@@ -1,15 +1,22 @@
 package io.barnabas.balancer;
 
+import io.barnabas.balancer.control.BalancerSettings;
+import io.barnabas.balancer.control.CommandSubmitter;
+import io.barnabas.balancer.control.ManagedCluster;
+import io.barnabas.balancer.plan.BrokerLoads;
+import io.barnabas.balancer.voters.VoterChanges;
+import io.barnabas.balancer.voters.VoterReplacement;
+import io.barnabas.balancer.voters.VoterSpread;
+import io.barnabas.balancer.voters.VotersAndSpares;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
-import io.barnabas.metadata.balance.BrokerLoads;
 import io.barnabas.metadata.history.ClusterHistory;
 import io.barnabas.world.Signal;
 
 /** The cluster as this node reaches it while it is the active controller. For one thread. */
 final class ControllerTerm implements ManagedCluster, AutoCloseable {
   private final BalancerFeature node;
-  private final Decisions decisions;
+  private final CommandSubmitter decisions;
   private final LoadReports reports;
   private final VoterReplacement replacement;
   private final VoterSpread spread;
@@ -21,7 +28,7 @@ final class ControllerTerm implements ManagedCluster, AutoCloseable {
    */
   ControllerTerm(BalancerFeature node, Signal signal) {
     this.node = node;
-    decisions = new Decisions(node.world(), node.controller(), signal);
+    decisions = new CommandSubmitter(node.world(), node.controller(), signal);
     reports = new LoadReports(node.client(), signal, node.world().tasks());
     VoterChanges changes = new VoterChanges(node.controller(), decisions);
     replacement = new VoterReplacement(node.world().clock(), changes);
@@ -77,8 +84,8 @@ final class ControllerTerm implements ManagedCluster, AutoCloseable {
     spread.check(controllers(), settings, isStill);
   }
 
-  private Controllers controllers() {
-    return new Controllers(image(), node.controller().quorumStatus(), nowMs());
+  private VotersAndSpares controllers() {
+    return new VotersAndSpares(image(), node.controller().quorumStatus(), nowMs());
   }
 
   @Override

@@ -1,10 +1,10 @@
 package io.barnabas.balancer;
 
 import io.barnabas.api.pipeline.InternalClient;
+import io.barnabas.balancer.plan.BrokerLoads;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.RemoteSegmentsTopic;
-import io.barnabas.metadata.balance.BrokerLoads;
 import io.barnabas.net.peers.PeerLimits;
 import io.barnabas.reports.ReportFields;
 import io.barnabas.reports.tiering.TieredPartition;

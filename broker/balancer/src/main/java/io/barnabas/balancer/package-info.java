@@ -1,7 +1,6 @@
 /**
- * Owns the balancer's work on the active controller: it watches brokers and disks, plans moves that
- * heal and even out the cluster, drives all queued moves, and replaces lost voters. Start at {@link
- * io.barnabas.balancer.Balancer}.
+ * Heals and balances the cluster. {@link io.barnabas.balancer.BalancerFeature} joins the requests,
+ * and the thread that runs the balancer while this node is the active controller.
  */
 @NullMarked
 package io.barnabas.balancer;

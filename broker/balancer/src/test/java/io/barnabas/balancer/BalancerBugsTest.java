@@ -4,6 +4,9 @@ import static io.barnabas.balancer.ModelCluster.HEAL_AFTER_SECONDS;
 import static io.barnabas.balancer.ModelCluster.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.balancer.control.BalancerSettings;
+import io.barnabas.balancer.moves.ApplyBalancerRequest;
+import io.barnabas.balancer.moves.BalancerRequest;
 import io.barnabas.metadata.BalancerImage.PartitionId;
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.Features;
@@ -11,8 +14,6 @@ import io.barnabas.metadata.ManagedMove;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.MetadataRecord.FeatureRange;
-import io.barnabas.metadata.moves.BalancerRequest;
-import io.barnabas.metadata.moves.DirectBalancer;
 import io.barnabas.metadata.topic.AlterPartitionReassignments;
 import io.barnabas.metadata.topic.AlterPartitionReassignments.Target;
 import java.util.ArrayList;
@@ -291,7 +292,7 @@ class BalancerBugsTest {
     cluster.start(4, Optional.empty());
     cluster.pass(6);
     assertThat(replicasOn(4)).isPositive();
-    cluster.submit(new DirectBalancer(new BalancerRequest.Cancel(), List.of()));
+    cluster.submit(new ApplyBalancerRequest(new BalancerRequest.Cancel(), List.of()));
     cluster.pass(100);
     assertThat(replicasOn(4)).isZero();
     assertThat(stall()).contains(Cause.Type.BALANCER_PAUSED);

@@ -1,5 +1,11 @@
 package io.barnabas.balancer;
 
+import io.barnabas.balancer.control.Balancer;
+import io.barnabas.balancer.control.BalancerSettings;
+import io.barnabas.balancer.control.ManagedCluster;
+import io.barnabas.balancer.moves.QueuePlan;
+import io.barnabas.balancer.plan.BrokerLoads;
+import io.barnabas.balancer.report.ReportedState;
 import io.barnabas.metadata.BalancerImage.PartitionId;
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ClusterImage;
@@ -11,14 +17,12 @@ import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.RecordCodec;
 import io.barnabas.metadata.TopicImage;
-import io.barnabas.metadata.balance.BrokerLoads;
 import io.barnabas.metadata.cluster.BrokerHeartbeat;
 import io.barnabas.metadata.cluster.FenceBrokers;
 import io.barnabas.metadata.cluster.RegisterBroker;
 import io.barnabas.metadata.config.ClusterDefaults;
 import io.barnabas.metadata.history.ClusterHistory;
 import io.barnabas.metadata.history.DecisionEvents;
-import io.barnabas.metadata.moves.QueuePlan;
 import io.barnabas.metadata.partition.AlterPartition;
 import io.barnabas.metadata.partition.Elections;
 import io.barnabas.reports.balancer.BalancerReport;

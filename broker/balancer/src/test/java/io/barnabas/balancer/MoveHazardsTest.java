@@ -5,6 +5,9 @@ import static io.barnabas.balancer.ModelCluster.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.balancer.moves.AdvanceMoves;
+import io.barnabas.balancer.moves.ApplyBalancerRequest;
+import io.barnabas.balancer.moves.BalancerRequest;
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ManagedMove;
@@ -12,9 +15,6 @@ import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.cluster.RebootstrappedBrokers;
-import io.barnabas.metadata.moves.AdvanceMoves;
-import io.barnabas.metadata.moves.BalancerRequest;
-import io.barnabas.metadata.moves.DirectBalancer;
 import io.barnabas.metadata.partition.RestoredMetadata;
 import io.barnabas.metadata.topic.AlterPartitionReassignments.Target;
 import java.util.Collections;
@@ -44,7 +44,7 @@ class MoveHazardsTest {
 
   private void queue(int first, int count, List<Integer> to) {
     cluster.submit(
-        new DirectBalancer(
+        new ApplyBalancerRequest(
             new BalancerRequest.Queue(
                 Cause.of(Cause.Type.REPLICAS_REQUESTED),
                 new ManagedMove.Pace(0, 1),
@@ -65,7 +65,7 @@ class MoveHazardsTest {
   }
 
   private void cancel() {
-    cluster.submit(new DirectBalancer(new BalancerRequest.Cancel(), List.of()));
+    cluster.submit(new ApplyBalancerRequest(new BalancerRequest.Cancel(), List.of()));
   }
 
   private void lead(int number, int leader, List<Integer> isr, List<Integer> elr) {
@@ -143,7 +143,7 @@ class MoveHazardsTest {
   @Test
   @Tag("slow")
   void theQueueHasALimit() {
-    int most = DirectBalancer.MOST_TARGETS;
+    int most = ApplyBalancerRequest.MOST_TARGETS;
     begin(2, Collections.nCopies(10 * most + 1, List.of(1)));
     IntStream.range(0, 10).forEach(i -> queue(i * most, most, List.of(2)));
     assertThatThrownBy(() -> queue(10 * most, 1, List.of(2)))

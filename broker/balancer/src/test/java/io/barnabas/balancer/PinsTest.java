@@ -4,13 +4,14 @@ import static io.barnabas.balancer.ModelCluster.HEAL_AFTER_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.balancer.moves.ApplyBalancerRequest;
+import io.barnabas.balancer.moves.BalancerRequest;
+import io.barnabas.balancer.report.PinList;
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.Features;
 import io.barnabas.metadata.ManagedMove;
 import io.barnabas.metadata.cluster.UnregisterBroker;
 import io.barnabas.metadata.cluster.UpdateFeatures;
-import io.barnabas.metadata.moves.BalancerRequest;
-import io.barnabas.metadata.moves.DirectBalancer;
 import io.barnabas.metadata.topic.AlterPartitionReassignments;
 import io.barnabas.metadata.topic.AlterPartitionReassignments.Target;
 import io.barnabas.metadata.topic.CreatePartitions;
@@ -177,7 +178,7 @@ class PinsTest {
   private void setPins(String topic, boolean isOn) {
     var request = new BalancerRequest.Pins(Optional.of(topic), Optional.empty(), isOn);
     var sent = BalancerRequest.in(request.addTo(new AlterPartitionReassignmentsRequestData()));
-    cluster.submit(new DirectBalancer(sent.orElseThrow(), List.of()));
+    cluster.submit(new ApplyBalancerRequest(sent.orElseThrow(), List.of()));
   }
 
   @Test
@@ -189,7 +190,7 @@ class PinsTest {
         new BalancerRequest.Queue(
             Cause.of(Cause.Type.REPLICAS_REQUESTED), new ManagedMove.Pace(0, 1), List.of(0L));
     Target target = new Target(new TopicPartition("t", 0), Optional.of(four));
-    cluster.submit(new DirectBalancer(queue, List.of(target)));
+    cluster.submit(new ApplyBalancerRequest(queue, List.of(target)));
     cluster.start(3, Optional.of("c"));
     cluster.pass(60);
     assertThat(pins()).containsExactly(new PinsReport.Pin("t", 0, four, four));

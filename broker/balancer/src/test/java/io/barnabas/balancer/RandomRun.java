@@ -2,6 +2,8 @@ package io.barnabas.balancer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.balancer.moves.ApplyBalancerRequest;
+import io.barnabas.balancer.moves.BalancerRequest;
 import io.barnabas.metadata.BalancerImage;
 import io.barnabas.metadata.BalancerImage.Mark;
 import io.barnabas.metadata.BalancerImage.PartitionId;
@@ -12,8 +14,6 @@ import io.barnabas.metadata.ManagedMove;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
-import io.barnabas.metadata.moves.BalancerRequest;
-import io.barnabas.metadata.moves.DirectBalancer;
 import io.barnabas.metadata.topic.AlterPartitionReassignments;
 import io.barnabas.metadata.topic.AlterPartitionReassignments.Target;
 import io.barnabas.metadata.topic.Reassignment;
@@ -136,7 +136,7 @@ final class RandomRun {
         Cause cause = Cause.of(Cause.Type.BALANCE_REQUESTED);
         var queue = new BalancerRequest.Queue(cause, new ManagedMove.Pace(0, 2), List.of(1L));
         Target target = target();
-        if (cluster.submit(new DirectBalancer(queue, List.of(target))).getFirst().error()
+        if (cluster.submit(new ApplyBalancerRequest(queue, List.of(target))).getFirst().error()
             == Errors.NONE) {
           cluster.rules().released(id(target));
         }
@@ -177,7 +177,7 @@ final class RandomRun {
   }
 
   private void ask(BalancerRequest request) {
-    cluster.submit(new DirectBalancer(request, List.of()));
+    cluster.submit(new ApplyBalancerRequest(request, List.of()));
   }
 
   private void restartAll() {

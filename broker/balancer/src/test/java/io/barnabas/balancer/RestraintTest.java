@@ -4,6 +4,8 @@ import static io.barnabas.balancer.ModelCluster.HEAL_AFTER_SECONDS;
 import static io.barnabas.balancer.ModelCluster.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.balancer.moves.ApplyBalancerRequest;
+import io.barnabas.balancer.moves.BalancerRequest;
 import io.barnabas.metadata.BalancerImage.Mark;
 import io.barnabas.metadata.Features;
 import io.barnabas.metadata.ManagedMove;
@@ -11,8 +13,6 @@ import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.MetadataRecord.FeatureRange;
 import io.barnabas.metadata.cluster.UnregisterController;
-import io.barnabas.metadata.moves.BalancerRequest;
-import io.barnabas.metadata.moves.DirectBalancer;
 import io.barnabas.metadata.topic.AlterPartitionReassignments;
 import io.barnabas.metadata.topic.AlterPartitionReassignments.Target;
 import io.barnabas.reports.balancer.BalancerReport;
@@ -182,7 +182,8 @@ class RestraintTest {
     cluster.kill(2);
     cluster.pass(HEAL_AFTER_SECONDS + 4);
     int target = moves().getFirst().added().getFirst();
-    cluster.submit(new DirectBalancer(new BalancerRequest.Maintenance(target, true), List.of()));
+    cluster.submit(
+        new ApplyBalancerRequest(new BalancerRequest.Maintenance(target, true), List.of()));
     cluster.kill(target);
     cluster.start(5, Optional.empty());
     cluster.start(6, Optional.empty());
@@ -198,7 +199,7 @@ class RestraintTest {
     var controller =
         new MetadataRecord.ControllerImage(9, new Uuid(9, 9), List.of(), Features.supported());
     cluster.apply(List.of(new MetadataRecord.ControllerRegistered(controller)));
-    cluster.submit(new DirectBalancer(new BalancerRequest.Maintenance(9, true), List.of()));
+    cluster.submit(new ApplyBalancerRequest(new BalancerRequest.Maintenance(9, true), List.of()));
     cluster.start(4, Optional.empty());
     cluster.pass(30);
     assertThat(cluster.image().balancer().marked(Mark.Kind.MAINTENANCE)).containsExactly(9);

@@ -4,7 +4,7 @@ import io.barnabas.log.LogView;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.mirror.copy.Copiers;
-import io.barnabas.mirror.source.Sources;
+import io.barnabas.mirror.source.SourceResources;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.reports.mirror.MirrorPartition;
@@ -21,14 +21,14 @@ final class LedPartitions implements AutoCloseable {
   private final World world;
   private final int nodeId;
   private final Replicas replicas;
-  private final Sources sources;
+  private final SourceResources sources;
   private final ReentrantLock lock = new ReentrantLock();
 
   // Written under the lock.
   private volatile Optional<Copiers> copiers = Optional.empty();
   private boolean closed;
 
-  LedPartitions(World world, int nodeId, Replicas replicas, Sources sources) {
+  LedPartitions(World world, int nodeId, Replicas replicas, SourceResources sources) {
     this.sources = sources;
     this.world = world;
     this.nodeId = nodeId;

@@ -6,9 +6,9 @@ import io.barnabas.api.Reporter;
 import io.barnabas.api.Route;
 import io.barnabas.api.pipeline.InternalClient;
 import io.barnabas.control.Controller;
-import io.barnabas.mirror.control.ControllerNode;
+import io.barnabas.mirror.control.MirrorLoopContext;
 import io.barnabas.mirror.control.MirrorLoops;
-import io.barnabas.mirror.source.Sources;
+import io.barnabas.mirror.source.SourceResources;
 import io.barnabas.net.Access;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.reports.mirror.MirrorPartitionsQuery;
@@ -29,7 +29,7 @@ public final class MirrorFeature implements Feature {
   private final Controller controller;
   private final LedPartitions led;
   private final MirrorReports reports;
-  private final ControllerNode node;
+  private final MirrorLoopContext node;
 
   /**
    * Starts nothing.
@@ -44,11 +44,11 @@ public final class MirrorFeature implements Feature {
       InternalClient client) {
     this.world = world;
     this.controller = controller;
-    Sources sources = new Sources(world, live.atStart());
+    SourceResources sources = new SourceResources(world, live.atStart());
     led = new LedPartitions(world, live.atStart().nodeId(), replicas, sources);
     reports = new MirrorReports(controller::image, led);
     node =
-        new ControllerNode(
+        new MirrorLoopContext(
             world,
             live,
             controller,

@@ -7,9 +7,9 @@ import io.barnabas.control.FutureFailures;
 import io.barnabas.coordinator.ClientRegex;
 import io.barnabas.metadata.mirror.Mirror;
 import io.barnabas.metadata.mirror.MirrorSource;
-import io.barnabas.metadata.mirroring.DirectMirror;
-import io.barnabas.metadata.mirroring.MirrorRequest;
-import io.barnabas.mirror.source.Sources;
+import io.barnabas.mirror.commands.ApplyMirrorRequest;
+import io.barnabas.mirror.commands.MirrorRequest;
+import io.barnabas.mirror.source.SourceResources;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Call;
 import io.barnabas.world.World;
@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
 final class MirrorRequestHandler extends Handler<AlterPartitionReassignmentsRequestData> {
   private final World world;
   private final Controller controller;
-  private final Sources sources;
+  private final SourceResources sources;
   private final ApiHandler<AlterPartitionReassignmentsRequestData> next;
 
   MirrorRequestHandler(
       World world,
       Controller controller,
-      Sources sources,
+      SourceResources sources,
       ApiHandler<AlterPartitionReassignmentsRequestData> next) {
     super(next);
     this.world = world;
@@ -57,7 +57,7 @@ final class MirrorRequestHandler extends Handler<AlterPartitionReassignmentsRequ
     Futures.answer(
         call,
         Futures.within(
-                world, timeoutMs, controller.submit(new DirectMirror(asked.get()), timeoutMs))
+                world, timeoutMs, controller.submit(new ApplyMirrorRequest(asked.get()), timeoutMs))
             .handle((_, failure) -> response(failure)));
   }
 

@@ -6,7 +6,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MirrorChange;
 import io.barnabas.metadata.mirror.Mirror;
 import io.barnabas.metadata.mirror.MirrorSource;
-import io.barnabas.metadata.mirroring.MirrorRequest;
+import io.barnabas.mirror.commands.MirrorRequest;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;

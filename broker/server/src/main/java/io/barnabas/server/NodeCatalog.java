@@ -1,6 +1,6 @@
 package io.barnabas.server;
 
-import io.barnabas.balancer.BalancerSettings;
+import io.barnabas.balancer.control.BalancerSettings;
 import io.barnabas.cluster.discovery.DiscoveryFeature;
 import io.barnabas.cluster.partitions.PartitionsFeature;
 import io.barnabas.cluster.quorum.QuorumFeature;

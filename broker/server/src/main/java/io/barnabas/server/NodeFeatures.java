@@ -10,7 +10,7 @@ import io.barnabas.api.pipeline.RequestPipeline;
 import io.barnabas.api.quotas.Quotas;
 import io.barnabas.api.verification.TransactionVerifier;
 import io.barnabas.balancer.BalancerFeature;
-import io.barnabas.balancer.BalancerReports;
+import io.barnabas.balancer.report.BalancerReports;
 import io.barnabas.cluster.configs.ConfigsFeature;
 import io.barnabas.cluster.discovery.DiscoveryFeature;
 import io.barnabas.cluster.partitions.LogDirsFeature;

@@ -10,6 +10,7 @@ import io.barnabas.api.simulated.ControlNode;
 import io.barnabas.api.simulated.FakeCall;
 import io.barnabas.api.verification.CoordinatorLink;
 import io.barnabas.api.verification.TransactionVerifier;
+import io.barnabas.balancer.BalancerFeature;
 import io.barnabas.cluster.configs.ConfigsFeature;
 import io.barnabas.cluster.partitions.PartitionsFeature;
 import io.barnabas.cluster.topics.TopicsFeature;
@@ -101,6 +102,12 @@ class AuditorsTest {
                   node.controller(),
                   node.writer(),
                   Optional.empty()),
+              new BalancerFeature(
+                  node.world(),
+                  node.settings(),
+                  node.controller(),
+                  node.client(),
+                  _ -> Optional.empty()),
               new ConfigsFeature(node.settings(), node::image, node.writer(), (_, _) -> false),
               new GroupsFeature(
                   node.world(),

@@ -2,11 +2,11 @@ package io.barnabas.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.balancer.moves.BalancerRequest;
 import io.barnabas.metadata.BalancerImage.Mark;
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
-import io.barnabas.metadata.moves.BalancerRequest;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;

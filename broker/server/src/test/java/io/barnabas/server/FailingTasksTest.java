@@ -31,7 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.metadata.DelegationTokenImage;
 import io.barnabas.metadata.Features;
 import io.barnabas.metadata.MetadataRecord;
-import io.barnabas.metadata.mirroring.MirrorRequest;
+import io.barnabas.mirror.commands.MirrorRequest;
 import io.barnabas.world.simulated.DiskOperation;
 import io.barnabas.world.simulated.fixtures.Certificates;
 import java.io.IOException;

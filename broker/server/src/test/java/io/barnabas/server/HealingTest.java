@@ -3,8 +3,8 @@ package io.barnabas.server;
 import static io.barnabas.server.BalancerTest.count;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.balancer.moves.BalancerRequest;
 import io.barnabas.metadata.BalancerImage.Mark;
-import io.barnabas.metadata.moves.BalancerRequest;
 import io.barnabas.world.simulated.DiskOperation;
 import io.barnabas.world.simulated.fixtures.Certificates;
 import io.barnabas.world.simulated.fixtures.NodeLanguage;

@@ -14,10 +14,10 @@ import io.barnabas.metadata.mirror.MirrorStatus.Kind;
 import io.barnabas.metadata.mirror.MirrorStatus.Note;
 import io.barnabas.metadata.mirror.MirrorStop;
 import io.barnabas.metadata.mirror.MirrorTopic.Phase;
-import io.barnabas.metadata.mirroring.ChangeStatus;
-import io.barnabas.metadata.mirroring.MirrorRequest;
 import io.barnabas.metadata.topic.CreatePartitions;
 import io.barnabas.metadata.topic.PartitionQuota;
+import io.barnabas.mirror.commands.ChangeMirrorStatus;
+import io.barnabas.mirror.commands.MirrorRequest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -140,7 +140,7 @@ class MirrorFollowingTest {
               .hasValue(SimulatedCluster.OTHER_ID);
 
           MirroredPair.decide(
-              pair.target(), new ChangeStatus(MIRROR, status -> status.ofCluster("earlier")));
+              pair.target(), new ChangeMirrorStatus(MIRROR, status -> status.ofCluster("earlier")));
           pair.source().createTopic("foreign", 1, 1);
           pair.awaitNote(Kind.SOURCE, "not to earlier");
           assertThat(pair.target().newest().topicByName("foreign")).isEmpty();

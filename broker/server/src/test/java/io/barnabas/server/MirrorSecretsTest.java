@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.barnabas.metadata.mirror.MirrorSource;
 import io.barnabas.metadata.mirror.MirrorStatus.Kind;
 import io.barnabas.metadata.mirror.MirrorTopic.Phase;
-import io.barnabas.mirror.source.Sources;
+import io.barnabas.mirror.source.SourceResources;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.io.IOException;
@@ -51,7 +51,7 @@ class MirrorSecretsTest {
   private MirrorSource resolved(String servers, String reference) throws Exception {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     String password = reference.replace("DIR", directory.toString());
-    return new Sources(world, NodeCatalog.SETTINGS.parse(node))
+    return new SourceResources(world, NodeCatalog.SETTINGS.parse(node))
         .resolved(new MirrorSource(servers, Map.of("sasl.password", password)));
   }
 
@@ -84,7 +84,7 @@ class MirrorSecretsTest {
   @Test
   void aUserNameIsNoReferenceBecauseBothClustersLogIt() throws Exception {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
-    Sources sources = new Sources(world, NodeCatalog.SETTINGS.parse(node));
+    SourceResources sources = new SourceResources(world, NodeCatalog.SETTINGS.parse(node));
     String reference = "${file:%s/mirror/secrets:password}".formatted(directory);
 
     assertThatThrownBy(

@@ -13,7 +13,7 @@ import io.barnabas.metadata.mirror.MirrorStatus.Kind;
 import io.barnabas.metadata.mirror.MirrorStatus.Note;
 import io.barnabas.metadata.mirror.MirrorTopic;
 import io.barnabas.metadata.mirror.MirrorTopic.Phase;
-import io.barnabas.metadata.mirroring.MirrorRequest;
+import io.barnabas.mirror.commands.MirrorRequest;
 import io.barnabas.replica.Replica;
 import java.io.IOException;
 import java.io.UncheckedIOException;

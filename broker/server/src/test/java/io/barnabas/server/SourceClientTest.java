@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.metadata.mirror.MirrorSource;
-import io.barnabas.mirror.source.Source;
 import io.barnabas.mirror.source.SourceClient;
-import io.barnabas.mirror.source.Sources;
+import io.barnabas.mirror.source.SourceConnector;
+import io.barnabas.mirror.source.SourceResources;
 import io.barnabas.settings.SettingsException;
 import io.barnabas.world.World;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -71,9 +71,9 @@ class SourceClientTest {
         });
   }
 
-  private static Source open(World world, String servers, Map<String, String> settings)
+  private static SourceConnector open(World world, String servers, Map<String, String> settings)
       throws SettingsException {
-    return new Sources(world, NodeCatalog.SETTINGS.parse(Map.of()))
+    return new SourceResources(world, NodeCatalog.SETTINGS.parse(Map.of()))
         .open(new MirrorSource(servers, settings));
   }
 

@@ -69,8 +69,10 @@ class ArchitectureTest {
           entry("settings", CORE),
           entry("api", union(CORE, Set.of("settings"))),
           entry("server", union(BELOW_FEATURES, FEATURES)),
-          entry("admin", Set.of("world", "log", "metadata", "reports")),
-          entry("console", union(BELOW_FEATURES, Set.of("server", "admin", "cluster", "security"))),
+          entry("admin", Set.of("world", "log", "metadata", "reports", "balancer", "mirror")),
+          entry(
+              "console",
+              union(BELOW_FEATURES, Set.of("server", "admin", "cluster", "security", "balancer"))),
           entry(
               "cli",
               Set.of(
@@ -82,6 +84,8 @@ class ArchitectureTest {
                   "settings",
                   "api",
                   "cluster",
+                  "balancer",
+                  "mirror",
                   "server",
                   "admin",
                   "console")));

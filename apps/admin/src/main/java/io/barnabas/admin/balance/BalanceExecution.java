@@ -2,7 +2,7 @@ package io.barnabas.admin.balance;
 
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.units.Amounts;
-import io.barnabas.metadata.balance.BalancePlan.Move;
+import io.barnabas.balancer.plan.BalancePlan.Move;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

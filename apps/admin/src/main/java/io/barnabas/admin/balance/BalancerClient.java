@@ -1,8 +1,8 @@
 package io.barnabas.admin.balance;
 
 import io.barnabas.admin.cluster.BalancerView;
+import io.barnabas.balancer.plan.BalancePlan.Move;
 import io.barnabas.metadata.Cause;
-import io.barnabas.metadata.balance.BalancePlan.Move;
 import io.barnabas.reports.balancer.BalancerReport.Watched;
 import java.util.List;
 import java.util.Map;

@@ -2,9 +2,9 @@ package io.barnabas.admin.balance;
 
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.cluster.BalancerView;
+import io.barnabas.balancer.plan.BalancePlan.Move;
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ManagedMove.Pace;
-import io.barnabas.metadata.balance.BalancePlan.Move;
 import io.barnabas.reports.balancer.BalancerQuery;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.barnabas.admin.balance;
 import io.barnabas.admin.client.ControllerRequests;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.topics.Topics;
-import io.barnabas.metadata.moves.BalancerRequest;
+import io.barnabas.balancer.moves.BalancerRequest;
 import io.barnabas.reports.balancer.PinsQuery;
 import io.barnabas.reports.balancer.PinsReport;
 import io.barnabas.reports.balancer.PinsReport.Pin;

@@ -7,7 +7,7 @@ import io.barnabas.admin.balance.MoveExecutor.Task;
 import io.barnabas.admin.cluster.BalancerText;
 import io.barnabas.admin.cluster.BalancerView;
 import io.barnabas.admin.units.Amounts;
-import io.barnabas.metadata.balance.BalancePlan.Move;
+import io.barnabas.balancer.plan.BalancePlan.Move;
 import io.barnabas.reports.balancer.BalancerQuery;
 import io.barnabas.reports.balancer.BalancerReport.Reason;
 import io.barnabas.reports.balancer.BalancerReport.Watched;

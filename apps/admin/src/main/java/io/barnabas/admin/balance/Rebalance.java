@@ -1,7 +1,7 @@
 package io.barnabas.admin.balance;
 
+import io.barnabas.balancer.plan.BalancePlan;
 import io.barnabas.metadata.Cause;
-import io.barnabas.metadata.balance.BalancePlan;
 import io.barnabas.reports.json.Json;
 import java.util.ArrayList;
 import java.util.EnumSet;

@@ -7,11 +7,11 @@ import io.barnabas.admin.client.ControllerRequests;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.cluster.BalancerView;
+import io.barnabas.balancer.moves.ApplyBalancerRequest;
+import io.barnabas.balancer.moves.BalancerRequest;
+import io.barnabas.balancer.plan.BalancePlan.Move;
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ManagedMove.Pace;
-import io.barnabas.metadata.balance.BalancePlan.Move;
-import io.barnabas.metadata.moves.BalancerRequest;
-import io.barnabas.metadata.moves.DirectBalancer;
 import io.barnabas.reports.balancer.BalancerQuery;
 import io.barnabas.reports.balancer.BalancerReport;
 import java.util.EnumSet;
@@ -45,8 +45,8 @@ final class RemoteBalancer implements BalancerClient {
   @Override
   public Set<TopicPartition> queue(Cause cause, List<Move> moves) {
     Set<TopicPartition> refused = new HashSet<>();
-    for (int from = 0; from < moves.size(); from += DirectBalancer.MOST_TARGETS) {
-      int to = Math.min(moves.size(), from + DirectBalancer.MOST_TARGETS);
+    for (int from = 0; from < moves.size(); from += ApplyBalancerRequest.MOST_TARGETS) {
+      int to = Math.min(moves.size(), from + ApplyBalancerRequest.MOST_TARGETS);
       var response = new ControllerRequests(reports).send(request(cause, moves.subList(from, to)));
       for (var topic : response.responses()) {
         for (var partition : topic.partitions()) {

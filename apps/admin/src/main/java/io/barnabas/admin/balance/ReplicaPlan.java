@@ -1,12 +1,12 @@
 package io.barnabas.admin.balance;
 
 import io.barnabas.admin.AdminException;
-import io.barnabas.metadata.balance.BalancePlan;
-import io.barnabas.metadata.balance.BalancePlan.Broker;
-import io.barnabas.metadata.balance.BalancePlan.Goal;
-import io.barnabas.metadata.balance.BalancePlan.Move;
-import io.barnabas.metadata.balance.BalancePlan.Partition;
-import io.barnabas.metadata.balance.BalancePlan.Status;
+import io.barnabas.balancer.plan.BalancePlan;
+import io.barnabas.balancer.plan.BalancePlan.Broker;
+import io.barnabas.balancer.plan.BalancePlan.Goal;
+import io.barnabas.balancer.plan.BalancePlan.Move;
+import io.barnabas.balancer.plan.BalancePlan.Partition;
+import io.barnabas.balancer.plan.BalancePlan.Status;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;

@@ -1,8 +1,8 @@
 package io.barnabas.admin.balance;
 
 import io.barnabas.admin.AdminException;
+import io.barnabas.balancer.plan.BalancePlan.Move;
 import io.barnabas.metadata.Cause;
-import io.barnabas.metadata.balance.BalancePlan.Move;
 import java.util.List;
 import java.util.function.Function;
 

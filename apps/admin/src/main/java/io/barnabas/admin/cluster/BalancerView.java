@@ -3,7 +3,7 @@ package io.barnabas.admin.cluster;
 import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.Reports;
-import io.barnabas.metadata.moves.CopyProgress;
+import io.barnabas.balancer.moves.CopyProgress;
 import io.barnabas.reports.balancer.BalancerQuery;
 import io.barnabas.reports.balancer.BalancerReport;
 import io.barnabas.reports.balancer.BalancerReport.Absence;

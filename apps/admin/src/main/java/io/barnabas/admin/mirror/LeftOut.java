@@ -5,7 +5,7 @@ import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.security.Users;
 import io.barnabas.admin.topics.TopicConfigs;
 import io.barnabas.admin.units.Amounts;
-import io.barnabas.metadata.mirroring.MirrorRules;
+import io.barnabas.mirror.commands.MirrorRules;
 import io.barnabas.reports.mirror.MirrorsReport.Kind;
 import io.barnabas.reports.mirror.MirrorsReport.Note;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import io.barnabas.admin.AdminException;
 import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.Reports;
-import io.barnabas.metadata.mirroring.MirrorRules;
+import io.barnabas.mirror.commands.MirrorRules;
 import io.barnabas.reports.mirror.MirrorsQuery;
 import io.barnabas.reports.mirror.MirrorsReport;
 import io.barnabas.reports.mirror.MirrorsReport.Led;

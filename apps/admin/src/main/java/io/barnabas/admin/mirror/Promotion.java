@@ -7,7 +7,7 @@ import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.admin.units.Times;
 import io.barnabas.metadata.mirror.MirrorStop;
-import io.barnabas.metadata.mirroring.MirrorRequest;
+import io.barnabas.mirror.commands.MirrorRequest;
 import io.barnabas.reports.json.Json;
 import io.barnabas.reports.mirror.MirrorPartition;
 import io.barnabas.reports.mirror.MirrorPartitionsQuery;

@@ -2,8 +2,8 @@ package io.barnabas.admin.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.metadata.balance.BalancePlan;
-import io.barnabas.metadata.balance.BalancePlan.Move;
+import io.barnabas.balancer.plan.BalancePlan;
+import io.barnabas.balancer.plan.BalancePlan.Move;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

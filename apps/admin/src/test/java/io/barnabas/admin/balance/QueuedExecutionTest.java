@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.admin.balance.MoveExecutor.Round;
 import io.barnabas.admin.cluster.BalancerView;
+import io.barnabas.balancer.plan.BalancePlan;
+import io.barnabas.balancer.plan.BalancePlan.Move;
 import io.barnabas.metadata.Cause;
-import io.barnabas.metadata.balance.BalancePlan;
-import io.barnabas.metadata.balance.BalancePlan.Move;
 import io.barnabas.reports.balancer.BalancerReport.Reason;
 import io.barnabas.reports.balancer.BalancerReport.Watched;
 import java.util.ArrayList;

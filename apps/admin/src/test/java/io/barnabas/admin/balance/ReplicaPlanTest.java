@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.admin.AdminException;
-import io.barnabas.metadata.balance.BalancePlan.Broker;
-import io.barnabas.metadata.balance.BalancePlan.Move;
-import io.barnabas.metadata.balance.BalancePlan.Partition;
-import io.barnabas.metadata.balance.BalancePlan.Status;
+import io.barnabas.balancer.plan.BalancePlan.Broker;
+import io.barnabas.balancer.plan.BalancePlan.Move;
+import io.barnabas.balancer.plan.BalancePlan.Partition;
+import io.barnabas.balancer.plan.BalancePlan.Status;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

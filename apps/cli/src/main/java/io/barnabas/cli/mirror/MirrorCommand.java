@@ -16,7 +16,7 @@ import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
 import io.barnabas.metadata.mirror.Mirror;
 import io.barnabas.metadata.mirror.MirrorSource;
-import io.barnabas.metadata.mirroring.MirrorRequest;
+import io.barnabas.mirror.commands.MirrorRequest;
 import io.barnabas.reports.mirror.MirrorsQuery;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.barnabas.console.metrics;
 
+import io.barnabas.balancer.moves.CopyProgress;
 import io.barnabas.metadata.BalancerImage;
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.moves.CopyProgress;
 import io.barnabas.server.NodeParts;
 import java.io.IOException;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.barnabas.bench.micro;
 
-import io.barnabas.metadata.balance.BalancePlan.Broker;
-import io.barnabas.metadata.balance.BalancePlan.Partition;
-import io.barnabas.metadata.balance.BalancePlan.Status;
+import io.barnabas.balancer.plan.BalancePlan.Broker;
+import io.barnabas.balancer.plan.BalancePlan.Partition;
+import io.barnabas.balancer.plan.BalancePlan.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

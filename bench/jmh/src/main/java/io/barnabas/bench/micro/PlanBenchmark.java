@@ -1,10 +1,10 @@
 package io.barnabas.bench.micro;
 
-import io.barnabas.metadata.balance.BalancePlan;
-import io.barnabas.metadata.balance.BalancePlan.Broker;
-import io.barnabas.metadata.balance.BalancePlan.Goal;
-import io.barnabas.metadata.balance.BalancePlan.Partition;
-import io.barnabas.metadata.balance.BalancePlan.Status;
+import io.barnabas.balancer.plan.BalancePlan;
+import io.barnabas.balancer.plan.BalancePlan.Broker;
+import io.barnabas.balancer.plan.BalancePlan.Goal;
+import io.barnabas.balancer.plan.BalancePlan.Partition;
+import io.barnabas.balancer.plan.BalancePlan.Status;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;

@@ -4,113 +4,28 @@ import io.barnabas.api.audit.Auditor;
 import io.barnabas.api.audit.Change;
 import io.barnabas.api.audit.Change.Deed;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.moves.BalancerRequest;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
-import org.apache.kafka.common.errors.InvalidRequestException;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.jspecify.annotations.Nullable;
 
-/** Lists reassignments, moves between directories and leader elections for the audit. */
+/** Lists moves between directories and leader elections for the audit. */
 final class PartitionChanges implements Auditor {
-  /** Further brokers of a move are not named. */
-  private static final int MAX_BROKERS = 20;
-
   private static final String ELSEWHERE = " to another directory";
 
   @Override
   public Stream<Change> changes(ApiMessage request, ApiMessage answer, ClusterImage before) {
     return switch (answer) {
-      case AlterPartitionReassignmentsResponseData it ->
-          Stream.concat(
-              directed((AlterPartitionReassignmentsRequestData) request, it),
-              moved((AlterPartitionReassignmentsRequestData) request, it));
       case ElectLeadersResponseData it -> elected((ElectLeadersRequestData) request, it);
       case AlterReplicaLogDirsResponseData it ->
           moves((AlterReplicaLogDirsRequestData) request, it);
       default -> Stream.empty();
     };
-  }
-
-  /** The moves that a request queues are listed like any others. */
-  private static Stream<Change> directed(
-      AlterPartitionReassignmentsRequestData request,
-      AlterPartitionReassignmentsResponseData answer) {
-    Errors error = Errors.forCode(answer.errorCode());
-    try {
-      return BalancerRequest.in(request).flatMap(asked -> directed(asked, error)).stream();
-    } catch (InvalidRequestException e) {
-      return Stream.of(new Change(Deed.CONFIGURE, "balancer", ": an unreadable request", error));
-    }
-  }
-
-  private static Optional<Change> directed(BalancerRequest asked, Errors error) {
-    return switch (asked) {
-      case BalancerRequest.Queue _ -> Optional.empty();
-      case BalancerRequest.Pause() ->
-          Optional.of(new Change(Deed.CONFIGURE, "balancer", ": pause", error));
-      case BalancerRequest.Resume() ->
-          Optional.of(new Change(Deed.CONFIGURE, "balancer", ": resume", error));
-      case BalancerRequest.Cancel() ->
-          Optional.of(new Change(Deed.CANCEL_MOVE, "partitions of the balancer", "", error));
-      case BalancerRequest.Pins(Optional<String> topic, Optional<Integer> number, boolean isOn) -> {
-        String what = topic.orElse("all topics") + number.map(each -> "-" + each).orElse("");
-        yield Optional.of(
-            new Change(Deed.CONFIGURE, "balancer", (isOn ? ": pin " : ": release ") + what, error));
-      }
-      case BalancerRequest.Maintenance(int broker, boolean isOn) ->
-          Optional.of(
-              new Change(
-                  Deed.CONFIGURE,
-                  "broker " + broker,
-                  isOn ? ": maintenance on" : ": maintenance off",
-                  error));
-    };
-  }
-
-  private static Stream<Change> moved(
-      AlterPartitionReassignmentsRequestData request,
-      AlterPartitionReassignmentsResponseData answer) {
-    Map<String, Map<Integer, ReassignablePartition>> asked = new HashMap<>();
-    for (var topic : request.topics()) {
-      var wishes = asked.computeIfAbsent(topic.name(), _ -> new HashMap<>());
-      topic.partitions().forEach(each -> wishes.put(each.partitionIndex(), each));
-    }
-    return answer.responses().stream()
-        .flatMap(
-            topic -> {
-              var wishes = asked.getOrDefault(topic.name(), Map.of());
-              return topic.partitions().stream()
-                  .map(
-                      each ->
-                          moved(
-                              Change.partition(topic.name(), each.partitionIndex()),
-                              wishes.get(each.partitionIndex()),
-                              Errors.forCode(
-                                  answer.errorCode() == 0
-                                      ? each.errorCode()
-                                      : answer.errorCode())));
-            });
-  }
-
-  private static Change moved(String what, @Nullable ReassignablePartition asked, Errors error) {
-    return asked == null || asked.replicas() == null
-        ? new Change(Deed.CANCEL_MOVE, what, "", error)
-        : new Change(
-            Deed.MOVE,
-            what,
-            " to the brokers " + asked.replicas().stream().limit(MAX_BROKERS).toList(),
-            error);
   }
 
   private static Stream<Change> elected(

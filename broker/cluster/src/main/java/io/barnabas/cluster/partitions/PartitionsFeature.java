@@ -6,7 +6,6 @@ import io.barnabas.api.Feature;
 import io.barnabas.api.Lifecycle;
 import io.barnabas.api.MetadataWriter;
 import io.barnabas.api.Route;
-import io.barnabas.api.audit.Auditor;
 import io.barnabas.control.BrokerRequests;
 import io.barnabas.control.Controller;
 import io.barnabas.control.PreferredLeaders;
@@ -20,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Changes the replicas, the ISR and the leaders of partitions.
+ * Changes the ISR and the leaders of partitions.
  *
  * @param replicaEnds asks other brokers for their log end offsets; empty on a lone node
  */
@@ -53,13 +52,10 @@ public record PartitionsFeature(
 
   @Override
   public List<Route<?>> routes() {
-    Auditor auditor = new PartitionChanges();
     BrokerRequests requests = new BrokerRequests(controller);
     return List.of(
-        Route.forwarded(new AlterPartitionReassignmentsHandler(world, controller)).audited(auditor),
-        Route.local(new ListPartitionReassignmentsHandler(controller::image)),
         Route.forwarded(new ElectLeadersHandler(controller::image, writer, replicaEnds))
-            .audited(auditor),
+            .audited(new PartitionChanges()),
         Route.betweenNodes(new AlterPartitionHandler(requests)),
         Route.betweenNodes(new AssignReplicasToDirsHandler(requests)));
   }

@@ -1,5 +1,5 @@
 /**
- * Owns the APIs for reassignments, leader elections, the ISR and data directories. Start at {@link
+ * Owns the APIs for leader elections, the ISR and data directories. Start at {@link
  * io.barnabas.cluster.partitions.PartitionsFeature} and {@link
  * io.barnabas.cluster.partitions.LogDirsFeature}.
  */

@@ -5,8 +5,8 @@ import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.mirror.MirrorStatus.Kind;
 import io.barnabas.metadata.mirror.MirrorStatus.Note;
 import io.barnabas.metadata.mirror.MirrorTopic;
-import io.barnabas.metadata.mirroring.FollowAcls;
-import io.barnabas.metadata.mirroring.FollowQuotas;
+import io.barnabas.mirror.commands.FollowAcls;
+import io.barnabas.mirror.commands.FollowQuotas;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -35,7 +35,7 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Follows the source's ACLs and quotas, and lists its SCRAM users that are missing here. */
-record AccessFollower(Target target, SourceCluster source) {
+record AccessFollower(TargetCluster target, SourceCluster source) {
   private static final int ACLS_VERSION = 3;
   private static final int QUOTAS_VERSION = 1;
   private static final int USERS_VERSION = 0;

@@ -3,7 +3,7 @@ package io.barnabas.mirror.control;
 import io.barnabas.metadata.mirror.MirrorStatus;
 import io.barnabas.metadata.mirror.MirrorStatus.Kind;
 import io.barnabas.metadata.mirror.MirrorStatus.Note;
-import io.barnabas.metadata.mirroring.BeginAtZero;
+import io.barnabas.mirror.commands.MarkEmptyAtSource;
 import io.barnabas.reports.mirror.MirrorPartition;
 import java.io.IOException;
 import java.util.List;
@@ -21,12 +21,12 @@ final class CopyFindings {
           + " no difference, promote with --ignore-missed-tombstones. Otherwise delete the topic"
           + " here to copy it anew.";
 
-  private final Target target;
+  private final TargetCluster target;
 
   /** By id, because a new copy of a topic begins afresh. */
   private final Set<Uuid> mayLackTombstones = new TreeSet<>();
 
-  CopyFindings(Target target) {
+  CopyFindings(TargetCluster target) {
     this.target = target;
     List<Note> stored = target.storedNotes();
     target
@@ -44,7 +44,7 @@ final class CopyFindings {
   }
 
   /** A note for each topic that may have missed tombstones, now or earlier. */
-  List<Note> missedTombstones(Leaders leaders) {
+  List<Note> missedTombstones(LeaderReports leaders) {
     for (MirrorPartition each : leaders.partitions().values()) {
       if (each.copy().filter(MirrorPartition.Copy::mayLackTombstones).isPresent()) {
         mayLackTombstones.add(each.topicId());
@@ -56,13 +56,13 @@ final class CopyFindings {
         .toList();
   }
 
-  void storeEmptyPartitions(Leaders leaders) throws IOException {
+  void storeEmptyPartitions(LeaderReports leaders) throws IOException {
     Map<Uuid, Set<Integer>> empty = new TreeMap<>();
     for (MirrorPartition each : leaders.partitions().values()) {
       if (each.copy().filter(copy -> copy.sourceEndOffset() == 0).isPresent()) {
         empty.computeIfAbsent(each.topicId(), _ -> new TreeSet<>()).add(each.partition());
       }
     }
-    boolean _ = target.decide(new BeginAtZero(empty));
+    boolean _ = target.decide(new MarkEmptyAtSource(empty));
   }
 }

@@ -31,7 +31,7 @@ final class GroupFollower {
   private static final int FIND_VERSION = 3;
   private static final long MAX_NAME_BYTES = 16 << 20;
 
-  private final Target target;
+  private final TargetCluster target;
   private final SourceCluster source;
   private final LocalGroups local;
   private final OwnCommits own;
@@ -39,7 +39,7 @@ final class GroupFollower {
   /** The groups that were listed last. While its coordinator moves, no broker lists a group. */
   private Set<String> known = Set.of();
 
-  GroupFollower(Target target, SourceCluster source, OwnCommits own) {
+  GroupFollower(TargetCluster target, SourceCluster source, OwnCommits own) {
     this.own = own;
     this.target = target;
     this.source = source;
@@ -52,7 +52,7 @@ final class GroupFollower {
    * @param isFinal whether a transaction's pending offsets of a sealed topic count as a failure
    * @throws IOException if a group may be missing or outdated here
    */
-  void follow(SourceMetadata metadata, Leaders leaders, boolean isFinal, Consumer<Note> notes)
+  void follow(SourceMetadata metadata, LeaderReports leaders, boolean isFinal, Consumer<Note> notes)
       throws IOException {
     if (leaders.partitions().isEmpty()) {
       return;
@@ -88,7 +88,7 @@ final class GroupFollower {
   }
 
   /** A broker with outdated metadata may omit a topic, whose offsets were then skipped. */
-  private static void checkSealedAreListed(SourceMetadata metadata, Leaders leaders)
+  private static void checkSealedAreListed(SourceMetadata metadata, LeaderReports leaders)
       throws IOException {
     for (MirrorPartition here : leaders.partitions().values()) {
       if (here.sealedEndOffset().isPresent()
@@ -174,7 +174,7 @@ final class GroupFollower {
 
   /** Returns why the group is left out, if it is. */
   private Optional<String> copy(
-      String group, OffsetFetchResponseData offsets, SourceMetadata metadata, Leaders leaders)
+      String group, OffsetFetchResponseData offsets, SourceMetadata metadata, LeaderReports leaders)
       throws IOException {
     if (offsets.errorCode() != Errors.GROUP_ID_NOT_FOUND.code()
         && !SourceCluster.isGranted(offsets.errorCode(), "its offsets")) {

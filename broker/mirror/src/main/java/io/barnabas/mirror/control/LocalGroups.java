@@ -61,11 +61,11 @@ final class LocalGroups {
   /** A position at the source, and the same within the log here. */
   record Wanted(long sourceOffset, Position position) {}
 
-  private final Target target;
+  private final TargetCluster target;
   private final OwnCommits own;
   private final TopicCreator creator;
 
-  LocalGroups(Target target, OwnCommits own) {
+  LocalGroups(TargetCluster target, OwnCommits own) {
     this.own = own;
     this.target = target;
     creator = target.node().client().newTopicCreator();

@@ -28,9 +28,9 @@ final class MirrorLoop {
   /** Lets the leaders act on a change before they are asked. */
   private static final long LEAST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  private final Target target;
+  private final TargetCluster target;
   private final SourceCluster source;
-  private final Notes notes;
+  private final StatusNotes notes;
   private final TopicFollower topics;
   private final GroupFollower groups;
   private final AccessFollower access;
@@ -45,12 +45,12 @@ final class MirrorLoop {
 
   private boolean isSourceUsable = true;
 
-  MirrorLoop(Target target, OwnCommits commits) {
+  MirrorLoop(TargetCluster target, OwnCommits commits) {
     this.commits = commits;
     findings = new CopyFindings(target);
     this.target = target;
     source = new SourceCluster(target);
-    notes = new Notes(target);
+    notes = new StatusNotes(target);
     topics = new TopicFollower(target, source);
     groups = new GroupFollower(target, source, commits);
     access = new AccessFollower(target, source);
@@ -84,7 +84,7 @@ final class MirrorLoop {
   }
 
   private void round() throws IOException {
-    Leaders leaders = Leaders.ask(target);
+    LeaderReports leaders = LeaderReports.ask(target);
     isComplete = false;
     if (target.mirror().isPaused()) {
       notes.stepsAreNotDue();
@@ -114,7 +114,7 @@ final class MirrorLoop {
     findings.storeEmptyPartitions(leaders);
   }
 
-  private void follow(SourceMetadata metadata, Leaders leaders) throws IOException {
+  private void follow(SourceMetadata metadata, LeaderReports leaders) throws IOException {
     boolean isFinal = promoter.hasSealed(leaders);
     boolean isFull = isFinal || target.nowNanos() - fullRoundDueNanos >= 0;
     Set<String> before = access.readOnlyTopics();

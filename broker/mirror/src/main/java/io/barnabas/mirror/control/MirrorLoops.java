@@ -17,9 +17,9 @@ import org.apache.kafka.common.Uuid;
  * one definition of its mirror in one term, and begins when the one before has ended. Thread-safe.
  */
 public final class MirrorLoops implements AutoCloseable {
-  private record Running(Target target, OwnCommits commits, WorldThread thread) {}
+  private record Running(TargetCluster target, OwnCommits commits, WorldThread thread) {}
 
-  private final ControllerNode node;
+  private final MirrorLoopContext node;
   private final ReentrantLock lock = new ReentrantLock();
 
   // Under the lock.
@@ -27,7 +27,7 @@ public final class MirrorLoops implements AutoCloseable {
   private Map<Uuid, MirrorTopic> seenTopics = Map.of();
   private boolean closed;
 
-  public MirrorLoops(ControllerNode node) {
+  public MirrorLoops(MirrorLoopContext node) {
     this.node = node;
   }
 
@@ -57,7 +57,7 @@ public final class MirrorLoops implements AutoCloseable {
         || last.filter(each -> !each.target().signal().isClosed()).isPresent()) {
       return;
     }
-    Target target = new Target(node, mirror);
+    TargetCluster target = new TargetCluster(node, mirror);
     OwnCommits commits =
         last.filter(each -> each.target().hasTermOf(target))
             .map(Running::commits)
@@ -75,7 +75,7 @@ public final class MirrorLoops implements AutoCloseable {
     loops.put(mirror.name(), new Running(target, commits, thread));
   }
 
-  private void run(Target target, OwnCommits commits, Optional<Running> last) {
+  private void run(TargetCluster target, OwnCommits commits, Optional<Running> last) {
     last.ifPresent(each -> each.thread().join());
     last.map(Running::commits).filter(old -> !old.equals(commits)).ifPresent(OwnCommits::close);
     try (target) {

@@ -146,7 +146,7 @@ final class OwnCommits {
 
   /** As a note has it, which also bounds its size. */
   private static String shown(String group) {
-    return Printable.line(group, Notes.MAX_CHARACTERS);
+    return Printable.line(group, StatusNotes.MAX_CHARACTERS);
   }
 
   List<Note> notes() {

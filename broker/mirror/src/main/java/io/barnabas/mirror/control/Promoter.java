@@ -6,7 +6,7 @@ import io.barnabas.metadata.mirror.MirrorStatus.Note;
 import io.barnabas.metadata.mirror.MirrorTopic;
 import io.barnabas.metadata.mirror.MirrorTopic.Phase;
 import io.barnabas.metadata.mirror.MirrorTopic.Promotion;
-import io.barnabas.metadata.mirroring.AdvancePromotion;
+import io.barnabas.mirror.commands.AdvancePromotion;
 import io.barnabas.mirror.source.SourceMetadata;
 import io.barnabas.reports.mirror.MirrorPartition;
 import java.io.IOException;
@@ -63,11 +63,11 @@ final class Promoter {
     }
   }
 
-  private final Target target;
+  private final TargetCluster target;
   private final SourceCluster source;
   private final Map<Uuid, Ends> ends = new HashMap<>();
 
-  Promoter(Target target, SourceCluster source) {
+  Promoter(TargetCluster target, SourceCluster source) {
     this.target = target;
     this.source = source;
   }
@@ -77,7 +77,7 @@ final class Promoter {
   }
 
   /** Whether a topic only waits for the last copy of the source's offsets and settings. */
-  boolean hasSealed(Leaders leaders) {
+  boolean hasSealed(LeaderReports leaders) {
     return promoting(leaders.image(), _ -> true).keySet().stream()
         .anyMatch(id -> leaders.sealedEnds(id).isPresent());
   }
@@ -91,7 +91,7 @@ final class Promoter {
     return topics;
   }
 
-  void advanceForced(Leaders leaders, Consumer<Note> waits) throws IOException {
+  void advanceForced(LeaderReports leaders, Consumer<Note> waits) throws IOException {
     Map<Uuid, MirrorTopic> next = new TreeMap<>();
     promoting(leaders.image(), MirrorTopic::isForced)
         .forEach(
@@ -105,7 +105,7 @@ final class Promoter {
   }
 
   /** Takes the next step, after a new look at the source. */
-  void advancePlanned(Leaders leaders, Round round, Consumer<Note> waits) throws IOException {
+  void advancePlanned(LeaderReports leaders, Round round, Consumer<Note> waits) throws IOException {
     Map<Uuid, MirrorTopic> topics = promoting(leaders.image(), topic -> !topic.isForced());
     ends.keySet().retainAll(topics.keySet());
     if (topics.isEmpty()) {
@@ -146,7 +146,7 @@ final class Promoter {
     topics.forEach(
         (id, topic) -> {
           int count = partitionsAtSource(metadata, topic);
-          List<TopicPartition> ids = Leaders.ids(topic.name(), count);
+          List<TopicPartition> ids = LeaderReports.ids(topic.name(), count);
           if (count == 0 || !all.keySet().containsAll(ids)) {
             ends.remove(id);
           } else {
@@ -163,7 +163,7 @@ final class Promoter {
   }
 
   /** False if the logs here are known to differ from the source's, or to end in a transaction. */
-  private boolean isWhole(Leaders leaders, Uuid id) {
+  private boolean isWhole(LeaderReports leaders, Uuid id) {
     Ends there = ends.get(id);
     return there == null
         || (there.offsets().size() == leaders.ids(id).size()
@@ -174,11 +174,11 @@ final class Promoter {
                             && here.logEndOffset() == there.offsets().get(here.partition())));
   }
 
-  private static Stream<MirrorPartition> reports(Leaders leaders, Uuid id) {
+  private static Stream<MirrorPartition> reports(LeaderReports leaders, Uuid id) {
     return leaders.ids(id).stream().flatMap(each -> leaders.of(each).stream());
   }
 
-  private Optional<String> obstacle(Leaders leaders, Uuid id, MirrorTopic topic) {
+  private Optional<String> obstacle(LeaderReports leaders, Uuid id, MirrorTopic topic) {
     Ends there = ends.get(id);
     if (!topic.stopped().isEmpty()) {
       return Optional.of("It has stopped partitions, so only --force promotes it.");
@@ -205,7 +205,7 @@ final class Promoter {
         && here.highWatermark() == here.logEndOffset();
   }
 
-  private void advance(Leaders leaders, Map<Uuid, MirrorTopic> next) throws IOException {
+  private void advance(LeaderReports leaders, Map<Uuid, MirrorTopic> next) throws IOException {
     if (target.decide(new AdvancePromotion(leaders.image(), next))) {
       for (MirrorTopic topic : next.values()) {
         LOG.info(
@@ -237,7 +237,8 @@ final class Promoter {
     Map<TopicPartition, Long> all = source.ends(metadata, promoted);
     for (MirrorTopic topic : promoted) {
       List<Long> copied = topic.endOffsets();
-      for (TopicPartition id : Leaders.ids(topic.name(), partitionsAtSource(metadata, topic))) {
+      for (TopicPartition id :
+          LeaderReports.ids(topic.name(), partitionsAtSource(metadata, topic))) {
         long end = id.partition() < copied.size() ? copied.get(id.partition()) : 0;
         if (all.getOrDefault(id, end) > end) {
           notes.add(

@@ -3,11 +3,11 @@ package io.barnabas.mirror.control;
 import io.barnabas.coordinator.ClientRegex;
 import io.barnabas.metadata.mirror.MirrorSource;
 import io.barnabas.metadata.mirror.MirrorTopic;
-import io.barnabas.metadata.mirroring.ChangeStatus;
-import io.barnabas.metadata.mirroring.MirrorRules;
+import io.barnabas.mirror.commands.ChangeMirrorStatus;
+import io.barnabas.mirror.commands.MirrorRules;
 import io.barnabas.mirror.source.SourceClient;
 import io.barnabas.mirror.source.SourceMetadata;
-import io.barnabas.mirror.source.Sources;
+import io.barnabas.mirror.source.SourceResources;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
 
 /** A mirror's source, as its loop reads it. For the loop's thread. */
 final class SourceCluster {
-  private final Target target;
+  private final TargetCluster target;
   private final Predicate<String> pattern;
   private volatile @Nullable SourceClient client;
   private @Nullable MirrorSource resolved;
 
-  SourceCluster(Target target) {
+  SourceCluster(TargetCluster target) {
     this.target = target;
     pattern = ClientRegex.compile("The pattern of topics", target.mirror().topics())::matches;
     target.onStop(this::close);
@@ -47,7 +47,7 @@ final class SourceCluster {
 
   /** Builds a new client if a provider's secret has changed. */
   private SourceClient renewedClient() {
-    Sources sources = target.node().sources();
+    SourceResources sources = target.node().sources();
     MirrorSource now = sources.resolved(target.mirror().source());
     SourceClient present = client;
     if (present == null || !now.equals(resolved)) {
@@ -81,7 +81,7 @@ final class SourceCluster {
     String first =
         target
             .decide(
-                new ChangeStatus(
+                new ChangeMirrorStatus(
                     target.mirror().name(),
                     status -> status.ofCluster(status.sourceClusterId().orElse(id))))
             .sourceClusterId()
@@ -106,7 +106,8 @@ final class SourceCluster {
     List<TopicPartition> ids = new ArrayList<>();
     for (MirrorTopic topic : topics) {
       original(metadata, topic)
-          .ifPresent(there -> ids.addAll(Leaders.ids(topic.name(), there.partitions().size())));
+          .ifPresent(
+              there -> ids.addAll(LeaderReports.ids(topic.name(), there.partitions().size())));
     }
     return client()
         .offsets(

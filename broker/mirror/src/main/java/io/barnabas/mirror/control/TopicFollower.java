@@ -6,13 +6,13 @@ import io.barnabas.metadata.mirror.MirrorStatus.Kind;
 import io.barnabas.metadata.mirror.MirrorStatus.Note;
 import io.barnabas.metadata.mirror.MirrorStop;
 import io.barnabas.metadata.mirror.MirrorTopic;
-import io.barnabas.metadata.mirroring.FollowTopics;
-import io.barnabas.metadata.mirroring.FollowTopics.SourceTopic;
-import io.barnabas.metadata.mirroring.MirrorRules;
-import io.barnabas.metadata.mirroring.StopPartitions;
-import io.barnabas.metadata.mirroring.StopPartitions.Found;
 import io.barnabas.metadata.settings.TopicSettings;
 import io.barnabas.metadata.topic.TopicDefaults;
+import io.barnabas.mirror.commands.FollowTopics;
+import io.barnabas.mirror.commands.FollowTopics.SourceTopic;
+import io.barnabas.mirror.commands.MirrorRules;
+import io.barnabas.mirror.commands.StopPartitions;
+import io.barnabas.mirror.commands.StopPartitions.Found;
 import io.barnabas.mirror.source.MirrorSettings;
 import io.barnabas.mirror.source.SourceMetadata;
 import io.barnabas.reports.mirror.MirrorPartition;
@@ -54,7 +54,7 @@ final class TopicFollower {
   private static final int MAX_LEFT_OUT = 200;
   private static final int MAX_CHARACTERS = 300;
 
-  private final Target target;
+  private final TargetCluster target;
   private final SourceCluster source;
 
   /** The reasons by the settings' names, since they were last told. */
@@ -65,7 +65,7 @@ final class TopicFollower {
 
   private Optional<RetentionCheck> retention = Optional.empty();
 
-  TopicFollower(Target target, SourceCluster source) {
+  TopicFollower(TargetCluster target, SourceCluster source) {
     this.target = target;
     this.source = source;
   }
@@ -75,7 +75,8 @@ final class TopicFollower {
    *
    * @param withSettings whether the settings of existing topics follow too
    */
-  void follow(SourceMetadata metadata, Leaders leaders, boolean withSettings, Consumer<Note> notes)
+  void follow(
+      SourceMetadata metadata, LeaderReports leaders, boolean withSettings, Consumer<Note> notes)
       throws IOException {
     if (!leaders.refusing().isEmpty()) {
       notes.accept(
@@ -179,9 +180,10 @@ final class TopicFollower {
     return names;
   }
 
-  private static List<Integer> epochs(String name, SourceMetadata.Topic there, Leaders leaders) {
+  private static List<Integer> epochs(
+      String name, SourceMetadata.Topic there, LeaderReports leaders) {
     List<Integer> epochs = new ArrayList<>();
-    for (TopicPartition id : Leaders.ids(name, there.partitions().size())) {
+    for (TopicPartition id : LeaderReports.ids(name, there.partitions().size())) {
       int fetched =
           leaders
               .of(id)
@@ -260,7 +262,7 @@ final class TopicFollower {
     leftOut.clear();
   }
 
-  private void stop(SourceMetadata metadata, Leaders leaders) throws IOException {
+  private void stop(SourceMetadata metadata, LeaderReports leaders) throws IOException {
     Set<Uuid> recreated = recreated(metadata);
     if (!recreated.isEmpty()) {
       // The next broker must say so too, because a stop is for good.

@@ -7,7 +7,7 @@ import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.mirror.Mirror;
 import io.barnabas.metadata.mirror.MirrorSource;
 import io.barnabas.metadata.mirror.MirrorTopic;
-import io.barnabas.mirror.source.Sources;
+import io.barnabas.mirror.source.SourceResources;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.reports.mirror.MirrorPartition;
@@ -56,7 +56,7 @@ public final class Copiers implements AutoCloseable {
   private final World world;
   private final int nodeId;
   private final Replicas replicas;
-  private final Sources sources;
+  private final SourceResources sources;
   private final Signal signal;
   private final WorldThread thread;
   private volatile ClusterImage newest = ClusterImage.empty("");
@@ -68,7 +68,7 @@ public final class Copiers implements AutoCloseable {
   private boolean mustRetry;
 
   /** Starts the thread. */
-  public Copiers(World world, int nodeId, Replicas replicas, Sources sources) {
+  public Copiers(World world, int nodeId, Replicas replicas, SourceResources sources) {
     this.sources = sources;
     this.world = world;
     this.nodeId = nodeId;

@@ -1,7 +1,7 @@
 package io.barnabas.mirror.copy;
 
-import io.barnabas.mirror.source.Source;
 import io.barnabas.mirror.source.SourceBroker;
+import io.barnabas.mirror.source.SourceConnector;
 import io.barnabas.replica.AppendTicket;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Signal;
@@ -46,7 +46,8 @@ final class SourceFetcher {
   private volatile List<CopiedPartition> assigned = List.of();
   private int rotation;
 
-  SourceFetcher(World world, Source source, InetSocketAddress address, FetchLimits limits) {
+  SourceFetcher(
+      World world, SourceConnector source, InetSocketAddress address, FetchLimits limits) {
     clock = world.clock();
     this.address = address;
     this.limits = limits;

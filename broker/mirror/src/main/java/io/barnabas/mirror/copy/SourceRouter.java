@@ -1,7 +1,7 @@
 package io.barnabas.mirror.copy;
 
-import io.barnabas.mirror.source.Source;
 import io.barnabas.mirror.source.SourceClient;
+import io.barnabas.mirror.source.SourceConnector;
 import io.barnabas.mirror.source.SourceMetadata;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
@@ -31,7 +31,7 @@ final class SourceRouter {
   private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final World world;
-  private final Source source;
+  private final SourceConnector source;
   private final SourceClient client;
   private final Optional<String> clusterId;
   private final FetchLimits limits;
@@ -44,7 +44,7 @@ final class SourceRouter {
   private final List<WorldThread> fetcherThreads = new ArrayList<>();
   private long refreshes;
 
-  SourceRouter(World world, Source source, Optional<String> clusterId) {
+  SourceRouter(World world, SourceConnector source, Optional<String> clusterId) {
     this.world = world;
     this.source = source;
     this.clusterId = clusterId;

@@ -29,7 +29,7 @@ public final class SourceClient implements AutoCloseable {
   /** The brokers that a request for any broker tries. */
   private static final int MAX_ATTEMPTS = 3;
 
-  private final Source source;
+  private final SourceConnector source;
   private final List<InetSocketAddress> bootstrap;
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -40,7 +40,7 @@ public final class SourceClient implements AutoCloseable {
   private Map<Integer, InetSocketAddress> brokers = Map.of();
   private int turn;
 
-  SourceClient(Source source, List<InetSocketAddress> bootstrap) {
+  SourceClient(SourceConnector source, List<InetSocketAddress> bootstrap) {
     this.source = source;
     this.bootstrap = bootstrap;
   }

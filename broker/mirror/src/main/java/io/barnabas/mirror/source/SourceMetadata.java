@@ -44,7 +44,7 @@ public record SourceMetadata(
   static SourceMetadata of(MetadataResponseData response) throws IOException {
     SortedMap<Integer, InetSocketAddress> brokers = new TreeMap<>();
     for (MetadataResponseBroker each : response.brokers()) {
-      Source.address(each.host(), each.port())
+      SourceConnector.address(each.host(), each.port())
           .ifPresent(address -> brokers.put(each.nodeId(), address));
     }
     if (brokers.isEmpty() || brokers.size() > MAX_BROKERS) {

@@ -12,7 +12,7 @@ import io.barnabas.metadata.mirror.Mirror;
 import io.barnabas.metadata.mirror.MirrorSource;
 import io.barnabas.metadata.mirror.MirrorTopic;
 import io.barnabas.mirror.source.MirrorSettings;
-import io.barnabas.mirror.source.Sources;
+import io.barnabas.mirror.source.SourceResources;
 import io.barnabas.replica.Replica;
 import io.barnabas.reports.mirror.MirrorPartition;
 import io.barnabas.settings.SettingCatalog;
@@ -37,7 +37,7 @@ final class CopyingNode {
 
   private final SimulatedWorld world;
   private final DataNode node;
-  private final Sources sources;
+  private final SourceResources sources;
   private Copiers copiers;
 
   interface Body {
@@ -45,7 +45,8 @@ final class CopyingNode {
   }
 
   private CopyingNode(SimulatedWorld world, DataNode node) throws SettingsException {
-    sources = new Sources(node.world, SettingCatalog.of(MirrorSettings.ALL).parse(Map.of()));
+    sources =
+        new SourceResources(node.world, SettingCatalog.of(MirrorSettings.ALL).parse(Map.of()));
     this.world = world;
     this.node = node;
     copiers = new Copiers(node.world, 1, node.replicas, sources);

@@ -6,7 +6,7 @@ import io.barnabas.metadata.mirror.Mirror;
 import io.barnabas.metadata.mirror.MirrorSource;
 import io.barnabas.metadata.mirror.MirrorStop;
 import io.barnabas.metadata.mirror.MirrorTopic;
-import io.barnabas.metadata.mirroring.MirrorRequest;
+import io.barnabas.mirror.commands.MirrorRequest;
 import io.barnabas.replica.Replica;
 import io.barnabas.server.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.world.WorldThread;

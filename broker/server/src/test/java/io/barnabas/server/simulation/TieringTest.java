@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.mirror.Mirror;
 import io.barnabas.metadata.mirror.MirrorSource;
-import io.barnabas.metadata.mirroring.MirrorRequest;
+import io.barnabas.mirror.commands.MirrorRequest;
 import io.barnabas.reports.tiering.TieredPartition;
 import io.barnabas.reports.tiering.TieringQuery;
 import io.barnabas.reports.tiering.TieringStats;

@@ -1,0 +1,163 @@
+package io.barnabas.balancer.control;
+
+import io.barnabas.balancer.moves.AdvanceMoves;
+import io.barnabas.balancer.moves.QueuePlan;
+import io.barnabas.balancer.plan.BrokerLoads;
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.ManagedMove;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/**
+ * The balancer during one term of the active controller. At intervals it checks the brokers, and
+ * plans if they have changed. After each change of the metadata it advances the moves. Plans are
+ * queued in the metadata, so its successor needs nothing from it. For the balancer's thread.
+ */
+public final class Balancer {
+  /** Without a change of the brokers, only a new topic can need a plan, and that is not urgent. */
+  private static final int CHECKS_PER_PLAN = 20;
+
+  /** After a drain, so many checks pass before the disks count again. */
+  private static final int CHECKS_AFTER_DRAIN = 8;
+
+  private final ManagedCluster cluster;
+  private final AbsenceTracker absences;
+
+  private long lastCheckNanos;
+  private Set<Integer> responding;
+  private Set<Integer> overfull = Set.of();
+  private Optional<PlanningConditions> planned = Optional.empty();
+  private Optional<Cause> obstacle;
+  private int checksSincePlan;
+  private int checksSinceDrain = CHECKS_AFTER_DRAIN;
+  private boolean hasMovedSincePlan;
+
+  public Balancer(ManagedCluster cluster) {
+    this.cluster = cluster;
+    lastCheckNanos = now();
+    ClusterImage image = cluster.image();
+    obstacle = image.balancer().stall();
+    absences = new AbsenceTracker(cluster);
+    absences.update(deadlines(image, cluster.settings(image)));
+    // So that the first plan takes a fill up where the predecessor has left it.
+    responding = image.balancer().hasMoves() ? image.brokers().keySet() : Set.of();
+  }
+
+  /**
+   * Does what is due.
+   *
+   * @return the time until the next check, in nanoseconds
+   */
+  public long step() {
+    ClusterImage image = cluster.image();
+    BalancerSettings settings = cluster.settings(image);
+    long intervalNanos = TimeUnit.MILLISECONDS.toNanos(settings.checkIntervalMs());
+    absences.noteReturns(image);
+    noteMoves(image);
+    boolean plans = settings.mode() != BalancerSettings.Mode.OFF;
+    if (settings.mode() != BalancerSettings.Mode.ON) {
+      boolean _ = cluster.decide("drop its own moves", QueuePlan.NOTHING);
+    }
+    if (!plans) {
+      obstacle = Optional.empty();
+      planned = Optional.empty();
+    }
+    if (now() - lastCheckNanos >= intervalNanos) {
+      absences.update(deadlines(image, settings));
+      if (plans) {
+        check(settings);
+      }
+      lastCheckNanos = now();
+    }
+    Set<Integer> lost = absences.lostBrokers(settings);
+    boolean _ =
+        cluster.decide(
+            "advance its moves", new AdvanceMoves(lost, settings.movesPerBroker(), obstacle));
+    return Math.max(0, lastCheckNanos + intervalNanos - now());
+  }
+
+  private void noteMoves(ClusterImage image) {
+    hasMovedSincePlan |= image.balancer().hasMoves();
+    if (has(image.balancer().running().values(), Balancer::isDraining)) {
+      checksSinceDrain = 0;
+    }
+  }
+
+  private static boolean isDraining(ManagedMove move) {
+    return move.cause().type() == Cause.Type.DISK_USAGE;
+  }
+
+  private static boolean has(Collection<ManagedMove> moves, Predicate<ManagedMove> condition) {
+    return moves.stream().anyMatch(condition);
+  }
+
+  private void check(BalancerSettings settings) {
+    BrokerLoads disks = cluster.loads(false);
+    Set<Integer> settled = responding;
+    responding = disks.byBroker().keySet();
+    boolean hasNewOverfull = !overfull.containsAll(disks.overfull());
+    boolean hasRelief = disks.overfull().isEmpty() && !overfull.isEmpty() && obstacle.isPresent();
+    overfull = disks.overfull();
+    ClusterImage image = cluster.image();
+    checksSincePlan++;
+    checksSinceDrain = Math.min(checksSinceDrain + 1, CHECKS_AFTER_DRAIN + 1);
+    boolean isDue =
+        checksSincePlan >= CHECKS_PER_PLAN
+            || hasRelief
+            || checksSinceDrain == CHECKS_AFTER_DRAIN
+            || (hasMovedSincePlan && !image.balancer().hasMoves());
+    // A queue that waits, perhaps for ever, must not keep the rest from being planned.
+    boolean isBusy =
+        image.balancer().stall().isEmpty()
+            && has(image.balancer().queued().values(), move -> !move.isRequested());
+    PlanningConditions situation = situation(image, settings, settled);
+    cluster.checkVoters(settings, situation.isStill());
+    if (hasNewOverfull || !planned.equals(Optional.of(situation)) || (isDue && !isBusy)) {
+      plan(settings, settled);
+    }
+  }
+
+  private void plan(BalancerSettings settings, Set<Integer> settled) {
+    BrokerLoads loads = cluster.loads(true);
+    responding = loads.byBroker().keySet();
+    ClusterImage image = cluster.image();
+    absences.noteReturns(image);
+    PlanningConditions situation = situation(image, settings, settled);
+    boolean mayDrain =
+        checksSinceDrain >= CHECKS_AFTER_DRAIN
+            || has(image.balancer().queued().values(), Balancer::isDraining);
+    PlanSelector.Verdict verdict =
+        new PlanSelector(
+                image, situation, loads, topic -> cluster.leastReplicas(topic, image), mayDrain)
+            .verdict();
+    boolean isQueued = cluster.decide("queue its plan", verdict.plan());
+    planned = Optional.of(situation).filter(_ -> isQueued);
+    obstacle = verdict.obstacle();
+    checksSincePlan = 0;
+    hasMovedSincePlan = !verdict.plan().moves().isEmpty();
+  }
+
+  private PlanningConditions situation(
+      ClusterImage image, BalancerSettings settings, Set<Integer> settled) {
+    return PlanningConditions.of(
+        image,
+        settings,
+        absences.lostBrokers(settings),
+        absences.lostDirectories(settings),
+        responding,
+        settled,
+        deadlines(image, settings).isStill(cluster.nowMs()));
+  }
+
+  private BalancerDeadlines deadlines(ClusterImage image, BalancerSettings settings) {
+    return new BalancerDeadlines(image, cluster.history(), settings);
+  }
+
+  private long now() {
+    return cluster.nowNanos();
+  }
+}

@@ -1,0 +1,82 @@
+package io.barnabas.balancer.control;
+
+import io.barnabas.control.Controller;
+import io.barnabas.control.FutureFailures;
+import io.barnabas.metadata.Command;
+import io.barnabas.world.Clock;
+import io.barnabas.world.RareLog;
+import io.barnabas.world.Signal;
+import io.barnabas.world.World;
+import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.TaskStatus;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.errors.NotControllerException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Has the balancer's changes made, and waits for each. For the balancer's thread. */
+public final class CommandSubmitter {
+  private static final Logger LOG = LoggerFactory.getLogger(CommandSubmitter.class);
+  private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(35);
+  private static final long LOG_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(5);
+  private static final int SUBJECTS = 8;
+
+  private final Clock clock;
+  private final Controller controller;
+  private final Signal signal;
+  private final RareLog failures;
+  private final TaskStatus status;
+
+  public CommandSubmitter(World world, Controller controller, Signal signal) {
+    clock = world.clock();
+    status = world.tasks().of(BackgroundTask.BALANCER);
+    this.controller = controller;
+    this.signal = signal;
+    failures = new RareLog(clock, LOG_PAUSE_NANOS, SUBJECTS);
+  }
+
+  /**
+   * Submits a command, unless it would change nothing.
+   *
+   * @param what completes "The balancer could not"
+   * @return false if it may not have been carried out
+   */
+  public boolean make(String what, Command<?> command) {
+    if (command.decide(controller.image(), clock.wallTimeMillis()).records().isEmpty()) {
+      status.isNotDue(subject(what));
+      return true;
+    }
+    return await(what, controller.submit(command));
+  }
+
+  /** Waits for a change, as {@link #make} does. */
+  public boolean await(String what, CompletableFuture<?> change) {
+    CompletableFuture<Boolean> done =
+        change.handle(
+            (_, failure) -> {
+              if (failure == null) {
+                status.succeeded(subject(what));
+              } else {
+                report(what, FutureFailures.cause(failure));
+              }
+              return failure == null;
+            });
+    return signal.await(done, LIMIT_NANOS).orElse(false);
+  }
+
+  private static String subject(String what) {
+    return "It could not " + what;
+  }
+
+  private void report(String what, Throwable cause) {
+    if (cause instanceof NotControllerException) {
+      status.isNotDue(subject(what));
+      return;
+    }
+    status.failed(subject(what), String.valueOf(cause.getMessage()));
+    if (failures.isDue(what)) {
+      LOG.warn("The balancer could not {}, and will try again: {}", what, cause.toString());
+    }
+  }
+}

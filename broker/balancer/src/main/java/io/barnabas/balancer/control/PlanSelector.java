@@ -1,0 +1,358 @@
+package io.barnabas.balancer.control;
+
+import io.barnabas.balancer.moves.ApplyBalancerRequest;
+import io.barnabas.balancer.moves.QueuePlan;
+import io.barnabas.balancer.plan.BalancePlan;
+import io.barnabas.balancer.plan.BalancePlan.Goal;
+import io.barnabas.balancer.plan.BalancePlan.Status;
+import io.barnabas.balancer.plan.BrokerLoads;
+import io.barnabas.metadata.BalancerImage.Mark;
+import io.barnabas.metadata.BalancerImage.PartitionId;
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.ManagedMove;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.topic.Reassignment;
+import io.barnabas.world.heap.HeapShare;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Decides what the balancer does next. Pure. It pursues one goal at a time, so that no move has to
+ * be undone for a more urgent one. While a broker is awaited, only lost replicas and full disks
+ * count. Pins, racks and fills also wait until the cluster is still.
+ *
+ * @param leastReplicas how many replicas a topic should have at least
+ * @param mayDrain false while disks may still hold files that the last drain has deleted
+ */
+public record PlanSelector(
+    ClusterImage image,
+    PlanningConditions situation,
+    BrokerLoads loads,
+    ToIntFunction<String> leastReplicas,
+    boolean mayDrain) {
+  /** The plan's moves take at most an eighth of the partitions' share of the heap. */
+  private static final int MOST_MOVES =
+      Math.clamp(
+          HeapShare.PARTITIONS.bytes() / 8 / ManagedMove.HEAP_BYTES,
+          1,
+          ApplyBalancerRequest.MOST_TARGETS);
+
+  /** A forecast plans about so many partitions at a time, because any client can ask for one. */
+  private static final int FORECAST_PARTITIONS = 5_000;
+
+  /**
+   * The result.
+   *
+   * @param obstacle why something remains to be done that the plan does not do
+   */
+  record Verdict(QueuePlan plan, Optional<Cause> obstacle) {}
+
+  Verdict verdict() {
+    Map<TopicPartition, Long> sizes = loads.sizes();
+    List<Set<Goal>> stages = stages();
+    boolean isUnplaced = false;
+    for (Set<Goal> goals : stages) {
+      BalancePlan plan = plan(image.topics().values(), brokers(goals, Set.of()), sizes, goals);
+      if (goals.contains(Goal.REPLACE) && plan.moves().isEmpty() && !situation.silent().isEmpty()) {
+        // A replica on a disk of unknown size is better than none.
+        plan = plan(image.topics().values(), brokers(goals, situation.silent()), sizes, goals);
+      }
+      if (!plan.moves().isEmpty()) {
+        return carryOut(plan);
+      }
+      isUnplaced |= goals.contains(Goal.REPLACE) && !plan.unplaced().isEmpty();
+    }
+    List<Integer> filled = stages.contains(Set.of(Goal.LEADERS)) ? with(Status.NEW) : List.of();
+    return new Verdict(
+        new QueuePlan(new TreeMap<>(), filled), obstacle(isUnplaced).or(() -> lackOfSpace(stages)));
+  }
+
+  /** The plans for one goal, in parts of the cluster. Each is made when it is needed. */
+  public Stream<BalancePlan> forecast(Goal goal) {
+    List<List<TopicImage>> parts = new ArrayList<>();
+    int partitions = FORECAST_PARTITIONS;
+    for (TopicImage topic : image.topics().values()) {
+      if (partitions >= FORECAST_PARTITIONS) {
+        parts.add(new ArrayList<>());
+        partitions = 0;
+      }
+      parts.getLast().add(topic);
+      partitions += topic.partitions().size();
+    }
+    List<BalancePlan.Broker> brokers = brokers(Set.of(goal), Set.of());
+    return parts.stream().map(topics -> plan(topics, brokers, loads.sizes(), Set.of(goal)));
+  }
+
+  public boolean wouldMove(Goal goal) {
+    return forecast(goal).anyMatch(plan -> !plan.moves().isEmpty());
+  }
+
+  /** Whether healing has taken any partition away from its pin. */
+  public boolean hasDisplaced() {
+    return image.balancer().pinned().values().stream().anyMatch(replicas -> !replicas.isEmpty());
+  }
+
+  /** The goals that may be pursued now. Each stage begins when those before have nothing to do. */
+  private List<Set<Goal>> stages() {
+    List<Set<Goal>> stages = new ArrayList<>();
+    boolean isCalm = situation.awaited().isEmpty();
+    if (!with(Status.LEAVING).isEmpty() || !situation.lostDirectories().isEmpty()) {
+      stages.add(Set.of(Goal.REPLACE));
+    }
+    boolean isStill = isCalm && situation.isStill();
+    if (isCalm) {
+      stages.add(
+          isStill ? Set.of(Goal.REPLICATION_FACTOR, Goal.RACKS) : Set.of(Goal.REPLICATION_FACTOR));
+    }
+    if (isStill && hasDisplaced()) {
+      stages.add(Set.of(Goal.PINS));
+    }
+    if (!loads.overfull().isEmpty()) {
+      if (!mayDrain) {
+        return stages;
+      }
+      stages.add(Set.of(Goal.DISKS));
+    }
+    if (isStill && !with(Status.NEW).isEmpty() && knowsAllNewBrokers()) {
+      stages.add(Set.of(Goal.FILL));
+      if (isAtRest()) {
+        stages.add(Set.of(Goal.LEADERS));
+      }
+    }
+    return stages;
+  }
+
+  /** Whether all active brokers have reported, and none of the new ones has only just done so. */
+  private boolean knowsAllNewBrokers() {
+    List<Integer> others = with(Status.ACTIVE);
+    return image.balancer().marked(Mark.Kind.FILLING).stream().noneMatch(others::contains)
+        && image.brokers().values().stream()
+            .filter(BrokerImage::isActive)
+            .allMatch(broker -> loads.byBroker().containsKey(broker.id()));
+  }
+
+  /** A move of a partition without a leader does not count, because it may wait forever. */
+  private boolean isAtRest() {
+    return image.balancer().running().keySet().stream()
+        .map(id -> image.partition(id.topicId(), id.partition()).orElseThrow())
+        .allMatch(partition -> partition.leader() == PartitionImage.NO_LEADER);
+  }
+
+  private Verdict carryOut(BalancePlan plan) {
+    if (situation.settings().mode() != BalancerSettings.Mode.ON) {
+      return new Verdict(QueuePlan.NOTHING, Optional.of(Cause.of(Cause.Type.ONLY_PROPOSED)));
+    }
+    return situation.hold().isPresent()
+        ? new Verdict(QueuePlan.NOTHING, situation.hold())
+        : new Verdict(new QueuePlan(managed(plan), List.of()), Optional.empty());
+  }
+
+  private Optional<Cause> obstacle(boolean isUnplaced) {
+    if (isUnplaced) {
+      int broker =
+          with(Status.LEAVING).stream()
+              .findFirst()
+              .or(
+                  () ->
+                      situation.lostDirectories().stream()
+                          .map(its -> its.broker())
+                          .min(Integer::compare))
+              .orElse(Cause.NO_NODE);
+      return Optional.of(Cause.of(Cause.Type.NO_TARGET, broker));
+    }
+    Optional<Cause> awaited =
+        situation
+            .awaited()
+            .filter(_ -> !with(Status.NEW).isEmpty())
+            .map(broker -> Cause.of(Cause.Type.BROKER_AWAITED, broker));
+    return loads.overfull().stream()
+        .filter(_ -> mayDrain)
+        .findFirst()
+        .map(broker -> Cause.of(Cause.Type.NO_DISK_SPACE, broker))
+        .or(() -> awaited);
+  }
+
+  /** Whether only the disks keep racks from being mended, or partitions from their pins. */
+  private Optional<Cause> lackOfSpace(List<Set<Goal>> stages) {
+    PlanSelector withSpace =
+        new PlanSelector(image, situation, new BrokerLoads(Map.of()), leastReplicas, false);
+    return stages.stream()
+        .flatMap(Set::stream)
+        .filter(goal -> goal == Goal.RACKS || goal == Goal.PINS)
+        .filter(withSpace::wouldMove)
+        .findFirst()
+        .map(_ -> Cause.of(Cause.Type.NO_DISK_SPACE));
+  }
+
+  public List<Integer> with(Status status) {
+    return situation.brokers().keySet().stream()
+        .filter(id -> situation.brokers().get(id) == status)
+        .toList();
+  }
+
+  private BalancePlan plan(
+      Collection<TopicImage> topics,
+      List<BalancePlan.Broker> brokers,
+      Map<TopicPartition, Long> sizes,
+      Set<Goal> goals) {
+    boolean isHealing = goals.contains(Goal.REPLACE);
+    List<BalancePlan.Partition> partitions = new ArrayList<>();
+    Map<TopicPartition, List<Integer>> pins = new HashMap<>();
+    for (TopicImage topic : topics) {
+      boolean isExcluded = situation.settings().excludes(topic.name());
+      int least = leastReplicas.applyAsInt(topic.name());
+      for (int number : topic.partitions().keySet()) {
+        TopicPartition name = new TopicPartition(topic.name(), number);
+        PartitionId id = new PartitionId(topic.id(), number);
+        BalancePlan.Partition partition =
+            partition(name, id, sizes.getOrDefault(name, 0L), isHealing);
+        List<Integer> pin = image.balancer().pinned().get(id);
+        if (pin != null && goals.contains(Goal.PINS)) {
+          pins.put(name, pin);
+        }
+        boolean isPinned = pin != null && !isHealing && !goals.contains(Goal.PINS);
+        partitions.add(
+            partition
+                .withCopyBytes(loads.copyBytes())
+                .fixed(partition.isFixed() || isExcluded || isPinned)
+                .withReplicationFactor(Math.max(least, partition.replicas().size())));
+      }
+    }
+    return BalancePlan.of(brokers, partitions, pins, goals, MOST_MOVES);
+  }
+
+  /** Counts a partition that moves, or that an operator has queued, where it is going. */
+  private BalancePlan.Partition partition(
+      TopicPartition name, PartitionId id, long sizeBytes, boolean isHealing) {
+    PartitionImage now = image.partition(id.topicId(), id.partition()).orElseThrow();
+    Optional<ManagedMove> requested =
+        Optional.ofNullable(image.balancer().queued().get(id)).filter(ManagedMove::isRequested);
+    List<Integer> target = requested.map(ManagedMove::to).orElseGet(() -> Reassignment.wanted(now));
+    // A move that has made its copies, and still runs, waits for a replica that may be lost.
+    boolean isStuck =
+        isHealing
+            && image.balancer().running().containsKey(id)
+            && now.isr().containsAll(now.addingReplicas());
+    return new BalancePlan.Partition(
+        name,
+        target,
+        target.size(),
+        sizeBytes,
+        0,
+        requested.map(ManagedMove::added).orElse(now.addingReplicas()),
+        now.replicas().stream().filter(broker -> !target.contains(broker)).toList(),
+        requested.isPresent()
+            || (now.isReassigning() && !isStuck)
+            || now.leader() == PartitionImage.NO_LEADER);
+  }
+
+  /**
+   * The brokers for one stage.
+   *
+   * @param trusted the silent brokers that take replicas all the same
+   */
+  private List<BalancePlan.Broker> brokers(Set<Goal> goals, Set<Integer> trusted) {
+    Map<Integer, Set<TopicPartition>> lost = onLostDirectories();
+    List<BalancePlan.Broker> brokers = new ArrayList<>();
+    situation
+        .brokers()
+        .forEach(
+            (id, status) ->
+                brokers.add(
+                    new BalancePlan.Broker(
+                        id,
+                        image.broker(id).flatMap(BrokerImage::rack),
+                        statusFor(goals, id, trusted.contains(id) ? Status.ACTIVE : status),
+                        loads.disk(id),
+                        lost.getOrDefault(id, Set.of()))));
+    return brokers;
+  }
+
+  /**
+   * A replica that must be placed goes to any disk that is not quite full. But the executor drops a
+   * move to a broker that has declared itself full, and the next plan would be the same.
+   */
+  private Status statusFor(Set<Goal> goals, int id, Status status) {
+    boolean mustPlace = goals.contains(Goal.REPLACE) || goals.contains(Goal.REPLICATION_FACTOR);
+    boolean isFull =
+        image.broker(id).filter(broker -> !broker.hasRoomIn(PartitionImage.UNASSIGNED)).isPresent();
+    if (mustPlace && isFull && status != Status.LEAVING) {
+      return Status.AWAY;
+    }
+    // Even before its fill can begin: that would bring back what it loses now.
+    boolean isToBeFilled = status == Status.ACTIVE && image.balancer().has(Mark.Kind.FILLING, id);
+    return isToBeFilled && (goals.contains(Goal.RACKS) || goals.contains(Goal.DISKS))
+        ? Status.NEW
+        : status;
+  }
+
+  private Map<Integer, Set<TopicPartition>> onLostDirectories() {
+    Map<Integer, Set<TopicPartition>> lost = new HashMap<>();
+    for (AbsenceTracker.Directory directory : situation.lostDirectories()) {
+      Set<TopicPartition> its = lost.computeIfAbsent(directory.broker(), _ -> new HashSet<>());
+      for (TopicImage topic : image.topics().values()) {
+        topic
+            .partitions()
+            .forEach(
+                (number, partition) -> {
+                  if (partition.directoryOf(directory.broker()).equals(directory.id())) {
+                    its.add(new TopicPartition(topic.name(), number));
+                  }
+                });
+      }
+    }
+    return lost;
+  }
+
+  private SortedMap<PartitionId, ManagedMove> managed(BalancePlan plan) {
+    ManagedMove.Pace pace = new ManagedMove.Pace(situation.settings().bytesPerSecond(), 0);
+    SortedMap<PartitionId, ManagedMove> moves = new TreeMap<>();
+    for (BalancePlan.Move move : plan.moves()) {
+      Uuid topicId = image.topicByName(move.id().topic()).orElseThrow().id();
+      moves.put(
+          new PartitionId(topicId, move.id().partition()),
+          new ManagedMove(
+              move.from(),
+              move.to(),
+              cause(move),
+              moves.size(),
+              move.bytes(),
+              pace,
+              ManagedMove.QUEUED));
+    }
+    return moves;
+  }
+
+  private Cause cause(BalancePlan.Move move) {
+    Cause.Type type =
+        switch (move.goal()) {
+          case REPLACE ->
+              situation.brokers().get(move.broker()) == Status.LEAVING
+                  ? Cause.Type.BROKER_LOST
+                  : Cause.Type.DISK_LOST;
+          case REPLICATION_FACTOR -> Cause.Type.TOO_FEW_REPLICAS;
+          case PINS -> Cause.Type.PIN_RESTORED;
+          case RACKS -> Cause.Type.RACK_SPREAD;
+          case DISKS -> Cause.Type.DISK_USAGE;
+          case FILL, LEADERS -> Cause.Type.BROKER_FILL;
+          case REPLICAS, TRAFFIC ->
+              throw new IllegalStateException("Only operators ask for " + move.goal());
+        };
+    return Cause.of(type, move.broker());
+  }
+}

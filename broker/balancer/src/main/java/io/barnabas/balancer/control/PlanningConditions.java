@@ -1,0 +1,94 @@
+package io.barnabas.balancer.control;
+
+import io.barnabas.balancer.moves.HoldReasons;
+import io.barnabas.balancer.plan.BalancePlan.Status;
+import io.barnabas.metadata.BalancerImage.Mark;
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The state of the brokers that a plan rests on. When it changes, the balancer plans again.
+ *
+ * @param brokers the members, and those that are none but have replicas
+ * @param silent those that count as away only because they have not reported their disks
+ * @param awaited a broker with replicas that is away or in maintenance, but not lost. Moves that
+ *     are not urgent wait for it
+ * @param isStill whether no broker and no operator has changed anything for a while
+ * @param pins how many there are, so that a release leads to a plan
+ */
+public record PlanningConditions(
+    BalancerSettings settings,
+    Map<Integer, Status> brokers,
+    Set<Integer> silent,
+    Set<AbsenceTracker.Directory> lostDirectories,
+    Optional<Integer> awaited,
+    Optional<Cause> hold,
+    boolean isStill,
+    int pins) {
+  /**
+   * Sums an image up.
+   *
+   * @param responding the brokers that have reported their disks
+   * @param settled the brokers that had done so at the check before, too. New brokers that start
+   *     together are so filled by one plan
+   */
+  public static PlanningConditions of(
+      ClusterImage image,
+      BalancerSettings settings,
+      Set<Integer> lost,
+      Set<AbsenceTracker.Directory> lostDirectories,
+      Set<Integer> responding,
+      Set<Integer> settled,
+      boolean isStill) {
+    Map<Integer, Status> brokers = new TreeMap<>();
+    Set<Integer> absent = HoldReasons.absentWithReplicas(image);
+    absent.forEach(id -> brokers.put(id, Status.AWAY));
+    Set<Integer> emptied = beingEmptied(image);
+    Set<Integer> silent = new HashSet<>();
+    for (BrokerImage broker : image.brokers().values()) {
+      int id = broker.id();
+      boolean takes =
+          broker.isActive()
+              && broker.hasOpenDirectory()
+              && !emptied.contains(id)
+              && !image.balancer().has(Mark.Kind.MAINTENANCE, id);
+      boolean isNew = settled.contains(id) && image.balancer().has(Mark.Kind.FILLING, id);
+      if (takes && !responding.contains(id)) {
+        silent.add(id);
+      }
+      boolean isAway = !takes || silent.contains(id);
+      brokers.put(id, isAway ? Status.AWAY : isNew ? Status.NEW : Status.ACTIVE);
+    }
+    lost.forEach(id -> brokers.put(id, Status.LEAVING));
+    Optional<Integer> awaited =
+        Stream.concat(absent.stream(), image.balancer().marked(Mark.Kind.MAINTENANCE).stream())
+            .filter(id -> brokers.containsKey(id) && !lost.contains(id))
+            .findFirst();
+    return new PlanningConditions(
+        settings,
+        brokers,
+        silent,
+        lostDirectories,
+        awaited,
+        HoldReasons.of(image),
+        isStill,
+        image.balancer().pinned().size());
+  }
+
+  /** The brokers that an operator is removing. */
+  private static Set<Integer> beingEmptied(ClusterImage image) {
+    Set<Integer> brokers = new HashSet<>();
+    Stream.of(image.balancer().queued(), image.balancer().running())
+        .flatMap(moves -> moves.values().stream())
+        .filter(move -> move.cause().type() == Cause.Type.REMOVAL_REQUESTED)
+        .forEach(move -> brokers.add(move.cause().node()));
+    return brokers;
+  }
+}

@@ -1,0 +1,117 @@
+package io.barnabas.balancer.handlers;
+
+import io.barnabas.api.Futures;
+import io.barnabas.api.Handler;
+import io.barnabas.balancer.moves.ApplyBalancerRequest;
+import io.barnabas.balancer.moves.BalancerRequest;
+import io.barnabas.control.Controller;
+import io.barnabas.metadata.Command;
+import io.barnabas.metadata.topic.AlterPartitionReassignments;
+import io.barnabas.metadata.topic.AlterPartitionReassignments.Result;
+import io.barnabas.metadata.topic.AlterPartitionReassignments.Target;
+import io.barnabas.net.Call;
+import io.barnabas.world.World;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Moves partitions to other brokers, or cancels such moves. Answers when the controller has
+ * decided. The brokers copy the data afterwards. A tagged field makes it a {@link BalancerRequest}.
+ *
+ * <p>Versions 0 and 1. Version 1 can forbid to change how many replicas a partition has.
+ *
+ * <p>Replicas that are being added do not count for min.insync.replicas until all of them are in
+ * sync. Kafka counts them from the start. There, a partition with fewer replicas than that minimum
+ * refuses acks=all until the copies are done.
+ */
+public final class AlterPartitionReassignmentsHandler
+    extends Handler<AlterPartitionReassignmentsRequestData> {
+  private final World world;
+  private final Controller controller;
+
+  public AlterPartitionReassignmentsHandler(World world, Controller controller) {
+    super(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, 0, 1);
+    this.world = world;
+    this.controller = controller;
+  }
+
+  @Override
+  public void handle(AlterPartitionReassignmentsRequestData request, Call call) {
+    Command<List<Result>> command = (image, nowMs) -> command(request).decide(image, nowMs);
+    Futures.answerWithReason(
+        call,
+        Futures.within(world, request.timeoutMs(), controller.submit(command, request.timeoutMs())),
+        results -> answer(request, results),
+        (error, reason) -> refusal(request, error, reason));
+  }
+
+  private static Command<List<Result>> command(AlterPartitionReassignmentsRequestData request) {
+    Optional<BalancerRequest> toBalancer = BalancerRequest.in(request);
+    return toBalancer.isPresent()
+        ? new ApplyBalancerRequest(toBalancer.get(), targets(request))
+        : new AlterPartitionReassignments(targets(request), request.allowReplicationFactorChange());
+  }
+
+  /**
+   * Lists all partitions, because Kafka's admin client reports a bug if an error comes without
+   * them.
+   */
+  private static AlterPartitionReassignmentsResponseData refusal(
+      AlterPartitionReassignmentsRequestData request, Errors error, String reason) {
+    List<Result> results =
+        targets(request).stream()
+            .map(target -> new Result(target.partition(), error, Optional.of(reason)))
+            .toList();
+    return answer(request, results).setErrorCode(error.code()).setErrorMessage(reason);
+  }
+
+  private static List<Target> targets(AlterPartitionReassignmentsRequestData request) {
+    List<Target> targets = new ArrayList<>();
+    for (ReassignableTopic topic : request.topics()) {
+      topic
+          .partitions()
+          .forEach(
+              partition ->
+                  targets.add(
+                      new Target(
+                          new TopicPartition(topic.name(), partition.partitionIndex()),
+                          Optional.ofNullable(partition.replicas()).map(List::copyOf))));
+    }
+    return targets;
+  }
+
+  private static AlterPartitionReassignmentsResponseData answer(
+      AlterPartitionReassignmentsRequestData request, List<Result> results) {
+    AlterPartitionReassignmentsResponseData answer =
+        new AlterPartitionReassignmentsResponseData()
+            .setErrorMessage(null)
+            .setAllowReplicationFactorChange(request.allowReplicationFactorChange());
+    Iterator<Result> next = results.iterator();
+    for (ReassignableTopic asked : request.topics()) {
+      var topic =
+          new AlterPartitionReassignmentsResponseData.ReassignableTopicResponse()
+              .setName(asked.name());
+      for (int i = 0; i < asked.partitions().size(); i++) {
+        topic.partitions().add(response(next.next()));
+      }
+      answer.responses().add(topic);
+    }
+    return answer;
+  }
+
+  private static AlterPartitionReassignmentsResponseData.ReassignablePartitionResponse response(
+      Result result) {
+    return new AlterPartitionReassignmentsResponseData.ReassignablePartitionResponse()
+        .setPartitionIndex(result.partition().partition())
+        .setErrorCode(result.error().code())
+        .setErrorMessage(result.message().orElse(null));
+  }
+}

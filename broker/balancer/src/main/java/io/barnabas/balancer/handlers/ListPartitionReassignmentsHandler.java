@@ -1,0 +1,74 @@
+package io.barnabas.balancer.handlers;
+
+import io.barnabas.api.Handler;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.net.Call;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/**
+ * The partitions that are on their way to other brokers; of all topics, or of those named. The
+ * answer omits partitions that do not move or do not exist.
+ *
+ * <p>Version 0.
+ */
+public final class ListPartitionReassignmentsHandler
+    extends Handler<ListPartitionReassignmentsRequestData> {
+  private final Supplier<ClusterImage> images;
+
+  public ListPartitionReassignmentsHandler(Supplier<ClusterImage> images) {
+    super(ApiKeys.LIST_PARTITION_REASSIGNMENTS, 0, 0);
+    this.images = images;
+  }
+
+  @Override
+  public void handle(ListPartitionReassignmentsRequestData request, Call call) {
+    ClusterImage image = images.get();
+    ListPartitionReassignmentsResponseData answer = new ListPartitionReassignmentsResponseData();
+    if (request.topics() == null) {
+      image.topics().values().stream()
+          .sorted(Comparator.comparing(TopicImage::name))
+          .forEach(topic -> add(answer, topic, topic.partitions().keySet()));
+    } else {
+      request
+          .topics()
+          .forEach(
+              named ->
+                  image
+                      .topicByName(named.name())
+                      .ifPresent(topic -> add(answer, topic, named.partitionIndexes())));
+    }
+    call.answer(answer);
+  }
+
+  private static void add(
+      ListPartitionReassignmentsResponseData answer,
+      TopicImage topic,
+      Collection<Integer> partitions) {
+    var ongoing =
+        new ListPartitionReassignmentsResponseData.OngoingTopicReassignment().setName(topic.name());
+    for (int index : new TreeSet<>(partitions)) {
+      PartitionImage partition = topic.partitions().get(index);
+      if (partition != null && partition.isReassigning()) {
+        ongoing
+            .partitions()
+            .add(
+                new ListPartitionReassignmentsResponseData.OngoingPartitionReassignment()
+                    .setPartitionIndex(index)
+                    .setReplicas(partition.replicas())
+                    .setAddingReplicas(partition.addingReplicas())
+                    .setRemovingReplicas(partition.removingReplicas()));
+      }
+    }
+    if (!ongoing.partitions().isEmpty()) {
+      answer.topics().add(ongoing);
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package io.barnabas.balancer.moves;
+
+import io.barnabas.metadata.ManagedMove;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Counts the moves that copy, and says whether another may begin. For use by one thread. */
+final class MoveSlots {
+  /** A copy below this size takes less time than the decisions around it. */
+  private static final long SMALL_BYTES = 8 << 20;
+
+  /** So many small copies share the place of a large one. */
+  private static final int SMALL_PER_LARGE = 10;
+
+  /** Whatever an operator asks for, so that one decision can undo them all. */
+  private static final int MOST_REQUESTED = 5_000;
+
+  private final long capacity;
+  private final Map<Integer, Integer> taken = new HashMap<>();
+  private int requested;
+
+  /**
+   * Starts with no move.
+   *
+   * @param perBroker how many of the balancer's own large copies a broker sends or receives
+   */
+  MoveSlots(int perBroker) {
+    capacity = (long) perBroker * SMALL_PER_LARGE;
+  }
+
+  boolean fits(ManagedMove move, int leader) {
+    if (move.isRequested()) {
+      return requested < Math.min(move.pace().atOnce(), MOST_REQUESTED);
+    }
+    return busy(move, leader).stream()
+        .allMatch(broker -> taken.getOrDefault(broker, 0) + weight(move) <= capacity);
+  }
+
+  void take(ManagedMove move, int leader) {
+    requested += move.isRequested() ? 1 : 0;
+    busy(move, leader).forEach(broker -> taken.merge(broker, weight(move), Integer::sum));
+  }
+
+  private static int weight(ManagedMove move) {
+    return move.bytes() < SMALL_BYTES ? 1 : SMALL_PER_LARGE;
+  }
+
+  private static List<Integer> busy(ManagedMove move, int leader) {
+    List<Integer> brokers = new ArrayList<>(move.added());
+    if (!brokers.isEmpty()) {
+      brokers.add(leader);
+    }
+    return brokers;
+  }
+}

@@ -1,0 +1,155 @@
+package io.barnabas.balancer.moves;
+
+import io.barnabas.metadata.BalancerChange;
+import io.barnabas.metadata.BalancerImage.Mark;
+import io.barnabas.metadata.BalancerImage.PartitionId;
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.Causes;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.ManagedMove;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.ReleaseLevels;
+import io.barnabas.metadata.partition.Elections;
+import io.barnabas.metadata.partition.PartitionChange;
+import io.barnabas.metadata.topic.Reassignment;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The steps of moves within one decision, and their records. None asks for an unclean election, and
+ * none takes a replica out of the ISR before another has joined in its place. For one use.
+ */
+final class MoveSteps {
+  private final Elections elections;
+  private final List<MetadataRecord> records = new ArrayList<>();
+  private ClusterImage image;
+
+  MoveSteps(ClusterImage image) {
+    this.image = image;
+    elections = new Elections(image);
+  }
+
+  /** With the steps so far. */
+  ClusterImage image() {
+    return image;
+  }
+
+  List<MetadataRecord> records() {
+    return records;
+  }
+
+  /** A move's partition exists, because moves go with their topic. */
+  PartitionImage partition(PartitionId id) {
+    return image.partition(id.topicId(), id.partition()).orElseThrow();
+  }
+
+  void add(MetadataRecord record) {
+    records.add(record);
+    image = image.apply(List.of(record));
+  }
+
+  void mark(Mark mark, boolean isSet) {
+    image.balancer().marking(mark, isSet).forEach(this::add);
+  }
+
+  void put(PartitionId id, ManagedMove move) {
+    add(new BalancerChange.MoveChanged(id, Optional.of(move)).record());
+  }
+
+  void drop(PartitionId id) {
+    add(BalancerChange.dropped(id).record());
+  }
+
+  void stall(Optional<Cause> cause) {
+    if (!image.balancer().stall().equals(cause)) {
+      add(new BalancerChange.Stalled(cause).record());
+    }
+  }
+
+  /** Begins a move, or turns a running one towards a new target. */
+  void start(PartitionId id, ManagedMove move, long nowMs) {
+    if (move.isHealing()) {
+      rememberPin(id, move);
+    } else if (move.isRequested() && image.balancer().pinned().containsKey(id)) {
+      image.balancer().pinning(id, true).forEach(this::add);
+    }
+    reassign(id, move.to(), move.cause());
+    if (partition(id).isReassigning()) {
+      put(id, move.startedAt(nowMs));
+    } else {
+      finish(id, move);
+    }
+  }
+
+  /** Notes the operator's replicas that healing is about to change, if the partition can return. */
+  void rememberPin(PartitionId id, ManagedMove move) {
+    if (isPinnedInPlace(id)
+        && ReleaseLevels.hasBalancerMemory(image)
+        && image.brokers().keySet().containsAll(move.from())) {
+      add(new BalancerChange.Displaced(id, move.from()).record());
+    }
+  }
+
+  private boolean isPinnedInPlace(PartitionId id) {
+    return List.of().equals(image.balancer().pinned().get(id));
+  }
+
+  /** Forgets a move whose reassignment has ended, and has its new preferred leader lead. */
+  void finish(PartitionId id, ManagedMove move) {
+    drop(id);
+    if (move.isHealing() && isPinnedInPlace(id)) {
+      // The pin would protect replicas that no operator has chosen.
+      image.balancer().pinning(id, false).forEach(this::add);
+    }
+    PartitionImage partition = partition(id);
+    if (partition.leader() != PartitionImage.NO_LEADER
+        && !partition.replicas().getFirst().equals(move.from().getFirst())) {
+      change(id, move.cause())
+          .electing(PartitionChange.Election.PREFERRED)
+          .record()
+          .ifPresent(this::add);
+    }
+  }
+
+  /**
+   * Gives up the copies on some brokers, none of which is in sync. For each, a replica stays that
+   * was to go. If no copy remains, the partition is as it was planned from.
+   */
+  void giveUp(PartitionId id, ManagedMove move, List<Integer> brokers, Cause cause) {
+    PartitionImage partition = partition(id);
+    Iterator<Integer> staying =
+        partition.removingReplicas().stream()
+            .sorted(Comparator.comparing(broker -> !partition.isr().contains(broker)))
+            .iterator();
+    List<Integer> to = new ArrayList<>();
+    for (int broker : Reassignment.wanted(partition)) {
+      if (!brokers.contains(broker)) {
+        to.add(broker);
+      } else if (staying.hasNext()) {
+        to.add(staying.next());
+      }
+    }
+    boolean isUndone = move.from().containsAll(to) && partition.replicas().containsAll(move.from());
+    reassign(id, isUndone ? move.from() : to, cause);
+    if (!partition(id).isReassigning()) {
+      drop(id);
+    }
+  }
+
+  private void reassign(PartitionId id, List<Integer> to, Cause cause) {
+    PartitionImage partition = partition(id);
+    Reassignment.of(partition, to)
+        .assignedBy(change(id, cause), partition)
+        .record()
+        .ifPresent(this::add);
+  }
+
+  private PartitionChange change(PartitionId id, Cause cause) {
+    return new PartitionChange(
+        elections, image.topicById(id.topicId()).orElseThrow(), id.partition(), Causes.of(cause));
+  }
+}

@@ -1,0 +1,282 @@
+package io.barnabas.balancer.plan;
+
+import io.barnabas.balancer.plan.BalancePlan.Disk;
+import io.barnabas.balancer.plan.BalancePlan.Goal;
+import io.barnabas.balancer.plan.BalancePlan.Load;
+import io.barnabas.balancer.plan.BalancePlan.Status;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.ToIntFunction;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Makes one {@link BalancePlan}, goal by goal. Each step serves its goal and harms no earlier one,
+ * so the planning ends. For one use.
+ */
+final class BalancePlanner {
+  /** Well below overfull, so that a disk is not drained of what it has just been given. */
+  private static final double FILLED_UP_TO = 0.7;
+
+  /** A disk that other files keep above that is drained only from here on, to save its writes. */
+  private static final double NEARLY_FULL = 0.9;
+
+  /**
+   * If all disks are fuller, an operator's plan and empty replicas may go this far beyond the
+   * emptiest.
+   */
+  private static final double TOLERANCE = 0.05;
+
+  private static final double NEVER_FILLED_ABOVE = 0.95;
+
+  /** Not even a replica that must be placed fills a disk beyond this. */
+  private static final double FULL = 0.99;
+
+  private final PlannedCluster placement;
+  private final List<TopicPartition> unplaced = new ArrayList<>();
+  private final Set<Goal> goals;
+  private final double fillLimit;
+
+  /** Whether an operator has asked to balance the cluster, and sees the plan first. */
+  private final boolean isAsked;
+
+  /** Before any move. */
+  private final List<PlannedBroker> overfull;
+
+  BalancePlanner(PlannedCluster placement, Set<Goal> goals) {
+    this.placement = placement;
+    this.goals = goals;
+    isAsked = goals.contains(Goal.REPLICAS);
+    overfull =
+        placement.active().stream().filter(each -> Disk.isOverfull(each.fullnessWith(0))).toList();
+    double emptiest =
+        placement.active().stream().mapToDouble(each -> each.fullnessWith(0)).min().orElse(0);
+    fillLimit =
+        emptiest < FILLED_UP_TO ? FILLED_UP_TO : Math.min(emptiest + TOLERANCE, NEVER_FILLED_ABOVE);
+  }
+
+  BalancePlan plan(Map<TopicPartition, List<Integer>> pins) {
+    List<Load> before = placement.loads();
+    for (Goal goal : goals.stream().sorted().toList()) {
+      switch (goal) {
+        case REPLACE -> mostEndangeredFirst().forEach(this::replaceLeaving);
+        case REPLICATION_FACTOR -> placement.movable().forEach(this::resize);
+        case PINS ->
+            placement
+                .movable()
+                .forEach(each -> goBack(each, pins.getOrDefault(each.given().id(), List.of())));
+        case RACKS ->
+            placement.movable().stream()
+                .filter(_ -> placement.knowsRacks())
+                .forEach(this::spreadOverRacks);
+        case DISKS -> placement.active().forEach(this::drain);
+        case FILL, REPLICAS -> new ReplicaSpread(placement, goal, this::hasSpace).run();
+        case LEADERS -> new LeaderSpread(placement).run();
+        case TRAFFIC -> new TrafficSpread(placement).run();
+      }
+    }
+    return new BalancePlan(
+        placement.moves(),
+        before,
+        placement.loads(),
+        unplaced.stream().distinct().toList(),
+        placement.isWhole());
+  }
+
+  private List<PlannedPartition> mostEndangeredFirst() {
+    return placement.movable().stream()
+        .filter(each -> each.replicas().stream().anyMatch(on -> on.hasLost(each.given().id())))
+        .sorted(
+            Comparator.comparingLong(
+                each -> each.replicas().stream().filter(PlannedBroker::isActive).count()))
+        .toList();
+  }
+
+  private void replaceLeaving(PlannedPartition partition) {
+    for (PlannedBroker from : partition.replicas()) {
+      if (from.hasLost(partition.given().id())) {
+        Optional<PlannedBroker> to =
+            best(partition, partition.replicas(), on -> partition.inRackOf(on, from));
+        if (to.isEmpty()) {
+          unplaced.add(partition.given().id());
+        } else if (placement.mayChange(List.of(partition))) {
+          placement.change(
+              partition,
+              partition.replacing(from, to.get()),
+              Goal.REPLACE,
+              from.id(),
+              whyLost(from));
+        }
+      }
+    }
+  }
+
+  private String whyLost(PlannedBroker broker) {
+    if (!placement.isMember(broker)) {
+      return "broker %s is no member of the cluster".formatted(broker.id());
+    }
+    return broker.status() == Status.LEAVING
+        ? "broker %s is to go".formatted(broker.id())
+        : "broker %s has lost a disk".formatted(broker.id());
+  }
+
+  /** Replicas on absent brokers are dropped first, because the move would wait for them. */
+  private void resize(PlannedPartition partition) {
+    int wanted = partition.given().replicationFactor();
+    if (partition.replicas().size() == wanted) {
+      return;
+    }
+    List<PlannedBroker> to = new ArrayList<>(partition.replicas());
+    to.retainAll(
+        to.stream().sorted(Comparator.comparing(on -> !on.isActive())).limit(wanted).toList());
+    while (to.size() < wanted) {
+      Optional<PlannedBroker> next =
+          best(partition, to, on -> (int) to.stream().filter(on::sharesRackWith).count());
+      if (next.isEmpty()) {
+        unplaced.add(partition.given().id());
+        return;
+      }
+      to.add(next.get());
+    }
+    if (placement.mayChange(List.of(partition))) {
+      String reason = "the topic is to have %s replicas".formatted(wanted);
+      placement.change(partition, to, Goal.REPLICATION_FACTOR, -1, reason);
+    }
+  }
+
+  /** Whether a broker has the disk space for a replica that need not be placed. */
+  private boolean hasSpace(PlannedBroker broker, PlannedPartition partition) {
+    double fullness = broker.fullnessOnTaking(partition.sizeBytes());
+    boolean fillsNothing = partition.sizeBytes() == 0;
+    return (isAsked || fillsNothing)
+        ? fullness <= fillLimit
+        : fullness <= FILLED_UP_TO && !overfull.contains(broker);
+  }
+
+  private void goBack(PlannedPartition partition, List<Integer> pin) {
+    List<PlannedBroker> to = pin.stream().map(placement::broker).toList();
+    boolean isPossible =
+        to.stream()
+            .allMatch(
+                on ->
+                    on.isActive()
+                        && !on.hasLost(partition.given().id())
+                        && (partition.replicas().contains(on) || hasSpace(on, partition)));
+    if (!to.isEmpty()
+        && isPossible
+        && !to.equals(partition.replicas())
+        && placement.mayChange(List.of(partition))) {
+      placement.change(partition, to, Goal.PINS, -1, "an operator has placed it there");
+    }
+  }
+
+  /**
+   * Takes replicas from full disks first, and from new brokers last. Otherwise it takes the last
+   * ones, so that the preferred leader stays.
+   */
+  private void spreadOverRacks(PlannedPartition partition) {
+    List<PlannedBroker> replicas = new ArrayList<>(partition.replicas().reversed());
+    replicas.sort(
+        Comparator.comparing((PlannedBroker on) -> !overfull.contains(on))
+            .thenComparing(on -> on.status() == Status.NEW));
+    for (PlannedBroker from : replicas) {
+      int others = partition.inRackOf(from, from);
+      if (others == 0) {
+        continue;
+      }
+      List<PlannedBroker> inEmptierRacks =
+          placement.active().stream().filter(on -> partition.inRackOf(on, from) < others).toList();
+      if (!isAsked && wouldOverload(inEmptierRacks, partition)) {
+        unplaced.add(partition.given().id());
+        continue;
+      }
+      Optional<PlannedBroker> to =
+          inEmptierRacks.stream()
+              .filter(on -> !partition.replicas().contains(on) && hasSpace(on, partition))
+              .min(bestFirst(partition, on -> partition.inRackOf(on, from)));
+      if (to.isPresent() && placement.mayChange(List.of(partition))) {
+        String reason =
+            "rack %s has %s of its replicas, rack %s only %s"
+                .formatted(
+                    from.rackName(),
+                    others + 1,
+                    to.get().rackName(),
+                    partition.inRackOf(to.get(), from));
+        placement.change(partition, partition.replacing(from, to.get()), Goal.RACKS, -1, reason);
+      }
+    }
+  }
+
+  /**
+   * Whether these brokers would have twice their share or more, if each such partition gave them a
+   * replica. The name of their rack may be a typo.
+   */
+  private boolean wouldOverload(List<PlannedBroker> takers, PlannedPartition partition) {
+    return !partition.replicas().containsAll(takers)
+        && placement.active().size() >= 2 * takers.size() * partition.replicas().size();
+  }
+
+  /** Takes large partitions first, but no more bytes than it must while smaller ones will do. */
+  private void drain(PlannedBroker from) {
+    double fullness = from.fullnessWith(0);
+    if (!Disk.isOverfull(fullness)
+        || (fullness < NEARLY_FULL
+            && from.fullnessWith(-placement.replicaBytesOn(from)) > FILLED_UP_TO)) {
+      return;
+    }
+    String reason =
+        "a disk of broker %s is %s %% full".formatted(from.id(), Math.round(100 * fullness));
+    List<PlannedPartition> largestFirst =
+        placement.movable().stream()
+            .filter(each -> each.sizeBytes() > 0 && each.replicas().contains(from))
+            .filter(each -> from.isOnDisk(each.given().id()))
+            .sorted(Comparator.comparingLong(PlannedPartition::sizeBytes).reversed())
+            .toList();
+    for (PlannedPartition partition : largestFirst) {
+      if (from.fullnessWith(-partition.sizeBytes()) >= FILLED_UP_TO) {
+        moveToEmptiest(partition, from, reason);
+      }
+    }
+    for (PlannedPartition partition : largestFirst.reversed()) {
+      if (from.fullnessWith(0) > FILLED_UP_TO && partition.replicas().contains(from)) {
+        moveToEmptiest(partition, from, reason);
+      }
+    }
+  }
+
+  private void moveToEmptiest(PlannedPartition partition, PlannedBroker from, String reason) {
+    Optional<PlannedBroker> to =
+        placement.active().stream()
+            .filter(on -> on.fullnessOnTaking(partition.sizeBytes()) <= FILLED_UP_TO)
+            .filter(on -> !overfull.contains(on))
+            .filter(on -> partition.canMove(from, on))
+            .min(Comparator.comparingDouble(on -> on.fullnessOnTaking(partition.sizeBytes())));
+    if (to.isPresent() && placement.mayChange(List.of(partition))) {
+      placement.change(
+          partition, partition.replacing(from, to.get()), Goal.DISKS, from.id(), reason);
+    }
+  }
+
+  /**
+   * The broker for a replica that must be placed. Any with enough space will do.
+   *
+   * @param inRack how many of the partition's other replicas are in a broker's rack
+   */
+  private Optional<PlannedBroker> best(
+      PlannedPartition partition, List<PlannedBroker> taken, ToIntFunction<PlannedBroker> inRack) {
+    return placement.active().stream()
+        .filter(on -> !taken.contains(on) && on.fullnessOnTaking(partition.sizeBytes()) < FULL)
+        .min(bestFirst(partition, inRack));
+  }
+
+  private Comparator<PlannedBroker> bestFirst(
+      PlannedPartition partition, ToIntFunction<PlannedBroker> inRack) {
+    return Comparator.comparingInt(inRack)
+        .thenComparing(on -> on.fullnessOnTaking(partition.sizeBytes()) > fillLimit)
+        .thenComparingInt(partition.topic()::replicasOn)
+        .thenComparingInt(PlannedBroker::replicas);
+  }
+}

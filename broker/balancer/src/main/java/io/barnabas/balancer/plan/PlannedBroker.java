@@ -1,0 +1,105 @@
+package io.barnabas.balancer.plan;
+
+import io.barnabas.balancer.plan.BalancePlan.Broker;
+import io.barnabas.balancer.plan.BalancePlan.Load;
+import io.barnabas.balancer.plan.BalancePlan.Partition;
+import io.barnabas.balancer.plan.BalancePlan.Status;
+import org.apache.kafka.common.TopicPartition;
+
+/** A broker with the load that the moves planned so far leave it. */
+final class PlannedBroker {
+  private final Broker broker;
+  private final int index;
+  private final int rackIndex;
+  private final PlannedDisks disks;
+  private int replicas;
+  private int leaders;
+
+  /**
+   * Starts without replicas.
+   *
+   * @param index its place among the plan's brokers
+   * @param rackIndex the same for brokers of the same rack
+   */
+  PlannedBroker(Broker broker, int index, int rackIndex) {
+    this.broker = broker;
+    this.index = index;
+    this.rackIndex = rackIndex;
+    disks = new PlannedDisks(broker.disk());
+  }
+
+  int id() {
+    return broker.id();
+  }
+
+  int index() {
+    return index;
+  }
+
+  Status status() {
+    return broker.status();
+  }
+
+  boolean isActive() {
+    return broker.status() == Status.ACTIVE || broker.status() == Status.NEW;
+  }
+
+  /** Whether its replica of a partition must be replaced. */
+  boolean hasLost(TopicPartition partition) {
+    return broker.status() == Status.LEAVING || broker.lost().contains(partition);
+  }
+
+  /** Whether its replica of a partition is on its fullest disk. */
+  boolean isOnDisk(TopicPartition partition) {
+    return !broker.lost().contains(partition) && disks.isOnFullest(partition);
+  }
+
+  boolean isNew() {
+    return broker.status() == Status.NEW;
+  }
+
+  boolean sharesRackWith(PlannedBroker other) {
+    return rackIndex == other.rackIndex;
+  }
+
+  String rackName() {
+    return broker.rack().orElse("(none)");
+  }
+
+  int replicas() {
+    return replicas;
+  }
+
+  int leaders() {
+    return leaders;
+  }
+
+  /** The used part of its fullest disk with this many more bytes; 0 if its size is not known. */
+  double fullnessWith(long bytes) {
+    return disks.fullnessWith(bytes);
+  }
+
+  /** The used part of the disk that would get a new replica of this size, with that replica. */
+  double fullnessOnTaking(long bytes) {
+    return disks.fullnessOnTaking(bytes);
+  }
+
+  void count(int moreReplicas, int moreLeaders) {
+    replicas += moreReplicas;
+    leaders += moreLeaders;
+  }
+
+  void store(Partition partition) {
+    disks.add(partition.id(), partition.sizeBytes());
+  }
+
+  void free(Partition partition) {
+    if (!broker.lost().contains(partition.id())) {
+      disks.remove(partition.id(), partition.sizeBytes());
+    }
+  }
+
+  Load load() {
+    return new Load(broker.id(), broker.rack(), replicas, leaders);
+  }
+}

@@ -1,0 +1,176 @@
+package io.barnabas.balancer.plan;
+
+import io.barnabas.balancer.plan.BalancePlan.Goal;
+import io.barnabas.balancer.plan.BalancePlan.Status;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.function.BiPredicate;
+import java.util.function.ToIntFunction;
+
+/**
+ * Evens out the numbers of replicas: within each topic, and then in the whole cluster, by moves
+ * that leave the topics as even as they are. The fullest broker always gives its smallest replica.
+ */
+final class ReplicaSpread {
+  private final PlannedCluster placement;
+  private final Goal goal;
+  private final List<PlannedBroker> takers;
+  private final BiPredicate<PlannedBroker, PlannedPartition> hasSpace;
+
+  /**
+   * Changes nothing yet.
+   *
+   * @param hasSpace whether a broker has the disk space for a replica
+   */
+  ReplicaSpread(
+      PlannedCluster placement, Goal goal, BiPredicate<PlannedBroker, PlannedPartition> hasSpace) {
+    this.placement = placement;
+    this.goal = goal;
+    takers =
+        placement.active().stream()
+            .filter(each -> goal != Goal.FILL || each.status() == Status.NEW)
+            .toList();
+    this.hasSpace = hasSpace;
+  }
+
+  void run() {
+    boolean hasMoved = !takers.isEmpty();
+    while (hasMoved) {
+      hasMoved = false;
+      for (PlannedTopic topic : placement.topics()) {
+        hasMoved |=
+            topic.mayBeUneven()
+                && new Round(topic::replicasOn, " of " + topic.name()).run(topic.partitions());
+      }
+      hasMoved |= new Round(PlannedBroker::replicas, "").run(placement.movable());
+    }
+  }
+
+  /**
+   * The replicas that each broker should have. A fill gives new brokers only their share, or they
+   * would have to take all that is uneven among the old ones. They give only what they have beyond
+   * it, or a later plan of the same fill would bring it back.
+   */
+  private int share(ToIntFunction<PlannedBroker> count) {
+    return placement.active().stream().mapToInt(count).sum() / placement.active().size();
+  }
+
+  /** A replica that its broker could give: the cheapest first, then followers, then by place. */
+  private record Offer(PlannedPartition partition, long bytes, boolean leads, int place)
+      implements Comparable<Offer> {
+    @Override
+    public int compareTo(Offer other) {
+      if (bytes != other.bytes) {
+        return Long.compare(bytes, other.bytes);
+      }
+      return leads != other.leads ? Boolean.compare(leads, other.leads) : place - other.place;
+    }
+  }
+
+  /** Looks at each replica of a topic, or of the cluster, at most once. */
+  private final class Round {
+    private final int[] counts = new int[placement.memberCount()];
+    private final String scope;
+    private final int share;
+
+    /** Ties go by all replicas, so that evening out a topic helps the cluster too. */
+    private final Comparator<PlannedBroker> emptiestFirst =
+        Comparator.comparingInt(this::count).thenComparingInt(PlannedBroker::replicas);
+
+    private final List<PlannedBroker> receivers = new ArrayList<>(takers);
+
+    Round(ToIntFunction<PlannedBroker> count, String scope) {
+      this.scope = scope;
+      share = share(count);
+      placement.active().forEach(broker -> counts[broker.index()] = count.applyAsInt(broker));
+      receivers.sort(emptiestFirst);
+    }
+
+    private int count(PlannedBroker broker) {
+      return counts[broker.index()];
+    }
+
+    /** Whether a move from one to the other makes them more even. */
+    private boolean isFuller(PlannedBroker from, PlannedBroker to) {
+      return count(from) - count(to) >= 2
+          && (goal != Goal.FILL
+              || (count(to) < share && (from.status() != Status.NEW || count(from) > share)));
+    }
+
+    boolean run(List<PlannedPartition> partitions) {
+      Map<PlannedBroker, Queue<Offer>> offers = offers(partitions);
+      boolean hasMoved = false;
+      while (!offers.isEmpty()) {
+        var fullest =
+            offers.entrySet().stream().max(Map.Entry.comparingByKey(emptiestFirst)).orElseThrow();
+        if (!isFuller(fullest.getKey(), receivers.getFirst())) {
+          break;
+        }
+        if (moveOne(fullest.getKey(), fullest.getValue())) {
+          hasMoved = true;
+        } else {
+          offers.remove(fullest.getKey());
+        }
+      }
+      return hasMoved;
+    }
+
+    /** The replicas of each broker that has too many. */
+    private Map<PlannedBroker, Queue<Offer>> offers(List<PlannedPartition> partitions) {
+      Map<PlannedBroker, Queue<Offer>> offers = new LinkedHashMap<>();
+      int place = 0;
+      for (PlannedPartition partition : partitions) {
+        for (PlannedBroker broker : partition.replicas()) {
+          if (broker.isActive() && isFuller(broker, receivers.getFirst())) {
+            boolean leads = partition.replicas().getFirst().equals(broker);
+            offers
+                .computeIfAbsent(broker, _ -> new PriorityQueue<>())
+                .add(new Offer(partition, partition.bytesToMoveFrom(broker), leads, place++));
+          }
+        }
+      }
+      return offers;
+    }
+
+    private boolean moveOne(PlannedBroker from, Queue<Offer> offered) {
+      while (!offered.isEmpty()) {
+        PlannedPartition partition = offered.remove().partition();
+        Optional<PlannedBroker> to = receiver(partition, from);
+        if (to.isPresent() && placement.mayChange(List.of(partition))) {
+          move(partition, from, to.get());
+          return true;
+        }
+      }
+      return false;
+    }
+
+    private Optional<PlannedBroker> receiver(PlannedPartition partition, PlannedBroker from) {
+      int ofTopic = partition.topic().replicasOn(from);
+      for (int i = 0; i < receivers.size() && isFuller(from, receivers.get(i)); i++) {
+        PlannedBroker to = receivers.get(i);
+        if (partition.canMove(from, to)
+            && partition.topic().replicasOn(to) < ofTopic
+            && hasSpace.test(to, partition)) {
+          return Optional.of(to);
+        }
+      }
+      return Optional.empty();
+    }
+
+    private void move(PlannedPartition partition, PlannedBroker from, PlannedBroker to) {
+      String reason =
+          "broker %s has %s replicas%s, broker %s has %s"
+              .formatted(from.id(), count(from), scope, to.id(), count(to));
+      placement.change(partition, partition.replacing(from, to), goal, to.id(), reason);
+      counts[from.index()]--;
+      counts[to.index()]++;
+      receivers.sort(emptiestFirst);
+    }
+  }
+}

@@ -1,0 +1,150 @@
+package io.barnabas.balancer.report;
+
+import io.barnabas.balancer.control.AbsenceTracker;
+import io.barnabas.balancer.control.BalancerDeadlines;
+import io.barnabas.balancer.control.BalancerSettings;
+import io.barnabas.balancer.control.PlanSelector;
+import io.barnabas.balancer.control.PlanningConditions;
+import io.barnabas.balancer.moves.HoldReasons;
+import io.barnabas.balancer.plan.BalancePlan.Goal;
+import io.barnabas.balancer.plan.BalancePlan.Status;
+import io.barnabas.balancer.plan.BrokerLoads;
+import io.barnabas.metadata.BalancerImage.Mark;
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
+import io.barnabas.reports.balancer.BalancerReport.Reason;
+import io.barnabas.reports.balancer.BalancerReport.Wait;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/**
+ * What the balancer will do, and when. It asks the {@link PlanSelector} and the {@link
+ * BalancerDeadlines} that will decide, but takes all disks to have space. Pure.
+ */
+record MoveForecast(BalancerDeadlines deadlines, long nowMs) {
+  private static final String RACKS = "spread replicas over racks";
+
+  /** When it begins to replace an absent broker's replicas; empty if it would not. */
+  OptionalLong replaceAtMs(int broker) {
+    ClusterImage image = deadlines.image();
+    boolean heals =
+        isOn()
+            && !image.balancer().has(Mark.Kind.MAINTENANCE, broker)
+            && (AbsenceTracker.isBeingReplaced(image, broker)
+                || (HoldReasons.of(image).isEmpty()
+                    && assessment(Set.of(broker)).wouldMove(Goal.REPLACE)));
+    return heals ? OptionalLong.of(atCheck(deadlines.lostAtMs(broker))) : OptionalLong.empty();
+  }
+
+  /** The work that it puts off, unless a pause or a stall says so already. */
+  Optional<Wait> waiting() {
+    ClusterImage image = deadlines.image();
+    if (!isOn() || image.balancer().isPaused()) {
+      return Optional.empty();
+    }
+    PlanSelector now = assessment(Set.of());
+    Optional<Cause> hold = now.situation().hold();
+    if (hold.isPresent()) {
+      return hold.filter(_ -> now.situation().awaited().isPresent())
+          .filter(_ -> !image.balancer().stall().equals(hold))
+          .map(
+              it ->
+                  new Wait(
+                      "replace the replicas of absent brokers",
+                      ReportedState.reason(it),
+                      OptionalLong.empty()));
+    }
+    return now.situation().awaited().isPresent()
+        ? Optional.empty()
+        : forStillness(now).or(() -> forRacks(now));
+  }
+
+  private Optional<Wait> forStillness(PlanSelector now) {
+    OptionalLong stillAtMs = deadlines.stillAtMs();
+    if (stillAtMs.isEmpty()) {
+      return work(now)
+          .map(it -> endless(it, "OPERATOR_REASSIGNS", "an operator's reassignment is running"));
+    }
+    Reason reason =
+        new Reason(
+            "SETTLING",
+            OptionalInt.empty(),
+            "the cluster has not been still for balancer.settle.ms");
+    return stillAtMs.getAsLong() <= nowMs
+        ? Optional.empty()
+        : work(now)
+            .map(it -> new Wait(it, reason, OptionalLong.of(atCheck(stillAtMs.getAsLong()))));
+  }
+
+  private Optional<String> work(PlanSelector now) {
+    List<String> work = new ArrayList<>();
+    if (now.hasDisplaced() && now.wouldMove(Goal.PINS)) {
+      work.add("take healed partitions back to their pins");
+    }
+    if (racks() > 1 && now.wouldMove(Goal.RACKS)) {
+      work.add(RACKS);
+    }
+    List<Integer> added = now.with(Status.NEW);
+    if (!added.isEmpty() && (now.wouldMove(Goal.FILL) || now.wouldMove(Goal.LEADERS))) {
+      work.add(added.size() == 1 ? "fill broker " + added.getFirst() : "fill the new brokers");
+    }
+    return Optional.of(String.join(", and to ", work)).filter(_ -> !work.isEmpty());
+  }
+
+  private Optional<Wait> forRacks(PlanSelector now) {
+    if (racks() < 2) {
+      return Optional.empty();
+    }
+    OptionalInt without =
+        deadlines.image().brokers().values().stream()
+            .filter(broker -> broker.rack().isEmpty())
+            .mapToInt(BrokerImage::id)
+            .min();
+    if (without.isPresent()) {
+      String text = "broker %s has no broker.rack".formatted(without.getAsInt());
+      return Optional.of(
+          new Wait(RACKS, new Reason("RACK_MISSING", without, text), OptionalLong.empty()));
+    }
+    return now.forecast(Goal.RACKS)
+        .filter(plan -> !plan.unplaced().isEmpty())
+        .findFirst()
+        .map(
+            _ ->
+                endless(
+                    RACKS,
+                    "RACK_TOO_SMALL",
+                    "a rack has too few brokers for a replica of each partition"));
+  }
+
+  private static Wait endless(String work, String cause, String text) {
+    return new Wait(work, new Reason(cause, OptionalInt.empty(), text), OptionalLong.empty());
+  }
+
+  /** The lack of a rack counts as one. */
+  private long racks() {
+    return deadlines.image().brokers().values().stream().map(BrokerImage::rack).distinct().count();
+  }
+
+  private boolean isOn() {
+    return deadlines.settings().mode() == BalancerSettings.Mode.ON;
+  }
+
+  /** The balancer notices the end of a wait at its next check. */
+  private long atCheck(long dueMs) {
+    return dueMs + deadlines.settings().checkIntervalMs();
+  }
+
+  private PlanSelector assessment(Set<Integer> lost) {
+    ClusterImage image = deadlines.image();
+    Set<Integer> all = image.brokers().keySet();
+    PlanningConditions situation =
+        PlanningConditions.of(image, deadlines.settings(), lost, Set.of(), all, all, true);
+    return new PlanSelector(image, situation, new BrokerLoads(Map.of()), _ -> 0, false);
+  }
+}

@@ -1,0 +1,76 @@
+package io.barnabas.balancer.voters;
+
+import io.barnabas.balancer.control.CommandSubmitter;
+import io.barnabas.control.Controller;
+import io.barnabas.metadata.BalancerChange;
+import io.barnabas.metadata.BalancerImage.Mark;
+import io.barnabas.metadata.Decision;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.ReleaseLevels;
+import io.barnabas.quorum.QuorumMember;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Changes the voters, and the marks about them. Below {@link ReleaseLevels#BALANCER_MEMORY}, the
+ * marks that the metadata cannot have last only for this term. For the balancer's thread.
+ */
+public final class VoterChanges {
+  private final Controller controller;
+  private final CommandSubmitter decisions;
+  private final Set<Mark> unstored = new HashSet<>();
+
+  public VoterChanges(Controller controller, CommandSubmitter decisions) {
+    this.controller = controller;
+    this.decisions = decisions;
+  }
+
+  /** Returns false if it may not have been done, as the other changes do. */
+  boolean add(QuorumMember member) {
+    return decisions.await("add a voter", controller.addVoter(member));
+  }
+
+  boolean remove(QuorumMember member) {
+    return decisions.await(
+        "remove a voter", controller.removeVoter(member.nodeId(), member.directoryId()));
+  }
+
+  /** The nodes with a mark, by id. */
+  List<Integer> marked(Mark.Kind kind) {
+    return Stream.concat(controller.image().balancer().marks().stream(), unstored.stream())
+        .filter(mark -> mark.kind() == kind)
+        .map(Mark::node)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  static BalancerChange mark(Mark.Kind kind, int node, boolean isSet) {
+    return new BalancerChange.Marked(new Mark(kind, node), isSet);
+  }
+
+  /** Makes changes in one decision. */
+  boolean note(List<BalancerChange> changes) {
+    boolean hasMemory = ReleaseLevels.hasBalancerMemory(controller.image());
+    List<MetadataRecord> records =
+        changes.stream()
+            .filter(change -> hasMemory || !change.needsMemory())
+            .map(BalancerChange::record)
+            .toList();
+    if (!decisions.make(
+        "note a change of the voters", (_, _) -> new Decision<>(records, records.size()))) {
+      return false;
+    }
+    for (BalancerChange change : changes) {
+      if (change instanceof BalancerChange.Marked(Mark mark, boolean isSet)) {
+        unstored.remove(mark);
+        if (isSet && !hasMemory && change.needsMemory()) {
+          unstored.add(mark);
+        }
+      }
+    }
+    return true;
+  }
+}

@@ -1,0 +1,186 @@
+package io.barnabas.balancer.voters;
+
+import static io.barnabas.balancer.voters.VoterChanges.mark;
+
+import io.barnabas.balancer.control.BalancerSettings;
+import io.barnabas.metadata.BalancerChange;
+import io.barnabas.metadata.BalancerImage.Mark;
+import io.barnabas.metadata.ReleaseLevels;
+import io.barnabas.quorum.Quorum;
+import io.barnabas.quorum.QuorumMember;
+import io.barnabas.world.Clock;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Exchanges a voter that works for a spare controller: to give a replaced voter its place back, or
+ * so that the quorum survives the loss of a rack. It adds first, so that the quorum is never
+ * smaller, unless that has all the voters that it can have. For the balancer's thread.
+ */
+public final class VoterSpread {
+  private static final int FEWEST_TO_SPREAD = 3;
+
+  /** The only number of voters that can lose one, and still tolerate a failure as before. */
+  private static final int ONE_TOO_MANY = 4;
+
+  private record Exchange(QuorumMember joining, QuorumMember leaving) {
+    long mostInOneRack(VotersAndSpares now) {
+      return now.mostInOneRack(joining.nodeId(), leaving.nodeId());
+    }
+
+    List<BalancerChange> marks(boolean isSet) {
+      return List.of(
+          mark(Mark.Kind.VOTER_DUE, joining.nodeId(), isSet),
+          mark(Mark.Kind.VOTER_INTERIM, leaving.nodeId(), isSet));
+    }
+  }
+
+  /** A change of this begins the wait again: an operator may be half-way through a change. */
+  private record Members(
+      Set<QuorumMember> voters, List<Integer> silent, List<QuorumMember> spares) {}
+
+  private final Clock clock;
+  private final VoterChanges changes;
+  private Members members = new Members(Set.of(), List.of(), List.of());
+  private long changedNanos;
+
+  public VoterSpread(Clock clock, VoterChanges changes) {
+    this.clock = clock;
+    this.changes = changes;
+  }
+
+  /**
+   * Makes an exchange, if one is due.
+   *
+   * @param isStill whether the brokers have been still for long enough
+   */
+  public void check(VotersAndSpares now, BalancerSettings settings, boolean isStill) {
+    Members seen = new Members(Set.copyOf(now.voters()), now.silent(), now.spares());
+    if (!seen.equals(members)) {
+      if (!forgetsRemoved(now)) {
+        return;
+      }
+      members = seen;
+      changedNanos = clock.nanoTime();
+    }
+    if (!changes.marked(Mark.Kind.VOTER_LOST).isEmpty() || endsLeftovers(now)) {
+      return;
+    }
+    if (isStill
+        && clock.nanoTime() - changedNanos >= TimeUnit.MILLISECONDS.toNanos(settings.settleMs())
+        && seen.silent().isEmpty()
+        && now.mayChange(settings)) {
+      givingBack(now).or(() -> spreading(now)).ifPresent(exchange -> make(now, exchange));
+    }
+  }
+
+  /** A due controller that had joined, and that an operator has removed, is to stay out. */
+  private boolean forgetsRemoved(VotersAndSpares now) {
+    return changes.note(
+        changes.marked(Mark.Kind.VOTER_DUE).stream()
+            .filter(id -> members.voters().stream().anyMatch(voter -> voter.nodeId() == id))
+            .filter(id -> now.voter(id).isEmpty())
+            .filter(id -> !now.image().balancer().has(Mark.Kind.VOTER_LOST, id))
+            .map(id -> mark(Mark.Kind.VOTER_DUE, id, false))
+            .toList());
+  }
+
+  /** Ends an exchange that a predecessor or an operator has left. False if there is none. */
+  private boolean endsLeftovers(VotersAndSpares now) {
+    List<Integer> due = changes.marked(Mark.Kind.VOTER_DUE);
+    List<Integer> interim = changes.marked(Mark.Kind.VOTER_INTERIM);
+    List<BalancerChange> ended = new ArrayList<>();
+    due.stream()
+        .filter(id -> interim.isEmpty() || !now.image().controllers().containsKey(id))
+        .forEach(id -> ended.add(mark(Mark.Kind.VOTER_DUE, id, false)));
+    for (int id : interim) {
+      if (due.isEmpty() || now.voter(id).isEmpty()) {
+        ended.add(mark(Mark.Kind.VOTER_INTERIM, id, false));
+      }
+    }
+    if (interim.stream().anyMatch(id -> now.voter(id).isEmpty())) {
+      Optional<QuorumMember> joining = returned(now).findFirst();
+      boolean isHalfMade =
+          joining.filter(now.voters()::contains).isEmpty()
+              && due.stream().anyMatch(now.image().controllers()::containsKey)
+              && now.voters().size() == Quorum.MAX_VOTERS - 1;
+      // It waits for a silent spare: a new leader of the quorum may not have heard from it yet.
+      if (isHalfMade && !joining.map(changes::add).orElse(false)) {
+        return true;
+      }
+      joining.ifPresent(it -> ended.add(mark(Mark.Kind.VOTER_DUE, it.nodeId(), false)));
+    }
+    boolean _ = changes.note(ended);
+    return !ended.isEmpty();
+  }
+
+  /** The running controllers that are due, first those that have joined by themselves. */
+  private Stream<QuorumMember> returned(VotersAndSpares now) {
+    List<Integer> due = changes.marked(Mark.Kind.VOTER_DUE);
+    return Stream.concat(now.voters().stream(), now.spares().stream())
+        .filter(member -> due.contains(member.nodeId()));
+  }
+
+  private Optional<Exchange> givingBack(VotersAndSpares now) {
+    List<Integer> interim = changes.marked(Mark.Kind.VOTER_INTERIM);
+    return returned(now)
+        .flatMap(joining -> best(now, Stream.of(joining), interim::contains).stream())
+        .filter(exchange -> exchange.mostInOneRack(now) <= now.mostInOneRack())
+        .findFirst();
+  }
+
+  private Optional<Exchange> spreading(VotersAndSpares now) {
+    List<QuorumMember> voters = now.voters();
+    if (voters.size() < FEWEST_TO_SPREAD
+        || 2 * now.mostInOneRack() < voters.size()
+        || voters.stream().anyMatch(voter -> now.rack(voter.nodeId()).isEmpty())) {
+      return Optional.empty();
+    }
+    return best(
+            now, now.spares().stream().filter(it -> now.rack(it.nodeId()).isPresent()), _ -> true)
+        .filter(exchange -> exchange.mostInOneRack(now) < now.mostInOneRack());
+  }
+
+  /** The best for the racks. Of equal ones, it spares the cluster an election. */
+  private static Optional<Exchange> best(
+      VotersAndSpares now, Stream<QuorumMember> joining, Predicate<Integer> mayLeave) {
+    List<QuorumMember> leaving =
+        now.voters().stream()
+            .filter(it -> mayLeave.test(it.nodeId()) && !now.isInMaintenance(it.nodeId()))
+            .toList();
+    return joining
+        .flatMap(one -> leaving.stream().map(other -> new Exchange(one, other)))
+        .min(
+            Comparator.comparingLong((Exchange each) -> each.mostInOneRack(now))
+                .thenComparing(
+                    each -> each.leaving().nodeId() == now.image().activeController().id())
+                .thenComparingInt(each -> -each.leaving().nodeId()));
+  }
+
+  private void make(VotersAndSpares now, Exchange exchange) {
+    boolean hasJoined = now.voters().contains(exchange.joining());
+    if (hasJoined && now.voters().size() != ONE_TOO_MANY) {
+      // An operator has chosen these voters, and fewer would tolerate less.
+      boolean _ = changes.note(exchange.marks(false));
+      return;
+    }
+    boolean removesFirst = !hasJoined && now.voters().size() == Quorum.MAX_VOTERS;
+    if (removesFirst && !ReleaseLevels.hasBalancerMemory(now.image())) {
+      // A successor would not know that a voter is yet to be added.
+      return;
+    }
+    boolean _ =
+        changes.note(exchange.marks(true))
+            && (removesFirst
+                ? changes.remove(exchange.leaving()) && changes.add(exchange.joining())
+                : (hasJoined || changes.add(exchange.joining()))
+                    && changes.remove(exchange.leaving()))
+            && changes.note(exchange.marks(false));
+  }
+}

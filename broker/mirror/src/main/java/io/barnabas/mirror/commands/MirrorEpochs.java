@@ -1,0 +1,43 @@
+package io.barnabas.mirror.commands;
+
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.MirrorChange;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.mirror.MirrorTopic;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.Uuid;
+
+/** Keeps this cluster's leader epochs apart from a source's. */
+final class MirrorEpochs {
+  /** The epochs of an era. A log forgets its producers where the era of its batches changes. */
+  private static final int ERA = 1 << 24;
+
+  private MirrorEpochs() {}
+
+  /** The first epoch of the next era. Batches of the last era cannot be copied. */
+  static int above(int sourceEpoch) {
+    return (Math.clamp(sourceEpoch, 0, Integer.MAX_VALUE - ERA) / ERA + 1) * ERA;
+  }
+
+  /** Raises the epochs of the partitions whose era the source has reached. */
+  static List<MetadataRecord> keepAbove(TopicImage topic, List<Integer> sourceEpochs) {
+    return topic.raisingEpochs(
+        Cause.Type.MIRROR,
+        (number, epoch) -> number < sourceEpochs.size() ? above(sourceEpochs.get(number)) : epoch);
+  }
+
+  /** Changes a topic in new leader epochs, which fence all that its leaders began before. */
+  static List<MetadataRecord> change(ClusterImage image, Uuid id, MirrorTopic next) {
+    List<MetadataRecord> records = new ArrayList<>();
+    records.add(MirrorChange.of(id, next).record());
+    records.addAll(
+        image
+            .topicById(id)
+            .orElseThrow()
+            .raisingEpochs(Cause.Type.MIRROR, (_, epoch) -> epoch + 1));
+    return records;
+  }
+}

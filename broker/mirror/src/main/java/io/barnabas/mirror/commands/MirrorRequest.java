@@ -1,0 +1,160 @@
+package io.barnabas.mirror.commands;
+
+import io.barnabas.metadata.MirrorChange;
+import io.barnabas.metadata.encoding.RecordInput;
+import io.barnabas.metadata.encoding.RecordOutput;
+import io.barnabas.metadata.encoding.UnreadableMetadataException;
+import io.barnabas.metadata.mirror.Mirror;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+
+/**
+ * What an operator asks of a mirror. It travels in a tagged field of an AlterPartitionReassignments
+ * without partitions, and so has that request's ACL, audit and forwarding. The outcome is the
+ * response's top-level error. Nodes below {@link io.barnabas.metadata.ReleaseLevels#MIRRORS} ignore
+ * the field, so a client checks the cluster's level first.
+ */
+public sealed interface MirrorRequest {
+  int TAG = 10_001;
+
+  /** The limit for the field. It has room for the names of 4,000 topics at least. */
+  int MAX_BYTES = 1 << 20;
+
+  /** The mirror's name. */
+  String name();
+
+  record Create(Mirror mirror) implements MirrorRequest {
+    @Override
+    public String name() {
+      return mirror.name();
+    }
+  }
+
+  /**
+   * Replaces what is present. The source must stay the same cluster, and new servers need new
+   * settings: stored credentials never go to another address.
+   */
+  record Update(
+      String name,
+      Optional<String> bootstrapServers,
+      Optional<Map<String, String>> settings,
+      Optional<String> topics,
+      Optional<Long> bytesPerSecond)
+      implements MirrorRequest {
+    @Override
+    public String toString() {
+      return "Update[name=" + name + "]";
+    }
+  }
+
+  record Pause(String name) implements MirrorRequest {}
+
+  /** Also tries partitions again that an invalid batch has stopped. */
+  record Resume(String name) implements MirrorRequest {}
+
+  /** Refused while the mirror has topics that are not promoted. */
+  record Delete(String name) implements MirrorRequest {}
+
+  /**
+   * Begins the promotion of topics, all or none. Safe to repeat.
+   *
+   * @param ignoresMissedTombstones also changes a planned promotion that is waiting
+   */
+  record Promote(
+      String name, List<String> topics, boolean isForced, boolean ignoresMissedTombstones)
+      implements MirrorRequest {
+    public Promote {
+      topics = List.copyOf(topics);
+    }
+
+    public Promote(String name, List<String> topics, boolean isForced) {
+      this(name, topics, isForced, false);
+    }
+  }
+
+  /** Calls off the planned promotions that are not complete. */
+  record CancelPromotion(String name) implements MirrorRequest {}
+
+  /** Adds this to a request. */
+  default AlterPartitionReassignmentsRequestData addTo(
+      AlterPartitionReassignmentsRequestData request) {
+    RecordOutput out = new RecordOutput();
+    out.string(name());
+    switch (this) {
+      case Create(Mirror mirror) -> {
+        out.count(0);
+        MirrorChange.writeMirror(out, mirror);
+      }
+      case Update update -> {
+        out.count(1);
+        out.optional(update.bootstrapServers(), RecordOutput::string);
+        out.optional(
+            update.settings(),
+            (each, map) -> each.map(map, RecordOutput::string, RecordOutput::string));
+        out.optional(update.topics(), RecordOutput::string);
+        out.optional(update.bytesPerSecond(), RecordOutput::int64);
+      }
+      case Pause _ -> out.count(2);
+      case Resume _ -> out.count(3);
+      case Delete _ -> out.count(4);
+      case Promote promote -> {
+        // Earlier releases cannot read type 7, which a forced promotion does not need.
+        out.count(promote.ignoresMissedTombstones() && !promote.isForced() ? 7 : 5);
+        out.list(promote.topics(), RecordOutput::string);
+        out.bool(promote.isForced());
+      }
+      case CancelPromotion _ -> out.count(6);
+    }
+    request.unknownTaggedFields().add(new RawTaggedField(TAG, out.toByteArray()));
+    return request;
+  }
+
+  /**
+   * What a request asks of a mirror; empty if it has no such field.
+   *
+   * @throws InvalidRequestException if this release cannot read the field
+   */
+  static Optional<MirrorRequest> in(AlterPartitionReassignmentsRequestData request) {
+    return request.unknownTaggedFields().stream()
+        .filter(field -> field.tag() == TAG)
+        .findFirst()
+        .map(MirrorRequest::parse);
+  }
+
+  private static MirrorRequest parse(RawTaggedField field) {
+    if (field.size() > MAX_BYTES) {
+      throw new InvalidRequestException(
+          "A request to a mirror may have at most %s bytes.".formatted(MAX_BYTES));
+    }
+    try {
+      return RecordInput.readAll(field.data(), "The field", MirrorRequest::read);
+    } catch (UnreadableMetadataException e) {
+      throw new InvalidRequestException("The request to a mirror cannot be read.", e);
+    }
+  }
+
+  private static MirrorRequest read(RecordInput in) {
+    String name = in.string();
+    int type = in.count();
+    return switch (type) {
+      case 0 -> new Create(MirrorChange.readMirror(in));
+      case 1 ->
+          new Update(
+              name,
+              in.optional(RecordInput::string),
+              in.optional(each -> each.map(RecordInput::string, RecordInput::string)),
+              in.optional(RecordInput::string),
+              in.optional(RecordInput::int64));
+      case 2 -> new Pause(name);
+      case 3 -> new Resume(name);
+      case 4 -> new Delete(name);
+      case 5, 7 -> new Promote(name, in.list(RecordInput::string), in.bool(), type == 7);
+      case 6 -> new CancelPromotion(name);
+      default -> throw new IllegalArgumentException("A request of type " + type);
+    };
+  }
+}

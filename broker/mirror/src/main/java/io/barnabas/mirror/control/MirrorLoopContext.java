@@ -1,0 +1,26 @@
+package io.barnabas.mirror.control;
+
+import io.barnabas.api.pipeline.InternalClient;
+import io.barnabas.control.Controller;
+import io.barnabas.mirror.source.SourceResources;
+import io.barnabas.reports.mirror.MirrorPartitionsQuery;
+import io.barnabas.settings.LiveSettings;
+import io.barnabas.world.World;
+import java.util.function.Function;
+
+/**
+ * What the mirrors' loops need of their node.
+ *
+ * @param led answers for this node what other nodes answer over the network
+ */
+public record MirrorLoopContext(
+    World world,
+    LiveSettings live,
+    Controller controller,
+    InternalClient client,
+    SourceResources sources,
+    Function<MirrorPartitionsQuery, MirrorPartitionsQuery.Page> led) {
+  int nodeId() {
+    return live.atStart().nodeId();
+  }
+}

@@ -1,0 +1,159 @@
+package io.barnabas.mirror.control;
+
+import io.barnabas.api.pipeline.InternalClient;
+import io.barnabas.control.identity.NewIds;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Command;
+import io.barnabas.metadata.Decision;
+import io.barnabas.metadata.mirror.Mirror;
+import io.barnabas.metadata.mirror.MirrorStatus.Note;
+import io.barnabas.metadata.mirror.MirrorTopic;
+import io.barnabas.net.peers.PeerLimits;
+import io.barnabas.world.Signal;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.NotControllerException;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/**
+ * This cluster, as one mirror's loop reads and changes it. Calls block, and fail with a sentence
+ * for the operator. For the loop's thread; any thread may stop it.
+ */
+final class TargetCluster implements AutoCloseable {
+  private static final int REQUEST_TIMEOUT_MS = 10_000;
+  private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(35);
+
+  private final MirrorLoopContext node;
+  private final Mirror mirror;
+  private final int term;
+  private final Signal signal;
+  private final InternalClient.Brokers brokers;
+  private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
+  TargetCluster(MirrorLoopContext node, Mirror mirror) {
+    this.node = node;
+    this.mirror = mirror;
+    term = node.controller().leadership().epoch();
+    signal = new Signal(node.world());
+    brokers = node.client().toBrokers("barnabas-mirror-", PeerLimits.forControl());
+  }
+
+  MirrorLoopContext node() {
+    return node;
+  }
+
+  Mirror mirror() {
+    return mirror;
+  }
+
+  Signal signal() {
+    return signal;
+  }
+
+  ClusterImage image() {
+    return node.controller().image();
+  }
+
+  long nowNanos() {
+    return node.world().clock().nanoTime();
+  }
+
+  Uuid newId() {
+    return NewIds.draw(node.world().randomness());
+  }
+
+  /** The mirror's topics in all phases. */
+  Map<Uuid, MirrorTopic> topics() {
+    return image().mirrors().topicsOf(mirror.name());
+  }
+
+  /** The topic of this name, if it is one of this mirror's and not promoted. */
+  Optional<MirrorTopic> readOnly(String topic) {
+    ClusterImage image = image();
+    return image
+        .topicByName(topic)
+        .flatMap(here -> image.mirrors().topic(here.id()))
+        .filter(each -> each.mirror().equals(mirror.name()));
+  }
+
+  List<Note> storedNotes() {
+    return image().mirrors().status(mirror.name()).notes();
+  }
+
+  boolean hasTermOf(TargetCluster other) {
+    return term == other.term;
+  }
+
+  /** Whether the term and the mirror's definition are still those of this loop. */
+  boolean isCurrent() {
+    return node.controller().isActive() && isCurrentIn(image());
+  }
+
+  private boolean isCurrentIn(ClusterImage image) {
+    return node.controller().leadership().epoch() == term
+        && image.mirrors().mirror(mirror.name()).equals(Optional.of(mirror));
+  }
+
+  /** Asks the quorum, before a change that it does not fence. */
+  void confirmCurrent() throws IOException {
+    await(node.controller().readBarrier().thenApply(_ -> true));
+    if (!isCurrent()) {
+      throw new IOException("Another loop follows the mirror now.");
+    }
+  }
+
+  /** Decides a command. Only one that changes something goes to the controller's queue. */
+  <A> A decide(Command<A> command) throws IOException {
+    Decision<A> trial = command.decide(image(), node.world().clock().wallTimeMillis());
+    if (trial.records().isEmpty()) {
+      return trial.answer();
+    }
+    return await(
+        node.controller()
+            .submit(
+                (image, nowMs) -> {
+                  if (!isCurrentIn(image)) {
+                    throw new NotControllerException("Another loop follows the mirror now.");
+                  }
+                  return command.decide(image, nowMs);
+                }));
+  }
+
+  <R extends ApiMessage> R call(int broker, Class<R> response, int version, ApiMessage request)
+      throws IOException {
+    ApiKeys api = ApiKeys.forId(request.apiKey());
+    return response.cast(
+        await(brokers.send(broker, api, (short) version, request, REQUEST_TIMEOUT_MS)));
+  }
+
+  <A> A await(CompletableFuture<A> future) throws IOException {
+    Optional<A> result = signal.await(future, WAIT_NANOS);
+    if (future.isCompletedExceptionally()) {
+      throw new IOException(future.exceptionNow().getMessage(), future.exceptionNow());
+    }
+    return result.orElseThrow(() -> new IOException("This cluster did not respond in time."));
+  }
+
+  /** The action runs at once if the loop is stopped already. */
+  void onStop(Runnable action) {
+    var _ = stopped.thenRun(action);
+  }
+
+  /** Ends the loop's waits, and so the loop. */
+  void stop() {
+    signal.close();
+    stopped.complete(null);
+  }
+
+  @Override
+  public void close() {
+    stop();
+    brokers.close();
+  }
+}

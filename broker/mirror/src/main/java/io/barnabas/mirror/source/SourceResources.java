@@ -1,0 +1,125 @@
+package io.barnabas.mirror.source;
+
+import io.barnabas.metadata.mirror.MirrorSource;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingsException;
+import io.barnabas.world.World;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+
+/**
+ * What all mirrors share on a node: the memory for responses, and the secrets that its operator has
+ * provided. Thread-safe.
+ */
+public final class SourceResources {
+  /** A changed secret is noticed after this time. */
+  private static final long KEEP_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final World world;
+  private final NodeSettings node;
+  private final ResponseMemory memory = ResponseMemory.ofNode();
+  private final ReentrantLock lock = new ReentrantLock();
+
+  // Under the lock.
+  private final Map<MirrorSource, Supplier<MirrorSource>> recent = new HashMap<>();
+  private long clearedNanos;
+
+  /** The settings are those of the node's start, which no request changes. */
+  public SourceResources(World world, NodeSettings node) {
+    this.world = world;
+    this.node = node;
+    clearedNanos = world.clock().nanoTime();
+  }
+
+  /** As {@link SourceConnector#of}, for a source whose references are {@link #resolved}. */
+  public SourceConnector open(MirrorSource resolved) {
+    return SourceConnector.of(
+        world, resolved.bootstrapServers(), resolved.settings(), memory.ofSource());
+  }
+
+  /** Fails as {@link #resolved} and {@link #open} would now. */
+  public void check(MirrorSource stored) {
+    var _ = open(resolve(stored));
+  }
+
+  /**
+   * The source with recent values in place of its references. The result must not be stored.
+   *
+   * @throws InvalidConfigurationException with a sentence that has no secret
+   */
+  public MirrorSource resolved(MirrorSource stored) {
+    if (!stored.hasReferences()) {
+      return stored;
+    }
+    lock.lock();
+    try {
+      if (world.clock().nanoTime() - clearedNanos > KEEP_NANOS) {
+        recent.clear();
+        clearedNanos = world.clock().nanoTime();
+      }
+      return recent.computeIfAbsent(stored, this::outcome).get();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Failures are kept too, because a provider logs each. */
+  private Supplier<MirrorSource> outcome(MirrorSource stored) {
+    try {
+      MirrorSource resolved = resolve(stored);
+      return () -> resolved;
+    } catch (InvalidConfigurationException e) {
+      return () -> {
+        throw e;
+      };
+    }
+  }
+
+  private MirrorSource resolve(MirrorSource stored) {
+    Map<String, String> settings = new HashMap<>(stored.settings());
+    for (String name : stored.settings().keySet()) {
+      Optional<String> provider = stored.providerOf(name);
+      if (provider.isPresent()) {
+        checkAllowed(stored, name, provider.get());
+        settings.computeIfPresent(name, (_, reference) -> lookUp(name, provider.get(), reference));
+      }
+    }
+    return new MirrorSource(stored.bootstrapServers(), settings);
+  }
+
+  /** A request chooses the reference and the address, so the operator must have allowed both. */
+  private void checkAllowed(MirrorSource stored, String name, String provider) {
+    if (name.equals(SourceSettings.USERNAME)) {
+      throw new InvalidConfigurationException(
+          name
+              + " cannot refer to a provider, because both clusters log it. Give the name itself.");
+    }
+    if (!node.get(MirrorSettings.PROVIDERS).contains(provider)) {
+      throw new InvalidConfigurationException(
+          "%s refers to a provider that is not in %s of node %s."
+              .formatted(name, MirrorSettings.PROVIDERS.name(), node.nodeId()));
+    }
+    if (!Stream.of(stored.bootstrapServers().split(",", -1))
+        .map(String::strip)
+        .allMatch(node.get(MirrorSettings.SOURCES)::contains)) {
+      throw new InvalidConfigurationException(
+          "%s refers to a provider, so each of the source's addresses must be in %s of node %s."
+              .formatted(name, MirrorSettings.SOURCES.name(), node.nodeId()));
+    }
+  }
+
+  private String lookUp(String name, String provider, String reference) {
+    try {
+      return node.provided(provider, reference);
+    } catch (SettingsException e) {
+      throw new InvalidConfigurationException(
+          "Node %s cannot resolve %s. %s".formatted(node.nodeId(), name, e.getMessage()), e);
+    }
+  }
+}
