@@ -36,6 +36,7 @@
     <module>broker/diagnostics</module>
     <module>broker/balancer</module>
     <module>broker/server</module>
+    <module>testing/clusters</module>
     <module>apps/admin</module>
     <module>apps/console</module>
     <module>apps/cli</module>

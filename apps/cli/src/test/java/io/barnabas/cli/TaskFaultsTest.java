@@ -91,7 +91,8 @@ class TaskFaultsTest {
 
   @Test
   void eachTaskIsProvoked() throws IOException {
-    Path simulated = Path.of("../../broker/server/src/test/java/io/barnabas/server");
+    Path simulated =
+        Path.of("../../testing/clusters/src/test/java/io/barnabas/clusters/diagnostics");
     String tests =
         Files.readString(Path.of("src/test/java/io/barnabas/cli/TaskFaultsTest.java"))
             + Files.readString(simulated.resolve("FailingTasksTest.java"))

@@ -371,7 +371,7 @@ public final class Node implements AutoCloseable {
   }
 
   /** The newest cluster metadata that this node has. */
-  ClusterImage image() {
+  public ClusterImage image() {
     return controller.image();
   }
 

@@ -2,7 +2,9 @@ package io.barnabas.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.server.Requests.Fetched;
+import io.barnabas.api.simulated.Requests;
+import io.barnabas.api.simulated.Requests.Fetched;
+import io.barnabas.api.simulated.TestClient;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;

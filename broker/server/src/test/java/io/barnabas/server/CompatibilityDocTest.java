@@ -2,6 +2,7 @@ package io.barnabas.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.api.simulated.TestClient;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;

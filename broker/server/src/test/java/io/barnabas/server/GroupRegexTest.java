@@ -2,6 +2,8 @@ package io.barnabas.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.api.simulated.Requests;
+import io.barnabas.api.simulated.TestClient;
 import io.barnabas.world.World;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedDisk;

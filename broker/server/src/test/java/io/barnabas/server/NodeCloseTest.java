@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** The state that a node leaves behind if something fails while it stops. */
 class NodeCloseTest {
+  private static final String CLUSTER_ID = "iyTk3ZqORyeKZjkWMZsPDg";
   private static final QuorumMember SELF = new QuorumMember(1, new UUID(1, 1), "n1", 9093);
   private static final InetSocketAddress ADDRESS = InetSocketAddress.createUnresolved("n1", 9092);
 
@@ -42,8 +43,7 @@ class NodeCloseTest {
                           settings(),
                           (w, settings, identity) ->
                               new QuorumFactory.Opened(
-                                  handingOverNothing(all.open(machine, SELF)),
-                                  SimulatedCluster.ID));
+                                  handingOverNothing(all.open(machine, SELF)), CLUSTER_ID));
                   world.network().connect(ADDRESS, 1_000_000_000).close();
                   node.close();
                   assertThatThrownBy(() -> world.network().connect(ADDRESS, 1_000_000_000))

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.api.StartupException;
-import io.barnabas.server.Requests.Fetched;
+import io.barnabas.api.simulated.Requests;
+import io.barnabas.api.simulated.Requests.Fetched;
+import io.barnabas.api.simulated.TestClient;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
 import io.barnabas.world.simulated.DiskOperation;

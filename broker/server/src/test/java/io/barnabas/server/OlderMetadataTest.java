@@ -9,6 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.api.StartupException;
+import io.barnabas.api.simulated.DirectoryCopy;
+import io.barnabas.api.simulated.Requests;
+import io.barnabas.api.simulated.TestClient;
 import io.barnabas.control.membership.RestoreMark;
 import io.barnabas.log.StrayFolders;
 import io.barnabas.server.StandaloneLife.End;

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.api.StartupException;
+import io.barnabas.api.simulated.DirectoryCopy;
+import io.barnabas.api.simulated.Requests;
+import io.barnabas.api.simulated.TestClient;
 import io.barnabas.control.identity.DirectoryIdentity;
 import io.barnabas.world.DiskFile;
 import io.barnabas.world.simulated.RunEnd;

@@ -2,6 +2,9 @@ package io.barnabas.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.api.simulated.DirectoryCopy;
+import io.barnabas.api.simulated.Requests;
+import io.barnabas.api.simulated.TestClient;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedDisk;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.api.StartupException;
+import io.barnabas.api.simulated.Requests;
+import io.barnabas.api.simulated.TestClient;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.server.StrayRecovery.Outcome;

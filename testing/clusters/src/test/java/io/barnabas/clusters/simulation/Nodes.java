@@ -1,0 +1,439 @@
+package io.barnabas.clusters.simulation;
+
+import io.barnabas.api.StartupException;
+import io.barnabas.clusters.simulation.causes.EventChecker;
+import io.barnabas.clusters.simulation.causes.InjectedFaults;
+import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.quorum.QuorumMember;
+import io.barnabas.quorum.simulated.SimulatedQuorum;
+import io.barnabas.quorum.simulated.SimulatedQuorumOptions;
+import io.barnabas.server.Node;
+import io.barnabas.server.NodeCatalog;
+import io.barnabas.server.NodeParts;
+import io.barnabas.server.NodeWatch;
+import io.barnabas.server.QuorumFactory;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingsException;
+import io.barnabas.world.simulated.DelayRange;
+import io.barnabas.world.simulated.SimulatedMachine;
+import io.barnabas.world.simulated.SimulatedWorld;
+import io.barnabas.world.simulated.filesystem.CrashMode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The nodes of a cluster, on the machines n1, n2 and so on. A node that has failed or crashed comes
+ * back after a while.
+ */
+public final class Nodes {
+  public static final String DATA = "/data";
+  public static final String MORE_DATA = "/more";
+  public static final int PORT = 9092;
+  static final int QUORUM_PORT = 9093;
+
+  /** The second directory may fail without the node. */
+  public static final Map<String, String> TWO_DIRECTORIES =
+      Map.of("log.dirs", DATA + "," + MORE_DATA);
+
+  private static final String CLUSTER = "iyTk3ZqORyeKZjkWMZsPDg";
+  private static final String OTHER_CLUSTER = "c291cmNlLWNsdXN0ZXItMQ";
+  private static final long MILLISECOND_NANOS = 1_000_000;
+  private static final int LONGEST_ABSENCE_MS = 700;
+
+  /** From a start to an end. */
+  private static final class Life {
+    final NodeWatch watch = new NodeWatch();
+    @Nullable Node node;
+    boolean ending;
+  }
+
+  private final SimulatedWorld world;
+  private final long diskBytes;
+  private final SimulatedQuorum quorum;
+  private final List<Integer> ids;
+  private final Map<Integer, Life> lives = new HashMap<>();
+
+  /** Why nodes ended on their own, for the message of a failed run. */
+  private final List<String> failures = new ArrayList<>();
+
+  private final Map<String, String> special;
+
+  private final Map<Integer, FileChange> beforeStart = new HashMap<>();
+
+  private final InjectedFaults faults = new InjectedFaults();
+  private final EventChecker events;
+
+  private IntConsumer onEntry = id -> {};
+  private boolean powerLost;
+  private boolean healed;
+
+  Nodes(
+      SimulatedWorld world, int firstId, int count, long diskBytes, Map<String, String> settings) {
+    this.world = world;
+    this.diskBytes = diskBytes;
+    special = settings;
+    events = new EventChecker(world.clock(), faults);
+    ids = IntStream.range(firstId, firstId + count).boxed().toList();
+    SimulatedQuorumOptions options =
+        SimulatedQuorumOptions.defaults()
+            .withMessageFaults(
+                world.randomness().nextInt(3) * 20, world.randomness().nextInt(3) * 20)
+            .withSnapshotsAfter(10 + world.randomness().nextInt(100));
+    quorum = new SimulatedQuorum(world, options, ids.stream().map(Nodes::member).toList());
+  }
+
+  private static QuorumMember member(int id) {
+    return new QuorumMember(id, new UUID(id, id), machine(id), QUORUM_PORT);
+  }
+
+  public static String machine(int id) {
+    return "n" + id;
+  }
+
+  static InetSocketAddress address(int id) {
+    return InetSocketAddress.createUnresolved(machine(id), PORT);
+  }
+
+  public List<Integer> ids() {
+    return ids;
+  }
+
+  long diskBytes() {
+    return diskBytes;
+  }
+
+  public SimulatedQuorum quorum() {
+    return quorum;
+  }
+
+  /** Notes a fault, so that the cluster may name it as a cause. */
+  public void injected(Fault fault, int... nodes) {
+    faults.add(fault, nodes);
+  }
+
+  public boolean hasInjected(Fault fault) {
+    return faults.hitAny(fault);
+  }
+
+  EventChecker events() {
+    return events;
+  }
+
+  public SimulatedMachine on(int id) {
+    return world.machine(machine(id));
+  }
+
+  private NodeSettings settings(int id) {
+    Map<String, String> text = new TreeMap<>();
+    text.put("node.id", Integer.toString(id));
+    text.put("listeners", "PLAINTEXT://:%s,CONTROLLER://:%s".formatted(PORT, QUORUM_PORT));
+    text.put("advertised.listeners", "PLAINTEXT://%s:%s".formatted(machine(id), PORT));
+    text.put("log.dirs", DATA);
+    text.put(
+        "controller.quorum.voters",
+        ids.stream()
+            .map(each -> "%s@%s:%s".formatted(each, machine(each), QUORUM_PORT))
+            .collect(Collectors.joining(",")));
+    text.put("auto.create.topics.enable", "false");
+    text.put("broker.heartbeat.interval.ms", "120");
+    text.put("broker.session.timeout.ms", "500");
+    text.put("replica.lag.time.max.ms", "450");
+    text.put("replica.fetch.wait.max.ms", "150");
+    text.put("replica.high.watermark.checkpoint.interval.ms", "500");
+    text.put("log.flush.offset.checkpoint.interval.ms", "1000");
+    text.put("log.segment.delete.delay.ms", "300");
+    text.put("leader.imbalance.check.interval.seconds", "2");
+    // The faults move replicas themselves. The balancer has a simulation of its own.
+    text.put("balancer.mode", "off");
+    text.putAll(special);
+    try {
+      return NodeCatalog.SETTINGS.parse(text);
+    } catch (SettingsException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  // --- lives
+
+  /** Starts a node, if it does not run. */
+  public void start(int id) {
+    if (lives.containsKey(id)) {
+      return;
+    }
+    SimulatedMachine present = on(id);
+    SimulatedMachine machine = present.isCrashed() ? world.restart(machine(id)) : present;
+    Life life = new Life();
+    lives.put(id, life);
+    machine.threads().startPlatform("node-" + id, () -> live(id, machine, life));
+  }
+
+  private void live(int id, SimulatedMachine machine, Life life) {
+    QuorumFactory quorums =
+        (w, given, identity) ->
+            new QuorumFactory.Opened(
+                ToldQuorum.of(
+                    quorum.open(machine, member(id)),
+                    () -> onEntry.accept(id),
+                    (index, state) -> events.see(id, index, state)),
+                ids.getFirst() == 1 ? CLUSTER : OTHER_CLUSTER);
+    changeFilesIfDue(id, machine);
+    try {
+      Node node = Node.start(machine, settings(id), quorums, life.watch);
+      life.node = node;
+      Optional<String> failure = node.awaitTermination();
+      if (failure.isPresent()) {
+        failures.add(id + ": " + failure.get());
+        endSoon(id, life);
+        node.close();
+      }
+    } catch (StartupException e) {
+      failures.add(id + ": " + e.getMessage());
+      endSoon(id, life);
+    }
+  }
+
+  /** The process ends, whether all of it could be stopped or not. */
+  private void endSoon(int id, Life life) {
+    life.ending = true;
+    later(
+        world.randomness().nextInt(300),
+        () -> {
+          if (lives.get(id) == life) {
+            int absenceMs = world.randomness().nextInt(LONGEST_ABSENCE_MS);
+            end(id, CrashMode.KEEP_ALL);
+            later(absenceMs, () -> start(id));
+          }
+        });
+  }
+
+  /** A change of the files of a node that does not run. */
+  public interface FileChange {
+    void make(int id, SimulatedMachine machine) throws IOException;
+  }
+
+  /** Changes the files of a node just before it starts the next time. */
+  public void changeFilesAtNextStart(int id, FileChange change) {
+    beforeStart.put(id, change);
+  }
+
+  private void changeFilesIfDue(int id, SimulatedMachine machine) {
+    FileChange change = beforeStart.remove(id);
+    try {
+      if (change != null) {
+        change.make(id, machine);
+      }
+    } catch (IOException e) {
+      // A fault of the disk has hit the change, which stays half done.
+      failures.add("%s: %s: %s".formatted(id, change, e));
+    }
+  }
+
+  /** Ends all nodes at once, and starts each one when its files are changed. Waits for nothing. */
+  public void changeFiles(FileChange change) {
+    for (int id : ids) {
+      kill(id, CrashMode.KEEP_ALL);
+      SimulatedMachine machine = world.restart(machine(id));
+      machine
+          .threads()
+          .startPlatform(
+              "files-" + id,
+              () -> {
+                try {
+                  change.make(id, machine);
+                } catch (IOException e) {
+                  throw new UncheckedIOException(e);
+                }
+                start(id);
+              });
+    }
+  }
+
+  /** Ends a node without warning; it comes back after a while. */
+  public void crash(int id, CrashMode mode) {
+    crash(id, mode, world.randomness().nextInt(LONGEST_ABSENCE_MS));
+  }
+
+  public void crash(int id, CrashMode mode, int absenceMs) {
+    kill(id, mode);
+    later(absenceMs, () -> start(id));
+  }
+
+  /** Ends a node without warning, until it is started. */
+  public void kill(int id, CrashMode mode) {
+    crashInjected(id, mode);
+    end(id, mode);
+  }
+
+  private void crashInjected(int id, CrashMode mode) {
+    injected(Fault.CRASH, id);
+    if (mode != CrashMode.KEEP_ALL) {
+      powerLost = true;
+      injected(Fault.POWER_LOSS, id);
+    }
+  }
+
+  private void end(int id, CrashMode mode) {
+    lives.remove(id);
+    on(id).crash(mode);
+  }
+
+  /** Ends a node in the middle of what it does to its disk, if that is soon; it comes back. */
+  void crashAtOperation(int id, long operation, CrashMode mode) {
+    crashInjected(id, mode);
+    on(id).disk().crashAtOperation(operation, mode);
+    SimulatedMachine machine = on(id);
+    later(
+        world.randomness().nextInt(LONGEST_ABSENCE_MS),
+        () -> {
+          if (machine == on(id) && machine.isCrashed()) {
+            lives.remove(id);
+            start(id);
+          } else {
+            machine.disk().crashAtOperation(-1, CrashMode.KEEP_ALL);
+          }
+        });
+  }
+
+  /** Stops a node in good order, if it runs; it comes back after a while. */
+  public void stop(int id) {
+    Life life = lives.get(id);
+    if (life == null || life.node == null || life.ending || on(id).isCrashed()) {
+      return;
+    }
+    injected(Fault.STOP, id);
+    Node node = life.node;
+    life.ending = true;
+    on(id)
+        .threads()
+        .startPlatform(
+            "stop-" + id,
+            () -> {
+              node.close();
+              endSoon(id, life);
+            });
+  }
+
+  /** Calls back with the number of each node that has heard of an entry of the cluster metadata. */
+  void onEntry(IntConsumer callback) {
+    onEntry = callback;
+  }
+
+  /** Whether faults are over. */
+  public boolean isHealed() {
+    return healed;
+  }
+
+  /** Whether what was not forced may have been lost somewhere. */
+  public boolean isPowerLost() {
+    return powerLost;
+  }
+
+  public void later(long ms, Runnable action) {
+    world
+        .threads()
+        .startVirtual(
+            "later",
+            () -> {
+              world.threads().sleep(ms * MILLISECOND_NANOS);
+              action.run();
+            });
+  }
+
+  /** Ends all faults for good, and starts all nodes that do not run. */
+  public void heal(List<String> clients) {
+    healed = true;
+    repair(clients);
+  }
+
+  /** Ends the present faults, and starts all nodes that do not run. */
+  void repair(List<String> clients) {
+    List<String> all = new ArrayList<>(clients);
+    ids.forEach(id -> all.add(machine(id)));
+    for (String a : all) {
+      all.stream().filter(b -> a.compareTo(b) < 0).forEach(b -> world.heal(a, b));
+    }
+    for (int id : ids) {
+      quorum.heal(id);
+      on(id).disk().crashAtOperation(-1, CrashMode.KEEP_ALL);
+      on(id).resume();
+      on(id).relieve();
+      if (special.entrySet().containsAll(TWO_DIRECTORIES.entrySet())) {
+        // A directory that has failed is used again only after the next start.
+        injected(Fault.CRASH, id);
+        on(id).crash(CrashMode.KEEP_ALL);
+      }
+      if (on(id).isCrashed()) {
+        lives.remove(id);
+      }
+      on(id).disk().heal();
+      on(id).disk().resize(diskBytes);
+      start(id);
+    }
+  }
+
+  /** Makes all operations of a disk slow for a while. */
+  void slowDisk(int id, long fromMicros, long toMicros, long forMs) {
+    injected(Fault.SLOW_DISK, id);
+    on(id).disk().slowDown(DelayRange.ofMicros(fromMicros, toMicros));
+    later(forMs, () -> on(id).disk().heal());
+  }
+
+  /** Makes all threads of a node late and its disk slow for a while, as other processes would. */
+  void overload(int id, long maxDelayMicros, long forMs) {
+    injected(Fault.OVERLOAD, id);
+    SimulatedMachine machine = on(id);
+    machine.overload(DelayRange.ofMicros(0, maxDelayMicros));
+    later(forMs, machine::relieve);
+    slowDisk(id, 0, 10 * maxDelayMicros, forMs);
+  }
+
+  // --- what they know
+
+  /** The nodes that have started and do not end. */
+  public List<Integer> running() {
+    return ids.stream().filter(id -> node(id).isPresent()).toList();
+  }
+
+  private Optional<Node> node(int id) {
+    Life life = lives.get(id);
+    return life == null || life.ending || on(id).isCrashed()
+        ? Optional.empty()
+        : Optional.ofNullable(life.node);
+  }
+
+  /** What the console of a running node reads. */
+  public NodeParts parts(int id) {
+    return Optional.ofNullable(lives.get(id)).flatMap(life -> life.watch.parts()).orElseThrow();
+  }
+
+  public Optional<ClusterImage> image(int id) {
+    return node(id).map(Node::image);
+  }
+
+  /** The newest image that a running node has. */
+  public ClusterImage newest() {
+    return running().stream()
+        .flatMap(id -> image(id).stream())
+        .max(Comparator.comparingLong(ClusterImage::version))
+        .orElseGet(() -> ClusterImage.empty(""));
+  }
+
+  @Override
+  public String toString() {
+    return "running " + running() + ", ended on their own " + failures;
+  }
+}

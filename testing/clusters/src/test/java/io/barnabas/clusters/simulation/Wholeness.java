@@ -1,0 +1,217 @@
+package io.barnabas.clusters.simulation;
+
+import static java.util.Objects.requireNonNull;
+
+import io.barnabas.clusters.simulation.History.Part;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.world.simulated.SimulatedDisk;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.record.internal.Records;
+
+/** How a cluster must be once all faults have ended. */
+public final class Wholeness {
+  private static final int LAST_OFFSET_DELTA = 23;
+
+  private final ClusterRun run;
+  private final Runnable restoreTopics;
+
+  /** With what makes topics again that are gone and are to be there. */
+  public Wholeness(ClusterRun run, Runnable restoreTopics) {
+    this.run = run;
+    this.restoreTopics = restoreTopics;
+  }
+
+  /**
+   * Whether all nodes know the same, all brokers take part, and all partitions are led and in sync.
+   */
+  public boolean isWhole() {
+    restoreTopics.run();
+    ClusterImage newest = run.nodes().newest();
+    return run.nodes().running().size() == run.nodes().ids().size()
+        && run.topics().stream().allMatch(topic -> newest.topicByName(topic).isPresent())
+        && newest.brokers().values().stream().allMatch(BrokerImage::isActive)
+        && newest.brokers().size() == run.nodes().ids().size()
+        && newest.topics().values().stream().allMatch(Wholeness::isWhole);
+  }
+
+  private static boolean isWhole(TopicImage topic) {
+    return topic.partitions().values().stream()
+        .allMatch(
+            partition ->
+                partition.leader() >= 0
+                    && !partition.isReassigning()
+                    && partition.isr().size() == partition.replicas().size());
+  }
+
+  /** Whether all replicas of each partition have the same bytes, and all nodes the same image. */
+  public boolean isSettled() {
+    ClusterImage newest = run.nodes().newest();
+    return isWhole()
+        && run.nodes().ids().stream()
+            .allMatch(id -> run.nodes().image(id).filter(newest::equals).isPresent())
+        && newest.topics().values().stream().allMatch(this::isTheSame);
+  }
+
+  private boolean isTheSame(TopicImage topic) {
+    return topic.partitions().keySet().stream()
+        .allMatch(
+            number ->
+                run.isCompacted(topic.name())
+                    ? endsAlike(topic, number)
+                    : bytes(topic, number).isPresent());
+  }
+
+  /** Replicas compact in their own time, so only readers can compare their records. */
+  private boolean endsAlike(TopicImage topic, int number) {
+    List<Optional<Long>> ends =
+        requireNonNull(topic.partitions().get(number)).replicas().stream()
+            .map(replica -> stored(replica, topic, number).map(Stored::end))
+            .distinct()
+            .toList();
+    return ends.size() == 1 && ends.getFirst().isPresent();
+  }
+
+  /** The offset below which a node has compacted a partition, as its checkpoint says. */
+  public static long compactedEnd(Nodes nodes, int node, TopicPartition partition) {
+    SimulatedDisk disk = nodes.on(node).disk();
+    Path file = Path.of(Nodes.DATA, "cleaner-offset-checkpoint");
+    try {
+      return disk.exists(file)
+          ? noted(disk.content(file), partition.topic() + " " + partition.partition())
+          : 0;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** How many segments of a partition a node has. */
+  public static long segments(Nodes nodes, int node, TopicPartition partition) {
+    try {
+      return nodes.on(node).disk().list(Path.of(Nodes.DATA, partition.toString())).stream()
+          .filter(name -> name.toString().endsWith(".log"))
+          .count();
+    } catch (IOException e) {
+      // It is not there yet.
+      return 0;
+    }
+  }
+
+  /** What all replicas of a partition have from where all have it; empty as long as they differ. */
+  public Optional<ByteBuffer> bytes(TopicImage topic, int number) {
+    PartitionImage partition = topic.partitions().get(number);
+    if (partition == null) {
+      return Optional.empty();
+    }
+    List<Stored> all = new ArrayList<>();
+    for (int replica : partition.replicas()) {
+      stored(replica, topic, number).ifPresent(all::add);
+    }
+    long start = all.stream().mapToLong(Stored::start).max().orElse(0);
+    long deleted = run.deletedTo(new Part(topic.id(), number));
+    ByteBuffer expected = all.isEmpty() ? ByteBuffer.allocate(0) : all.getFirst().from(start);
+    return all.size() == partition.replicas().size()
+            && all.stream().allMatch(each -> each.start() >= deleted)
+            && all.stream().allMatch(each -> each.from(start).equals(expected))
+        ? Optional.of(expected)
+        : Optional.empty();
+  }
+
+  /**
+   * A replica's log. Where records were deleted and nobody was told so, each may begin elsewhere.
+   *
+   * @param start the first offset that it may have
+   */
+  private record Stored(long start, ByteBuffer batches) {
+    /** The offset after the last batch. */
+    long end() {
+      long end = start;
+      for (RecordBatch batch : MemoryRecords.readableRecords(batches.duplicate()).batches()) {
+        end = batch.nextOffset();
+      }
+      return end;
+    }
+
+    /** The batches from an offset on, that one's batch included. */
+    ByteBuffer from(long offset) {
+      int at = 0;
+      while (at < batches.limit()
+          && batches.getLong(at) + batches.getInt(at + LAST_OFFSET_DELTA) < offset) {
+        at += batches.getInt(at + Records.SIZE_OFFSET) + Records.LOG_OVERHEAD;
+      }
+      return batches.slice(at, batches.limit() - at);
+    }
+  }
+
+  private Optional<Stored> stored(int node, TopicImage topic, int number) {
+    SimulatedDisk disk = run.nodes().on(node).disk();
+    String partition = topic.name() + "-" + number;
+    Path other = Path.of(Nodes.MORE_DATA, partition);
+    Path folder = disk.exists(other) ? other : Path.of(Nodes.DATA, partition);
+    Path starts = folder.resolveSibling("log-start-offset-checkpoint");
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try {
+      List<Path> segments =
+          disk.list(folder).stream()
+              .filter(name -> name.toString().endsWith(".log"))
+              .sorted()
+              .toList();
+      for (Path segment : segments) {
+        bytes.write(disk.content(folder.resolve(segment)));
+      }
+      if (segments.isEmpty()) {
+        return Optional.empty();
+      }
+      long noted =
+          disk.exists(starts) ? noted(disk.content(starts), topic.name() + " " + number) : 0;
+      long start = Math.max(offset(segments.getFirst()), noted);
+      return Optional.of(new Stored(start, ByteBuffer.wrap(bytes.toByteArray())));
+    } catch (IOException e) {
+      // It is not there yet.
+      return Optional.empty();
+    }
+  }
+
+  /** What is behind the name of a partition in a checkpoint; 0 if that is not there. */
+  private static long noted(byte[] checkpoint, String partition) {
+    return new String(checkpoint, StandardCharsets.UTF_8)
+        .lines()
+        .filter(line -> line.startsWith(partition + " "))
+        .mapToLong(line -> Long.parseLong(line.substring(partition.length() + 1)))
+        .findFirst()
+        .orElse(0);
+  }
+
+  private static long offset(Path segment) {
+    String name = segment.getFileName().toString();
+    return Long.parseLong(name.substring(0, name.length() - ".log".length()));
+  }
+
+  @Override
+  public String toString() {
+    ClusterImage image = run.nodes().newest();
+    return image.topics().values().stream()
+            .map(topic -> topic.name() + " " + topic.partitions())
+            .collect(Collectors.joining("; "))
+        + "; "
+        + image.brokers()
+        + "; images "
+        + run.nodes().ids().stream()
+            .map(id -> id + "@" + run.nodes().image(id).map(ClusterImage::version))
+            .toList();
+  }
+}

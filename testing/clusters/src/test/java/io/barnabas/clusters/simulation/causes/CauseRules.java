@@ -1,0 +1,131 @@
+package io.barnabas.clusters.simulation.causes;
+
+import static io.barnabas.clusters.simulation.causes.InjectedFaults.Fault.CANCELLATION;
+import static io.barnabas.clusters.simulation.causes.InjectedFaults.Fault.CONFIG_CHANGE;
+import static io.barnabas.clusters.simulation.causes.InjectedFaults.Fault.CRASH;
+import static io.barnabas.clusters.simulation.causes.InjectedFaults.Fault.DISK_ERROR;
+import static io.barnabas.clusters.simulation.causes.InjectedFaults.Fault.FULL_DISK;
+import static io.barnabas.clusters.simulation.causes.InjectedFaults.Fault.LATE_METADATA;
+import static io.barnabas.clusters.simulation.causes.InjectedFaults.Fault.NETWORK;
+import static io.barnabas.clusters.simulation.causes.InjectedFaults.Fault.OVERLOAD;
+import static io.barnabas.clusters.simulation.causes.InjectedFaults.Fault.PAUSE;
+import static io.barnabas.clusters.simulation.causes.InjectedFaults.Fault.POWER_LOSS;
+import static io.barnabas.clusters.simulation.causes.InjectedFaults.Fault.PREFERRED_ELECTION;
+import static io.barnabas.clusters.simulation.causes.InjectedFaults.Fault.REASSIGNMENT;
+import static io.barnabas.clusters.simulation.causes.InjectedFaults.Fault.SLOW_DISK;
+import static io.barnabas.clusters.simulation.causes.InjectedFaults.Fault.STOP;
+import static io.barnabas.clusters.simulation.causes.InjectedFaults.OPERATOR;
+
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.history.ClusterEvent;
+import io.barnabas.metadata.history.ClusterEvent.Kind;
+import io.barnabas.metadata.history.Transition;
+import java.util.List;
+
+/**
+ * Which causes an event may have, given the faults until then.
+ *
+ * @param before the image that the event was decided on
+ * @param entry all events of the same entry
+ */
+record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent> entry) {
+  /** Whether the cause could bring about such an event, and a fault could bring about the cause. */
+  boolean fits(ClusterEvent event) {
+    return (!(event instanceof ClusterEvent.OfPartition each) || explains(each))
+        && wasInjected(event);
+  }
+
+  private static boolean explains(ClusterEvent.OfPartition event) {
+    Cause cause = event.cause();
+    Transition.State was = event.transition().before();
+    Transition.State now = event.transition().after();
+    return switch (event.kind()) {
+      case ISR_SHRANK -> isLossOf(cause, event.node()) || isRemoval(cause, event.node(), now);
+      case ISR_EXPANDED ->
+          cause.type() == Cause.Type.FOLLOWER_CAUGHT_UP
+              ? cause.node() == event.node()
+              : was.elr().contains(event.node());
+      case LEADER_CHANGED ->
+          switch (cause.type()) {
+            case PREFERRED_AUTOMATIC, PREFERRED_REQUESTED ->
+                now.leader() == now.replicas().getFirst();
+            case REPLICA_RETURNED -> was.leader() < 0 && now.leader() == cause.node();
+            default -> isLossOf(cause, was.leader()) || isRemoval(cause, was.leader(), now);
+          };
+      case PARTITION_CREATED -> cause.type() == Cause.Type.CREATED;
+      default -> isReassignment(cause) || cause.type() == Cause.Type.CREATED;
+    };
+  }
+
+  private static boolean isLossOf(Cause cause, int replica) {
+    return cause.isLoss() && cause.node() == replica;
+  }
+
+  private static boolean isRemoval(Cause cause, int replica, Transition.State now) {
+    return isReassignment(cause) && !now.replicas().contains(replica);
+  }
+
+  private static boolean isReassignment(Cause cause) {
+    return switch (cause.type()) {
+      case REASSIGNMENT_STARTED, REASSIGNMENT_COMPLETED, REASSIGNMENT_CANCELLED -> true;
+      default -> false;
+    };
+  }
+
+  private boolean wasInjected(ClusterEvent event) {
+    int node = event.cause().node();
+    return switch (event.cause().type()) {
+      case FIRST_START -> event.kind() == Kind.CONTROLLER_CHANGED || before.broker(node).isEmpty();
+      // A node also stops when its disk fails.
+      case CONTROLLED_SHUTDOWN, RESTART -> faults.hit(node, STOP, DISK_ERROR, FULL_DISK);
+      case CRASH -> faults.hit(node, CRASH, DISK_ERROR, FULL_DISK);
+      case CONNECTION_REFUSED -> faults.hit(node, CRASH, STOP, NETWORK, DISK_ERROR, FULL_DISK);
+      case CONNECTION_LOST, SESSION_TIMEOUT ->
+          isDisturbed(node) || isDisturbed(before.activeController().id());
+      case FOLLOWER_SILENT, FOLLOWER_SLOW -> isDisturbed(node) || isDisturbed(leader(event));
+      case FOLLOWER_STUCK -> faults.hit(node, FULL_DISK, DISK_ERROR);
+      case DISK_HUNG, DISK_RESPONDS -> faults.hit(node, SLOW_DISK, PAUSE);
+      case DISK_FULL, DISK_FREED -> faults.hit(node, FULL_DISK);
+      case DISK_FAILED -> faults.hit(node, DISK_ERROR, FULL_DISK);
+      case REPLICA_CORRUPT -> faults.hit(node, POWER_LOSS, DISK_ERROR);
+      // The event that fenced it was checked.
+      case FENCED ->
+          before.broker(node).orElseThrow().fenced()
+              || entry.stream()
+                  .anyMatch(each -> each.kind() == Kind.BROKER_FENCED && each.node() == node);
+      case REASSIGNMENT_STARTED, REASSIGNMENT_COMPLETED -> faults.hit(OPERATOR, REASSIGNMENT);
+      case REASSIGNMENT_CANCELLED -> faults.hit(OPERATOR, CANCELLATION);
+      case PREFERRED_REQUESTED -> faults.hit(OPERATOR, PREFERRED_ELECTION);
+      case CONFIG_CHANGED -> faults.hit(OPERATOR, CONFIG_CHANGE);
+      // These need no fault. The simulated quorum loses messages by itself.
+      case CREATED,
+          HEARTBEAT,
+          REPLICA_RETURNED,
+          FOLLOWER_CAUGHT_UP,
+          PREFERRED_AUTOMATIC,
+          QUORUM_ELECTION ->
+          true;
+      // No run does what leads to the others, such as a restore or the balancer's moves.
+      default -> false;
+    };
+  }
+
+  private boolean isDisturbed(int node) {
+    return faults.hit(
+        node,
+        CRASH,
+        STOP,
+        PAUSE,
+        OVERLOAD,
+        NETWORK,
+        LATE_METADATA,
+        SLOW_DISK,
+        FULL_DISK,
+        DISK_ERROR);
+  }
+
+  private static int leader(ClusterEvent event) {
+    return ((ClusterEvent.OfPartition) event).transition().before().leader();
+  }
+}

@@ -1,0 +1,55 @@
+package io.barnabas.clusters.simulation.causes;
+
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** What a run has done to each node so far, and what its operator has asked for. */
+public final class InjectedFaults {
+  /** In place of a node, for the operator's requests. */
+  public static final int OPERATOR = -1;
+
+  public enum Fault {
+    CRASH,
+    /** A crash that may leave torn writes. */
+    POWER_LOSS,
+    STOP,
+    PAUSE,
+    OVERLOAD,
+    /** Of a link to another node. */
+    NETWORK,
+    /** The node does not hear of committed metadata. */
+    LATE_METADATA,
+    SLOW_DISK,
+    FULL_DISK,
+    DISK_ERROR,
+    CLOCK_JUMP,
+    REASSIGNMENT,
+    CANCELLATION,
+    PREFERRED_ELECTION,
+    CONFIG_CHANGE
+  }
+
+  private final Map<Integer, Set<Fault>> byNode = new TreeMap<>();
+
+  public void add(Fault fault, int... nodes) {
+    for (int node : nodes) {
+      byNode.computeIfAbsent(node, _ -> EnumSet.noneOf(Fault.class)).add(fault);
+    }
+  }
+
+  boolean hit(int node, Fault... anyOf) {
+    return Arrays.stream(anyOf).anyMatch(byNode.getOrDefault(node, Set.of())::contains);
+  }
+
+  public boolean hitAny(Fault... anyOf) {
+    return byNode.keySet().stream().anyMatch(node -> hit(node, anyOf));
+  }
+
+  @Override
+  public String toString() {
+    return byNode.toString();
+  }
+}

@@ -1,0 +1,5 @@
+/** The simulation of groups. {@code GroupHistory} has its rules. Start at {@code GroupsRun}. */
+@NullMarked
+package io.barnabas.clusters.simulation.groups;
+
+import org.jspecify.annotations.NullMarked;

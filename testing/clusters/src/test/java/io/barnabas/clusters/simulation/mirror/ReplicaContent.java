@@ -1,0 +1,99 @@
+package io.barnabas.clusters.simulation.mirror;
+
+import io.barnabas.log.segment.LeaderEpoch;
+import io.barnabas.log.segment.LogSlice;
+import io.barnabas.replica.ReadLimit;
+import io.barnabas.replica.Replica;
+import io.barnabas.world.FileRegion;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.errors.OffsetOutOfRangeException;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.utils.Utils;
+
+/** The records and markers of one replica at one moment, from its log start on. */
+record ReplicaContent(int node, long start, long end, NavigableMap<Long, Entry> entries) {
+  /**
+   * A record or a marker.
+   *
+   * @param checksum of its batch; 0 where compaction may rewrite that
+   */
+  record Entry(
+      String key,
+      String value,
+      long timestampMs,
+      long producerId,
+      int leaderEpoch,
+      boolean isMarker,
+      long checksum) {
+    boolean isAbort() {
+      return isMarker
+          && ControlRecordType.parse(ByteBuffer.wrap(Utils.utf8(key))) == ControlRecordType.ABORT;
+    }
+
+    boolean isFromSource() {
+      return LeaderEpoch.eraOf(leaderEpoch) == 0;
+    }
+  }
+
+  /** Reads on the replica's machine. Empty if a fault or a truncation interferes. */
+  static Optional<ReplicaContent> read(int node, Replica replica, ReadLimit limit) {
+    long truncations = replica.log().truncations();
+    long start = replica.view().logStartOffset();
+    long end = replica.readableEnd(limit);
+    int epoch = replica.leaderEpoch();
+    boolean isCompacted = replica.id().topic().equals(MirrorSide.COMPACTED);
+    NavigableMap<Long, Entry> entries = new TreeMap<>();
+    try {
+      for (long next = start; next < end; ) {
+        MemoryRecords batches = batches(replica, next, end);
+        next = end;
+        for (RecordBatch batch : batches.batches()) {
+          for (Record record : batch) {
+            entries.put(
+                record.offset(),
+                new Entry(
+                    Utils.utf8(record.key()),
+                    Utils.utf8(record.value()),
+                    record.timestamp(),
+                    batch.producerId(),
+                    batch.partitionLeaderEpoch(),
+                    batch.isControlBatch(),
+                    isCompacted ? 0 : batch.checksum()));
+          }
+          next = batch.nextOffset();
+        }
+      }
+    } catch (IOException
+        | KafkaStorageException
+        | OffsetOutOfRangeException
+        | NotLeaderOrFollowerException e) {
+      return Optional.empty();
+    }
+    return Optional.of(new ReplicaContent(node, start, end, entries.tailMap(start, true)))
+        .filter(_ -> replica.log().truncations() == truncations)
+        .filter(_ -> replica.leaderEpoch() == epoch && replica.readableEnd(limit) >= end);
+  }
+
+  private static MemoryRecords batches(Replica replica, long from, long end) throws IOException {
+    try (LogSlice slice = replica.log().read(from, end, 1 << 20, true)) {
+      ByteBuffer bytes = ByteBuffer.allocate(slice.sizeBytes());
+      for (FileRegion region : slice.regions()) {
+        region.file().read(bytes.limit(bytes.position() + region.length()), region.position());
+        if (bytes.hasRemaining()) {
+          throw new EOFException("truncated");
+        }
+      }
+      return MemoryRecords.readableRecords(bytes.flip());
+    }
+  }
+}

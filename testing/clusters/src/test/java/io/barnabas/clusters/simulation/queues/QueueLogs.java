@@ -1,0 +1,93 @@
+package io.barnabas.clusters.simulation.queues;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.utils.Utils;
+
+/** The records of a queue's topic and of its dead letter topic. */
+record QueueLogs(List<Job> jobs, List<DeadLetter> deadLetters) {
+  /** Where a record is in the queue's topic. */
+  record Position(int partition, long offset) {
+    @Override
+    public String toString() {
+      return partition + "@" + offset;
+    }
+  }
+
+  record Job(Position position, String value, long timestampMs, boolean aborted) {}
+
+  record DeadLetter(
+      Position source, String value, String cause, int deliveryCount, long timestampMs) {}
+
+  static QueueLogs read(QueueOperator operator, int partitions) {
+    List<Job> jobs = new ArrayList<>();
+    for (int partition = 0; partition < partitions; partition++) {
+      jobs.addAll(jobs(partition, operator.log(QueueCluster.JOBS, partition)));
+    }
+    List<DeadLetter> deadLetters = new ArrayList<>();
+    operator
+        .log(QueueCluster.DEAD_LETTERS, 0)
+        .records()
+        .forEach(each -> deadLetters.add(deadLetter(each)));
+    return new QueueLogs(jobs, deadLetters);
+  }
+
+  /** Reads backwards, so that each marker comes before its transaction's records. */
+  private static List<Job> jobs(int partition, MemoryRecords log) {
+    Deque<RecordBatch> batches = new ArrayDeque<>();
+    log.batches().forEach(batches::addFirst);
+    Map<Long, ControlRecordType> markers = new HashMap<>();
+    List<Job> jobs = new ArrayList<>();
+    for (RecordBatch batch : batches) {
+      boolean aborted =
+          batch.isTransactional() && markers.get(batch.producerId()) != ControlRecordType.COMMIT;
+      for (Record record : batch) {
+        if (batch.isControlBatch()) {
+          markers.put(batch.producerId(), ControlRecordType.parse(record.key()));
+        } else {
+          jobs.add(
+              new Job(
+                  new Position(partition, record.offset()),
+                  value(record),
+                  record.timestamp(),
+                  aborted));
+        }
+      }
+    }
+    return jobs;
+  }
+
+  private static DeadLetter deadLetter(Record record) {
+    return new DeadLetter(
+        new Position(
+            Integer.parseInt(header(record, "partition")),
+            Long.parseLong(header(record, "offset"))),
+        value(record),
+        header(record, "cause"),
+        Integer.parseInt(header(record, "delivery.count")),
+        record.timestamp());
+  }
+
+  private static String header(Record record, String name) {
+    String key = "__dlq.errors." + name;
+    for (var header : record.headers()) {
+      if (header.key().equals(key)) {
+        return new String(header.value(), StandardCharsets.UTF_8);
+      }
+    }
+    throw new AssertionError("a dead letter lacks " + key);
+  }
+
+  static String value(Record record) {
+    return record.hasValue() ? Utils.utf8(record.value()) : "";
+  }
+}

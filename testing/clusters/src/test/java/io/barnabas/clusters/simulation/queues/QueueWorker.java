@@ -1,0 +1,257 @@
+package io.barnabas.clusters.simulation.queues;
+
+import static io.barnabas.clusters.simulation.queues.ShareSessionClient.ACCEPT;
+import static io.barnabas.clusters.simulation.queues.ShareSessionClient.GAP;
+import static io.barnabas.clusters.simulation.queues.ShareSessionClient.REJECT;
+import static io.barnabas.clusters.simulation.queues.ShareSessionClient.RELEASE;
+import static io.barnabas.clusters.simulation.queues.ShareSessionClient.RENEW;
+import static java.util.Objects.requireNonNull;
+
+import io.barnabas.clusters.simulation.Client;
+import io.barnabas.clusters.simulation.ClusterRun;
+import io.barnabas.clusters.simulation.Nodes;
+import io.barnabas.clusters.simulation.queues.QueueDelivery.RoundTrip;
+import io.barnabas.clusters.simulation.queues.QueueLogs.Position;
+import io.barnabas.clusters.simulation.queues.QueueTotals.Count;
+import io.barnabas.clusters.simulation.queues.ShareSessionClient.Ack;
+import io.barnabas.clusters.simulation.queues.ShareSessionClient.Acquired;
+import io.barnabas.clusters.simulation.queues.ShareSessionClient.Reply;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.PartitionImage;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * A share consumer that accepts, releases, rejects and renews records, stalls on some, and drops
+ * its connections. It stays with a leader until that fails it, or until it happens to refresh its
+ * metadata. Once the faults are over, it accepts every record.
+ */
+final class QueueWorker implements Runnable {
+  /** Kafka's consumer goes on after these errors of a fetch. */
+  private static final Set<Errors> PASSING =
+      EnumSet.of(
+          Errors.NOT_LEADER_OR_FOLLOWER,
+          Errors.REPLICA_NOT_AVAILABLE,
+          Errors.KAFKA_STORAGE_ERROR,
+          Errors.FENCED_LEADER_EPOCH,
+          Errors.UNKNOWN_LEADER_EPOCH,
+          Errors.OFFSET_NOT_AVAILABLE,
+          Errors.UNKNOWN_TOPIC_OR_PARTITION,
+          Errors.UNKNOWN_TOPIC_ID);
+
+  /** A record, and when the work on it is done. */
+  private record Work(QueueDelivery delivery, long doneNanos) {}
+
+  private record Link(ShareSessionClient session, Map<Position, Work> held) {}
+
+  private final QueuesRun run;
+  private final Client client;
+  private final ShareMember member;
+  private final List<Link> links = new ArrayList<>();
+  private final Map<Integer, Integer> leaders = new TreeMap<>();
+  private final int maxRecords;
+  private final int refreshOneIn;
+
+  QueueWorker(QueuesRun run, String name, boolean followsLeaders) {
+    this.run = run;
+    client = new Client(run, name);
+    member = new ShareMember(run, client);
+    maxRecords = run.below(2) == 0 ? 500 : 3 + run.below(20);
+    refreshOneIn = followsLeaders ? 1 : 30;
+    boolean recordLimit = run.below(2) == 0;
+    for (int node : run.nodes().ids()) {
+      links.add(
+          new Link(
+              new ShareSessionClient(run.jobs(), member, node, recordLimit),
+              new LinkedHashMap<>()));
+    }
+  }
+
+  @Override
+  public void run() {
+    while (!run.isOver()) {
+      List<Integer> assigned = member.poll();
+      for (int partition : assigned) {
+        if (!leaders.containsKey(partition) || run.below(refreshOneIn) == 0) {
+          run.leader(QueueCluster.JOBS, partition).ifPresent(node -> leaders.put(partition, node));
+        }
+      }
+      for (Link link : links) {
+        List<Integer> wanted =
+            assigned.stream()
+                .filter(each -> leaders.getOrDefault(each, -1) == link.session().node())
+                .toList();
+        if (!wanted.isEmpty() || link.session().isOpen()) {
+          exchange(link, wanted);
+        }
+      }
+      misbehave();
+      boolean hurries =
+          run.nodes().isHealed() && links.stream().anyMatch(link -> !link.held().isEmpty());
+      client.sleep(hurries ? 0 : 5 + run.below(100));
+    }
+  }
+
+  private boolean oneIn(int count) {
+    return !run.nodes().isHealed() && run.below(count) == 0;
+  }
+
+  private void misbehave() {
+    for (Link link : links) {
+      if (!link.held().isEmpty() && oneIn(15)) {
+        run.queue().count(Count.DROPPED_CONNECTIONS, 1);
+        run.world().breakConnections(client.name(), Nodes.machine(link.session().node()));
+      }
+    }
+    if (oneIn(80)) {
+      member.leave();
+    } else if (oneIn(80)) {
+      client.sleep(QueueSettings.LOCK_MS + run.below(100));
+    }
+  }
+
+  private void exchange(Link link, List<Integer> wanted) {
+    ShareSessionClient session = link.session();
+    boolean closes = session.isOpen() && (wanted.isEmpty() || oneIn(30));
+    List<Ack> acks = decide(link, !closes && oneIn(3));
+    Optional<ClusterImage> before = run.nodes().image(session.node());
+    long sentNanos = client.now();
+    Reply reply;
+    if (closes) {
+      reply = session.close(acks);
+    } else if (!acks.isEmpty()
+        && (oneIn(3)
+            || !acks.stream().allMatch(ack -> wanted.contains(ack.position().partition())))) {
+      reply = session.acknowledge(acks);
+    } else {
+      link.held().keySet().removeIf(position -> !wanted.contains(position.partition()));
+      countDeposed(session.node(), wanted);
+      reply =
+          session.fetch(
+              wanted, run.nodes().isHealed() ? 500 : maxRecords, oneIn(8) ? 0 : 150, acks);
+    }
+    var trip =
+        new RoundTrip(
+            client.name(),
+            session.node(),
+            sentNanos,
+            client.now(),
+            client.machine().clock().wallTimeMillis());
+    settle(link, acks, reply, trip);
+    take(link, reply.acquired(), trip, before);
+  }
+
+  private void countDeposed(int node, List<Integer> wanted) {
+    for (int partition : wanted) {
+      int epoch = epoch(run.nodes().image(node), node, partition);
+      if (epoch != QueueDelivery.UNKNOWN_EPOCH && epoch < run.newestEpoch(run.jobs(), partition)) {
+        run.queue().count(Count.FETCHES_AT_DEPOSED_LEADER, 1);
+      }
+    }
+  }
+
+  private List<Ack> decide(Link link, boolean renews) {
+    List<Ack> acks = new ArrayList<>();
+    byte type = anyType();
+    for (Work work : link.held().values()) {
+      Acquired record = work.delivery().record();
+      type = oneIn(5) ? anyType() : type;
+      if (record.value().isEmpty()) {
+        acks.add(new Ack(record.position(), GAP));
+      } else if (work.doneNanos() <= client.now() || run.nodes().isHealed()) {
+        acks.add(new Ack(record.position(), type));
+      } else if (renews) {
+        acks.add(new Ack(record.position(), RENEW));
+      }
+    }
+    return acks;
+  }
+
+  private byte anyType() {
+    if (oneIn(3)) {
+      return RELEASE;
+    }
+    return oneIn(6) ? REJECT : ACCEPT;
+  }
+
+  /** Notes what a response says about the records that were held before it. */
+  private void settle(Link link, List<Ack> acks, Reply reply, RoundTrip trip) {
+    if (!PASSING.containsAll(reply.fetchErrors().values())) {
+      throw new AssertionError("fatal for a consumer: " + reply.fetchErrors());
+    }
+    if (reply.error() == Errors.NONE) {
+      link.held().values().forEach(work -> work.delivery().sessionLived(trip));
+    } else if (run.nodes().isHealed() || oneIn(3)) {
+      leaders.clear();
+    }
+    for (Ack ack : acks) {
+      Errors error = reply.ackError(ack.position().partition());
+      QueueDelivery delivery = requireNonNull(link.held().get(ack.position())).delivery();
+      delivery.acknowledged(ack.type(), error, trip);
+      count(ack.type(), error);
+      if (trip.sentNanos() - delivery.fetch().receivedNanos()
+          > QueueSettings.LOCK_MS * ClusterRun.MILLISECOND_NANOS) {
+        run.queue().count(Count.STALLED_PAST_LOCK, 1);
+      }
+      if (ack.type() != RENEW || error != Errors.NONE) {
+        link.held().remove(ack.position());
+      }
+    }
+    leaders.keySet().removeAll(reply.fetchErrors().keySet());
+    link.held()
+        .keySet()
+        .removeIf(
+            position ->
+                !link.session().isOpen() || reply.fetchErrors().containsKey(position.partition()));
+  }
+
+  private void count(byte type, Errors error) {
+    if (error == Errors.INVALID_REQUEST || error == Errors.UNKNOWN_SERVER_ERROR) {
+      throw new AssertionError(error + " for a valid acknowledgement");
+    } else if (error != Errors.NONE) {
+      run.queue()
+          .count(QueueDelivery.isRefusal(error) ? Count.REFUSED_ACKS : Count.UNKNOWN_ACKS, 1);
+      return;
+    }
+    switch (type) {
+      case ACCEPT -> run.queue().count(Count.ACCEPTED, 1);
+      case RELEASE -> run.queue().count(Count.RELEASED, 1);
+      case RENEW -> run.queue().count(Count.RENEWED, 1);
+      default -> {}
+    }
+  }
+
+  private void take(
+      Link link, List<Acquired> records, RoundTrip trip, Optional<ClusterImage> before) {
+    Optional<ClusterImage> after = run.nodes().image(trip.node());
+    int stallOneIn = oneIn(5) ? 1 : 20;
+    long stallNanos = run.below(2 * QueueSettings.LOCK_MS) * ClusterRun.MILLISECOND_NANOS;
+    for (Acquired record : records) {
+      int partition = record.position().partition();
+      int epoch = epoch(before, trip.node(), partition);
+      boolean known = epoch == epoch(after, trip.node(), partition);
+      var delivery = new QueueDelivery(record, trip, known ? epoch : QueueDelivery.UNKNOWN_EPOCH);
+      run.queue().add(delivery);
+      link.held()
+          .put(
+              record.position(),
+              new Work(delivery, client.now() + (oneIn(stallOneIn) ? stallNanos : 0)));
+    }
+  }
+
+  /** The epoch in which a node leads a partition, by its own image. */
+  private int epoch(Optional<ClusterImage> image, int node, int partition) {
+    return image
+        .flatMap(each -> each.partition(run.jobs(), partition))
+        .filter(state -> state.leader() == node)
+        .map(PartitionImage::leaderEpoch)
+        .orElse(QueueDelivery.UNKNOWN_EPOCH);
+  }
+}

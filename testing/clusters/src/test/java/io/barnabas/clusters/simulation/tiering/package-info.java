@@ -1,0 +1,8 @@
+/**
+ * The simulation of tiered storage, and scripted tests with its cluster and clients. Start at
+ * {@code TieringRun}.
+ */
+@NullMarked
+package io.barnabas.clusters.simulation.tiering;
+
+import org.jspecify.annotations.NullMarked;

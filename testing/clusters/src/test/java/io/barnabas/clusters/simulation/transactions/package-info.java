@@ -1,0 +1,8 @@
+/**
+ * The simulation of transactions and compaction. {@code TransactionHistory} has its rules. Start at
+ * {@code TransactionsRun}.
+ */
+@NullMarked
+package io.barnabas.clusters.simulation.transactions;
+
+import org.jspecify.annotations.NullMarked;
