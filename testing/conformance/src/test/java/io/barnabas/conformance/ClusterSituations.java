@@ -5,11 +5,11 @@ import static io.barnabas.conformance.Situation.finding;
 import static io.barnabas.conformance.Situation.problems;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.admin.explain.ClusterCause;
 import io.barnabas.admin.explain.Explanation;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Severity;
-import io.barnabas.admin.explain.cluster.ClusterCause;
-import io.barnabas.admin.explain.topic.TopicCause;
+import io.barnabas.admin.explain.TopicCause;
 import io.barnabas.reports.events.Event;
 import io.barnabas.reports.events.EventKind;
 import io.barnabas.reports.json.Json;

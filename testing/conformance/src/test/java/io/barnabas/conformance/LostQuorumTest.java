@@ -2,10 +2,10 @@ package io.barnabas.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.admin.explain.ClusterCause;
 import io.barnabas.admin.explain.Explanation;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Severity;
-import io.barnabas.admin.explain.cluster.ClusterCause;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

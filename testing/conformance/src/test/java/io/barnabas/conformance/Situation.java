@@ -3,9 +3,9 @@ package io.barnabas.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.admin.explain.Cause;
+import io.barnabas.admin.explain.ClusterCause;
 import io.barnabas.admin.explain.Explanation;
 import io.barnabas.admin.explain.Finding;
-import io.barnabas.admin.explain.cluster.ClusterCause;
 import io.barnabas.cli.Commands;
 import io.barnabas.harness.ClassPaths;
 import io.barnabas.harness.ClientAccess;

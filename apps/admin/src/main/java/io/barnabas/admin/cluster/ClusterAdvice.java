@@ -1,28 +1,40 @@
 package io.barnabas.admin.cluster;
 
-import io.barnabas.admin.cluster.Advice.Problem;
 import io.barnabas.admin.cluster.ClusterView.Member;
 import io.barnabas.admin.cluster.QuorumView.Controller;
+import io.barnabas.admin.explain.Cause;
+import io.barnabas.admin.explain.ClusterCause;
+import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.admin.explain.Step;
+import io.barnabas.admin.explain.TopicCause;
 import io.barnabas.admin.topics.TieringView;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.metadata.cluster.IntendedVoters;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Advice on the state of a cluster: one or two sentences for each problem. */
-final class ClusterAdvice {
+/**
+ * The problems that a view of the cluster shows. {@code cluster status} prints the steps of these
+ * findings, and {@code explain} adds the evidence from the nodes' reports.
+ */
+public final class ClusterAdvice {
   private static final int MOST_NAMED = 3;
   private static final int USUAL_REPLICAS = 3;
 
+  /** Describes a failed or full disk. */
+  public interface Disks {
+    Finding describe(int node, String directory, TopicCause cause);
+  }
+
   private ClusterAdvice() {}
 
-  /** Advice on the controllers. */
+  /** What to do about the controllers. */
   static List<String> of(QuorumView quorum) {
     return of(quorum, ids(quorum));
   }
@@ -51,68 +63,116 @@ final class ClusterAdvice {
     };
   }
 
-  static List<Advice> on(QuorumView quorum) {
-    return on(quorum, ids(quorum));
-  }
-
-  private static List<Advice> on(QuorumView quorum, List<Integer> silent) {
-    return of(quorum, silent).stream()
-        .map(sentence -> new Advice(Problem.NO_ACTIVE_CONTROLLER, silent, sentence))
-        .toList();
-  }
-
+  /** What to do about the cluster: one or two sentences for each problem. */
   static List<String> of(ClusterView view) {
-    return Stream.of(
-            on(view).stream().map(Advice::sentence),
+ Disks withoutEvidence = (node, directory, cause) -> Finding.of(cause, "The disk of %s on node %s needs attention.".formatted(directory, node));
+ return Stream.of(on(view, withoutEvidence).stream()
+                .flatMap(finding -> finding.steps().stream())
+                .map(Step::text),
+            hasUnexplainedPartitions(view)
+                ? Stream.of("'barnabas topics list' shows the topics of these partitions.")
+                : Stream.<String>empty(),
             view.tiering().flatMap(TieringView::failure).map(_ -> TieringView.REMEDY).stream(),
-            view.tasks().failing().stream().map(each -> each.task().remedy()).distinct())
+            view.tasks().failing().stream().map(each -> each.task().remedy()))
         .flatMap(sentences -> sentences)
+        .distinct()
         .toList();
   }
 
-  /** Advice on the controllers, the brokers and the topics. */
-  static List<Advice> on(ClusterView view) {
-    List<Advice> advice = new ArrayList<>(on(view.quorum(), view.silentVoters()));
+  private static boolean hasUnexplainedPartitions(ClusterView view) {
+    return view.activeController().isPresent()
+        && view.members(Member.State.FENCED).isEmpty()
+        && (view.withoutLeader() > 0 || view.underReplicated() > 0);
+  }
+
+  /** The finding about a node that is starting, and so knows only its quorum. */
+  public static Finding onStart(QuorumView quorum) {
+    return withoutController(quorum, of(quorum));
+  }
+
+  /** The findings about the controllers, the brokers and the topics. */
+  public static List<Finding> on(ClusterView view, Disks disks) {
     if (view.activeController().isEmpty()) {
-      advice.addAll(aboutFrozen(view));
-      return advice;
+      return aboutLeaderless(view);
     }
+    List<Finding> findings = new ArrayList<>();
     List<Member> fenced = view.members(Member.State.FENCED);
     if (!fenced.isEmpty()) {
-      advice.add(
-          new Advice(
-              Problem.BROKER_FENCED,
+      findings.addAll(
+          each(
               ids(fenced),
-              Advice.toStart(ids(fenced))
+              TopicCause.BROKER_FENCED,
+              "Node %s is fenced.",
+              toStart(ids(fenced))
                   + " A node that lost its disk starts with an empty directory; for one that will"
                   + " not return, run 'barnabas cluster remove-broker NODE'."
                   + healing(view, fenced)));
-    } else if (view.withoutLeader() > 0 || view.underReplicated() > 0) {
-      advice.add(
-          new Advice(
-              Problem.PARTITIONS,
-              List.of(),
-              "'barnabas topics list' shows the topics of these partitions."));
     }
-    advice.addAll(aboutVoters(view));
-    advice.addAll(aboutUnregistered(view));
-    List<Member> silent =
-        view.members(Member.State.SILENT).stream().filter(Member::isBroker).toList();
-    if (!silent.isEmpty()) {
-      advice.add(
-          new Advice(
-              Problem.NODE_SILENT,
-              ids(silent),
-              ("This machine gets no response from %s. If the cluster does not fence the"
-                          + " node soon, see")
-                      .formatted(nodes(silent))
-                  + " advertised.listeners there."));
-    }
+    findings.addAll(aboutVoters(view));
+    findings.addAll(aboutUnregistered(view));
+    findings.addAll(
+        silent(
+            view.members(Member.State.SILENT).stream().filter(Member::isBroker).toList(),
+            "If the cluster does not fence the node soon, see advertised.listeners there."));
     for (Member member : view.members()) {
-      member.disks().ifPresent(disks -> advice.addAll(aboutDisks(member.id(), disks)));
+      member.disks().ifPresent(its -> findings.addAll(aboutDisks(member.id(), its, disks)));
     }
-    advice.addAll(aboutReplicas(view));
-    return advice;
+    findings.addAll(aboutReplicas(view));
+    return findings;
+  }
+
+  /** The first thing to do about fenced brokers. */
+  public static String toStart(List<Integer> nodes) {
+    return "Start %s again, or see its log output if it runs.".formatted(Amounts.nodes(nodes));
+  }
+
+  private static Finding withoutController(QuorumView quorum, List<String> steps) {
+    Cause cause = ClusterCause.NO_ACTIVE_CONTROLLER;
+    Finding finding =
+        quorum.sentence().isEmpty()
+            ? Finding.of(cause, "The node did not report in time which controller is active.")
+            : Finding.of(
+                    cause,
+                    "Without an active controller, no leader is elected and nothing can be"
+                        + " changed.")
+                .because(quorum.sentence());
+    return finding.steps(steps.stream().map(Step::of).toList());
+  }
+
+  private static List<Finding> aboutLeaderless(ClusterView view) {
+    List<Integer> voters = view.silentVoters();
+    Finding finding =
+        withoutController(view.quorum(), of(view.quorum(), voters))
+            .details(
+                voters.isEmpty()
+                    ? List.of()
+                    : List.of("Voters without a response: %s.".formatted(Amounts.nodes(voters))));
+    // A frozen node still takes connections, so the asked node does not report it as missing.
+    List<Member> frozen =
+        view.members(Member.State.SILENT).stream()
+            .filter(member -> !view.quorum().isSilent(member.id()))
+            .toList();
+    return Stream.concat(
+            Stream.of(finding),
+            silent(frozen, "See the log output there, and restart a node that hangs.").stream())
+        .toList();
+  }
+
+  private static List<Finding> silent(List<Member> members, String step) {
+    return members.isEmpty()
+        ? List.of()
+        : each(
+            ids(members),
+            ClusterCause.NODE_SILENT,
+            "Node %s does not respond, and is not fenced.",
+            "This machine gets no response from %s. %s".formatted(nodes(members), step));
+  }
+
+  /** One finding for each node, all with the same step. */
+  private static List<Finding> each(List<Integer> nodes, Cause cause, String what, String step) {
+    return nodes.stream()
+        .map(id -> Finding.of(cause, what.formatted(id)).step(step).at(OptionalInt.of(id)))
+        .toList();
   }
 
   private static String healing(ClusterView view, List<Member> fenced) {
@@ -123,25 +183,26 @@ final class ClusterAdvice {
         .collect(Collectors.joining());
   }
 
-  private static List<Advice> aboutVoters(ClusterView view) {
+  private static List<Finding> aboutVoters(ClusterView view) {
     QuorumView quorum = view.quorum();
-    List<Advice> advice = new ArrayList<>();
-    List<Integer> fenced = view.members(Member.State.FENCED).stream().map(Member::id).toList();
-    List<Controller> silent =
-        quorum.silent().stream().filter(voter -> !fenced.contains(voter.id())).toList();
+    List<Finding> findings = new ArrayList<>();
+    List<Integer> fenced = ids(view.members(Member.State.FENCED));
+    List<Integer> silent = ids(quorum).stream().filter(id -> !fenced.contains(id)).toList();
     if (!silent.isEmpty()) {
-      advice.add(
-          new Advice(
-              Problem.VOTER_SILENT,
-              silent.stream().map(Controller::id).toList(),
+      findings.addAll(
+          each(
+              silent,
+              ClusterCause.VOTER_SILENT,
+              "The voter %s does not respond to the active controller.",
               "The active controller gets no response from %s. Start it, or see its log."
-                  .formatted(controllers(silent))));
+                  .formatted(Amounts.nodes(silent))));
     }
     for (int id : quorum.withoutVote()) {
-      advice.add(
-          new Advice(
-              Problem.NOT_A_VOTER,
+      findings.addAll(
+          each(
               List.of(id),
+              ClusterCause.NOT_A_VOTER,
+              "Node %s is missing from the controller quorum.",
               ("Node %s has the controller role but is not a voter: run 'barnabas cluster"
                       + " add-controller %s'. If that is intended, restart it with"
                       + " process.roles=broker, or stop it and remove it from the cluster.")
@@ -150,85 +211,69 @@ final class ClusterAdvice {
     IntendedVoters intended = quorum.intended();
     if (quorum.lacksVoters()
         && quorum.voters().size() + quorum.withoutVote().size() < intended.count()) {
-      advice.add(
-          new Advice(
-              Problem.TOO_FEW_VOTERS,
-              List.of(),
-              ("%s But %s names %s. Start the missing controllers and run 'barnabas cluster"
-                   + " add-controller NODE', or correct the setting and restart the controllers.")
-                  .formatted(
-                      Voters.tolerance(quorum.voters().size()),
-                      intended.named().isEmpty()
-                          ? "controller.quorum.bootstrap.servers"
-                          : "controller.quorum.voters",
-                      intended.named().isEmpty()
-                          ? intended.count()
-                          : Amounts.nodes(intended.named()))));
+      findings.add(
+          Finding.of(
+                  ClusterCause.TOO_FEW_VOTERS,
+                  "The quorum has fewer voters than its settings name.")
+              .step(
+                  ("%s But %s names %s. Start the missing controllers and run 'barnabas cluster"
+                       + " add-controller NODE', or correct the setting and restart the"
+                       + " controllers.")
+                      .formatted(
+                          Voters.tolerance(quorum.voters().size()),
+                          intended.named().isEmpty()
+                              ? "controller.quorum.bootstrap.servers"
+                              : "controller.quorum.voters",
+                          intended.named().isEmpty()
+                              ? intended.count()
+                              : Amounts.nodes(intended.named()))));
     }
-    return advice;
+    return findings;
   }
 
   /** Partitions stay assigned to a broker that was unregistered. */
-  private static List<Advice> aboutUnregistered(ClusterView view) {
+  private static List<Finding> aboutUnregistered(ClusterView view) {
     Set<Integer> ids = new TreeSet<>();
     view.partitions().forEach(each -> each.replicas().forEach(node -> ids.add(node.id())));
     view.members().stream().filter(Member::isBroker).forEach(member -> ids.remove(member.id()));
+    String step =
+        "Replace the replicas of the unregistered node %s: 'barnabas cluster remove-broker %s'.";
     return ids.stream()
         .map(
             id ->
-                new Advice(
-                    Problem.BROKER_UNREGISTERED,
-                    List.of(id),
-                    ("Replace the replicas of the unregistered node %s:"
-                            + " 'barnabas cluster remove-broker %s'.")
-                        .formatted(id, id)))
+                Finding.of(
+                        TopicCause.BROKER_UNREGISTERED,
+                        "Node %s has replicas, but is not registered.".formatted(id))
+                    .step(step.formatted(id, id))
+                    .at(OptionalInt.of(id)))
         .toList();
   }
 
-  private static List<Advice> aboutDisks(int node, BrokerDisks disks) {
-    List<Advice> advice = new ArrayList<>();
-    for (String path : disks.failed()) {
-      advice.add(
-          new Advice(
-              Problem.DISK_FAILED,
-              List.of(node),
-              Optional.of(path),
-              "Replace the failed disk of %s on node %s, and restart the node."
-                  .formatted(path, node)));
+  private static List<Finding> aboutDisks(int node, BrokerDisks its, Disks disks) {
+    List<Finding> findings = new ArrayList<>();
+    for (String path : its.failed()) {
+      findings.add(
+          disks
+              .describe(node, path, TopicCause.DISK_FAILED)
+              .step(
+                  "Replace the failed disk of %s on node %s, and restart the node."
+                      .formatted(path, node)));
     }
-    for (String path : disks.full()) {
-      advice.add(
-          new Advice(
-              Problem.DISK_FULL,
-              List.of(node),
-              Optional.of(path),
-              ("Free space on the full disk of %s on node %s: 'barnabas cluster disks --topics'"
-                   + " shows the largest topics, and 'barnabas topics trim' deletes old records.")
-                  .formatted(path, node)));
+    for (String path : its.full()) {
+      findings.add(
+          disks
+              .describe(node, path, TopicCause.DISK_FULL)
+              .step(
+                  ("Free space on the full disk of %s on node %s: 'barnabas cluster disks --topics'"
+                       + " shows the largest topics, and 'barnabas topics trim' deletes old"
+                       + " records.")
+                      .formatted(path, node)));
     }
-    return advice;
-  }
-
-  /** A frozen node still takes connections, so the asked node does not report it as missing. */
-  private static List<Advice> aboutFrozen(ClusterView view) {
-    List<Member> frozen =
-        view.members(Member.State.SILENT).stream()
-            .filter(member -> !view.quorum().isSilent(member.id()))
-            .toList();
-    return frozen.isEmpty()
-        ? List.of()
-        : List.of(
-            new Advice(
-                Problem.NODE_SILENT,
-                ids(frozen),
-                ("This machine gets no response from %s. See the log output there, and"
-                            + " restart a node")
-                        .formatted(nodes(frozen))
-                    + " that hangs."));
+    return findings;
   }
 
   /** A cluster that has grown from one node may still have topics with one replica. */
-  private static List<Advice> aboutReplicas(ClusterView view) {
+  private static List<Finding> aboutReplicas(ClusterView view) {
     long brokers = view.members().stream().filter(Member::isBroker).count();
     boolean raisesInternal =
         view.balancer().filter(it -> it.mode().equals("on") && !it.isPaused()).isPresent();
@@ -248,13 +293,12 @@ final class ClusterAdvice {
         single.size() > MOST_NAMED ? " and %s more".formatted(single.size() - MOST_NAMED) : "";
     ShellCommand command = ShellCommand.of("topics replicas", single.getFirst(), USUAL_REPLICAS);
     return List.of(
-        new Advice(
-            Problem.SINGLE_REPLICA,
-            List.of(),
-            "Give %s a second replica, with 'barnabas topics replicas': a single replica"
-                    .formatted(Amounts.count(single.size(), "topic"))
-                + " is lost with its disk (%s%s).".formatted(named, more)
-                + (brokers < USUAL_REPLICAS ? "" : " Begin with '%s'.".formatted(command))));
+        Finding.of(ClusterCause.SINGLE_REPLICA, "Some topics have only one replica.")
+            .step(
+                "Give %s a second replica, with 'barnabas topics replicas': a single replica"
+                        .formatted(Amounts.count(single.size(), "topic"))
+                    + " is lost with its disk (%s%s).".formatted(named, more)
+                    + (brokers < USUAL_REPLICAS ? "" : " Begin with '%s'.".formatted(command))));
   }
 
   static String nodes(List<Member> members) {
@@ -267,9 +311,5 @@ final class ClusterAdvice {
 
   private static List<Integer> ids(QuorumView quorum) {
     return quorum.silent().stream().map(Controller::id).toList();
-  }
-
-  private static String controllers(List<Controller> controllers) {
-    return Amounts.nodes(controllers.stream().map(Controller::id).toList());
   }
 }

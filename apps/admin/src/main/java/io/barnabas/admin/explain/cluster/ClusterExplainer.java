@@ -4,8 +4,8 @@ import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.Reports;
-import io.barnabas.admin.cluster.Advice;
 import io.barnabas.admin.cluster.BalancerView;
+import io.barnabas.admin.cluster.ClusterAdvice;
 import io.barnabas.admin.cluster.ClusterHealth;
 import io.barnabas.admin.cluster.ClusterView;
 import io.barnabas.admin.cluster.ClusterView.Member;
@@ -13,10 +13,12 @@ import io.barnabas.admin.cluster.NodeProbe;
 import io.barnabas.admin.cluster.QuorumView;
 import io.barnabas.admin.events.ClusterHistory;
 import io.barnabas.admin.events.EventSubject;
+import io.barnabas.admin.explain.ClusterCause;
 import io.barnabas.admin.explain.Explanation;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Severity;
 import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.admin.explain.TopicCause;
 import io.barnabas.admin.explain.Unknown;
 import io.barnabas.admin.explain.balancer.BalancerFindings;
 import io.barnabas.admin.explain.group.GroupSurvey;
@@ -25,10 +27,8 @@ import io.barnabas.admin.explain.mirror.MirrorFindings;
 import io.barnabas.admin.explain.topic.BrokerStates;
 import io.barnabas.admin.explain.topic.ClientFindings;
 import io.barnabas.admin.explain.topic.ReplicaFindings;
-import io.barnabas.admin.explain.topic.ReplicaFindings.AtNode;
 import io.barnabas.admin.explain.topic.SetAsideFindings;
 import io.barnabas.admin.explain.topic.TieringFindings;
-import io.barnabas.admin.explain.topic.TopicCause;
 import io.barnabas.admin.topics.PartitionPage;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.admin.units.Times;
@@ -44,7 +44,6 @@ import io.barnabas.reports.replicas.PartitionsQuery;
 import io.barnabas.reports.replicas.SetAsideQuery;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.IntPredicate;
@@ -111,17 +110,14 @@ public final class ClusterExplainer {
 
   /** A starting node knows only its quorum. */
   private static Explanation starting(String subject, ClusterHealth health) {
-    BrokerStates none = new BrokerStates(List.of(), List.of());
-    List<AtNode> found = new HealthFindings(health, none, Map.of(), List.of()).all();
     return Explanation.of(subject, Times.nowMs())
-        .findings(found.stream().map(AtNode::finding).toList())
+        .findings(List.of(ClusterAdvice.onStart(health.quorumView())))
         .build();
   }
 
   private Explanation cluster(Admin admin, ClusterView view) {
-    for (AtNode each : problems()) {
-      boolean isOnlySilent = each.finding().is(ClusterCause.NODE_SILENT) && health.isHealthy();
-      Finding finding = each.finding().at(each.node());
+    for (Finding finding : problems(view)) {
+      boolean isOnlySilent = finding.is(ClusterCause.NODE_SILENT) && health.isHealthy();
       if (finding.is(ClusterCause.NO_ACTIVE_CONTROLLER) && isOnlySlow(view)) {
         out.cannotTell(Unknown.Reason.NO_RESPONSE, "The quorum was not described in time.");
       } else {
@@ -243,12 +239,12 @@ public final class ClusterExplainer {
   private Explanation node(ClusterView view, Member member) {
     int id = member.id();
     List<Finding> problems =
-        problems().stream()
+        problems(view).stream()
             .filter(
                 each ->
                     each.node().equals(OptionalInt.of(id))
-                        || each.finding().is(ClusterCause.NO_ACTIVE_CONTROLLER))
-            .map(AtNode::finding)
+                        || each.is(ClusterCause.NO_ACTIVE_CONTROLLER))
+            .map(each -> each.at(OptionalInt.empty()))
             .toList();
     out.findings(problems);
     ofRunningNodes(view).stream()
@@ -261,7 +257,7 @@ public final class ClusterExplainer {
           member.state() == Member.State.FENCED
               ? brokers.fenced(id)
               : Finding.of(ClusterCause.NODE_SILENT, "Node %s does not respond.".formatted(id))
-                  .step(Advice.toStart(List.of(id))));
+                  .step(ClusterAdvice.toStart(List.of(id))));
     }
     BalancerQuery moves = BalancerQuery.page(0, BalancerQuery.MAX_LIMIT);
     BalancerView.of(reports.ask(nodes.byNode().keySet(), moves).byNode())
@@ -301,8 +297,8 @@ public final class ClusterExplainer {
     out.unknowns(brokers.gaps(clients.missing()));
   }
 
-  private List<AtNode> problems() {
-    List<AtNode> replicas = List.of();
+  private List<Finding> problems(ClusterView view) {
+    List<Finding> replicas = List.of();
     boolean areWell = health.withoutLeader().orElse(0L) + health.underReplicated().orElse(0L) == 0;
     if (!areWell && !nodes.byNode().isEmpty()) {
       PartitionPage page =
@@ -316,7 +312,7 @@ public final class ClusterExplainer {
                 .formatted(page.partitions().size(), Amounts.count(page.total())));
       }
     }
-    return new HealthFindings(health, brokers, nodes.byNode(), replicas).all();
+    return new HealthFindings(view, brokers, nodes.byNode(), replicas).all();
   }
 
   /** The events of partitions would crowd out those of nodes. */

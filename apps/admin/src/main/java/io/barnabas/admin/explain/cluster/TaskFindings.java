@@ -1,6 +1,7 @@
 package io.barnabas.admin.explain.cluster;
 
 import io.barnabas.admin.cluster.ClusterTasks;
+import io.barnabas.admin.explain.ClusterCause;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Severity;
 import io.barnabas.admin.explain.Unknown;

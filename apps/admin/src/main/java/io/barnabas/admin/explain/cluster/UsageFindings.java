@@ -1,5 +1,6 @@
 package io.barnabas.admin.explain.cluster;
 
+import io.barnabas.admin.explain.ClusterCause;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.units.Amounts;

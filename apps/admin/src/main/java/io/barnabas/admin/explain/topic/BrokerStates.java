@@ -2,10 +2,11 @@ package io.barnabas.admin.explain.topic;
 
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.Reports;
-import io.barnabas.admin.cluster.Advice;
+import io.barnabas.admin.cluster.ClusterAdvice;
 import io.barnabas.admin.events.ClusterHistory;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.admin.explain.TopicCause;
 import io.barnabas.admin.explain.Unknown;
 import io.barnabas.reports.events.Event;
 import io.barnabas.reports.events.EventKind;
@@ -72,7 +73,7 @@ public record BrokerStates(List<Node> brokers, List<Event> events) {
   public Finding fenced(int node) {
     Finding finding =
         Finding.of(TopicCause.BROKER_FENCED, whyFenced(node))
-            .step(Advice.toStart(List.of(node)))
+            .step(ClusterAdvice.toStart(List.of(node)))
             .step(
                 "If it will not return, remove it. Other brokers take any replicas that it has.",
                 ShellCommand.of("cluster remove-broker", node));

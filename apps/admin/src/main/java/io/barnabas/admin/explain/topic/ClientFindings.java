@@ -5,6 +5,7 @@ import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Severity;
 import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.admin.explain.TopicCause;
 import io.barnabas.admin.transactions.HeldUpPartition;
 import io.barnabas.admin.transactions.TransactionSummary;
 import io.barnabas.admin.units.Amounts;

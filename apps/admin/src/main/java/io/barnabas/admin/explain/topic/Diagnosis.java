@@ -1,9 +1,10 @@
 package io.barnabas.admin.explain.topic;
 
 import io.barnabas.admin.ErrorMessages;
-import io.barnabas.admin.cluster.Advice;
+import io.barnabas.admin.cluster.ClusterAdvice;
 import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.explain.Step;
+import io.barnabas.admin.explain.TopicCause;
 import io.barnabas.admin.topics.PartitionView.ReplicaPosition;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.reports.node.DiskState;
@@ -70,7 +71,9 @@ record Diagnosis(TopicCause cause, String why, List<Step> steps) {
 
   private static Diagnosis ofFenced(int node, BrokerStates brokers) {
     return new Diagnosis(
-        TopicCause.BROKER_FENCED, brokers.whyFenced(node), Step.of(Advice.toStart(List.of(node))));
+        TopicCause.BROKER_FENCED,
+        brokers.whyFenced(node),
+        Step.of(ClusterAdvice.toStart(List.of(node))));
   }
 
   static Diagnosis ofSilent(int node) {

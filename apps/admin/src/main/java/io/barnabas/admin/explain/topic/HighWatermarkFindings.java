@@ -2,6 +2,7 @@ package io.barnabas.admin.explain.topic;
 
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.admin.explain.TopicCause;
 import io.barnabas.admin.topics.PartitionView;
 import io.barnabas.admin.topics.PartitionView.ReplicaPosition;
 import java.util.List;

@@ -5,6 +5,7 @@ import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Severity;
 import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.explain.Step;
+import io.barnabas.admin.explain.TopicCause;
 import io.barnabas.admin.topics.PartitionPage;
 import io.barnabas.admin.topics.PartitionView;
 import io.barnabas.admin.topics.PartitionView.ReplicaPosition;
@@ -27,8 +28,6 @@ import org.apache.kafka.common.TopicPartition;
  * share a finding, which has the numbers of the first.
  */
 public final class ReplicaFindings {
-  /** A finding, and the node whose replicas it is about. */
-  public record AtNode(OptionalInt node, Finding finding) {}
 
   /** Worst first. */
   private enum Symptom {
@@ -52,7 +51,8 @@ public final class ReplicaFindings {
 
   private ReplicaFindings() {}
 
-  public static List<AtNode> of(PartitionPage page, BrokerStates brokers) {
+  /** Each finding names the node whose replicas it is about, if there is one. */
+  public static List<Finding> of(PartitionPage page, BrokerStates brokers) {
     List<Integer> silent =
         page.missing().stream().filter(MissingNode::isSilent).map(MissingNode::node).toList();
     Map<Key, List<Case>> alike = new LinkedHashMap<>();
@@ -65,8 +65,7 @@ public final class ReplicaFindings {
         .forEach(each -> alike.computeIfAbsent(each.key(), _ -> new ArrayList<>()).add(each));
     return Stream.concat(
             alike.values().stream().map(ReplicaFindings::finding),
-            HighWatermarkFindings.of(page.partitions()).stream()
-                .map(finding -> new AtNode(OptionalInt.empty(), finding)))
+            HighWatermarkFindings.of(page.partitions()).stream())
         .toList();
   }
 
@@ -143,7 +142,7 @@ public final class ReplicaFindings {
     return new Case(key, partition, diagnosis, since);
   }
 
-  private static AtNode finding(List<Case> cases) {
+  private static Finding finding(List<Case> cases) {
     Case first = cases.getFirst();
     Key key = first.key();
     PartitionNames names = new PartitionNames(cases.stream().map(Case::id).toList());
@@ -157,7 +156,7 @@ public final class ReplicaFindings {
                     .min())
             .because(first.diagnosis().why())
             .steps(first.diagnosis().steps());
-    return new AtNode(key.node(), withEvidence(finding, first));
+    return withEvidence(finding, first).at(key.node());
   }
 
   private static String what(Key key, PartitionNames names) {

@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.toList;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Severity;
 import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.admin.explain.TopicCause;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.admin.units.Times;
 import io.barnabas.reports.replicas.PartitionRetention;

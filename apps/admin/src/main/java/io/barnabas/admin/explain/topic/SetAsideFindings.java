@@ -4,6 +4,7 @@ import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.explain.Step;
+import io.barnabas.admin.explain.TopicCause;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.reports.replicas.SetAsideReport;
 import java.util.ArrayList;

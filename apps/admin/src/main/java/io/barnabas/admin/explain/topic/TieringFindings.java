@@ -3,6 +3,7 @@ package io.barnabas.admin.explain.topic;
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.admin.explain.TopicCause;
 import io.barnabas.admin.topics.TieringView;
 import io.barnabas.admin.topics.TopicConfigs;
 import io.barnabas.admin.units.Amounts;

@@ -8,6 +8,7 @@ import io.barnabas.admin.events.ClusterHistory;
 import io.barnabas.admin.explain.Explanation;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.admin.explain.TopicCause;
 import io.barnabas.admin.explain.Unknown;
 import io.barnabas.admin.explain.balancer.BalancerFindings;
 import io.barnabas.admin.explain.group.GroupExplainer;
@@ -113,7 +114,8 @@ public final class TopicExplainer {
 
   private Explanation complete(
       Explanation.Builder out, PartitionPage page, PartitionPage problems, BrokerStates brokers) {
-    ReplicaFindings.of(problems, brokers).forEach(each -> out.finding(each.finding()));
+    ReplicaFindings.of(problems, brokers)
+        .forEach(each -> out.finding(each.at(OptionalInt.empty())));
     addSilence(out, page, brokers);
     addMoves(out, page);
     addRefusedWrites(out, brokers);

@@ -6,6 +6,7 @@ import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.admin.explain.TopicCause;
 import io.barnabas.admin.explain.mirror.MirrorFindings;
 import io.barnabas.admin.mirror.Mirrors;
 import io.barnabas.admin.topics.TieringView;

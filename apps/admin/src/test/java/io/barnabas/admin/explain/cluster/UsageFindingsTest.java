@@ -2,8 +2,9 @@ package io.barnabas.admin.explain.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.admin.explain.ClusterCause;
 import io.barnabas.admin.explain.Finding;
-import io.barnabas.admin.explain.topic.TopicCause;
+import io.barnabas.admin.explain.TopicCause;
 import io.barnabas.reports.node.DiskReport;
 import io.barnabas.reports.node.DiskReport.TopicUsage;
 import io.barnabas.reports.node.DiskState;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Severity;
+import io.barnabas.admin.explain.TopicCause;
 import io.barnabas.admin.topics.PartitionPage;
 import io.barnabas.admin.topics.PartitionView;
 import io.barnabas.reports.json.Json;
@@ -148,6 +149,6 @@ class ReplicaFindingsTest {
   private static List<Finding> findings(List<MissingNode> missing, PartitionView... partitions) {
     PartitionPage page =
         new PartitionPage(0, Optional.empty(), partitions.length, List.of(partitions), missing);
-    return ReplicaFindings.of(page, BROKERS).stream().map(ReplicaFindings.AtNode::finding).toList();
+    return ReplicaFindings.of(page, BROKERS);
   }
 }

@@ -1,11 +1,8 @@
-package io.barnabas.admin.explain.topic;
+package io.barnabas.admin.explain;
 
 import static io.barnabas.admin.explain.Severity.ERROR;
 import static io.barnabas.admin.explain.Severity.NOTE;
 import static io.barnabas.admin.explain.Severity.WARNING;
-
-import io.barnabas.admin.explain.Cause;
-import io.barnabas.admin.explain.Severity;
 
 /**
  * The causes of findings about partitions. A replica's cause is an error if it leaves its partition

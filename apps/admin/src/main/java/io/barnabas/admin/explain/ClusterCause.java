@@ -1,11 +1,8 @@
-package io.barnabas.admin.explain.cluster;
+package io.barnabas.admin.explain;
 
 import static io.barnabas.admin.explain.Severity.ERROR;
 import static io.barnabas.admin.explain.Severity.NOTE;
 import static io.barnabas.admin.explain.Severity.WARNING;
-
-import io.barnabas.admin.explain.Cause;
-import io.barnabas.admin.explain.Severity;
 
 /** The causes of findings about nodes. Those that they share with partitions are topic causes. */
 public enum ClusterCause implements Cause {
