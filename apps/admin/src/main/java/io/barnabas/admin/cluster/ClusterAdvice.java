@@ -65,8 +65,12 @@ public final class ClusterAdvice {
 
   /** What to do about the cluster: one or two sentences for each problem. */
   static List<String> of(ClusterView view) {
- Disks withoutEvidence = (node, directory, cause) -> Finding.of(cause, "The disk of %s on node %s needs attention.".formatted(directory, node));
- return Stream.of(on(view, withoutEvidence).stream()
+    Disks withoutEvidence =
+        (node, directory, cause) ->
+            Finding.of(
+                cause, "The disk of %s on node %s needs attention.".formatted(directory, node));
+    return Stream.of(
+            on(view, withoutEvidence).stream()
                 .flatMap(finding -> finding.steps().stream())
                 .map(Step::text),
             hasUnexplainedPartitions(view)
@@ -217,8 +221,8 @@ public final class ClusterAdvice {
                   "The quorum has fewer voters than its settings name.")
               .step(
                   ("%s But %s names %s. Start the missing controllers and run 'barnabas cluster"
-                       + " add-controller NODE', or correct the setting and restart the"
-                       + " controllers.")
+                          + " add-controller NODE', or correct the setting and restart the"
+                          + " controllers.")
                       .formatted(
                           Voters.tolerance(quorum.voters().size()),
                           intended.named().isEmpty()
@@ -265,8 +269,8 @@ public final class ClusterAdvice {
               .describe(node, path, TopicCause.DISK_FULL)
               .step(
                   ("Free space on the full disk of %s on node %s: 'barnabas cluster disks --topics'"
-                       + " shows the largest topics, and 'barnabas topics trim' deletes old"
-                       + " records.")
+                          + " shows the largest topics, and 'barnabas topics trim' deletes old"
+                          + " records.")
                       .formatted(path, node)));
     }
     return findings;

@@ -74,7 +74,7 @@ public record SecurityFeature(
       credentials.accept(new TokenCredentials(world, tokens.get(), controller::image));
       lifecycle.add(
           "The removal of expired tokens",
-          TokenExpiry.start(world, controller, tokens.get().checkInterval()));
+          new TokenExpiry(world, controller, tokens.get().checkInterval()));
     }
     credentials.follow(controller::image);
   }
