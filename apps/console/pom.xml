@@ -52,6 +52,10 @@
     </dependency>
     <dependency>
       <groupId>io.barnabas</groupId>
+      <artifactId>barnabas-groups</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.barnabas</groupId>
       <artifactId>barnabas-security</artifactId>
     </dependency>
     <dependency>

@@ -27,10 +27,6 @@
       <artifactId>barnabas-replica</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.barnabas</groupId>
-      <artifactId>barnabas-reports</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
     </dependency>
@@ -50,19 +46,6 @@
       <groupId>io.barnabas</groupId>
       <artifactId>barnabas-world-simulated</artifactId>
       <scope>test</scope>
-    </dependency>
-    <!-- Apache Kafka's own record classes, the oracle: tests only. -->
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-group-coordinator</artifactId>
-      <version>${kafka.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
   </dependencies>
 </project>

@@ -3,7 +3,7 @@ package io.barnabas.groups;
 import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 import static org.apache.kafka.common.config.ConfigDef.Range.between;
 
-import io.barnabas.coordinator.group.consumer.ConsumerLimits;
+import io.barnabas.groups.consumer.ConsumerLimits;
 import io.barnabas.settings.Declarations;
 import io.barnabas.settings.Setting;
 import io.barnabas.settings.SettingsException;

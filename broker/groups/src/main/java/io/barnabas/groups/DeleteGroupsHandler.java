@@ -4,7 +4,7 @@ import io.barnabas.api.AccessChecks;
 import io.barnabas.api.Futures;
 import io.barnabas.api.Handler;
 import io.barnabas.control.FutureFailures;
-import io.barnabas.coordinator.group.state.GroupCommand;
+import io.barnabas.groups.state.GroupCommand;
 import io.barnabas.net.Call;
 import java.util.LinkedHashMap;
 import java.util.Map;

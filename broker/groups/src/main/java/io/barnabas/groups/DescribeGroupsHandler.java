@@ -3,7 +3,7 @@ package io.barnabas.groups;
 import io.barnabas.api.AccessChecks;
 import io.barnabas.api.AuthorizedOperations;
 import io.barnabas.api.Handler;
-import io.barnabas.coordinator.group.GroupReads;
+import io.barnabas.groups.machine.GroupReads;
 import io.barnabas.net.Call;
 import java.util.LinkedHashSet;
 import org.apache.kafka.common.acl.AclOperation;

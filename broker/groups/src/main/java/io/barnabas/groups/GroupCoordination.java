@@ -1,23 +1,21 @@
 package io.barnabas.groups;
 
 import io.barnabas.coordinator.RemoteTasks;
-import io.barnabas.coordinator.group.GroupMachine;
-import io.barnabas.coordinator.group.share.ShareLimits;
-import io.barnabas.coordinator.group.state.GroupCommand;
-import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.coordinator.runtime.CoordinatorLogic;
 import io.barnabas.coordinator.runtime.CoordinatorOptions;
 import io.barnabas.coordinator.runtime.StateMemory;
-import io.barnabas.metadata.ClusterImage;
+import io.barnabas.groups.machine.GroupExtension;
+import io.barnabas.groups.machine.GroupMachine;
+import io.barnabas.groups.state.GroupCommand;
+import io.barnabas.groups.state.GroupsState;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.settings.NodeSettings;
-import io.barnabas.settings.ShareGroupConfig;
-import io.barnabas.settings.ShareSettings;
 import io.barnabas.settings.Values;
 import io.barnabas.world.World;
 import io.barnabas.world.heap.HeapAccount;
 import io.barnabas.world.heap.HeapShare;
+import java.util.Optional;
 import org.apache.kafka.common.internals.Topic;
 
 /** Makes the coordinator of groups from the settings. */
@@ -35,18 +33,15 @@ public final class GroupCoordination {
 
   /** The coordinator has no groups until it gets an image. */
   public static Coordinator<GroupsState, GroupCommand> of(
-      World world,
-      NodeSettings settings,
-      Replicas replicas,
-      RemoteTasks<GroupsState, GroupCommand, ?> tasks) {
-    return of(world, settings, replicas, tasks, world.heap());
+      World world, NodeSettings settings, Replicas replicas, Optional<GroupExtension> extension) {
+    return of(world, settings, replicas, extension, world.heap());
   }
 
   static Coordinator<GroupsState, GroupCommand> of(
       World world,
       NodeSettings settings,
       Replicas replicas,
-      RemoteTasks<GroupsState, GroupCommand, ?> tasks,
+      Optional<GroupExtension> extension,
       HeapAccount heap) {
     long maxStateBytes = heap.of(HeapShare.GROUPS).maxBytes();
     Values values = settings.values();
@@ -59,9 +54,11 @@ public final class GroupCoordination {
                 GroupCoordinatorSettings.limits(values),
                 ConsumerGroupSettings.limits(values),
                 StreamsGroupSettings.limits(values),
-                (image, group) -> shareLimits(settings, image, group),
+                extension,
                 maxStateBytes / HISTORY_DIVISOR / values.get(GroupCoordinatorSettings.PARTITIONS)),
-            tasks),
+            extension
+                .<RemoteTasks<GroupsState, GroupCommand, ?>>map(GroupExtension::tasks)
+                .orElseGet(RemoteTasks::none)),
         new CoordinatorOptions(
             Topic.GROUP_METADATA_TOPIC_NAME,
             values.get(GroupCoordinatorSettings.COMMIT_TIMEOUT_MS),
@@ -69,13 +66,5 @@ public final class GroupCoordination {
             MAX_QUEUED,
             MAX_BATCH_BYTES,
             new StateMemory(world.clock(), heap, HeapShare.GROUPS)));
-  }
-
-  private static ShareLimits shareLimits(NodeSettings settings, ClusterImage image, String group) {
-    ShareGroupConfig config = ShareGroupConfig.of(settings, image, group);
-    return new ShareLimits(
-        config.sessionTimeoutMs(),
-        config.heartbeatIntervalMs(),
-        settings.get(ShareSettings.MAX_SIZE));
   }
 }

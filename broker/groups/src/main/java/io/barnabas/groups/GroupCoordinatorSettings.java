@@ -4,14 +4,13 @@ import static org.apache.kafka.common.config.ConfigDef.Importance.HIGH;
 import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 import static org.apache.kafka.common.config.ConfigDef.Range.between;
 
-import io.barnabas.coordinator.group.consumer.ConsumerLimits;
-import io.barnabas.coordinator.group.state.GroupLimits;
+import io.barnabas.groups.consumer.ConsumerLimits;
+import io.barnabas.groups.state.GroupLimits;
 import io.barnabas.metadata.settings.GroupBounds;
 import io.barnabas.settings.Declarations;
 import io.barnabas.settings.Setting;
 import io.barnabas.settings.SettingsException;
 import io.barnabas.settings.SettingsReader;
-import io.barnabas.settings.ShareSettings;
 import io.barnabas.settings.Values;
 import java.util.concurrent.TimeUnit;
 
@@ -94,8 +93,7 @@ public final class GroupCoordinatorSettings {
   /** All settings of groups, of any protocol. */
   public static final Declarations ALL =
       Declarations.of(
-          DECLARE.build(
-              GroupCoordinatorSettings::check, reader -> reader.keep(bounds(reader.values()))),
+          DECLARE.build(GroupCoordinatorSettings::check, reader -> reader.keep(bounds(reader))),
           ConsumerGroupSettings.ALL,
           StreamsGroupSettings.ALL);
 
@@ -119,8 +117,12 @@ public final class GroupCoordinatorSettings {
         values.get(RETENTION_CHECK_MS));
   }
 
-  /** The bounds for the groups' own settings, which the handlers of configs enforce. */
-  private static GroupBounds bounds(Values values) {
+  /**
+   * The bounds for the groups' own settings, which the handlers of configs enforce. Those of share
+   * groups come from an earlier check in the catalog.
+   */
+  private static GroupBounds bounds(SettingsReader reader) throws SettingsException {
+    Values values = reader.values();
     ConsumerLimits consumers = ConsumerGroupSettings.limits(values);
     return new GroupBounds(
         consumers.minSessionTimeoutMs(),
@@ -130,6 +132,6 @@ public final class GroupCoordinatorSettings {
         consumers.maxHeartbeatIntervalMs(),
         consumers.heartbeatIntervalMs(),
         StreamsGroupSettings.limits(values).bounds(),
-        ShareSettings.bounds(values));
+        reader.require(GroupBounds.Share.class));
   }
 }

@@ -2,9 +2,9 @@ package io.barnabas.groups;
 
 import io.barnabas.api.AccessChecks;
 import io.barnabas.api.Futures;
-import io.barnabas.coordinator.group.state.GroupCommand;
-import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.groups.state.GroupCommand;
+import io.barnabas.groups.state.GroupsState;
 import io.barnabas.net.Call;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -14,7 +14,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /** The handlers' access to the coordinator of groups. */
-record Groups(Coordinator<GroupsState, GroupCommand> coordinator) {
+public record Groups(Coordinator<GroupsState, GroupCommand> coordinator) {
   /**
    * Submits a command to this node's coordinator of a group, and answers with the outcome.
    *
@@ -46,7 +46,7 @@ record Groups(Coordinator<GroupsState, GroupCommand> coordinator) {
     Futures.answer(call, decided, answer, refusal);
   }
 
-  static GroupCommand.Client client(Call call) {
+  public static GroupCommand.Client client(Call call) {
     return new GroupCommand.Client(
         call.clientId(), "/" + call.client().remoteAddress().getAddress().getHostAddress());
   }

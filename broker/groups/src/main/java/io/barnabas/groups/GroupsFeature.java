@@ -3,33 +3,33 @@ package io.barnabas.groups;
 import io.barnabas.api.Feature;
 import io.barnabas.api.InternalTopic;
 import io.barnabas.api.Lifecycle;
+import io.barnabas.api.OffsetsSnapshot;
 import io.barnabas.api.Reporter;
 import io.barnabas.api.Route;
 import io.barnabas.api.audit.Auditor;
 import io.barnabas.api.pipeline.InternalClient;
 import io.barnabas.api.verification.TransactionVerifier;
 import io.barnabas.control.Controller;
-import io.barnabas.coordinator.group.share.ShareStateTasks;
-import io.barnabas.coordinator.group.state.GroupCommand;
-import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
-import io.barnabas.coordinator.share.ShareStateStore;
+import io.barnabas.groups.machine.GroupExtension;
 import io.barnabas.groups.reports.GroupReporters;
 import io.barnabas.groups.reports.LagSampler;
-import io.barnabas.groups.share.ShareGroups;
+import io.barnabas.groups.state.GroupCommand;
+import io.barnabas.groups.state.GroupsState;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.settings.NewTopicSettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
 import io.barnabas.world.heap.HeapShare;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.apache.kafka.common.internals.Topic;
 
-/** Classic, consumer, streams and share groups, and committed offsets, also in transactions. */
+/** Classic, consumer and streams groups, and committed offsets, also in transactions. */
 public final class GroupsFeature implements Feature {
   private final World world;
   private final NodeSettings settings;
@@ -37,7 +37,7 @@ public final class GroupsFeature implements Feature {
   private final Replicas replicas;
   private final InternalClient client;
   private final TransactionVerifier verifier;
-  private final ShareStateStore shareStates;
+
   private final Groups groups;
   private final LagSampler lags;
 
@@ -49,24 +49,32 @@ public final class GroupsFeature implements Feature {
       Replicas replicas,
       InternalClient client,
       TransactionVerifier verifier,
-      ShareStateStore shareStates) {
+      Optional<GroupExtension> extension) {
     this.world = world;
     this.settings = settings;
     this.controller = controller;
     this.replicas = replicas;
     this.client = client;
     this.verifier = verifier;
-    this.shareStates = shareStates;
-    ShareStateTasks tasks = new ShareStateTasks(world, shareStates);
-    groups = new Groups(GroupCoordination.of(world, settings, replicas, tasks));
+
+    groups = new Groups(GroupCoordination.of(world, settings, replicas, extension));
     lags =
         new LagSampler(
-            world, coordinator(), replicas, shareStates, world.heap().of(HeapShare.LAG_TRENDS));
+            world, coordinator(), replicas, extension, world.heap().of(HeapShare.LAG_TRENDS));
   }
 
-  /** The group coordinator, for metrics and for the markers of transactions. */
+  /**
+   * The group coordinator, for metrics, the markers of transactions and the extension's handlers.
+   */
   public Coordinator<GroupsState, GroupCommand> coordinator() {
     return groups.coordinator();
+  }
+
+  /** The offsets in the partitions that this node has loaded, for backups. */
+  public Map<Integer, OffsetsSnapshot> loadedOffsets() {
+    Map<Integer, OffsetsSnapshot> offsets = new TreeMap<>();
+    coordinator().loadedStates().forEach((number, state) -> offsets.put(number, state.offsets()));
+    return offsets;
   }
 
   /** For metrics; see {@link LagSampler#overduePartitions}. */
@@ -76,14 +84,7 @@ public final class GroupsFeature implements Feature {
 
   @Override
   public List<Route<?>> routes() {
-    List<Route<?>> routes = new ArrayList<>(ownRoutes());
-    routes.addAll(
-        new ShareGroups(coordinator(), controller::image, Groups::client)
-            .routes(shareStates, replicas));
-    return routes;
-  }
 
-  private List<Route<?>> ownRoutes() {
     Supplier<ClusterImage> images = controller::image;
     Auditor auditor = new GroupChanges();
     CoordinatorCheck check = new CoordinatorCheck(world, controller, replicas, settings.nodeId());

@@ -1,7 +1,7 @@
 package io.barnabas.groups;
 
 import io.barnabas.api.Handler;
-import io.barnabas.coordinator.group.GroupReads;
+import io.barnabas.groups.machine.GroupReads;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
 import org.apache.kafka.common.acl.AclOperation;

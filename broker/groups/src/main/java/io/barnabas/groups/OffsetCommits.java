@@ -2,7 +2,7 @@ package io.barnabas.groups;
 
 import io.barnabas.api.AccessChecks;
 import io.barnabas.coordinator.OpenTransaction;
-import io.barnabas.coordinator.group.state.GroupCommand;
+import io.barnabas.groups.state.GroupCommand;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;

@@ -1,7 +1,7 @@
 package io.barnabas.groups;
 
 import io.barnabas.api.Handler;
-import io.barnabas.coordinator.group.state.GroupCommand;
+import io.barnabas.groups.state.GroupCommand;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.net.Call;
 import java.util.function.Supplier;

@@ -2,9 +2,9 @@ package io.barnabas.groups;
 
 import io.barnabas.api.AccessChecks;
 import io.barnabas.api.Handler;
-import io.barnabas.coordinator.group.GroupReads;
-import io.barnabas.coordinator.group.state.CommittedOffset;
-import io.barnabas.coordinator.group.state.GroupsState;
+import io.barnabas.groups.machine.GroupReads;
+import io.barnabas.groups.state.CommittedOffset;
+import io.barnabas.groups.state.GroupsState;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.Access;

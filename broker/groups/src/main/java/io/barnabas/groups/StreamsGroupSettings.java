@@ -2,7 +2,7 @@ package io.barnabas.groups;
 
 import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 
-import io.barnabas.coordinator.group.streams.StreamsLimits;
+import io.barnabas.groups.streams.StreamsLimits;
 import io.barnabas.metadata.settings.GroupBounds;
 import io.barnabas.settings.Declarations;
 import io.barnabas.settings.Setting;

@@ -2,8 +2,8 @@ package io.barnabas.groups;
 
 import io.barnabas.api.AccessChecks;
 import io.barnabas.api.Handler;
-import io.barnabas.coordinator.group.state.GroupCommand;
-import io.barnabas.coordinator.group.streams.TopologyDescriptions;
+import io.barnabas.groups.state.GroupCommand;
+import io.barnabas.groups.streams.TopologyDescriptions;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.net.Call;
 import java.util.function.Supplier;

@@ -1,9 +1,9 @@
 package io.barnabas.groups;
 
 import io.barnabas.api.pipeline.InternalClient;
-import io.barnabas.coordinator.group.streams.StreamsResult;
-import io.barnabas.coordinator.topology.TopicPlan;
-import io.barnabas.coordinator.topology.Topology.InternalTopic;
+import io.barnabas.groups.streams.StreamsResult;
+import io.barnabas.groups.topology.TopicPlan;
+import io.barnabas.groups.topology.Topology.InternalTopic;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 /**
  * Owns the APIs of classic, consumer and streams groups and of committed offsets, and the topic
- * {@code __consumer_offsets}. The decisions are in the module coordinator. Start at {@link
+ * {@code __consumer_offsets}. The decisions are in the package {@code machine}. Start at {@link
  * io.barnabas.groups.GroupsFeature}.
  */
 @NullMarked

@@ -4,10 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.api.simulated.DataNode;
 import io.barnabas.api.simulated.FakeCall;
-import io.barnabas.coordinator.RemoteTasks;
-import io.barnabas.coordinator.group.state.GroupCommand;
-import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.groups.state.GroupCommand;
+import io.barnabas.groups.state.GroupsState;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingCatalog;
@@ -16,6 +15,7 @@ import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.HeartbeatRequestData;
@@ -42,7 +42,7 @@ class GroupHandlersTest {
         SettingCatalog.of(GroupCoordinatorSettings.ALL)
             .parse(Map.of("log.dirs", "/data", "node.id", "1"));
     try (Coordinator<GroupsState, GroupCommand> groups =
-        GroupCoordination.of(world, settings, node.replicas, RemoteTasks.none())) {
+        GroupCoordination.of(world, settings, node.replicas, Optional.empty())) {
       // The replicas do not hear of it, so there is nothing to load from.
       groups.accept(
           node.image()

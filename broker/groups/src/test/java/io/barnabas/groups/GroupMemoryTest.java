@@ -3,11 +3,10 @@ package io.barnabas.groups;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.api.simulated.DataNode;
-import io.barnabas.coordinator.RemoteTasks;
-import io.barnabas.coordinator.group.GroupReads;
-import io.barnabas.coordinator.group.state.GroupCommand;
-import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.groups.machine.GroupReads;
+import io.barnabas.groups.state.GroupCommand;
+import io.barnabas.groups.state.GroupsState;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingCatalog;
 import io.barnabas.world.heap.HeapShare;
@@ -67,7 +66,7 @@ class GroupMemoryTest {
             node.world,
             settings,
             node.replicas,
-            RemoteTasks.none(),
+            Optional.empty(),
             Heaps.with(HeapShare.GROUPS, maxBytes))) {
       coordinator.accept(node.image());
       Groups groups = new Groups(coordinator);

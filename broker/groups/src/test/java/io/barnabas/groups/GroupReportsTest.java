@@ -6,12 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.barnabas.api.Reporter;
 import io.barnabas.api.simulated.DataNode;
 import io.barnabas.api.simulated.FakeCall;
-import io.barnabas.coordinator.RemoteTasks;
-import io.barnabas.coordinator.group.state.GroupCommand;
-import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.groups.reports.GroupReporters;
 import io.barnabas.groups.reports.LagSampler;
+import io.barnabas.groups.state.GroupCommand;
+import io.barnabas.groups.state.GroupsState;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.net.Access;
 import io.barnabas.replica.Acks;
@@ -61,7 +60,8 @@ class GroupReportsTest {
   private static final SuspectsQuery WITH_UNUSED =
       new SuspectsQuery(Optional.empty(), Optional.empty(), true);
 
-  record Fixture(DataNode node, Groups groups, LagSampler lags, List<Reporter<?, ?>> reporters) {
+  private record Fixture(
+      DataNode node, Groups groups, LagSampler lags, List<Reporter<?, ?>> reporters) {
     <R> R ask(Query<R> query, Access access) {
       Reporter<?, ?> reporter =
           reporters.stream().filter(it -> it.queryType().isInstance(query)).findAny().orElseThrow();
@@ -150,7 +150,7 @@ class GroupReportsTest {
         SettingCatalog.of(GroupCoordinatorSettings.ALL)
             .parse(Map.of("log.dirs", "/data", "node.id", "1"));
     try (Coordinator<GroupsState, GroupCommand> groups =
-        GroupCoordination.of(node.world, settings, node.replicas, RemoteTasks.none())) {
+        GroupCoordination.of(node.world, settings, node.replicas, Optional.empty())) {
       groups.accept(node.image());
       while (!isLoaded(groups)) {
         node.world.threads().sleep(1_000_000);
@@ -160,7 +160,7 @@ class GroupReportsTest {
               node.world,
               groups,
               node.replicas,
-              new FakeShareStates(),
+              Optional.empty(),
               Heaps.of(HeapShare.LAG_TRENDS, sampleBytes));
       try (var _ = lags.start()) {
         body.accept(
@@ -173,7 +173,7 @@ class GroupReportsTest {
     }
   }
 
-  static void append(DataNode node, TopicIdPartition id, int count) {
+  private static void append(DataNode node, TopicIdPartition id, int count) {
     SimpleRecord[] records = new SimpleRecord[count];
     Arrays.fill(records, new SimpleRecord(node.world.clock().wallTimeMillis(), new byte[1]));
     var _ =

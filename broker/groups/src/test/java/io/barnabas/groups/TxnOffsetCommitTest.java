@@ -5,12 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.api.simulated.DataNode;
 import io.barnabas.api.simulated.FakeCall;
 import io.barnabas.api.verification.TransactionVerifier;
-import io.barnabas.coordinator.RemoteTasks;
-import io.barnabas.coordinator.group.GroupReads;
-import io.barnabas.coordinator.group.state.CommittedOffset;
-import io.barnabas.coordinator.group.state.GroupCommand;
-import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.groups.machine.GroupReads;
+import io.barnabas.groups.state.CommittedOffset;
+import io.barnabas.groups.state.GroupCommand;
+import io.barnabas.groups.state.GroupsState;
 import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingCatalog;
@@ -56,7 +55,7 @@ class TxnOffsetCommitTest {
                               .parse(Map.of("log.dirs", "/data", "node.id", "1"));
                       try (Coordinator<GroupsState, GroupCommand> coordinator =
                           GroupCoordination.of(
-                              node.world, settings, node.replicas, RemoteTasks.none())) {
+                              node.world, settings, node.replicas, Optional.empty())) {
                         coordinator.accept(node.image());
                         Groups groups = new Groups(coordinator);
                         while (commit(node, groups, 5, 99, 0) != Errors.NONE) {

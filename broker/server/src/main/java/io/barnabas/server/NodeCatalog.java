@@ -8,6 +8,7 @@ import io.barnabas.cluster.telemetry.TelemetryFeature;
 import io.barnabas.cluster.topics.TopicsFeature;
 import io.barnabas.groups.GroupCoordinatorSettings;
 import io.barnabas.mirror.source.MirrorSettings;
+import io.barnabas.queues.settings.ShareSettings;
 import io.barnabas.records.fetch.FetchSettings;
 import io.barnabas.records.replication.ReplicationSettings;
 import io.barnabas.security.settings.SecuritySettings;
@@ -22,6 +23,7 @@ public final class NodeCatalog {
   /** Parses and describes the settings of a node. */
   public static final SettingCatalog SETTINGS =
       SettingCatalog.of(
+          ShareSettings.ALL,
           ConnectionSettings.ALL,
           LogSettings.ALL,
           TopicDefaultSettings.ALL,

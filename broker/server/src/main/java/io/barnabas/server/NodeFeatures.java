@@ -23,12 +23,16 @@ import io.barnabas.control.membership.MembershipRequests;
 import io.barnabas.diagnostics.DiagnosticsFeature;
 import io.barnabas.diagnostics.clients.ClientsFeature;
 import io.barnabas.diagnostics.history.HistoryFeature;
+import io.barnabas.groups.Groups;
 import io.barnabas.groups.GroupsFeature;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.mirror.MirrorFeature;
 import io.barnabas.net.server.ClientServer;
 import io.barnabas.queues.QueuesFeature;
+import io.barnabas.queues.group.ShareGroupExtension;
+import io.barnabas.queues.group.ShareGroups;
+import io.barnabas.queues.state.SharePartitionKey;
 import io.barnabas.queues.state.ShareStateFeature;
 import io.barnabas.records.RecordsFeature;
 import io.barnabas.records.fetch.FetchLimits;
@@ -85,16 +89,23 @@ record NodeFeatures(
         new QueuesFeature(
             world, live, images, replicas, client, quotas, fetchLimits.fetchMaxBytes());
     GroupsFeature groups =
-        new GroupsFeature(world, settings, controller, replicas, client, verifier, queues.store());
+        new GroupsFeature(
+            world,
+            settings,
+            controller,
+            replicas,
+            client,
+            verifier,
+            Optional.of(new ShareGroupExtension(world, settings, queues.store())));
     OffsetMarkers offsets = groups.coordinator()::endTransaction;
     TieringFeature tiering =
         new TieringFeature(
-            world, live, controller, replicas, client, groups.coordinator(), pipeline::topic);
+            world, live, controller, replicas, client, groups::loadedOffsets, pipeline::topic);
     MirrorFeature mirror = new MirrorFeature(world, live, controller, replicas, client);
     List<Feature> features =
         List.of(
             new RecordsFeature(world, images, replicas, quotas, verifier, fetchLimits),
-            new DiscoveryFeature(settings, images, replicas, client),
+            new DiscoveryFeature(settings, images, replicas, client, SharePartitionKey::canonical),
             new TopicsFeature(world.randomness(), live, images, writer, quotas),
             new PartitionsFeature(
                 world, settings, controller, writer, members.map(MembershipRequests::replicas)),
@@ -106,6 +117,7 @@ record NodeFeatures(
             new ShareStateFeature(world, settings, controller, replicas),
             queues,
             groups,
+            new ShareGroups(groups.coordinator(), images, queues.store(), replicas, Groups::client),
             new TransactionsFeature(
                 world, settings, controller, replicas, client, coordinators, offsets),
             tiering,

@@ -2,9 +2,9 @@ package io.barnabas.server;
 
 import io.barnabas.api.quotas.Quotas;
 import io.barnabas.control.Controller;
-import io.barnabas.coordinator.group.state.GroupCommand;
-import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.groups.state.GroupCommand;
+import io.barnabas.groups.state.GroupsState;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.net.server.ClientServer;
 import io.barnabas.replica.manager.Replicas;

@@ -16,7 +16,6 @@ import io.barnabas.cluster.partitions.PartitionsFeature;
 import io.barnabas.cluster.topics.TopicsFeature;
 import io.barnabas.groups.GroupsFeature;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.queues.state.ShareStateClient;
 import io.barnabas.records.RecordsFeature;
 import io.barnabas.records.fetch.FetchLimits;
 import io.barnabas.security.credentials.StoredCredentials;
@@ -116,7 +115,7 @@ class AuditorsTest {
                   node.replicas(),
                   node.client(),
                   verifier,
-                  new ShareStateClient(node.world(), node::image, node.client())),
+                  Optional.empty()),
               new SecurityFeature(
                   node.world(),
                   node.settings().atStart(),

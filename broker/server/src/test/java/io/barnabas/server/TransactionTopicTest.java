@@ -16,6 +16,7 @@ import io.barnabas.metadata.TransactionTopic;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.transactions.TransactionsFeature;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
@@ -38,7 +39,11 @@ class TransactionTopicTest {
         node -> {
           node.install(
               new DiscoveryFeature(
-                  node.settings().atStart(), node::image, node.replicas(), node.client()),
+                  node.settings().atStart(),
+                  node::image,
+                  node.replicas(),
+                  node.client(),
+                  Optional::of),
               new TopicsFeature(
                   node.world().randomness(),
                   node.settings(),

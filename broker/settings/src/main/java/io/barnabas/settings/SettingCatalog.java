@@ -60,7 +60,6 @@ public final class SettingCatalog {
             ClusterSettings.ALL,
             DataPaths.ALL,
             NewTopicSettings.ALL,
-            ShareSettings.ALL,
             Declarations.of(features)));
   }
 

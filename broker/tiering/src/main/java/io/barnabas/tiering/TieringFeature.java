@@ -4,13 +4,11 @@ import io.barnabas.api.AccessChecks;
 import io.barnabas.api.Feature;
 import io.barnabas.api.InternalTopic;
 import io.barnabas.api.Lifecycle;
+import io.barnabas.api.OffsetsSnapshot;
 import io.barnabas.api.Reporter;
 import io.barnabas.api.Route;
 import io.barnabas.api.pipeline.InternalClient;
 import io.barnabas.control.Controller;
-import io.barnabas.coordinator.group.state.GroupCommand;
-import io.barnabas.coordinator.group.state.GroupsState;
-import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.net.Call;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.reports.Query;
@@ -30,9 +28,11 @@ import io.barnabas.world.World;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.Errors;
@@ -53,7 +53,7 @@ public final class TieringFeature implements Feature {
       Controller controller,
       Replicas replicas,
       InternalClient client,
-      Coordinator<GroupsState, GroupCommand> groups,
+      Supplier<Map<Integer, OffsetsSnapshot>> offsets,
       Function<String, Optional<InternalTopic>> internalTopics) {
     settings = live.atStart();
     storage =
@@ -61,7 +61,7 @@ public final class TieringFeature implements Feature {
             ? Optional.of(
                 new TieredStorage(
                     new TieringNode(
-                        world, live, controller, replicas, client, groups, internalTopics)))
+                        world, live, controller, replicas, client, offsets, internalTopics)))
             : Optional.empty();
   }
 

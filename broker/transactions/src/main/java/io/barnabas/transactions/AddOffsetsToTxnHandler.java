@@ -6,11 +6,11 @@ import io.barnabas.api.pipeline.TopicCreator;
 import io.barnabas.control.Controller;
 import io.barnabas.coordinator.Producer;
 import io.barnabas.coordinator.runtime.Coordinator;
-import io.barnabas.coordinator.transaction.Partitions;
-import io.barnabas.coordinator.transaction.PartitionsAnswer;
-import io.barnabas.coordinator.transaction.TransactionCommand;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.Call;
+import io.barnabas.transactions.state.PartitionsAnswer;
+import io.barnabas.transactions.state.TransactionCommand;
+import io.barnabas.transactions.state.TransactionPartitions;
 import io.barnabas.world.World;
 import java.util.List;
 import java.util.Optional;
@@ -111,7 +111,7 @@ final class AddOffsetsToTxnHandler extends Handler<AddOffsetsToTxnRequestData> {
         new TransactionCommand.Add(
             request.transactionalId(),
             new Producer(request.producerId(), request.producerEpoch()),
-            Partitions.of(List.of(partition)),
+            TransactionPartitions.of(List.of(partition)),
             false,
             true,
             (short) Transactions.clientVersion(false)));

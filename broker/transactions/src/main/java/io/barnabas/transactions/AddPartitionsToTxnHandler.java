@@ -4,13 +4,13 @@ import io.barnabas.api.Futures;
 import io.barnabas.api.Handler;
 import io.barnabas.control.FutureFailures;
 import io.barnabas.coordinator.Producer;
-import io.barnabas.coordinator.transaction.Partitions;
-import io.barnabas.coordinator.transaction.PartitionsAnswer;
-import io.barnabas.coordinator.transaction.TransactionCommand;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.Call;
+import io.barnabas.transactions.state.PartitionsAnswer;
+import io.barnabas.transactions.state.TransactionCommand;
+import io.barnabas.transactions.state.TransactionPartitions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -123,12 +123,13 @@ final class AddPartitionsToTxnHandler extends Handler<AddPartitionsToTxnRequestD
               new TransactionCommand.Add(
                   id,
                   new Producer(asked.producerId(), asked.producerEpoch()),
-                  Partitions.of(errors.keySet()),
+                  TransactionPartitions.of(errors.keySet()),
                   asked.verifyOnly(),
                   isOfClient,
                   (short) Transactions.clientVersion(!isOfClient)))
           .exceptionally(
-              failure -> new PartitionsAnswer(FutureFailures.error(failure), Partitions.NONE))
+              failure ->
+                  new PartitionsAnswer(FutureFailures.error(failure), TransactionPartitions.NONE))
           .thenApply(answer -> with(errors, answer, call.version()));
     }
     return CompletableFuture.completedFuture(errors);

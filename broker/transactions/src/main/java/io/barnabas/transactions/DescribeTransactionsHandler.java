@@ -1,9 +1,9 @@
 package io.barnabas.transactions;
 
 import io.barnabas.api.Handler;
-import io.barnabas.coordinator.transaction.TransactionReads;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
+import io.barnabas.transactions.state.TransactionReads;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;

@@ -1,10 +1,10 @@
 package io.barnabas.transactions;
 
 import io.barnabas.api.Handler;
-import io.barnabas.coordinator.transaction.TransactionReads;
-import io.barnabas.coordinator.transaction.TransactionReads.Filter;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
+import io.barnabas.transactions.state.TransactionReads;
+import io.barnabas.transactions.state.TransactionReads.Filter;
 import io.barnabas.world.Clock;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;

@@ -2,7 +2,7 @@ package io.barnabas.transactions;
 
 import io.barnabas.api.Futures;
 import io.barnabas.api.pipeline.InternalClient;
-import io.barnabas.coordinator.transaction.MarkerQueues;
+import io.barnabas.transactions.state.MarkerQueues;
 import io.barnabas.world.World;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;

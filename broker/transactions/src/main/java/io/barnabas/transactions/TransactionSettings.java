@@ -5,10 +5,10 @@ import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
 import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 import static org.apache.kafka.common.config.ConfigDef.Range.between;
 
-import io.barnabas.coordinator.transaction.TransactionLimits;
 import io.barnabas.settings.Declarations;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.Setting;
+import io.barnabas.transactions.state.TransactionLimits;
 
 /** The settings of transactions and of the topic with their state. */
 public final class TransactionSettings {

@@ -2,11 +2,11 @@ package io.barnabas.transactions;
 
 import io.barnabas.coordinator.Producer;
 import io.barnabas.coordinator.runtime.Coordinator;
-import io.barnabas.coordinator.transaction.ProducerAnswer;
-import io.barnabas.coordinator.transaction.TransactionCommand;
-import io.barnabas.coordinator.transaction.TransactionsState;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.TransactionTopic;
+import io.barnabas.transactions.state.ProducerAnswer;
+import io.barnabas.transactions.state.TransactionCommand;
+import io.barnabas.transactions.state.TransactionsState;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -1,6 +1,6 @@
 /**
  * Owns the APIs of producer ids and transactions, the sending of markers, and the topic {@code
- * __transaction_state}. The decisions are in the module coordinator. Start at {@link
+ * __transaction_state}. The decisions are in the package {@code state}. Start at {@link
  * io.barnabas.transactions.TransactionsFeature}.
  */
 @NullMarked

@@ -12,14 +12,12 @@ import io.barnabas.api.simulated.DataNode;
 import io.barnabas.api.simulated.FakeCall;
 import io.barnabas.api.simulated.Wire;
 import io.barnabas.api.verification.TransactionVerifier;
-import io.barnabas.coordinator.RemoteTasks;
-import io.barnabas.coordinator.group.state.GroupCommand;
-import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
-import io.barnabas.coordinator.share.ShareStateStore;
 import io.barnabas.groups.GroupCoordination;
 import io.barnabas.groups.GroupCoordinatorSettings;
 import io.barnabas.groups.GroupsFeature;
+import io.barnabas.groups.state.GroupCommand;
+import io.barnabas.groups.state.GroupsState;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.producer.TransactionStart;
 import io.barnabas.log.producer.VerificationGuard;
@@ -35,7 +33,6 @@ import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
-import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -130,7 +127,7 @@ class TransactionHandlersTest {
     NodeSettings settings =
         SettingCatalog.of(TransactionSettings.ALL, GroupCoordinatorSettings.ALL)
             .parse(Map.of("log.dirs", "/data", "node.id", "1"));
-    return GroupCoordination.of(node.world, settings, node.replicas, RemoteTasks.none());
+    return GroupCoordination.of(node.world, settings, node.replicas, Optional.empty());
   }
 
   private static Errors end(
@@ -407,19 +404,9 @@ class TransactionHandlersTest {
             node.replicas,
             control.client(),
             new TransactionVerifier(node.world, node.coordinator),
-            unusedShareStates());
+            Optional.empty());
     node.install(groups);
     return groups.coordinator();
-  }
-
-  private static ShareStateStore unusedShareStates() {
-    return (ShareStateStore)
-        Proxy.newProxyInstance(
-            ShareStateStore.class.getClassLoader(),
-            new Class<?>[] {ShareStateStore.class},
-            (_, method, _) -> {
-              throw new AssertionError("a call of " + method);
-            });
   }
 
   private static OffsetFetchResponsePartitions fetch(DataNode node, boolean requireStable) {

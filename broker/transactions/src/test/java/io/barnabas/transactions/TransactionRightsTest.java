@@ -9,16 +9,16 @@ import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.coordinator.runtime.CoordinatorLogic;
 import io.barnabas.coordinator.runtime.CoordinatorOptions;
 import io.barnabas.coordinator.runtime.StateMemory;
-import io.barnabas.coordinator.transaction.Partitions;
-import io.barnabas.coordinator.transaction.PartitionsAnswer;
-import io.barnabas.coordinator.transaction.ProducerAnswer;
-import io.barnabas.coordinator.transaction.TransactionCommand;
-import io.barnabas.coordinator.transaction.TransactionLimits;
-import io.barnabas.coordinator.transaction.TransactionMachine;
-import io.barnabas.coordinator.transaction.TransactionsState;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.TransactionTopic;
 import io.barnabas.net.Access;
+import io.barnabas.transactions.state.PartitionsAnswer;
+import io.barnabas.transactions.state.ProducerAnswer;
+import io.barnabas.transactions.state.TransactionCommand;
+import io.barnabas.transactions.state.TransactionLimits;
+import io.barnabas.transactions.state.TransactionMachine;
+import io.barnabas.transactions.state.TransactionPartitions;
+import io.barnabas.transactions.state.TransactionsState;
 import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -108,7 +108,7 @@ class TransactionRightsTest {
                 new TransactionCommand.Add(
                     ID,
                     producer.producer(),
-                    Partitions.of(List.of(new TopicPartition("t", 0))),
+                    TransactionPartitions.of(List.of(new TopicPartition("t", 0))),
                     false,
                     true,
                     (short) 2))

@@ -6,9 +6,9 @@ import java.util.Optional;
  * How much more heap the state takes after a command.
  *
  * @param bytes zero or less if the command must not be refused
- * @param isNew whether the command adds a group or a transactional id
+ * @param isNew whether the command adds a name to the state
  * @param isRefusable false if the growth only counts against later commands
- * @param name of the group or the transactional id, if it competes with others for the last bytes
+ * @param name whose part of the state grows, if it competes with others for the last bytes
  */
 public record HeapGrowth(long bytes, boolean isNew, boolean isRefusable, Optional<String> name) {
   /** For commands that are decided however full the heap is. */

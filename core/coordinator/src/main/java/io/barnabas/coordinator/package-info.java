@@ -4,7 +4,7 @@
  * io.barnabas.coordinator.StateMachine}; {@link io.barnabas.coordinator.RemoteTasks} is for
  * machines that need other nodes.
  *
- * <p>The package {@code runtime} runs the machines. Groups and transactions are the two that exist.
+ * <p>The package {@code runtime} runs the machines. Each machine lives in its feature.
  */
 @NullMarked
 package io.barnabas.coordinator;

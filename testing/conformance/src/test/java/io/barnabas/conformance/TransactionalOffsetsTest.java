@@ -2,13 +2,12 @@ package io.barnabas.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.coordinator.RemoteTasks;
-import io.barnabas.coordinator.group.GroupReads;
-import io.barnabas.coordinator.group.state.CommittedOffset;
-import io.barnabas.coordinator.group.state.GroupCommand;
-import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.groups.GroupCoordination;
+import io.barnabas.groups.machine.GroupReads;
+import io.barnabas.groups.state.CommittedOffset;
+import io.barnabas.groups.state.GroupCommand;
+import io.barnabas.groups.state.GroupsState;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.ClassPaths;
 import io.barnabas.harness.RawClient;
@@ -165,7 +164,7 @@ class TransactionalOffsetsTest {
           NodeCatalog.SETTINGS.parse(Map.of("log.dirs", data.toString(), "node.id", "1"));
       directory = LogDirectory.open(world, data, LogDirectoryOptions.defaults());
       replicas = new Replicas(world, LogDirectories.of(directory), 1, Map.of());
-      groups = GroupCoordination.of(world, settings, replicas, RemoteTasks.none());
+      groups = GroupCoordination.of(world, settings, replicas, Optional.empty());
       topic = Objects.requireNonNull(topics.get(TOPIC));
       Uuid offsets = Objects.requireNonNull(topics.get(OFFSETS));
       PartitionImage partition =

@@ -52,7 +52,7 @@ class ArchitectureTest {
           "mirror",
           "tiering");
 
-  /** Each module that is not a feature, with the modules that it may use. */
+  /** Each module that is not a feature, and the one exception, with the modules that it may use. */
   private static final Map<String, Set<String>> MODULES =
       Map.ofEntries(
           entry("world", Set.of()),
@@ -62,17 +62,21 @@ class ArchitectureTest {
           entry("quorum", Set.of("world")),
           entry(SIMULATED_QUORUM, Set.of("world", SIMULATED_WORLD, "quorum")),
           entry("replica", Set.of("world", "log", "metadata")),
-          entry("coordinator", Set.of("world", "log", "metadata", "replica", "reports")),
+          entry("coordinator", Set.of("world", "log", "metadata", "replica")),
           entry("net", Set.of("world", "reports")),
           entry("control", Set.of("world", "log", "metadata", "quorum", "net")),
           entry("reports", Set.of()),
           entry("settings", CORE),
           entry("api", union(CORE, Set.of("settings"))),
+          // The group machine stores share groups in __consumer_offsets.
+          entry("queues", union(BELOW_FEATURES, Set.of("groups"))),
           entry("server", union(BELOW_FEATURES, FEATURES)),
           entry("admin", Set.of("world", "log", "metadata", "reports", "balancer", "mirror")),
           entry(
               "console",
-              union(BELOW_FEATURES, Set.of("server", "admin", "cluster", "security", "balancer"))),
+              union(
+                  BELOW_FEATURES,
+                  Set.of("server", "admin", "cluster", "groups", "security", "balancer"))),
           entry(
               "cli",
               Set.of(

@@ -2,8 +2,8 @@ package io.barnabas.console.metrics;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.barnabas.coordinator.group.GroupReads;
-import io.barnabas.coordinator.group.state.GroupsState;
+import io.barnabas.groups.machine.GroupReads;
+import io.barnabas.groups.state.GroupsState;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.replica.Replica;

@@ -9,11 +9,21 @@ import io.barnabas.settings.Declarations;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.Setting;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Tells clients the brokers, the leaders of partitions and their coordinators. */
+/**
+ * Tells clients the brokers, the leaders of partitions and their coordinators.
+ *
+ * @param shareKeys the canonical form of a share coordinator's key; empty if it is malformed
+ */
 public record DiscoveryFeature(
-    NodeSettings settings, Supplier<ClusterImage> images, Replicas replicas, InternalClient client)
+    NodeSettings settings,
+    Supplier<ClusterImage> images,
+    Replicas replicas,
+    InternalClient client,
+    Function<String, Optional<String>> shareKeys)
     implements Feature {
   private static final Declarations.Builder DECLARE = new Declarations.Builder();
 
@@ -35,6 +45,7 @@ public record DiscoveryFeature(
         Route.local(new MetadataHandler(views, settings, client.newTopicCreator())),
         Route.local(new DescribeTopicPartitionsHandler(views)),
         Route.local(new DescribeClusterHandler(views, settings.nodeId())),
-        Route.local(new FindCoordinatorHandler(images, views, client.newTopicCreator())));
+        Route.local(
+            new FindCoordinatorHandler(images, views, client.newTopicCreator(), shareKeys)));
   }
 }

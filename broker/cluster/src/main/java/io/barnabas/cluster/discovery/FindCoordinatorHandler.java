@@ -3,7 +3,6 @@ package io.barnabas.cluster.discovery;
 import io.barnabas.api.Handler;
 import io.barnabas.api.pipeline.TopicCreator;
 import io.barnabas.coordinator.runtime.Coordinator;
-import io.barnabas.coordinator.share.SharePartitionKey;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Features;
 import io.barnabas.metadata.MetadataRecord;
@@ -14,6 +13,7 @@ import io.barnabas.metadata.TransactionTopic;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
@@ -49,13 +49,18 @@ final class FindCoordinatorHandler extends Handler<FindCoordinatorRequestData> {
   private final Supplier<ClusterImage> images;
   private final ListenerView.Source views;
   private final TopicCreator creator;
+  private final Function<String, Optional<String>> shareKeys;
 
   FindCoordinatorHandler(
-      Supplier<ClusterImage> images, ListenerView.Source views, TopicCreator creator) {
+      Supplier<ClusterImage> images,
+      ListenerView.Source views,
+      TopicCreator creator,
+      Function<String, Optional<String>> shareKeys) {
     super(ApiKeys.FIND_COORDINATOR, 0, 6);
     this.images = images;
     this.views = views;
     this.creator = creator;
+    this.shareKeys = shareKeys;
   }
 
   private record Found(Errors error, String message, int node, String host, int port) {
@@ -131,7 +136,7 @@ final class FindCoordinatorHandler extends Handler<FindCoordinatorRequestData> {
   }
 
   private Found findShare(ClusterImage image, String key, Call call) {
-    Optional<SharePartitionKey> parsed = SharePartitionKey.parse(key);
+    Optional<String> parsed = shareKeys.apply(key);
     if (call.version() < FIRST_WITH_SHARE || parsed.isEmpty()) {
       return Found.none(
           Errors.INVALID_REQUEST,
@@ -143,8 +148,7 @@ final class FindCoordinatorHandler extends Handler<FindCoordinatorRequestData> {
           "Share groups begin when the upgrade is finished: the cluster is at %s %s"
               .formatted(Features.RELEASE, Features.release(image)));
     }
-    return find(
-        ShareStateTopic.NAME, ShareStateTopic.find(image), parsed.get().coordinatorKey(), call);
+    return find(ShareStateTopic.NAME, ShareStateTopic.find(image), parsed.get(), call);
   }
 
   private static Errors forbidden(byte keyType, String key, Access access) {

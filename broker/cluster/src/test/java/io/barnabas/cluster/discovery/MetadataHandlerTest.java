@@ -34,7 +34,11 @@ class MetadataHandlerTest {
         node -> {
           node.install(
               new DiscoveryFeature(
-                  node.settings().atStart(), node::image, node.replicas(), node.client()),
+                  node.settings().atStart(),
+                  node::image,
+                  node.replicas(),
+                  node.client(),
+                  Optional::of),
               new TopicsFeature(
                   node.world().randomness(),
                   node.settings(),

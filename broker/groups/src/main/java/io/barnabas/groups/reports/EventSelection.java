@@ -1,6 +1,6 @@
 package io.barnabas.groups.reports;
 
-import io.barnabas.coordinator.group.history.GroupHistory;
+import io.barnabas.groups.history.GroupHistory;
 import io.barnabas.reports.Query;
 import io.barnabas.reports.events.Event;
 import io.barnabas.reports.groups.GroupEvent;

@@ -1,13 +1,12 @@
 package io.barnabas.groups.reports;
 
 import io.barnabas.api.Reporter;
-import io.barnabas.coordinator.group.GroupProgress;
-import io.barnabas.coordinator.group.share.ShareReads;
-import io.barnabas.coordinator.group.state.CommittedOffset;
-import io.barnabas.coordinator.group.state.Group;
-import io.barnabas.coordinator.group.state.GroupTimer;
-import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.groups.machine.GroupProgress;
+import io.barnabas.groups.state.CommittedOffset;
+import io.barnabas.groups.state.Group;
+import io.barnabas.groups.state.GroupTimer;
+import io.barnabas.groups.state.GroupsState;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.net.Access;
 import io.barnabas.replica.manager.Replicas;
@@ -171,7 +170,7 @@ public final class GroupReporters {
 
   private static NavigableSet<String> topicsWithOffsets(GroupsState state, String group) {
     NavigableSet<String> topics = new TreeSet<>(state.offsets().of(group).keySet());
-    ShareReads.topics(state, group).values().forEach(topic -> topics.add(topic.name()));
+    state.group(group).stream().flatMap(Group::topicsWithPositions).forEach(topics::add);
     return topics;
   }
 
@@ -216,8 +215,8 @@ public final class GroupReporters {
     return state.ids().stream()
         .filter(id -> id.toLowerCase(Locale.ROOT).contains(search))
         .map(id -> state.group(id).orElseThrow())
-        .filter(group -> !GroupSigns.isDone(state, group, lags.of(group.id()), nowMs))
-        .map(group -> new GroupSigns(state, group, lags.of(group.id()), nowMs))
+        .filter(group -> !SuspectDetector.isDone(state, group, lags.of(group.id()), nowMs))
+        .map(group -> new SuspectDetector(state, group, lags.of(group.id()), nowMs))
         .flatMap(signs -> signs.suspect(coordinator.image()).stream())
         .toList();
   }

@@ -2,18 +2,15 @@ package io.barnabas.groups.reports;
 
 import static io.barnabas.groups.reports.PartitionTrack.NONE;
 
-import io.barnabas.coordinator.group.GroupProgress;
-import io.barnabas.coordinator.group.offset.DeletedTopics;
-import io.barnabas.coordinator.group.share.ShareGroup;
-import io.barnabas.coordinator.group.share.ShareReads;
-import io.barnabas.coordinator.group.state.CommittedOffset;
-import io.barnabas.coordinator.group.state.Group;
-import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
-import io.barnabas.coordinator.share.ShareStateStore;
+import io.barnabas.groups.machine.GroupExtension;
+import io.barnabas.groups.machine.GroupProgress;
+import io.barnabas.groups.offset.DeletedTopics;
 import io.barnabas.groups.reports.PartitionTrack.Owners;
 import io.barnabas.groups.reports.PartitionTrack.Seen;
-import io.barnabas.groups.share.SharePositions;
+import io.barnabas.groups.state.CommittedOffset;
+import io.barnabas.groups.state.Group;
+import io.barnabas.groups.state.GroupsState;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
@@ -53,13 +50,13 @@ public final class LagSampler {
   private static final long MAX_PAUSE_MS = 60_000;
   private static final long LEADER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  /** Bounds how long an unavailable share coordinator delays the samples of other groups. */
+  /** Bounds how long the late positions of the extension delay the samples of other groups. */
   private static final int MAX_LATE_GROUPS = 3;
 
   private final World world;
   private final Coordinator<GroupsState, ?> coordinator;
   private final Replicas replicas;
-  private final ShareStateStore shareStates;
+  private final Optional<GroupExtension> extension;
   private final HeapAllowance heap;
 
   /** Written by the sampling thread. */
@@ -86,12 +83,12 @@ public final class LagSampler {
       World world,
       Coordinator<GroupsState, ?> coordinator,
       Replicas replicas,
-      ShareStateStore shareStates,
+      Optional<GroupExtension> extension,
       HeapAllowance heap) {
     this.world = world;
     this.coordinator = coordinator;
     this.replicas = replicas;
-    this.shareStates = shareStates;
+    this.extension = extension;
     this.heap = heap;
   }
 
@@ -140,7 +137,7 @@ public final class LagSampler {
 
   /** Returns the number of offsets that it looked at. */
   private long sample(Signal signal) {
-    Map<String, Positions> shares = sharePositions(signal);
+    Map<String, Positions> extended = extension.map(it -> positions(it, signal)).orElse(Map.of());
     List<GroupsState> states = coordinator.readAll(state -> state);
     ClusterImage image = coordinator.image();
     Set<TopicIdPartition> partitions = new LinkedHashSet<>();
@@ -149,7 +146,7 @@ public final class LagSampler {
       for (String id : new TreeSet<>(state.ids())) {
         Group group = state.group(id).orElseThrow();
         Positions positions =
-            shares.getOrDefault(id, reader -> forEach(state, group, image, reader));
+            extended.getOrDefault(id, reader -> forEach(state, group, image, reader));
         long changedMs = GroupEvent.membersChangedMs(state.histories().of(id).newestFirst());
         Owners owners = new Owners(changedMs, GroupProgress.pollIntervalMs(group));
         groups.put(id, new Sampled(positions, owners));
@@ -167,7 +164,7 @@ public final class LagSampler {
               of(group.getKey()), group.getValue().owners(), ends, world.clock().wallTimeMillis());
       group.getValue().positions().forEach(sum::add);
       LagSeries series =
-          sum.partitions == 0 && shares.containsKey(group.getKey()) ? sum.before : sum.series();
+          sum.partitions == 0 && extended.containsKey(group.getKey()) ? sum.before : sum.series();
       count += sum.looks;
       if (bytes + series.heapBytes(group.getKey()) <= maxBytes) {
         bytes += series.heapBytes(group.getKey());
@@ -180,20 +177,21 @@ public final class LagSampler {
   }
 
   /**
-   * Asks for one group at a time, so that samples leave the share coordinator room for writes. A
-   * group that is late has no positions, and keeps its samples.
+   * Asks for one group at a time, so that samples do not crowd out other requests. A group that is
+   * late has no positions, and keeps its samples.
    */
-  private Map<String, Positions> sharePositions(Signal signal) {
-    List<ShareGroup> all =
-        coordinator.readAll(ShareReads::all).stream().flatMap(List::stream).toList();
+  private Map<String, Positions> positions(GroupExtension source, Signal signal) {
+    List<Group> all =
+        coordinator.readAll(GroupsState::groups).stream()
+            .flatMap(groups -> groups.values().stream())
+            .filter(group -> !group.takesOffsets())
+            .toList();
     Map<String, Positions> groups = new LinkedHashMap<>();
     int late = 0;
-    for (ShareGroup group : all) {
-      Optional<SharePositions> read =
+    for (Group group : all) {
+      Optional<Map<TopicIdPartition, Long>> read =
           late < MAX_LATE_GROUPS
-              ? signal.await(
-                  SharePositions.read(shareStates, group.id(), group.initialized()),
-                  LEADER_WAIT_NANOS)
+              ? signal.await(source.positions(group), LEADER_WAIT_NANOS)
               : Optional.empty();
       late += read.isEmpty() ? 1 : 0;
       groups.put(

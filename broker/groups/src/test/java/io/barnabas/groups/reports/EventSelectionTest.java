@@ -2,7 +2,7 @@ package io.barnabas.groups.reports;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.coordinator.group.history.GroupHistory;
+import io.barnabas.groups.history.GroupHistory;
 import io.barnabas.reports.events.Event;
 import io.barnabas.reports.groups.GroupCause;
 import io.barnabas.reports.groups.GroupEvent;

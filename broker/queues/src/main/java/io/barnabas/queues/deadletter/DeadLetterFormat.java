@@ -1,8 +1,8 @@
 package io.barnabas.queues.deadletter;
 
-import io.barnabas.coordinator.share.DeadLetterCause;
-import io.barnabas.coordinator.share.StateRange;
 import io.barnabas.log.batch.BatchFormat;
+import io.barnabas.queues.state.DeadLetterCause;
+import io.barnabas.queues.state.StateRange;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.barnabas.queues.deadletter;
 
 import io.barnabas.api.pipeline.InternalClient;
-import io.barnabas.coordinator.share.SharePartitionKey;
-import io.barnabas.coordinator.share.StateRange;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.queues.settings.ShareGroupConfig;
+import io.barnabas.queues.state.SharePartitionKey;
+import io.barnabas.queues.state.StateRange;
 import io.barnabas.replica.Replica;
 import io.barnabas.settings.LiveSettings;
-import io.barnabas.settings.ShareGroupConfig;
 import io.barnabas.world.Clock;
 import io.barnabas.world.World;
 import io.barnabas.world.heap.HeapShare;

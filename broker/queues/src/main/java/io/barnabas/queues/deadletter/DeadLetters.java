@@ -1,9 +1,9 @@
 package io.barnabas.queues.deadletter;
 
-import io.barnabas.coordinator.share.SharePartitionKey;
-import io.barnabas.coordinator.share.StateRange;
+import io.barnabas.queues.settings.ShareGroupConfig;
+import io.barnabas.queues.state.SharePartitionKey;
+import io.barnabas.queues.state.StateRange;
 import io.barnabas.replica.Replica;
-import io.barnabas.settings.ShareGroupConfig;
 import java.util.List;
 
 /** Writes the dead letters of share partitions. Thread-safe. */

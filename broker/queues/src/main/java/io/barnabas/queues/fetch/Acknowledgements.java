@@ -1,8 +1,8 @@
 package io.barnabas.queues.fetch;
 
-import io.barnabas.coordinator.share.SharePartitionKey;
 import io.barnabas.net.Call;
 import io.barnabas.queues.partition.SharePartition;
+import io.barnabas.queues.state.SharePartitionKey;
 import io.barnabas.queues.window.Acknowledgement;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

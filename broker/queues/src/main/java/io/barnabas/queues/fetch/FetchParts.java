@@ -2,10 +2,10 @@ package io.barnabas.queues.fetch;
 
 import io.barnabas.api.AccessChecks;
 import io.barnabas.api.CurrentLeaders;
-import io.barnabas.coordinator.share.SharePartitionKey;
 import io.barnabas.net.Call;
 import io.barnabas.queues.partition.QueueContext;
 import io.barnabas.queues.partition.SharePartitions;
+import io.barnabas.queues.state.SharePartitionKey;
 import io.barnabas.replica.manager.Replicas;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;

@@ -1,10 +1,10 @@
 package io.barnabas.queues.fetch;
 
-import io.barnabas.coordinator.share.SharePartitionKey;
 import io.barnabas.net.Call;
 import io.barnabas.queues.partition.Delivery;
+import io.barnabas.queues.partition.FetchClaim;
 import io.barnabas.queues.partition.SharePartition;
-import io.barnabas.queues.partition.Turn;
+import io.barnabas.queues.state.SharePartitionKey;
 import io.barnabas.queues.window.Acquisition;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Signal;
@@ -44,7 +44,7 @@ final class RecordSearch {
   private final Clock clock;
   private final Signal signal;
   private final long deadlineNanos;
-  private final Map<SharePartitionKey, Turn> turns = new LinkedHashMap<>();
+  private final Map<SharePartitionKey, FetchClaim> claims = new LinkedHashMap<>();
   private final Set<SharePartitionKey> reloaded = new HashSet<>();
   private boolean hasError;
 
@@ -66,7 +66,7 @@ final class RecordSearch {
 
   /**
    * Finds the partitions. Called before the request's acknowledgements are applied, so that their
-   * writes count for the turns.
+   * writes count for the claims.
    */
   void begin() {
     List<SharePartitionKey> keys = session.beginFetch(signal);
@@ -85,10 +85,10 @@ final class RecordSearch {
   /** Starts the state writes of the first partitions that can fill the response. */
   void requestConfirmations() {
     long missing = wanted.records().maxRecords();
-    for (Turn turn : turns.values()) {
-      long found = missing > 0 ? turn.partition().acquirable() : 0;
+    for (FetchClaim claim : claims.values()) {
+      long found = missing > 0 ? claim.partition().acquirable() : 0;
       if (found > 0) {
-        turn.requestConfirmation();
+        claim.requestConfirmation();
         missing -= found;
       }
     }
@@ -99,11 +99,11 @@ final class RecordSearch {
     parts.waitingFetches().increment();
     try {
       // Otherwise the partition whose records the member has just acknowledged would always win.
-      turns.values().forEach(Turn::awaitConfirmation);
+      claims.values().forEach(FetchClaim::awaitConfirmation);
       awaitMinBytes();
-      turns.values().forEach(Turn::enter);
+      claims.values().forEach(FetchClaim::enter);
       while (!signal.isClosed()) {
-        List.copyOf(turns.values()).forEach(this::visit);
+        List.copyOf(claims.values()).forEach(this::visit);
         long pauseNanos = pauseNanos();
         if (response.records() > 0 || hasError || pauseNanos <= 0) {
           return;
@@ -114,7 +114,7 @@ final class RecordSearch {
       response.discard();
       throw e;
     } finally {
-      turns.values().forEach(Turn::close);
+      claims.values().forEach(FetchClaim::close);
       parts.waitingFetches().decrement();
     }
   }
@@ -124,7 +124,7 @@ final class RecordSearch {
     if (leftNanos > 0 || leftNanos < -CONFIRMATION_NANOS) {
       return leftNanos;
     }
-    return turns.values().stream().anyMatch(Turn::awaitsConfirmation) ? POLL_NANOS : 0;
+    return claims.values().stream().anyMatch(FetchClaim::awaitsConfirmation) ? POLL_NANOS : 0;
   }
 
   /** Waits outside the lines, where it would hold up fetches that take less. */
@@ -132,11 +132,11 @@ final class RecordSearch {
     long beganNanos = clock.nanoTime();
     while (wanted.minBytes() > 1 && !hasError && !signal.isClosed()) {
       long bytes = 0;
-      for (Turn turn : turns.values()) {
+      for (FetchClaim claim : claims.values()) {
         bytes +=
-            turn.partition().ended().isPresent()
+            claim.partition().ended().isPresent()
                 ? wanted.minBytes()
-                : turn.partition().acquirableBytes();
+                : claim.partition().acquirableBytes();
       }
       long leftNanos = deadlineNanos - clock.nanoTime();
       if (bytes >= wanted.minBytes() || leftNanos <= 0) {
@@ -147,34 +147,34 @@ final class RecordSearch {
     }
   }
 
-  private Optional<Turn> open(SharePartitionKey key) {
+  private Optional<FetchClaim> open(SharePartitionKey key) {
     try {
       String _ = parts.readableTopic(key, call);
       SharePartition partition = parts.partitions().open(key);
-      Turn turn = partition.newTurn(signal);
-      turns.put(key, turn);
+      FetchClaim claim = partition.newClaim(signal);
+      claims.put(key, claim);
       if (session.join(partition)) {
         // Loads the state, or discovers that the offsets were reset while the group was empty.
-        turn.requestConfirmation();
+        claim.requestConfirmation();
       }
-      return Optional.of(turn);
+      return Optional.of(claim);
     } catch (ApiException e) {
       fail(key, e);
       return Optional.empty();
     }
   }
 
-  private void visit(Turn turn) {
-    SharePartitionKey key = turn.partition().key();
+  private void visit(FetchClaim claim) {
+    SharePartitionKey key = claim.partition().key();
     try {
       String topic = parts.readableTopic(key, call);
-      Optional<ApiException> ended = turn.partition().ended();
+      Optional<ApiException> ended = claim.partition().ended();
       if (ended.isEmpty()) {
-        acquire(turn).ifPresent(delivery -> response.delivered(key, topic, delivery));
+        acquire(claim).ifPresent(delivery -> response.delivered(key, topic, delivery));
       } else if (ended.get() instanceof NotLeaderOrFollowerException && reloaded.add(key)) {
         // This broker may still lead, with another leader epoch or state epoch.
-        turn.close();
-        open(key).ifPresent(Turn::enter);
+        claim.close();
+        open(key).ifPresent(FetchClaim::enter);
         signal.wake();
       } else {
         fail(key, ended.get());
@@ -184,17 +184,17 @@ final class RecordSearch {
     }
   }
 
-  private Optional<Delivery> acquire(Turn turn) {
+  private Optional<Delivery> acquire(FetchClaim claim) {
     Acquisition.Limits records = wanted.records().after(response.records());
     int bytes = wanted.maxBytes() - response.sizeBytes();
     return response.isComplete() || records.maxRecords() <= 0 || bytes <= 0
         ? Optional.empty()
-        : turn.acquire(session.key().member(), records, bytes, response.records() == 0);
+        : claim.acquire(session.key().member(), records, bytes, response.records() == 0);
   }
 
   private void fail(SharePartitionKey key, ApiException failure) {
     response.failed(key, failure);
-    Optional.ofNullable(turns.remove(key)).ifPresent(Turn::close);
+    Optional.ofNullable(claims.remove(key)).ifPresent(FetchClaim::close);
     // Clients fetch again at once, which does not help while the heap, a batch or a disk is
     // missing.
     hasError |=

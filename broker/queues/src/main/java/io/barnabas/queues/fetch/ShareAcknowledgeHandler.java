@@ -2,8 +2,8 @@ package io.barnabas.queues.fetch;
 
 import io.barnabas.api.CurrentLeaders;
 import io.barnabas.api.Handler;
-import io.barnabas.coordinator.share.SharePartitionKey;
 import io.barnabas.net.Call;
+import io.barnabas.queues.state.SharePartitionKey;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData;

@@ -1,9 +1,9 @@
 package io.barnabas.queues.fetch;
 
-import io.barnabas.coordinator.share.SharePartitionKey;
 import io.barnabas.net.Call;
 import io.barnabas.net.StoredRecords;
 import io.barnabas.queues.partition.Delivery;
+import io.barnabas.queues.state.SharePartitionKey;
 import io.barnabas.replica.TrafficCounters;
 import java.util.ArrayList;
 import java.util.HashMap;

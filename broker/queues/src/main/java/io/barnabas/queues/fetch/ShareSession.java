@@ -1,11 +1,11 @@
 package io.barnabas.queues.fetch;
 
-import io.barnabas.coordinator.share.SharePartitionKey;
 import io.barnabas.queues.partition.QueueContext;
 import io.barnabas.queues.partition.QueueMemory;
 import io.barnabas.queues.partition.SharePartition;
 import io.barnabas.queues.partition.SharePartitions;
-import io.barnabas.settings.ShareGroupConfig;
+import io.barnabas.queues.settings.ShareGroupConfig;
+import io.barnabas.queues.state.SharePartitionKey;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.Signal;
 import io.barnabas.world.heap.HeapShare;

@@ -3,7 +3,7 @@ package io.barnabas.queues.partition;
 import io.barnabas.queues.window.Acquisition;
 import io.barnabas.queues.window.DeliveryWindow;
 import io.barnabas.queues.window.LogBatch;
-import io.barnabas.queues.window.Now;
+import io.barnabas.queues.window.StepInputs;
 import io.barnabas.world.Monitor;
 import java.util.function.BooleanSupplier;
 
@@ -19,7 +19,7 @@ record Acquirer(
     DeliveryWindow window,
     BooleanSupplier isWanted,
     Acquisition acquisition,
-    Now began)
+    StepInputs began)
     implements BatchReader.Taker {
   @Override
   public long nextOffset(long from) {

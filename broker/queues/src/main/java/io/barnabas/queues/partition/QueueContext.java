@@ -1,9 +1,9 @@
 package io.barnabas.queues.partition;
 
-import io.barnabas.coordinator.share.ShareStateStore;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.queues.deadletter.DeadLetters;
-import io.barnabas.settings.ShareGroupConfig;
+import io.barnabas.queues.settings.ShareGroupConfig;
+import io.barnabas.queues.state.ShareStateStore;
 import io.barnabas.world.Memo;
 import io.barnabas.world.World;
 import java.util.function.Supplier;

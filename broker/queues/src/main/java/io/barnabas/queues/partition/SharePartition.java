@@ -1,20 +1,20 @@
 package io.barnabas.queues.partition;
 
-import io.barnabas.coordinator.share.SharePartitionKey;
-import io.barnabas.coordinator.share.StateRange;
-import io.barnabas.coordinator.share.StateWrite;
-import io.barnabas.coordinator.share.StoredState;
 import io.barnabas.log.LogView;
 import io.barnabas.net.StoredRecords;
+import io.barnabas.queues.settings.ShareGroupConfig;
+import io.barnabas.queues.state.SharePartitionKey;
+import io.barnabas.queues.state.StateRange;
+import io.barnabas.queues.state.StateWrite;
+import io.barnabas.queues.state.StoredState;
 import io.barnabas.queues.window.Acknowledgement;
 import io.barnabas.queues.window.Acquisition;
 import io.barnabas.queues.window.DeliveryWindow;
-import io.barnabas.queues.window.Now;
+import io.barnabas.queues.window.StepInputs;
 import io.barnabas.replica.ReadLimit;
 import io.barnabas.replica.Registration;
 import io.barnabas.replica.Replica;
 import io.barnabas.reports.queues.QueuePartition;
-import io.barnabas.settings.ShareGroupConfig;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.Signal;
@@ -57,12 +57,12 @@ public final class SharePartition {
   private final Consumer<SharePartition> onEnd;
   private final StateWriter writer;
   private final DeadLetterSender sender;
-  private final FetchLine line = new FetchLine();
+  private final WaitingFetches line = new WaitingFetches();
   private final Monitor lock;
   private volatile @Nullable ApiException ended;
 
   // Under the lock.
-  private final FairParts parts = new FairParts();
+  private final AcquisitionLimits pacing = new AcquisitionLimits();
   private final WindowMemory memory;
 
   /** Null until it is loaded. */
@@ -131,14 +131,14 @@ public final class SharePartition {
 
   /** Counts a member among those that share the records. */
   public void join(String member) {
-    lock.runLocked(() -> parts.join(member));
+    lock.runLocked(() -> pacing.join(member));
   }
 
   /** Counts a member no more. Unless its records are released, it may still acknowledge them. */
   public void leave(String member, boolean release) {
     lock.runLocked(
         () -> {
-          parts.leave(member);
+          pacing.leave(member);
           lastUsedMs = now().monotonicMs();
           if (release) {
             change((state, now) -> state.releaseAll(member, now));
@@ -147,8 +147,8 @@ public final class SharePartition {
   }
 
   /** For a fetch that has just arrived. */
-  public Turn newTurn(Signal fetch) {
-    return new Turn(this, writer, line, fetch);
+  public FetchClaim newClaim(Signal fetch) {
+    return new FetchClaim(this, writer, line, fetch);
   }
 
   /**
@@ -168,14 +168,14 @@ public final class SharePartition {
             throw new InvalidRequestException(
                 "An acknowledged offset is beyond the end of the log.");
           }
-          Now now = now();
+          StepInputs now = now();
           state.acknowledge(member, acknowledgements, now);
           long done = 0;
           for (Acknowledgement each : acknowledgements) {
             context.counters().acknowledged(each.type()).add(each.size());
             done += each.type() == Acknowledgement.Type.RENEW ? 0 : each.size();
           }
-          parts.acknowledged(member, done, now.monotonicMs());
+          pacing.acknowledged(member, done, now.monotonicMs());
           long ticket = writer.flush();
           followUp(state, now);
           return ticket;
@@ -233,18 +233,18 @@ public final class SharePartition {
   /** For the first fetch in the line. */
   Optional<Delivery> acquire(
       String member, Acquisition.Limits limits, int maxBytes, boolean atLeastOneBatch) {
-    Now began = now();
+    StepInputs began = now();
     long acquirable = acquirable();
     Acquisition acquisition =
         new Acquisition(
             member,
             limits,
             lock.locked(
-                () -> parts.of(member, began.config().maxRecordLocks(), acquirable, line.size())));
+                () -> pacing.of(member, began.config().maxRecordLocks(), acquirable, line.size())));
     DeliveryWindow state = lock.locked(() -> Objects.requireNonNull(window));
     lock.runLocked(() -> state.skip(0, replica.view().logStartOffset() - 1));
     Acquirer acquirer =
-        new Acquirer(lock, state, () -> ended == null && parts.has(member), acquisition, began);
+        new Acquirer(lock, state, () -> ended == null && pacing.has(member), acquisition, began);
     BatchReader reader = new BatchReader(replica, readLimit(began.config()), acquirer);
     long logChanges = line.logChanges();
     try {
@@ -253,7 +253,7 @@ public final class SharePartition {
         batches.close();
         return Optional.empty();
       }
-      lock.runLocked(() -> parts.acquired(member, began.monotonicMs()));
+      lock.runLocked(() -> pacing.acquired(member, began.monotonicMs()));
       return Optional.of(
           new Delivery(
               acquisition.ranges(), acquisition.records(), batches, acquisition.isEnded()));
@@ -291,7 +291,7 @@ public final class SharePartition {
                   counts.redelivered(),
                   counts.deadLetters(),
                   counts.discarded(),
-                  parts.members(),
+                  pacing.members(),
                   settings.maxRecordLocks(),
                   window.isFull(settings),
                   window.oldestHolder(),
@@ -303,14 +303,14 @@ public final class SharePartition {
   }
 
   public boolean hasMembers() {
-    return lock.locked(() -> parts.members() > 0);
+    return lock.locked(() -> pacing.members() > 0);
   }
 
   /** Ends it if nothing would be lost but its counters. */
   void endIfIdle() {
     lock.runLocked(
         () -> {
-          if (parts.members() == 0
+          if (pacing.members() == 0
               && !sending
               && (window == null || (window.counts().acquired() == 0 && writer.isIdle()))) {
             end(notLeader());
@@ -348,12 +348,12 @@ public final class SharePartition {
     }
   }
 
-  private void change(BiConsumer<DeliveryWindow, Now> step) {
+  private void change(BiConsumer<DeliveryWindow, StepInputs> step) {
     lock.runLocked(
         () -> {
           DeliveryWindow state = window;
           if (state != null && ended == null) {
-            Now now = now();
+            StepInputs now = now();
             step.accept(state, now);
             if (state.hasChanges()) {
               long _ = writer.flush();
@@ -363,7 +363,7 @@ public final class SharePartition {
         });
   }
 
-  private void followUp(DeliveryWindow state, Now now) {
+  private void followUp(DeliveryWindow state, StepInputs now) {
     memory.account(state);
     if (!sending && state.counts().archiving() > 0) {
       sending = true;
@@ -407,9 +407,9 @@ public final class SharePartition {
     setTimer(nextCheckMs, nowMs);
   }
 
-  private Now now() {
+  private StepInputs now() {
     Clock clock = context.world().clock();
-    return new Now(
+    return new StepInputs(
         Math.floorDiv(clock.nanoTime(), 1_000_000), clock.wallTimeMillis(), config.get());
   }
 
@@ -434,7 +434,7 @@ public final class SharePartition {
      * By share.auto.offset.reset. The end is read first, so that no record falls between the two.
      */
     private long resetOffset() {
-      Now now = now();
+      StepInputs now = now();
       long end = offsetAt(ListOffsetsRequest.LATEST_TIMESTAMP);
       long found = offsetAt(now.config().offsetReset().timestampMs(now.wallMs()));
       return found < 0 ? end : found;

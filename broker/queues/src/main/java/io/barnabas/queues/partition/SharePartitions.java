@@ -1,6 +1,6 @@
 package io.barnabas.queues.partition;
 
-import io.barnabas.coordinator.share.SharePartitionKey;
+import io.barnabas.queues.state.SharePartitionKey;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.Monitor;

@@ -1,11 +1,11 @@
 package io.barnabas.queues.partition;
 
 import io.barnabas.control.FutureFailures;
-import io.barnabas.coordinator.share.SharePartitionKey;
-import io.barnabas.coordinator.share.ShareStateStore;
-import io.barnabas.coordinator.share.StateRange;
-import io.barnabas.coordinator.share.StateWrite;
-import io.barnabas.coordinator.share.StoredState;
+import io.barnabas.queues.state.SharePartitionKey;
+import io.barnabas.queues.state.ShareStateStore;
+import io.barnabas.queues.state.StateRange;
+import io.barnabas.queues.state.StateWrite;
+import io.barnabas.queues.state.StoredState;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.Printable;
 import io.barnabas.world.World;

@@ -1,9 +1,6 @@
 package io.barnabas.queues.state;
 
 import io.barnabas.api.Handler;
-import io.barnabas.coordinator.share.SharePartitionKey;
-import io.barnabas.coordinator.share.ShareStateCommand;
-import io.barnabas.coordinator.share.ShareStateResult;
 import io.barnabas.net.Call;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,12 +1,6 @@
 package io.barnabas.queues.state;
 
 import io.barnabas.api.Handler;
-import io.barnabas.coordinator.share.RangeTags;
-import io.barnabas.coordinator.share.SharePartitionKey;
-import io.barnabas.coordinator.share.ShareStateCommand;
-import io.barnabas.coordinator.share.ShareStateResult;
-import io.barnabas.coordinator.share.StateRange;
-import io.barnabas.coordinator.share.StoredState;
 import io.barnabas.net.Call;
 import java.util.ArrayList;
 import java.util.List;

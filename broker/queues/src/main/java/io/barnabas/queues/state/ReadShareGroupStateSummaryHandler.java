@@ -1,8 +1,6 @@
 package io.barnabas.queues.state;
 
 import io.barnabas.api.Handler;
-import io.barnabas.coordinator.share.SharePartitionKey;
-import io.barnabas.coordinator.share.StateSummary;
 import io.barnabas.net.Call;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;

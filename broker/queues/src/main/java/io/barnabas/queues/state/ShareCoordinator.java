@@ -3,13 +3,6 @@ package io.barnabas.queues.state;
 import io.barnabas.api.Futures;
 import io.barnabas.control.FutureFailures;
 import io.barnabas.coordinator.runtime.Coordinator;
-import io.barnabas.coordinator.share.SharePartitionKey;
-import io.barnabas.coordinator.share.ShareStateCommand;
-import io.barnabas.coordinator.share.ShareStateMachine;
-import io.barnabas.coordinator.share.ShareStateResult;
-import io.barnabas.coordinator.share.ShareStates;
-import io.barnabas.coordinator.share.StateRoom;
-import io.barnabas.coordinator.share.StateSummary;
 import io.barnabas.metadata.ShareStateTopic;
 import io.barnabas.net.Call;
 import io.barnabas.world.heap.HeapAllowance;
@@ -48,9 +41,9 @@ record ShareCoordinator(Coordinator<ShareStates, ShareStateCommand> runtime, Hea
     return summary;
   }
 
-  /** As {@link StateRoom#of}. */
+  /** As {@link StateHeapBudget#of}. */
   OptionalInt room(SharePartitionKey key) {
-    return StateRoom.of(key, heap, () -> runtime.loadedStates().values());
+    return StateHeapBudget.of(key, heap, () -> runtime.loadedStates().values());
   }
 
   /** A topic that would lose records is replaced before it is used. */

@@ -4,13 +4,6 @@ import io.barnabas.api.pipeline.InternalClient;
 import io.barnabas.api.pipeline.TopicCreator;
 import io.barnabas.control.FutureFailures;
 import io.barnabas.coordinator.runtime.Coordinator;
-import io.barnabas.coordinator.share.SharePartitionKey;
-import io.barnabas.coordinator.share.ShareStateResult;
-import io.barnabas.coordinator.share.ShareStateStore;
-import io.barnabas.coordinator.share.StateRoom;
-import io.barnabas.coordinator.share.StateSummary;
-import io.barnabas.coordinator.share.StateWrite;
-import io.barnabas.coordinator.share.StoredState;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.ShareStateTopic;
@@ -96,7 +89,7 @@ public final class ShareStateClient implements ShareStateStore, AutoCloseable {
   @Override
   public CompletableFuture<OptionalInt> write(SharePartitionKey key, StateWrite write) {
     return call(key, StateMessages.write(key, write))
-        .thenApply(result -> StateRoom.in(result.unknownTaggedFields()));
+        .thenApply(result -> StateHeapBudget.in(result.unknownTaggedFields()));
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.barnabas.queues.state;
 
-import io.barnabas.coordinator.share.SharePartitionKey;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData;

@@ -1,11 +1,5 @@
 package io.barnabas.queues.state;
 
-import io.barnabas.coordinator.share.RangeTags;
-import io.barnabas.coordinator.share.SharePartitionKey;
-import io.barnabas.coordinator.share.StateRange;
-import io.barnabas.coordinator.share.StateSummary;
-import io.barnabas.coordinator.share.StateWrite;
-import io.barnabas.coordinator.share.StoredState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;

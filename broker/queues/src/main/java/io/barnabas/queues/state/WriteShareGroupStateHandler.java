@@ -1,13 +1,6 @@
 package io.barnabas.queues.state;
 
 import io.barnabas.api.Handler;
-import io.barnabas.coordinator.share.RangeTags;
-import io.barnabas.coordinator.share.SharePartitionKey;
-import io.barnabas.coordinator.share.ShareStateCommand;
-import io.barnabas.coordinator.share.ShareStateResult;
-import io.barnabas.coordinator.share.StateRange;
-import io.barnabas.coordinator.share.StateRoom;
-import io.barnabas.coordinator.share.StateWrite;
 import io.barnabas.net.Call;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +40,7 @@ final class WriteShareGroupStateHandler extends Handler<WriteShareGroupStateRequ
           var command = new ShareStateCommand.Write(key, parse(asked));
           coordinator
               .room(key)
-              .ifPresent(room -> partition.unknownTaggedFields().add(StateRoom.tag(room)));
+              .ifPresent(room -> partition.unknownTaggedFields().add(StateHeapBudget.tag(room)));
           results.add(coordinator.submit(command, result -> fill(partition, result)));
         } catch (IllegalArgumentException e) {
           partition.setErrorCode(Errors.INVALID_REQUEST.code()).setErrorMessage(e.getMessage());

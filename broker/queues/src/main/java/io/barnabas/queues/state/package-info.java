@@ -1,7 +1,8 @@
 /**
- * The APIs of the share coordinator, and the client by which nodes call them. The decisions are in
- * the module coordinator. Start at {@link io.barnabas.queues.state.ShareStateFeature} and {@link
- * io.barnabas.queues.state.ShareStateClient}.
+ * Owns the share coordinator: which records of a partition a share group has finished, and how
+ * often the others were delivered. Start at {@link ShareStateMachine}. {@link ShareStateFeature}
+ * lists its APIs, and {@link ShareStateClient} calls them for partition leaders and group
+ * coordinators.
  */
 @NullMarked
 package io.barnabas.queues.state;

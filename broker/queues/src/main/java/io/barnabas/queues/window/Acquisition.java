@@ -75,7 +75,7 @@ public final class Acquisition {
     ended = true;
   }
 
-  void add(Range range) {
+  void add(RecordRange range) {
     records += (int) range.size();
     if (!ranges.isEmpty() && continues(ranges.getLast(), range)) {
       ranges.getLast().setLastOffset(range.last());
@@ -88,7 +88,7 @@ public final class Acquisition {
     }
   }
 
-  private boolean continues(AcquiredRecords last, Range range) {
+  private boolean continues(AcquiredRecords last, RecordRange range) {
     return last.lastOffset() + 1 == range.first()
         && last.deliveryCount() == range.deliveryCount()
         && (!limits.wholeBatches() || range.first() - last.firstOffset() < limits.batchSize());

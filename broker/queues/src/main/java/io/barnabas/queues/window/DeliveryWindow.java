@@ -1,13 +1,13 @@
 package io.barnabas.queues.window;
 
-import io.barnabas.coordinator.share.DeadLetterCause;
-import io.barnabas.coordinator.share.DeliveryState;
-import io.barnabas.coordinator.share.StateRange;
-import io.barnabas.coordinator.share.StateWrite;
-import io.barnabas.coordinator.share.StoredState;
-import io.barnabas.queues.window.Range.Status;
+import io.barnabas.queues.settings.ShareGroupConfig;
+import io.barnabas.queues.state.DeadLetterCause;
+import io.barnabas.queues.state.DeliveryState;
+import io.barnabas.queues.state.StateRange;
+import io.barnabas.queues.state.StateWrite;
+import io.barnabas.queues.state.StoredState;
+import io.barnabas.queues.window.RecordRange.Status;
 import io.barnabas.reports.queues.QueuePartition;
-import io.barnabas.settings.ShareGroupConfig;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.errors.InvalidRecordStateException;
@@ -79,14 +79,15 @@ public final class DeliveryWindow {
   private long discarded;
 
   /** Continues from a stored state, which has a start offset and no locks. */
-  public DeliveryWindow(StoredState stored, Now now) {
+  public DeliveryWindow(StoredState stored, StepInputs now) {
     stateEpoch = stored.stateEpoch();
     endOffset = stored.startOffset();
     for (StateRange each : stored.ranges()) {
       if (each.firstOffset() > endOffset) {
-        put(Range.available(endOffset, each.firstOffset() - 1, 0));
+        put(RecordRange.available(endOffset, each.firstOffset() - 1, 0));
       }
-      Range range = Range.available(each.firstOffset(), each.lastOffset(), each.deliveryCount());
+      RecordRange range =
+          RecordRange.available(each.firstOffset(), each.lastOffset(), each.deliveryCount());
       long waitMs = Redelivery.remainingMs(each.notBeforeMs(), now);
       switch (each.state()) {
         case AVAILABLE, ACQUIRED ->
@@ -127,7 +128,7 @@ public final class DeliveryWindow {
   public long nextOffset(long from, ShareGroupConfig config) {
     return freeLocks(config) <= 0
         ? Long.MAX_VALUE
-        : candidate(from, config).map(Range::first).orElse(Long.MAX_VALUE);
+        : candidate(from, config).map(RecordRange::first).orElse(Long.MAX_VALUE);
   }
 
   /** How many records fetches may acquire now, if the log ends at this offset. */
@@ -141,7 +142,7 @@ public final class DeliveryWindow {
   }
 
   /** Acquires the available records of a batch, as far as the limits allow. */
-  public void acquire(Acquisition into, LogBatch batch, Now now) {
+  public void acquire(Acquisition into, LogBatch batch, StepInputs now) {
     if (!batch.isDeliverable()) {
       skip(batch.firstOffset(), batch.lastOffset());
       return;
@@ -150,8 +151,8 @@ public final class DeliveryWindow {
     boolean hasTime = batch.maxTimestampMs() >= 0;
     long ageMs = now.wallMs() - batch.maxTimestampMs();
     while (into.room() > 0 && nextOffset(batch.firstOffset(), config) <= batch.lastOffset()) {
-      Range found = candidate(batch.firstOffset(), config).orElseThrow();
-      Range range = found.at(found.first(), Math.min(found.last(), batch.lastOffset()));
+      RecordRange found = candidate(batch.firstOffset(), config).orElseThrow();
+      RecordRange range = found.at(found.first(), Math.min(found.last(), batch.lastOffset()));
       if (hasTime && config.ttlMs() > 0 && ageMs >= config.ttlMs()) {
         giveUp(range, DeadLetterCause.EXPIRED, config);
       } else if (hasTime
@@ -167,7 +168,7 @@ public final class DeliveryWindow {
     }
   }
 
-  private void lock(Acquisition into, Range range, Now now) {
+  private void lock(Acquisition into, RecordRange range, StepInputs now) {
     ShareGroupConfig config = now.config();
     long size = Math.min(range.size(), Math.min(into.room(), freeLocks(config)));
     if (Redelivery.isSuspect(range, config)) {
@@ -177,7 +178,7 @@ public final class DeliveryWindow {
       }
       size = Math.min(size, Redelivery.together(range, config));
     }
-    Range locked =
+    RecordRange locked =
         range
             .at(range.first(), range.first() + size - 1)
             .acquired(into.member(), range.deliveryCount() + 1, lockEndMs(now));
@@ -191,14 +192,14 @@ public final class DeliveryWindow {
     if (first > last) {
       return;
     }
-    Optional<Range> next = unfinished.availableFrom(first);
+    Optional<RecordRange> next = unfinished.availableFrom(first);
     while (next.isPresent() && next.get().first() <= last) {
-      Range range = next.get();
+      RecordRange range = next.get();
       finish(range.at(range.first(), Math.min(last, range.last())), DeliveryState.ARCHIVED);
       next = unfinished.availableFrom(first);
     }
     if (first <= endOffset && endOffset <= last) {
-      finish(Range.available(endOffset, last, 0), DeliveryState.ARCHIVED);
+      finish(RecordRange.available(endOffset, last, 0), DeliveryState.ARCHIVED);
     }
   }
 
@@ -208,10 +209,10 @@ public final class DeliveryWindow {
    * @param acknowledgements ascending and disjoint
    * @throws ApiException if the member does not hold all of the offsets
    */
-  public void acknowledge(String member, List<Acknowledgement> acknowledgements, Now now) {
+  public void acknowledge(String member, List<Acknowledgement> acknowledgements, StepInputs now) {
     acknowledgements.forEach(each -> check(member, each, now.config()));
     for (Acknowledgement each : acknowledgements) {
-      for (Range range : unfinished.between(each.firstOffset(), each.lastOffset())) {
+      for (RecordRange range : unfinished.between(each.firstOffset(), each.lastOffset())) {
         switch (each.type()) {
           case ACCEPT -> finish(range, DeliveryState.ACKNOWLEDGED);
           case GAP -> finish(range, DeliveryState.ARCHIVED);
@@ -228,7 +229,7 @@ public final class DeliveryWindow {
       throw new InvalidRecordStateException("The group's share.renew.acknowledge.enable is false.");
     }
     long held = 0;
-    for (Range range : unfinished.between(each.firstOffset(), each.lastOffset())) {
+    for (RecordRange range : unfinished.between(each.firstOffset(), each.lastOffset())) {
       held += range.holder().equals(member) ? range.size() : 0;
     }
 
@@ -240,7 +241,7 @@ public final class DeliveryWindow {
   }
 
   /** Releases the records of a member whose share session has ended. The delivery counts. */
-  public void releaseAll(String member, Now now) {
+  public void releaseAll(String member, StepInputs now) {
     unfinished.heldBy(member).forEach(range -> release(range, 0, now));
   }
 
@@ -248,18 +249,18 @@ public final class DeliveryWindow {
    * Ends the locks, back-offs and delays that are due, and returns how many records lost their
    * lock.
    */
-  public long advance(Now now) {
+  public long advance(StepInputs now) {
     if (delayedUntilMs <= now.monotonicMs()) {
       delayedUntilMs = NEVER;
     }
     long timedOut = 0;
     while (nextDueMs() <= now.monotonicMs()) {
-      Range range = unfinished.firstDue().orElseThrow();
+      RecordRange range = unfinished.firstDue().orElseThrow();
       if (range.status() == Status.ACQUIRED) {
         timedOut += range.size();
         release(range, Redelivery.backoffMs(range.deliveryCount(), now), now);
       } else {
-        put(Range.available(range.first(), range.last(), range.deliveryCount()));
+        put(RecordRange.available(range.first(), range.last(), range.deliveryCount()));
       }
     }
     return timedOut;
@@ -267,7 +268,7 @@ public final class DeliveryWindow {
 
   /** When {@link #advance} has something to do. */
   public long nextDueMs() {
-    return Math.min(delayedUntilMs, unfinished.firstDue().map(Range::dueMs).orElse(NEVER));
+    return Math.min(delayedUntilMs, unfinished.firstDue().map(RecordRange::dueMs).orElse(NEVER));
   }
 
   /** The first ranges that wait for their dead letters. */
@@ -287,8 +288,8 @@ public final class DeliveryWindow {
   public void archive(List<StateRange> ranges, long lastOffset, boolean written) {
     for (StateRange each : ranges) {
       if (each.firstOffset() <= lastOffset) {
-        Range range =
-            Range.available(
+        RecordRange range =
+            RecordRange.available(
                 each.firstOffset(), Math.min(lastOffset, each.lastOffset()), each.deliveryCount());
         finish(range, DeliveryState.ARCHIVED);
         deadLetters += written ? range.size() : 0;
@@ -313,7 +314,7 @@ public final class DeliveryWindow {
 
   /** All records below this offset are finished. */
   public long startOffset() {
-    return unfinished.first().map(Range::first).orElse(endOffset);
+    return unfinished.first().map(RecordRange::first).orElse(endOffset);
   }
 
   public long endOffset() {
@@ -345,11 +346,11 @@ public final class DeliveryWindow {
 
   /** The member that holds the record at the start offset. */
   public Optional<String> oldestHolder() {
-    return unfinished.first().map(Range::holder).filter(holder -> !holder.isEmpty());
+    return unfinished.first().map(RecordRange::holder).filter(holder -> !holder.isEmpty());
   }
 
   public int oldestDeliveryCount() {
-    return unfinished.first().map(Range::deliveryCount).orElse(0);
+    return unfinished.first().map(RecordRange::deliveryCount).orElse(0);
   }
 
   public Counts counts() {
@@ -364,8 +365,8 @@ public final class DeliveryWindow {
   }
 
   /** Returned records come before new ones. */
-  private Optional<Range> candidate(long from, ShareGroupConfig config) {
-    Optional<Range> returned = unfinished.availableFrom(from);
+  private Optional<RecordRange> candidate(long from, ShareGroupConfig config) {
+    Optional<RecordRange> returned = unfinished.availableFrom(from);
     if (returned.isPresent() || from > endOffset || delayedUntilMs != NEVER) {
       return returned
           .filter(range -> range.first() <= lastStorableOffset)
@@ -374,7 +375,7 @@ public final class DeliveryWindow {
     long room = freshRoom(config);
     return room == 0
         ? Optional.empty()
-        : Optional.of(Range.available(endOffset, endOffset + room - 1, 0));
+        : Optional.of(RecordRange.available(endOffset, endOffset + room - 1, 0));
   }
 
   private long freeLocks(ShareGroupConfig config) {
@@ -388,25 +389,25 @@ public final class DeliveryWindow {
         0, Math.min(maxUnfinished - unfinished.records(), MAX_SPAN - (endOffset - startOffset())));
   }
 
-  private static long lockEndMs(Now now) {
+  private static long lockEndMs(StepInputs now) {
     return now.monotonicMs() + now.config().lockDurationMs();
   }
 
-  private void release(Range range, long backoffMs, Now now) {
+  private void release(RecordRange range, long backoffMs, StepInputs now) {
     if (range.deliveryCount() >= now.config().deliveryCountLimit()) {
       giveUp(range, DeadLetterCause.DELIVERY_LIMIT, now.config());
     } else if (backoffMs > 0) {
       put(range.backingOff(now.monotonicMs() + backoffMs));
       changes.add(range.stored(DeliveryState.AVAILABLE, now.wallMs() + backoffMs));
     } else {
-      put(Range.available(range.first(), range.last(), range.deliveryCount()));
+      put(RecordRange.available(range.first(), range.last(), range.deliveryCount()));
       changes.add(range.stored(DeliveryState.AVAILABLE, 0));
     }
   }
 
-  private void giveUp(Range range, DeadLetterCause cause, ShareGroupConfig config) {
+  private void giveUp(RecordRange range, DeadLetterCause cause, ShareGroupConfig config) {
     if (config.deadLetterTopic().isPresent()) {
-      Range archiving = range.archiving(cause);
+      RecordRange archiving = range.archiving(cause);
       put(archiving);
       changes.add(archiving.stored(DeliveryState.ARCHIVING, 0));
     } else {
@@ -415,12 +416,12 @@ public final class DeliveryWindow {
     }
   }
 
-  private void put(Range range) {
+  private void put(RecordRange range) {
     unfinished.put(range);
     endOffset = Math.max(endOffset, range.last() + 1);
   }
 
-  private void finish(Range range, DeliveryState state) {
+  private void finish(RecordRange range, DeliveryState state) {
     unfinished.remove(range.first(), range.last());
     changes.add(range.stored(state, 0));
     endOffset = Math.max(endOffset, range.last() + 1);

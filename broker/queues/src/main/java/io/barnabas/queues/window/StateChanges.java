@@ -1,6 +1,6 @@
 package io.barnabas.queues.window;
 
-import io.barnabas.coordinator.share.StateRange;
+import io.barnabas.queues.state.StateRange;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

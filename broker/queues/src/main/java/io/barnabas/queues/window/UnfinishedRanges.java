@@ -1,6 +1,6 @@
 package io.barnabas.queues.window;
 
-import io.barnabas.queues.window.Range.Status;
+import io.barnabas.queues.window.RecordRange.Status;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -13,18 +13,19 @@ import java.util.stream.Stream;
 
 /** Disjoint ranges, indexed so that no step of the window scans them all. */
 final class UnfinishedRanges {
-  private final TreeMap<Long, Range> all = new TreeMap<>();
-  private final TreeMap<Long, Range> available = new TreeMap<>();
-  private final TreeMap<Long, Range> archiving = new TreeMap<>();
-  private final TreeSet<Range> timed =
-      new TreeSet<>(Comparator.comparingLong(Range::dueMs).thenComparingLong(Range::first));
+  private final TreeMap<Long, RecordRange> all = new TreeMap<>();
+  private final TreeMap<Long, RecordRange> available = new TreeMap<>();
+  private final TreeMap<Long, RecordRange> archiving = new TreeMap<>();
+  private final TreeSet<RecordRange> timed =
+      new TreeSet<>(
+          Comparator.comparingLong(RecordRange::dueMs).thenComparingLong(RecordRange::first));
   private final Map<Status, Long> records = new EnumMap<>(Status.class);
   private long totalRecords;
 
   /** Replaces the state of the range's offsets. */
-  void put(Range range) {
+  void put(RecordRange range) {
     remove(range.first(), range.last());
-    Map.Entry<Long, Range> before = all.lowerEntry(range.first());
+    Map.Entry<Long, RecordRange> before = all.lowerEntry(range.first());
     if (before != null && before.getValue().equals(range.at(before.getKey(), range.first() - 1))) {
       unlink(before.getValue());
       link(range.at(before.getKey(), range.last()));
@@ -34,7 +35,7 @@ final class UnfinishedRanges {
   }
 
   void remove(long first, long last) {
-    for (Range range : overlapping(first, last)) {
+    for (RecordRange range : overlapping(first, last)) {
       unlink(range);
       if (range.first() < first) {
         link(range.at(range.first(), first - 1));
@@ -46,16 +47,16 @@ final class UnfinishedRanges {
   }
 
   /** The parts of ranges between two offsets, both included. */
-  List<Range> between(long first, long last) {
-    List<Range> found = overlapping(first, last);
+  List<RecordRange> between(long first, long last) {
+    List<RecordRange> found = overlapping(first, last);
     found.replaceAll(
         range -> range.at(Math.max(first, range.first()), Math.min(last, range.last())));
     return found;
   }
 
   /** The first available records at or above an offset. */
-  Optional<Range> availableFrom(long offset) {
-    Map.Entry<Long, Range> floor = available.floorEntry(offset);
+  Optional<RecordRange> availableFrom(long offset) {
+    Map.Entry<Long, RecordRange> floor = available.floorEntry(offset);
     if (floor != null && floor.getValue().last() >= offset) {
       return Optional.of(floor.getValue().at(offset, floor.getValue().last()));
     }
@@ -66,7 +67,7 @@ final class UnfinishedRanges {
   long endOfFirst(long count) {
     if (count < totalRecords) {
       long left = count;
-      for (Range range : all.values()) {
+      for (RecordRange range : all.values()) {
         if (left <= range.size()) {
           return range.first() + left - 1;
         }
@@ -76,20 +77,20 @@ final class UnfinishedRanges {
     return Long.MAX_VALUE;
   }
 
-  Optional<Range> first() {
+  Optional<RecordRange> first() {
     return Optional.ofNullable(all.firstEntry()).map(Map.Entry::getValue);
   }
 
   /** The range whose lock or back-off ends first. */
-  Optional<Range> firstDue() {
+  Optional<RecordRange> firstDue() {
     return timed.isEmpty() ? Optional.empty() : Optional.of(timed.first());
   }
 
-  List<Range> heldBy(String member) {
+  List<RecordRange> heldBy(String member) {
     return timed.stream().filter(range -> range.holder().equals(member)).toList();
   }
 
-  Stream<Range> archiving() {
+  Stream<RecordRange> archiving() {
     return archiving.values().stream();
   }
 
@@ -101,13 +102,13 @@ final class UnfinishedRanges {
     return totalRecords;
   }
 
-  private List<Range> overlapping(long first, long last) {
-    Map.Entry<Long, Range> floor = all.floorEntry(first);
+  private List<RecordRange> overlapping(long first, long last) {
+    Map.Entry<Long, RecordRange> floor = all.floorEntry(first);
     long from = floor != null && floor.getValue().last() >= first ? floor.getKey() : first;
     return new ArrayList<>(all.subMap(from, true, last, true).values());
   }
 
-  private void link(Range range) {
+  private void link(RecordRange range) {
     all.put(range.first(), range);
     switch (range.status()) {
       case AVAILABLE -> available.put(range.first(), range);
@@ -117,7 +118,7 @@ final class UnfinishedRanges {
     count(range.status(), range.size());
   }
 
-  private void unlink(Range range) {
+  private void unlink(RecordRange range) {
     all.remove(range.first());
     switch (range.status()) {
       case AVAILABLE -> available.remove(range.first());

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.api.simulated.ControlNode;
-import io.barnabas.coordinator.share.DeadLetterCause;
 import io.barnabas.log.batch.BatchFormat;
 import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.metadata.settings.ShareGroupSettings;
-import io.barnabas.settings.ShareSettings;
+import io.barnabas.queues.settings.ShareSettings;
+import io.barnabas.queues.state.DeadLetterCause;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
 import io.barnabas.world.heap.HeapAllowance;

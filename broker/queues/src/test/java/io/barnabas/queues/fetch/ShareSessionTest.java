@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.api.simulated.ControlNode;
 import io.barnabas.api.simulated.DataNode;
-import io.barnabas.coordinator.share.SharePartitionKey;
 import io.barnabas.queues.deadletter.DeadLetterWriter;
 import io.barnabas.queues.partition.QueueContext;
 import io.barnabas.queues.partition.QueueCounters;
 import io.barnabas.queues.partition.QueueMemory;
 import io.barnabas.queues.partition.SharePartitions;
+import io.barnabas.queues.settings.ShareGroupConfig;
+import io.barnabas.queues.state.SharePartitionKey;
 import io.barnabas.queues.state.ShareStateClient;
-import io.barnabas.settings.ShareGroupConfig;
 import io.barnabas.world.Memo;
 import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.fixtures.Heaps;

@@ -4,13 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.api.Lifecycle;
 import io.barnabas.api.simulated.ControlNode;
-import io.barnabas.coordinator.share.DeadLetterCause;
-import io.barnabas.coordinator.share.DeliveryState;
-import io.barnabas.coordinator.share.SharePartitionKey;
-import io.barnabas.coordinator.share.StateRange;
-import io.barnabas.coordinator.share.StateSummary;
-import io.barnabas.coordinator.share.StateWrite;
-import io.barnabas.coordinator.share.StoredState;
 import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.Features;

@@ -3,13 +3,13 @@ package io.barnabas.queues.window;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.coordinator.share.DeadLetterCause;
-import io.barnabas.coordinator.share.DeliveryState;
-import io.barnabas.coordinator.share.StateRange;
-import io.barnabas.coordinator.share.StateWrite;
-import io.barnabas.coordinator.share.StoredState;
-import io.barnabas.settings.OffsetReset;
-import io.barnabas.settings.ShareGroupConfig;
+import io.barnabas.queues.settings.OffsetReset;
+import io.barnabas.queues.settings.ShareGroupConfig;
+import io.barnabas.queues.state.DeadLetterCause;
+import io.barnabas.queues.state.DeliveryState;
+import io.barnabas.queues.state.StateRange;
+import io.barnabas.queues.state.StateWrite;
+import io.barnabas.queues.state.StoredState;
 import io.barnabas.world.simulated.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -270,8 +270,8 @@ class DeliveryWindowTest {
     return LongStream.rangeClosed(range.firstOffset(), range.lastOffset());
   }
 
-  private Now now() {
-    return new Now(
+  private StepInputs now() {
+    return new StepInputs(
         clockMs,
         WALL_MS + clockMs,
         new ShareGroupConfig(

@@ -98,16 +98,16 @@ public final class BackupWriter {
   /** The metadata is last, because it makes the cluster a source for restores. */
   private Map<String, Value> values(ClusterImage image) {
     Map<String, Value> values = new LinkedHashMap<>();
-    node.groups()
-        .loadedStates()
+    node.offsets()
+        .get()
         .forEach(
-            (number, state) ->
+            (number, offsets) ->
                 values.put(
                     Backups.OFFSETS + number,
                     new Value(
                         new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, number),
-                        state.offsets(),
-                        () -> OffsetsBackup.encode(state.offsets()))));
+                        offsets,
+                        () -> OffsetsBackup.encode(offsets))));
     segments
         .runtime()
         .loadedStates()

@@ -1,8 +1,8 @@
 package io.barnabas.tiering.backup;
 
+import io.barnabas.api.OffsetsSnapshot;
 import io.barnabas.coordinator.FieldReader;
 import io.barnabas.coordinator.FieldWriter;
-import io.barnabas.coordinator.group.state.CommittedOffsets;
 import io.barnabas.metadata.ClusterImage;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitReque
 final class OffsetsBackup {
   private OffsetsBackup() {}
 
-  static byte[] encode(CommittedOffsets offsets) {
+  static byte[] encode(OffsetsSnapshot offsets) {
     FieldWriter out = new FieldWriter();
     offsets
         .byGroup()

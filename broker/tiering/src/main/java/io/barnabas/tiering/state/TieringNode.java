@@ -1,24 +1,25 @@
 package io.barnabas.tiering.state;
 
 import io.barnabas.api.InternalTopic;
+import io.barnabas.api.OffsetsSnapshot;
 import io.barnabas.api.pipeline.InternalClient;
 import io.barnabas.control.Controller;
-import io.barnabas.coordinator.group.state.GroupCommand;
-import io.barnabas.coordinator.group.state.GroupsState;
-import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.settings.LiveSettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.Setting;
 import io.barnabas.world.World;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The parts of a node that tiered storage works with.
  *
+ * @param offsets the committed offsets in the partitions that this node has loaded
  * @param internalTopics finds a feature's topic by its name
  */
 public record TieringNode(
@@ -27,7 +28,7 @@ public record TieringNode(
     Controller controller,
     Replicas replicas,
     InternalClient client,
-    Coordinator<GroupsState, GroupCommand> groups,
+    Supplier<Map<Integer, OffsetsSnapshot>> offsets,
     Function<String, Optional<InternalTopic>> internalTopics) {
   public ClusterImage image() {
     return controller.image();

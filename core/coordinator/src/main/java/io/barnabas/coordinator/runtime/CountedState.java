@@ -6,6 +6,6 @@ import java.util.function.ToLongFunction;
 /**
  * The present size of one partition's state. For any thread.
  *
- * @param bytesOfName that of one group or transactional id in it
+ * @param bytesOfName that of one name in it
  */
 record CountedState(LongSupplier bytes, ToLongFunction<String> bytesOfName) {}

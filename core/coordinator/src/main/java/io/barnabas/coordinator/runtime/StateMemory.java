@@ -15,10 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Bounds the heap for the states of all partitions of a coordinator. New groups or transactional
- * ids are refused first. The last fifth is a reserve, so that the known ones go on working. New
- * ones in the reserve, and all growth in its second half, get only the rations of {@link
- * ScarceBytes}.
+ * Bounds the heap for the states of all partitions of a coordinator. New names are refused first.
+ * The last fifth is a reserve, so that the known ones go on working. New ones in the reserve, and
+ * all growth in its second half, get only the rations of {@link HeapRationing}.
  *
  * <p>Stored state is always loaded. If it exceeds the bound, as it may after a failover, the
  * reserve lies on top of it. Thread-safe.
@@ -37,7 +36,7 @@ public final class StateMemory {
 
   // Under the lock.
   private final List<CountedState> states = new ArrayList<>();
-  private final ScarceBytes scarce = new ScarceBytes();
+  private final HeapRationing scarce = new HeapRationing();
   private long countedBytes;
   private long countedNanos;
 

@@ -1,14 +1,14 @@
 package io.barnabas.coordinator.runtime;
 
-import static io.barnabas.coordinator.runtime.NotesNode.SELF;
-import static io.barnabas.coordinator.runtime.NotesNode.SLOW_DISK;
-import static io.barnabas.coordinator.runtime.NotesNode.image;
-import static io.barnabas.coordinator.runtime.NotesNode.inSync;
-import static io.barnabas.coordinator.runtime.NotesNode.run;
+import static io.barnabas.coordinator.runtime.ExampleMachineNode.SELF;
+import static io.barnabas.coordinator.runtime.ExampleMachineNode.SLOW_DISK;
+import static io.barnabas.coordinator.runtime.ExampleMachineNode.image;
+import static io.barnabas.coordinator.runtime.ExampleMachineNode.inSync;
+import static io.barnabas.coordinator.runtime.ExampleMachineNode.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.coordinator.runtime.Notes.Command;
+import io.barnabas.coordinator.runtime.ExampleMachine.Command;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.world.simulated.DiskOperation;
@@ -46,7 +46,7 @@ class CoordinatorTest {
           assertThat(waits).isNotDone();
           node.replicas.standAside(true);
           assertThatThrownBy(() -> node.read("a")).isInstanceOf(NotCoordinatorException.class);
-          assertThatThrownBy(() -> node.coordinator.readAll(Notes.State::texts))
+          assertThatThrownBy(() -> node.coordinator.readAll(ExampleMachine.State::texts))
               .isInstanceOf(CoordinatorNotAvailableException.class);
           CompletableFuture<String> asked = node.write("a", "x");
           assertThatThrownBy(asked::join).hasCauseInstanceOf(NotCoordinatorException.class);
@@ -139,7 +139,7 @@ class CoordinatorTest {
           node.sleepMs(4_000);
           assertThat(node.read("a")).isEmpty();
           node.sleepMs(2_000);
-          assertThat(node.read("a")).isEqualTo(Notes.ALARM);
+          assertThat(node.read("a")).isEqualTo(ExampleMachine.ALARM);
         });
   }
 
@@ -286,7 +286,7 @@ class CoordinatorTest {
     RunEnd end =
         world.run(
             () -> {
-              NotesNode node = new NotesNode(world).leading(0);
+              ExampleMachineNode node = new ExampleMachineNode(world).leading(0);
               world
                   .clock()
                   .schedule(
@@ -306,7 +306,7 @@ class CoordinatorTest {
     SimulatedWorld next = new SimulatedWorld(seed, options, world.disk());
     next.run(
         () -> {
-          try (NotesNode node = new NotesNode(next).leading(1)) {
+          try (ExampleMachineNode node = new ExampleMachineNode(next).leading(1)) {
             answered.forEach(
                 (name, text) -> {
                   int found = Integer.parseInt(node.read(name));

@@ -1,16 +1,16 @@
 package io.barnabas.coordinator.runtime;
 
-import static io.barnabas.coordinator.runtime.NotesNode.PARTITIONS;
-import static io.barnabas.coordinator.runtime.NotesNode.SELF;
-import static io.barnabas.coordinator.runtime.NotesNode.SLOW_DISK;
-import static io.barnabas.coordinator.runtime.NotesNode.image;
-import static io.barnabas.coordinator.runtime.NotesNode.run;
+import static io.barnabas.coordinator.runtime.ExampleMachineNode.PARTITIONS;
+import static io.barnabas.coordinator.runtime.ExampleMachineNode.SELF;
+import static io.barnabas.coordinator.runtime.ExampleMachineNode.SLOW_DISK;
+import static io.barnabas.coordinator.runtime.ExampleMachineNode.image;
+import static io.barnabas.coordinator.runtime.ExampleMachineNode.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.coordinator.OpenTransaction;
 import io.barnabas.coordinator.Producer;
-import io.barnabas.coordinator.runtime.Notes.Command;
+import io.barnabas.coordinator.runtime.ExampleMachine.Command;
 import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
@@ -37,12 +37,12 @@ class DefectsTest {
     run(
         SimulationOptions.defaults(),
         node -> {
-          node.write("a", Notes.DEFECT).join();
+          node.write("a", ExampleMachine.DEFECT).join();
           node.coordinator.submit("a", new Command.WriteLater("a", 100)).join();
           node.sleepMs(1_000);
-          assertThat(node.write("a", "mended").join()).isEqualTo(Notes.DEFECT);
+          assertThat(node.write("a", "mended").join()).isEqualTo(ExampleMachine.DEFECT);
           node.sleepMs(31_000);
-          assertThat(node.read("a")).isEqualTo(Notes.ALARM);
+          assertThat(node.read("a")).isEqualTo(ExampleMachine.ALARM);
         });
   }
 
@@ -109,14 +109,14 @@ class DefectsTest {
     run(
         SimulationOptions.defaults(),
         node -> {
-          node.write("a", Notes.DEFECT).join();
+          node.write("a", ExampleMachine.DEFECT).join();
           Uuid gone = new Uuid(5, 5);
           ClusterImage image = image(SELF, 0);
           node.become(image.apply(List.of(new MetadataRecord.TopicCreated("gone", gone))));
           node.sleepMs(10);
           node.become(image);
           node.sleepMs(10);
-          assertThat(node.write("a", "1").join()).isEqualTo(Notes.DEFECT);
+          assertThat(node.write("a", "1").join()).isEqualTo(ExampleMachine.DEFECT);
         });
   }
 
@@ -125,7 +125,7 @@ class DefectsTest {
     run(
         SimulationOptions.defaults(),
         node -> {
-          node.write("a", Notes.DEFECT).join();
+          node.write("a", ExampleMachine.DEFECT).join();
           node.become(image(SELF, 1));
           node.awaitReady("b");
           node.awaitReady("c");
@@ -133,11 +133,11 @@ class DefectsTest {
           assertThatThrownBy(() -> node.read("a")).isInstanceOf(NotCoordinatorException.class);
           assertThatThrownBy(node.write("a", "1")::join)
               .hasCauseInstanceOf(NotCoordinatorException.class);
-          assertThatThrownBy(() -> node.coordinator.readAll(Notes.State::texts))
+          assertThatThrownBy(() -> node.coordinator.readAll(ExampleMachine.State::texts))
               .isInstanceOf(UnknownServerException.class);
           assertThat(node.write("b", "1").join()).isEmpty();
           node.become(image(2, 2));
-          assertThat(node.coordinator.readAll(Notes.State::texts)).isEmpty();
+          assertThat(node.coordinator.readAll(ExampleMachine.State::texts)).isEmpty();
         });
   }
 

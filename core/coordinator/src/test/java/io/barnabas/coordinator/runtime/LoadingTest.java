@@ -1,8 +1,8 @@
 package io.barnabas.coordinator.runtime;
 
-import static io.barnabas.coordinator.runtime.NotesNode.SELF;
-import static io.barnabas.coordinator.runtime.NotesNode.image;
-import static io.barnabas.coordinator.runtime.NotesNode.run;
+import static io.barnabas.coordinator.runtime.ExampleMachineNode.SELF;
+import static io.barnabas.coordinator.runtime.ExampleMachineNode.image;
+import static io.barnabas.coordinator.runtime.ExampleMachineNode.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** The load of a coordinator's partition comes to an end, whatever happens to the partition. */
 class LoadingTest {
   private static final TopicPartition PARTITION =
-      new TopicPartition("notes", Coordinator.partitionOf("a", NotesNode.PARTITIONS));
+      new TopicPartition("notes", Coordinator.partitionOf("a", ExampleMachineNode.PARTITIONS));
 
   @Test
   void aPartitionThatMovesAwayWhileItLoadsIsNotServed() {

@@ -1,8 +1,8 @@
 package io.barnabas.coordinator.runtime;
 
-import static io.barnabas.coordinator.runtime.NotesNode.SLOW_DISK;
-import static io.barnabas.coordinator.runtime.NotesNode.image;
-import static io.barnabas.coordinator.runtime.NotesNode.run;
+import static io.barnabas.coordinator.runtime.ExampleMachineNode.SLOW_DISK;
+import static io.barnabas.coordinator.runtime.ExampleMachineNode.image;
+import static io.barnabas.coordinator.runtime.ExampleMachineNode.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.coordinator.RemoteTasks;
@@ -25,14 +25,14 @@ class RemoteTasksTest {
     run(
         SLOW_DISK,
         node -> {
-          CompletableFuture<String> written = node.write("a", Notes.TO_POST);
+          CompletableFuture<String> written = node.write("a", ExampleMachine.TO_POST);
           node.sleepMs(500);
           assertThat(written).isNotDone();
           assertThat(node.post.tries()).isEmpty();
           written.join();
           node.sleepMs(3_000);
           assertThat(node.post.tries()).containsExactly("a@0");
-          assertThat(node.read("a")).isEqualTo(Notes.POSTED);
+          assertThat(node.read("a")).isEqualTo(ExampleMachine.POSTED);
         });
   }
 
@@ -42,10 +42,10 @@ class RemoteTasksTest {
         SimulationOptions.defaults(),
         node -> {
           node.post.failures = 3;
-          node.write("a", Notes.TO_POST).join();
+          node.write("a", ExampleMachine.TO_POST).join();
           node.sleepMs(10_000);
           assertThat(node.post.tries()).hasSize(4);
-          assertThat(node.read("a")).isEqualTo(Notes.POSTED);
+          assertThat(node.read("a")).isEqualTo(ExampleMachine.POSTED);
         });
   }
 
@@ -55,14 +55,14 @@ class RemoteTasksTest {
         SimulationOptions.defaults(),
         node -> {
           node.post.defects = 1;
-          node.write("a", Notes.TO_POST).join();
+          node.write("a", ExampleMachine.TO_POST).join();
           node.sleepMs(100);
-          node.write("b", Notes.TO_POST).join();
+          node.write("b", ExampleMachine.TO_POST).join();
           node.sleepMs(1_000);
-          assertThat(node.read("b")).isEqualTo(Notes.POSTED);
-          assertThat(node.read("a")).isEqualTo(Notes.TO_POST);
+          assertThat(node.read("b")).isEqualTo(ExampleMachine.POSTED);
+          assertThat(node.read("a")).isEqualTo(ExampleMachine.TO_POST);
           node.sleepMs(30_000);
-          assertThat(node.read("a")).isEqualTo(Notes.POSTED);
+          assertThat(node.read("a")).isEqualTo(ExampleMachine.POSTED);
         });
   }
 
@@ -73,7 +73,7 @@ class RemoteTasksTest {
         SimulationOptions.defaults(),
         node -> {
           node.post.failures = 1;
-          node.write("a", Notes.TO_POST).join();
+          node.write("a", ExampleMachine.TO_POST).join();
           node.sleepMs(100);
           node.write("a", "other").join();
           node.sleepMs(10_000);
@@ -88,15 +88,17 @@ class RemoteTasksTest {
         SimulationOptions.defaults(),
         node -> {
           node.post.delayMs = 5_000;
-          node.write("a", Notes.TO_POST).join();
+          node.write("a", ExampleMachine.TO_POST).join();
           node.sleepMs(1_000);
           node.become(image(2, 1));
           node.sleepMs(1_000);
           node.leading(2);
           node.sleepMs(4_000);
-          assertThat(node.read("a")).as("after the outcome of the first").isEqualTo(Notes.TO_POST);
+          assertThat(node.read("a"))
+              .as("after the outcome of the first")
+              .isEqualTo(ExampleMachine.TO_POST);
           node.sleepMs(2_000);
-          assertThat(node.read("a")).isEqualTo(Notes.POSTED);
+          assertThat(node.read("a")).isEqualTo(ExampleMachine.POSTED);
           assertThat(node.post.tries()).containsExactly("a@0", "a@2");
         });
   }
@@ -110,14 +112,14 @@ class RemoteTasksTest {
           List<String> names = new ArrayList<>();
           for (int i = 0; i < 100; i++) {
             String name = "n" + i;
-            if (Coordinator.partitionOf(name, NotesNode.PARTITIONS) == 0) {
+            if (Coordinator.partitionOf(name, ExampleMachineNode.PARTITIONS) == 0) {
               names.add(name);
-              node.write(name, Notes.TO_POST).join();
+              node.write(name, ExampleMachine.TO_POST).join();
             }
           }
           node.sleepMs(30_000);
           assertThat(names).hasSizeGreaterThan(RemoteTasks.DEFAULT_MAX_RUNNING);
-          assertThat(names).allMatch(name -> node.read(name).equals(Notes.POSTED));
+          assertThat(names).allMatch(name -> node.read(name).equals(ExampleMachine.POSTED));
           assertThat(node.post.mostRunning()).isEqualTo(RemoteTasks.DEFAULT_MAX_RUNNING);
           assertThat(node.post.tries()).hasSameSizeAs(names);
         });
@@ -132,7 +134,7 @@ class RemoteTasksTest {
     RunEnd end =
         world.run(
             () -> {
-              NotesNode node = new NotesNode(world).leading(0);
+              ExampleMachineNode node = new ExampleMachineNode(world).leading(0);
               node.post.delayMs = 20;
               world
                   .clock()
@@ -142,7 +144,8 @@ class RemoteTasksTest {
               for (int i = 0; ; i++) {
                 String name = "n" + i;
                 CompletableFuture<Void> _ =
-                    node.write(name, Notes.TO_POST).thenAccept(before -> answered.add(name));
+                    node.write(name, ExampleMachine.TO_POST)
+                        .thenAccept(before -> answered.add(name));
                 node.sleepMs(1);
               }
             });
@@ -150,10 +153,10 @@ class RemoteTasksTest {
     SimulatedWorld next = new SimulatedWorld(seed, SimulationOptions.defaults(), world.disk());
     next.run(
         () -> {
-          try (NotesNode node = new NotesNode(next).leading(1)) {
+          try (ExampleMachineNode node = new ExampleMachineNode(next).leading(1)) {
             node.sleepMs(10_000);
             assertThat(answered).isNotEmpty();
-            assertThat(answered).allMatch(name -> node.read(name).equals(Notes.POSTED));
+            assertThat(answered).allMatch(name -> node.read(name).equals(ExampleMachine.POSTED));
           }
         });
   }

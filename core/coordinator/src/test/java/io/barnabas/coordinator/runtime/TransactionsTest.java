@@ -1,14 +1,14 @@
 package io.barnabas.coordinator.runtime;
 
-import static io.barnabas.coordinator.runtime.NotesNode.SLOW_DISK;
-import static io.barnabas.coordinator.runtime.NotesNode.run;
+import static io.barnabas.coordinator.runtime.ExampleMachineNode.SLOW_DISK;
+import static io.barnabas.coordinator.runtime.ExampleMachineNode.run;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.coordinator.OpenTransaction;
 import io.barnabas.coordinator.Producer;
-import io.barnabas.coordinator.runtime.Notes.Command;
+import io.barnabas.coordinator.runtime.ExampleMachine.Command;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.log.producer.TransactionStart;
@@ -34,10 +34,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Records of transactions in the log of a coordinator, and their markers. */
 class TransactionsTest {
-  private static final int PARTITION = Coordinator.partitionOf("a", NotesNode.PARTITIONS);
+  private static final int PARTITION = Coordinator.partitionOf("a", ExampleMachineNode.PARTITIONS);
 
   /** Notes under the name a, as another program may have written them in a transaction. */
-  private static void write(NotesNode node, long producerId, String... texts) {
+  private static void write(ExampleMachineNode node, long producerId, String... texts) {
     SimpleRecord[] records = new SimpleRecord[texts.length];
     for (int i = 0; i < texts.length; i++) {
       records[i] = record("a", texts[i]);
@@ -49,7 +49,7 @@ class TransactionsTest {
     return new SimpleRecord(1, name.getBytes(UTF_8), text.getBytes(UTF_8));
   }
 
-  private static void write(NotesNode node, long producerId, SimpleRecord... records) {
+  private static void write(ExampleMachineNode node, long producerId, SimpleRecord... records) {
     MemoryRecords batch =
         MemoryRecords.withTransactionalRecords(
             Compression.gzip().build(), producerId, (short) 3, 0, records);
@@ -63,17 +63,17 @@ class TransactionsTest {
   }
 
   /** As if the transaction's coordinator had just confirmed it. */
-  private static Optional<VerificationGuard> guard(NotesNode node, Producer producer) {
+  private static Optional<VerificationGuard> guard(ExampleMachineNode node, Producer producer) {
     TransactionStart start = new TransactionStart(producer.id(), producer.epoch(), 0, true);
     return Optional.of(replica(node).log().guard(start));
   }
 
-  private static Replica replica(NotesNode node) {
+  private static Replica replica(ExampleMachineNode node) {
     return node.replicas.require(new TopicPartition("notes", PARTITION));
   }
 
   private static CompletableFuture<Object> end(
-      NotesNode node, long producerId, int epoch, boolean commits) {
+      ExampleMachineNode node, long producerId, int epoch, boolean commits) {
     return node.coordinator.endTransaction(
         PARTITION, new TransactionEnd(producerId, (short) epoch, 0, commits, 2));
   }
@@ -162,7 +162,7 @@ class TransactionsTest {
   }
 
   private static CompletableFuture<String> writeIn(
-      NotesNode node, long producerId, String name, String text) {
+      ExampleMachineNode node, long producerId, String name, String text) {
     Producer producer = new Producer(producerId, (short) 3);
     return node.coordinator.submit(
         name,
@@ -178,12 +178,12 @@ class TransactionsTest {
         SimulationOptions.defaults(),
         node -> {
           writeMany(node, new Random(seed));
-          Notes.State before = node.leading(1).state();
+          ExampleMachine.State before = node.leading(1).state();
           long bytes = replica(node).log().sizeBytes();
           assertThat(before.drafts()).isNotEmpty();
           for (int epoch = 2; epoch < 5; epoch++) {
             node.sleepMs(60_000);
-            Notes.State after = node.leading(epoch).state();
+            ExampleMachine.State after = node.leading(epoch).state();
             assertThat(after.texts()).isEqualTo(before.texts());
             assertThat(after.drafts()).isEqualTo(before.drafts());
           }
@@ -192,7 +192,7 @@ class TransactionsTest {
   }
 
   /** Each producer has names of its own, which are written outside of transactions too. */
-  private static void writeMany(NotesNode node, Random random) {
+  private static void writeMany(ExampleMachineNode node, Random random) {
     for (int i = 0; i < 1_000; i++) {
       long producerId = random.nextInt(4);
       SimpleRecord record =

@@ -149,7 +149,7 @@ class ForwardingTest {
       NodeSettings atStart = settings.atStart();
       pipeline.install(
           List.of(
-              new DiscoveryFeature(atStart, controller::image, replicas, client),
+              new DiscoveryFeature(atStart, controller::image, replicas, client, Optional::of),
               new TopicsFeature(machine.randomness(), settings, controller::image, writer, quotas),
               new PartitionsFeature(machine, atStart, controller, writer, Optional.empty()),
               new ConfigsFeature(settings, controller::image, writer, (_, _) -> false),

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.api.simulated.TestClient;
 import io.barnabas.clusters.fixtures.SimulatedCluster;
-import io.barnabas.coordinator.group.streams.TopologyDescriptions;
+import io.barnabas.groups.streams.TopologyDescriptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 public final class QueueRules {
   private static final String PARTITION = "io.barnabas.queues.partition.";
   private static final String WINDOW = "io.barnabas.queues.window.";
-  private static final String STATE = "io.barnabas.coordinator.share.";
+  private static final String STATE = "io.barnabas.queues.state.";
   private static final ClassDesc WRITER = ClassDesc.of(PARTITION + "StateWriter");
 
   /** A confirmed acknowledgement did not last. */
@@ -84,7 +84,7 @@ public final class QueueRules {
                 "A fetch gets records only after a state write has confirmed its leader",
                 UNDONE + "|held twice",
                 Mutation.call(
-                    PARTITION + "Turn",
+                    PARTITION + "FetchClaim",
                     "acquire",
                     WRITER,
                     "isConfirmed",
@@ -107,7 +107,7 @@ public final class QueueRules {
   }
 
   private static Mutation archivingStoredAsArchived() {
-    ClassDesc range = ClassDesc.of(WINDOW + "Range");
+    ClassDesc range = ClassDesc.of(WINDOW + "RecordRange");
     ClassDesc state = ClassDesc.of(STATE + "DeliveryState");
     MethodTypeDesc stored =
         MethodTypeDesc.of(ClassDesc.of(STATE + "StateRange"), state, ConstantDescs.CD_long);
@@ -132,7 +132,7 @@ public final class QueueRules {
                 Mutation.call(
                     WINDOW + "DeliveryWindow",
                     "lockEndMs",
-                    ClassDesc.of("io.barnabas.settings.ShareGroupConfig"),
+                    ClassDesc.of("io.barnabas.queues.settings.ShareGroupConfig"),
                     "lockDurationMs",
                     code -> code.pop().loadConstant(QueueSettings.LOCK_MS / 4)))
             .lastFoundBy(15),

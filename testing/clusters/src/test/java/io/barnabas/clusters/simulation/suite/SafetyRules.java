@@ -303,7 +303,7 @@ final class SafetyRules {
                 Moment.NONE,
                 "commit, ",
                 Mutation.body(
-                    "io.barnabas.coordinator.group.state.ClassicGroup",
+                    "io.barnabas.groups.state.ClassicGroup",
                     "commitError",
                     code -> code.getstatic(ERRORS, "NONE", ERRORS).areturn()))
             .lastFoundBy(49),
@@ -312,9 +312,9 @@ final class SafetyRules {
             Moment.NONE,
             "was heard of|but since then",
             Mutation.call(
-                "io.barnabas.coordinator.group.consumer.Reconciliation",
+                "io.barnabas.groups.consumer.Reconciliation",
                 "removeHeld",
-                ClassDesc.of("io.barnabas.coordinator.group.consumer.ConsumerGroup"),
+                ClassDesc.of("io.barnabas.groups.consumer.ConsumerGroup"),
                 "heldByOthers",
                 code -> code.pop2().invokestatic(SET, "of", MethodTypeDesc.of(SET), true))),
         ofGroups(
@@ -372,7 +372,7 @@ final class SafetyRules {
             "The offsets of a committed transaction count",
             "offsets of",
             Mutation.call(
-                "io.barnabas.coordinator.group.state.GroupsState",
+                "io.barnabas.groups.state.GroupsState",
                 "ended",
                 OPTIONAL,
                 "isPresent",

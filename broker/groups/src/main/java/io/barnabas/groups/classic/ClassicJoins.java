@@ -1,0 +1,242 @@
+package io.barnabas.groups.classic;
+
+import io.barnabas.coordinator.Bytes;
+import io.barnabas.groups.history.Trigger;
+import io.barnabas.groups.state.ClassicGroup;
+import io.barnabas.groups.state.ClassicGroup.Gathering;
+import io.barnabas.groups.state.ClassicGroup.State;
+import io.barnabas.groups.state.ClassicMember;
+import io.barnabas.groups.state.ClassicMember.Newcomer;
+import io.barnabas.groups.state.ClassicMember.Protocol;
+import io.barnabas.groups.state.GroupCommand;
+import io.barnabas.groups.state.GroupLimits;
+import io.barnabas.groups.state.GroupStep;
+import io.barnabas.groups.state.GroupTimer;
+import io.barnabas.reports.groups.GroupCause;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Decides requests to join a classic group. */
+public final class ClassicJoins {
+  /** How long the other members wait for a newcomer, which may have gone away. */
+  private static final long NEWCOMER_TIMEOUT_MS = 300_000;
+
+  /**
+   * The limit for the metadata of all members of a group. A group is stored as one record, so more
+   * could not be stored. It would also fill the heap of one coordinator after the other.
+   */
+  private static final long MAX_METADATA_BYTES = 16 << 20;
+
+  private final GroupLimits limits;
+  private final ClassicRebalance rebalance;
+
+  public ClassicJoins(GroupLimits limits, ClassicRebalance rebalance) {
+    this.limits = limits;
+    this.rebalance = rebalance;
+  }
+
+  private record Request(GroupCommand.Join command, long waiter) {
+    JoinGroupRequestData data() {
+      return command.request();
+    }
+
+    String group() {
+      return data().groupId();
+    }
+
+    boolean isNewcomer() {
+      return data().memberId().isEmpty();
+    }
+
+    Optional<String> instanceId() {
+      return Optional.ofNullable(data().groupInstanceId());
+    }
+
+    Trigger trigger(GroupCause cause, ClassicMember member) {
+      return Trigger.of(cause, member.name()).withReason(data().reason());
+    }
+
+    Newcomer as(String memberId) {
+      // Before version 1 there was one time-out for both.
+      int rebalanceTimeoutMs =
+          data().rebalanceTimeoutMs() < 0 ? data().sessionTimeoutMs() : data().rebalanceTimeoutMs();
+      return new Newcomer(
+          memberId,
+          instanceId(),
+          command.client().id(),
+          command.client().host(),
+          rebalanceTimeoutMs,
+          data().sessionTimeoutMs(),
+          protocols());
+    }
+
+    List<Protocol> protocols() {
+      List<Protocol> protocols = new ArrayList<>();
+      data()
+          .protocols()
+          .forEach(each -> protocols.add(new Protocol(each.name(), Bytes.of(each.metadata()))));
+      return protocols;
+    }
+  }
+
+  public void decide(GroupStep step, GroupCommand.Join command, long waiter) {
+    Request request = new Request(command, waiter);
+    Optional<ClassicGroup> known = step.state().classic(request.group());
+    Errors refusal = refusal(request, known);
+    if (refusal != Errors.NONE) {
+      // A member that a full group refuses gets no id either.
+      String id = refusal == Errors.GROUP_MAX_SIZE_REACHED ? "" : request.data().memberId();
+      step.answer(waiter, GroupStep.refusedJoin(id, refusal));
+      return;
+    }
+    ClassicGroup group = known.orElseGet(() -> ClassicGroup.empty(request.group()));
+    if (request.isNewcomer()) {
+      newcomer(step, group, request);
+    } else if (group.pendingJoin().contains(request.data().memberId())) {
+      add(step, group, request, request.data().memberId());
+    } else {
+      known(step, group, request);
+    }
+  }
+
+  private Errors refusal(Request request, Optional<ClassicGroup> known) {
+    int timeout = request.data().sessionTimeoutMs();
+    if (request.group().isEmpty()) {
+      return Errors.INVALID_GROUP_ID;
+    } else if (timeout < limits.minSessionTimeoutMs() || timeout > limits.maxSessionTimeoutMs()) {
+      return Errors.INVALID_SESSION_TIMEOUT;
+    } else if (known.isEmpty() && !request.isNewcomer()) {
+      return Errors.UNKNOWN_MEMBER_ID;
+    }
+    ClassicGroup group = known.orElseGet(() -> ClassicGroup.empty(request.group()));
+    if (!hasRoom(group, request.data().memberId())) {
+      return Errors.GROUP_MAX_SIZE_REACHED;
+    }
+    if (metadataBytes(group, request) > MAX_METADATA_BYTES) {
+      return Errors.MESSAGE_TOO_LARGE;
+    }
+    return group.fits(request.data().protocolType(), request.protocols())
+        ? Errors.NONE
+        : Errors.INCONSISTENT_GROUP_PROTOCOL;
+  }
+
+  /** The size of all members' metadata, once this member has joined. */
+  private static long metadataBytes(ClassicGroup group, Request request) {
+    return Protocol.bytes(request.protocols())
+        + group.members().values().stream()
+            .filter(member -> !member.id().equals(request.data().memberId()))
+            .mapToLong(member -> Protocol.bytes(member.protocols()))
+            .sum();
+  }
+
+  private boolean hasRoom(ClassicGroup group, String memberId) {
+    return switch (group.state()) {
+      case EMPTY -> true;
+      case PREPARING ->
+          group.member(memberId).filter(ClassicMember::awaitsJoin).isPresent()
+              || group.awaitingJoin() < limits.maxSize();
+      case COMPLETING, STABLE ->
+          group.member(memberId).isPresent() || group.members().size() < limits.maxSize();
+    };
+  }
+
+  // --- newcomers without an id
+
+  private void newcomer(GroupStep step, ClassicGroup group, Request request) {
+    Optional<ClassicMember> before = request.instanceId().flatMap(group::staticMember);
+    String prefix = request.instanceId().orElse(request.command().client().id());
+    String id = prefix + "-" + request.command().uniquePart();
+    if (before.isPresent()) {
+      replace(step, group, before.get(), request, id);
+    } else if (request.instanceId().isPresent() || !request.command().needsKnownId()) {
+      add(step, group, request, id);
+    } else {
+      step.keep(group.withPendingJoin(group.pendingJoin().plus(id)));
+      step.timer(new GroupTimer.Session(group.id(), id), request.data().sessionTimeoutMs());
+      step.answer(request.waiter(), GroupStep.refusedJoin(id, Errors.MEMBER_ID_REQUIRED));
+    }
+  }
+
+  private void add(GroupStep step, ClassicGroup group, Request request, String id) {
+    ClassicMember member = request.as(id).member().withJoinWaiter(request.waiter());
+    ClassicGroup changed =
+        group
+            .adding(member, request.data().protocolType())
+            .withGathering(
+                group.gathering().map(wait -> new Gathering(wait.delayMs(), wait.leftMs(), true)));
+    step.timer(new GroupTimer.Session(group.id(), id), NEWCOMER_TIMEOUT_MS);
+    rebalance.changed(step, changed, request.trigger(GroupCause.MEMBER_JOINED, member));
+  }
+
+  /** A static member is back under a new id. The old id is fenced. */
+  private void replace(
+      GroupStep step, ClassicGroup group, ClassicMember before, Request request, String id) {
+    step.refuseJoin(before, before.id(), Errors.FENCED_INSTANCE_ID);
+    step.refuseSync(before, Errors.FENCED_INSTANCE_ID);
+    step.cancel(new GroupTimer.Session(group.id(), before.id()));
+    ClassicMember member = before.rejoining(request.as(id));
+    ClassicGroup changed = group.replacing(before.id(), member);
+    step.heard(changed, member);
+    boolean sameProtocol = changed.protocol().equals(Optional.of(changed.chooseProtocol()));
+    Trigger trigger = request.trigger(GroupCause.STATIC_MEMBER_REPLACED, member);
+    if (group.is(State.STABLE) && sameProtocol) {
+      step.store(changed);
+      step.history(group.id()).memberChanged(group.generation(), trigger);
+      step.answer(request.waiter(), back(group, changed, request, id));
+    } else {
+      rebalance.changed(step, changed.with(member.withJoinWaiter(request.waiter())), trigger);
+    }
+  }
+
+  /** A client that might take itself for a leader that has to assign anew is not told it leads. */
+  private static JoinGroupResponseData back(
+      ClassicGroup before, ClassicGroup group, Request request, String id) {
+    JoinGroupResponseData answer = ClassicRebalance.joined(group, id);
+    if (request.command().takesAssignmentAsItIs()) {
+      return answer.setSkipAssignment(group.isLeader(id));
+    }
+    return answer.setMembers(List.of()).setLeader(before.leader().orElse(""));
+  }
+
+  // --- members
+
+  private void known(GroupStep step, ClassicGroup group, Request request) {
+    String id = request.data().memberId();
+    Errors wrong = group.check(id, request.instanceId());
+    if (wrong != Errors.NONE || group.is(State.EMPTY)) {
+      Errors error = wrong == Errors.NONE ? Errors.UNKNOWN_MEMBER_ID : wrong;
+      step.answer(request.waiter(), GroupStep.refusedJoin(id, error));
+      return;
+    }
+    ClassicMember member = group.member(id).orElseThrow();
+    boolean same = member.protocols().equals(request.protocols());
+    boolean mayStay =
+        switch (group.state()) {
+          // The member may have missed the response.
+          case COMPLETING -> same;
+          // A leader joins again because it wants to assign anew.
+          case STABLE -> same && !group.isLeader(id);
+          default -> false;
+        };
+    if (mayStay) {
+      step.answer(request.waiter(), ClassicRebalance.joined(group, id));
+      return;
+    }
+    // The client has forgotten its earlier request to join.
+    step.refuseJoin(member, id, Errors.REBALANCE_IN_PROGRESS);
+    ClassicGroup ready = group;
+    if (group.is(State.COMPLETING)) {
+      step.refuseSync(member, Errors.REBALANCE_IN_PROGRESS);
+    }
+    ready = ready.with(member.rejoining(request.as(id)).withJoinWaiter(request.waiter()));
+    boolean readsOtherTopics =
+        !group.is(State.PREPARING) && !ready.subscribedTopics().equals(group.subscribedTopics());
+    GroupCause cause =
+        readsOtherTopics ? GroupCause.SUBSCRIPTION_CHANGED : GroupCause.MEMBER_REJOINED;
+    rebalance.changed(step, ready, request.trigger(cause, member));
+  }
+}

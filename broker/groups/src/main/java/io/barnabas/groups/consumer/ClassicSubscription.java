@@ -1,0 +1,92 @@
+package io.barnabas.groups.consumer;
+
+import io.barnabas.coordinator.Bytes;
+import io.barnabas.groups.assignor.PartitionId;
+import io.barnabas.groups.state.ClassicMember.Protocol;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.TopicImage;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor;
+import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.types.SchemaException;
+import org.apache.kafka.common.utils.Utils;
+
+/**
+ * A classic consumer's subscription, from the metadata of its protocols. Only consumers use this
+ * format.
+ *
+ * @param topics that it reads
+ * @param owned its partitions
+ */
+record ClassicSubscription(Set<String> topics, List<TopicPartition> owned) {
+  /** Reads the metadata of the first protocol; empty if that is not in the consumers' format. */
+  static Optional<ClassicSubscription> of(List<Protocol> protocols) {
+    if (protocols.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      var read =
+          ConsumerProtocol.deserializeSubscription(
+              ByteBuffer.wrap(protocols.getFirst().metadata().array()));
+      return Optional.of(
+          new ClassicSubscription(
+              new TreeSet<>(read.topics()), List.copyOf(read.ownedPartitions())));
+    } catch (SchemaException | BufferUnderflowException e) {
+      // The client uses a format of its own.
+      return Optional.empty();
+    }
+  }
+
+  /** The partitions of existing topics in an assignment of the classic protocol. */
+  static Set<PartitionId> assigned(Bytes assignment, ClusterImage image) {
+    if (assignment.size() == 0) {
+      return Set.of();
+    }
+    try {
+      return ids(
+          ConsumerProtocol.deserializeAssignment(ByteBuffer.wrap(assignment.array())).partitions(),
+          image);
+    } catch (SchemaException | BufferUnderflowException e) {
+      // The member's partitions are unknown. It will get a new assignment.
+      return Set.of();
+    }
+  }
+
+  /** The existing partitions with these names. */
+  static Set<PartitionId> ids(Collection<TopicPartition> partitions, ClusterImage image) {
+    Set<PartitionId> ids = new TreeSet<>();
+    for (TopicPartition partition : partitions) {
+      image
+          .topicByName(partition.topic())
+          .map(TopicImage::id)
+          .ifPresent(topic -> ids.add(new PartitionId(topic, partition.partition())));
+    }
+    return ids;
+  }
+
+  /** An assignment in the format for a consumer with these protocols. */
+  static Bytes assignment(
+      Collection<PartitionId> partitions, List<Protocol> protocols, ClusterImage image) {
+    List<TopicPartition> named = new ArrayList<>();
+    for (PartitionId each : partitions) {
+      image
+          .topicById(each.topic())
+          .ifPresent(topic -> named.add(new TopicPartition(topic.name(), each.number())));
+    }
+    short version =
+        ConsumerProtocol.deserializeVersion(
+            ByteBuffer.wrap(protocols.getFirst().metadata().array()));
+    return Bytes.of(
+        Utils.toArray(
+            ConsumerProtocol.serializeAssignment(
+                new ConsumerPartitionAssignor.Assignment(named), version)));
+  }
+}

@@ -1,0 +1,162 @@
+package io.barnabas.groups.consumer;
+
+import io.barnabas.coordinator.ClientRegex;
+import io.barnabas.groups.assignor.PartitionId;
+import io.barnabas.groups.epoch.EpochMember;
+import io.barnabas.groups.state.RegexMatches;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.errors.FencedInstanceIdException;
+import org.apache.kafka.common.errors.FencedMemberEpochException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.UnknownMemberIdException;
+import org.apache.kafka.common.errors.UnsupportedAssignorException;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.jspecify.annotations.Nullable;
+
+/** Checks heartbeats of the consumer protocol. */
+final class ConsumerChecks {
+
+  private static final int FIRST_WITH_OWN_IDS = 1;
+  private static final int NOT_SAID = -1;
+
+  private ConsumerChecks() {}
+
+  /**
+   * Checks a request by itself.
+   *
+   * @throws org.apache.kafka.common.errors.ApiException with a sentence for the client
+   */
+  static void check(
+      ConsumerGroupHeartbeatRequestData request, int version, List<String> assignors) {
+    int epoch = request.memberEpoch();
+    if (version >= FIRST_WITH_OWN_IDS || epoch > EpochMember.JOINS || epoch == EpochMember.LEAVES) {
+      notEmpty(request.memberId(), "MemberId");
+    }
+    notEmpty(request.groupId(), "GroupId");
+    notEmpty(request.instanceId(), "InstanceId");
+    notEmpty(request.rackId(), "RackId");
+    if (epoch == EpochMember.JOINS) {
+      checkJoin(request);
+    } else if (epoch == EpochMember.AWAY && request.instanceId() == null) {
+      throw new InvalidRequestException("InstanceId can't be null.");
+    } else if (epoch < EpochMember.AWAY) {
+      throw new InvalidRequestException("MemberEpoch is invalid.");
+    }
+    String assignor = request.serverAssignor();
+    if (assignor != null && !assignors.contains(assignor)) {
+      throw new UnsupportedAssignorException(
+          "ServerAssignor %s is not supported. Supported assignors: %s."
+              .formatted(assignor, String.join(", ", assignors)));
+    }
+    regex(request).ifPresent(regex -> ClientRegex.compile(RegexMatches.FIELD, regex));
+  }
+
+  private static void checkJoin(ConsumerGroupHeartbeatRequestData request) {
+    if (request.rebalanceTimeoutMs() == NOT_SAID) {
+      throw new InvalidRequestException("RebalanceTimeoutMs must be provided in first request.");
+    }
+    if (request.topicPartitions() == null || !request.topicPartitions().isEmpty()) {
+      throw new InvalidRequestException("TopicPartitions must be empty when (re-)joining.");
+    }
+    // An empty list is valid: a client that matches a pattern itself sends one until it finds
+    // topics.
+    if (request.subscribedTopicNames() == null && request.subscribedTopicRegex() == null) {
+      throw new InvalidRequestException(
+          "Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when"
+              + " (re-)joining.");
+    }
+  }
+
+  private static void notEmpty(@Nullable String value, String name) {
+    if (value != null && value.isBlank()) {
+      throw new InvalidRequestException(name + " can't be empty.");
+    }
+  }
+
+  static Optional<String> regex(ConsumerGroupHeartbeatRequestData request) {
+    return Optional.ofNullable(request.subscribedTopicRegex()).filter(text -> !text.isEmpty());
+  }
+
+  /** Whether a member sends all its fields, as it does when it has missed a response. */
+  static boolean saysAll(ConsumerGroupHeartbeatRequestData request) {
+    return request.rebalanceTimeoutMs() != NOT_SAID
+        && (request.subscribedTopicNames() != null || request.subscribedTopicRegex() != null)
+        && request.topicPartitions() != null;
+  }
+
+  /** The partitions that a member reports and may have; empty if the request has no report. */
+  static Optional<Set<PartitionId>> owned(
+      ConsumerMember member, ConsumerGroupHeartbeatRequestData request) {
+    if (request.topicPartitions() == null) {
+      return Optional.empty();
+    }
+    // Other partitions are not kept: a client could send any number of them.
+    return Optional.of(
+        said(request)
+            .filter(member.current()::holds)
+            .collect(Collectors.toCollection(TreeSet::new)));
+  }
+
+  private static Stream<PartitionId> said(ConsumerGroupHeartbeatRequestData request) {
+    return request.topicPartitions().stream()
+        .flatMap(
+            topic -> topic.partitions().stream().map(n -> new PartitionId(topic.topicId(), n)));
+  }
+
+  static void checkEpoch(ConsumerMember member, ConsumerGroupHeartbeatRequestData request) {
+    int said = request.memberEpoch();
+    if (said == EpochMember.JOINS || said == member.epoch()) {
+      return;
+    }
+    if (said > member.epoch()) {
+      throw fenced("greater", said, member.epoch());
+    }
+    // The member may have missed its new epoch. Then it may only own partitions of that epoch.
+    boolean missedOne =
+        said == member.current().previousEpoch()
+            && request.topicPartitions() != null
+            && said(request).allMatch(each -> member.current().assigned().containsKey(each));
+    if (!missedOne) {
+      throw fenced("smaller", said, member.epoch());
+    }
+  }
+
+  private static FencedMemberEpochException fenced(String how, int said, int known) {
+    return new FencedMemberEpochException(
+        ("The consumer group member has a %s member epoch (%s) than the one known by the group"
+                + " coordinator (%s). The member must abandon all its partitions and rejoin.")
+            .formatted(how, said, known));
+  }
+
+  static UnknownMemberIdException unknown(String group, String member) {
+    return new UnknownMemberIdException(
+        "Member %s is not a member of group %s.".formatted(member, group));
+  }
+
+  /**
+   * The known static member that a request names.
+   *
+   * @throws UnknownMemberIdException if there is none
+   * @throws FencedInstanceIdException if another member has the instance id now
+   */
+  static ConsumerMember known(ConsumerGroup group, String instanceId, String memberId) {
+    ConsumerMember member =
+        group
+            .staticMember(instanceId)
+            .orElseThrow(
+                () ->
+                    new UnknownMemberIdException(
+                        "Instance id %s is unknown.".formatted(instanceId)));
+    if (!member.id().equals(memberId)) {
+      throw new FencedInstanceIdException(
+          "Static member %s with instance id %s was fenced by member %s."
+              .formatted(memberId, instanceId, member.id()));
+    }
+    return member;
+  }
+}

@@ -1,0 +1,238 @@
+package io.barnabas.groups.consumer;
+
+import io.barnabas.groups.assignor.PartitionId;
+import io.barnabas.groups.epoch.CurrentAssignment;
+import io.barnabas.groups.epoch.CurrentAssignment.State;
+import io.barnabas.groups.epoch.EpochMember;
+import io.barnabas.groups.state.ClassicGroup;
+import io.barnabas.groups.state.ClassicMember;
+import io.barnabas.groups.state.GroupCommand;
+import io.barnabas.groups.state.GroupStep;
+import io.barnabas.groups.state.GroupTimer;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.reports.groups.GroupCause;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Decides heartbeats of the consumer protocol. With them members join, report their subscriptions
+ * and partitions, learn their assignments, and leave. A refusal is an {@link
+ * org.apache.kafka.common.errors.ApiException}, and discards the whole step.
+ */
+public final class ConsumerHeartbeats {
+  private final ConsumerLimits limits;
+  private final ConsumerMembership members;
+
+  public ConsumerHeartbeats(ConsumerLimits limits, ConsumerMembership members) {
+    this.limits = limits;
+    this.members = members;
+  }
+
+  public ConsumerGroupHeartbeatResponseData decide(
+      GroupStep step, GroupCommand.ConsumerHeartbeat command) {
+    ConsumerGroupHeartbeatRequestData request = command.request();
+    ConsumerChecks.check(request, command.version(), limits.assignors());
+    return request.memberEpoch() < EpochMember.JOINS
+        ? leave(step, request)
+        : heartbeat(step, command);
+  }
+
+  /** The response to a heartbeat that has changed nothing. */
+  public static ConsumerGroupHeartbeatResponseData refusal(ApiException reason) {
+    return new ConsumerGroupHeartbeatResponseData()
+        .setErrorCode(Errors.forException(reason).code())
+        .setErrorMessage(reason.getMessage());
+  }
+
+  // --- leaving
+
+  private ConsumerGroupHeartbeatResponseData leave(
+      GroupStep step, ConsumerGroupHeartbeatRequestData request) {
+    ConsumerGroup group = members.group(step, request.groupId(), false, _ -> Optional.empty());
+    ConsumerMember member =
+        request.instanceId() == null
+            ? group
+                .member(request.memberId())
+                .orElseThrow(() -> ConsumerChecks.unknown(group.id(), request.memberId()))
+            : ConsumerChecks.known(group, request.instanceId(), request.memberId());
+    if (request.memberEpoch() == EpochMember.AWAY) {
+      members.away(step, group, member);
+    } else {
+      members.remove(step, group, member, GroupCause.MEMBER_LEFT);
+    }
+    return new ConsumerGroupHeartbeatResponseData()
+        .setMemberId(request.memberId())
+        .setMemberEpoch(request.memberEpoch());
+  }
+
+  // --- being there
+
+  private ConsumerGroupHeartbeatResponseData heartbeat(
+      GroupStep step, GroupCommand.ConsumerHeartbeat command) {
+    ConsumerGroupHeartbeatRequestData request = command.request();
+    boolean joins = request.memberEpoch() == EpochMember.JOINS;
+    String memberId = request.memberId().isEmpty() ? command.uniquePart() : request.memberId();
+    ConsumerGroup group =
+        members.group(step, request.groupId(), joins, it -> upgraded(step, it, command.image()));
+    ClusterImage image = group.newest(command.image());
+    if (!group.members().containsKey(memberId)
+        && joins
+        && group.members().size() >= limits.maxSize()
+        && !replaces(group, request)) {
+      throw new GroupMaxSizeReachedException(
+          "The consumer group has reached its maximum capacity of %s members."
+              .formatted(limits.maxSize()));
+    }
+    ConsumerMembership.Found found = members.find(step, group, request, memberId);
+    ConsumerMember before = found.member();
+    ConsumerMember said = before.with(merged(before.metadata(), request, command.client()));
+    ConsumerMembership.Seen seen =
+        new ConsumerMembership.Seen(
+            image,
+            image.topicIds() == command.image().topicIds() ? command.matches() : Optional.empty(),
+            command.isVisible());
+    group = members.update(step, found.group(), before, said, seen, null);
+    ConsumerSettings settings = ConsumerSettings.of(image, group.id(), limits);
+    group = members.retarget(step, group, settings, image);
+    OwnedPartitions ownedPartitions =
+        joins
+            ? OwnedPartitions.only(Set.of())
+            : before
+                .ownedPartitions()
+                .then(ConsumerChecks.owned(before, request), ConsumerChecks.saysAll(request));
+    ConsumerMember after = members.reconcile(step, group, memberId, ownedPartitions, image);
+    step.timer(new GroupTimer.Session(group.id(), memberId), settings.sessionTimeoutMs());
+    return answer(before, after, request, settings);
+  }
+
+  private static boolean replaces(ConsumerGroup group, ConsumerGroupHeartbeatRequestData request) {
+    return request.instanceId() != null && group.staticMember(request.instanceId()).isPresent();
+  }
+
+  /** A field that the request leaves out has not changed. */
+  private static MemberMetadata merged(
+      MemberMetadata before,
+      ConsumerGroupHeartbeatRequestData request,
+      GroupCommand.Client client) {
+    return new MemberMetadata(
+        Optional.ofNullable(request.instanceId()).or(before::instanceId),
+        Optional.ofNullable(request.rackId()).or(before::rackId),
+        client.id(),
+        client.host(),
+        request.subscribedTopicNames() == null
+            ? before.topics()
+            : new TreeSet<>(request.subscribedTopicNames()),
+        request.subscribedTopicRegex() == null ? before.regex() : ConsumerChecks.regex(request),
+        request.rebalanceTimeoutMs() < 0
+            ? before.rebalanceTimeoutMs()
+            : request.rebalanceTimeoutMs(),
+        Optional.ofNullable(request.serverAssignor()).or(before::assignor),
+        Optional.empty());
+  }
+
+  private static ConsumerGroupHeartbeatResponseData answer(
+      ConsumerMember before,
+      ConsumerMember after,
+      ConsumerGroupHeartbeatRequestData request,
+      ConsumerSettings settings) {
+    ConsumerGroupHeartbeatResponseData answer =
+        new ConsumerGroupHeartbeatResponseData()
+            .setMemberId(after.id())
+            .setMemberEpoch(after.epoch())
+            .setHeartbeatIntervalMs(settings.heartbeatIntervalMs());
+    // A member that sends all its fields may have missed a response.
+    boolean saysAll = request.memberEpoch() == EpochMember.JOINS || ConsumerChecks.saysAll(request);
+    boolean changed =
+        !after.current().assigned().keySet().equals(before.current().assigned().keySet());
+    return saysAll || changed
+        ? answer.setAssignment(assignment(after.current().assigned().keySet()))
+        : answer;
+  }
+
+  private static ConsumerGroupHeartbeatResponseData.Assignment assignment(Set<PartitionId> share) {
+    Map<Uuid, List<Integer>> byTopic = PartitionId.byTopic(share);
+    List<ConsumerGroupHeartbeatResponseData.TopicPartitions> topics = new ArrayList<>();
+    byTopic.forEach(
+        (topic, numbers) ->
+            topics.add(
+                new ConsumerGroupHeartbeatResponseData.TopicPartitions()
+                    .setTopicId(topic)
+                    .setPartitions(numbers)));
+    return new ConsumerGroupHeartbeatResponseData.Assignment().setTopicPartitions(topics);
+  }
+
+  // --- upgrading
+
+  /**
+   * A classic group becomes a consumer group when the first member of the consumer protocol joins.
+   * The other members keep their partitions, and go on in the classic protocol.
+   *
+   * @return empty if the group must stay as it is
+   */
+  private Optional<ConsumerGroup> upgraded(
+      GroupStep step, ClassicGroup classic, ClusterImage image) {
+    boolean allAreConsumers =
+        classic.isConsumerGroup()
+            && classic.members().values().stream()
+                .allMatch(member -> ClassicSubscription.of(member.protocols()).isPresent());
+    if (!limits.migration().isUp()
+        || !allAreConsumers
+        || classic.members().size() > limits.maxSize()) {
+      return Optional.empty();
+    }
+    return Optional.of(upgrade(step, classic, image));
+  }
+
+  private ConsumerGroup upgrade(GroupStep step, ClassicGroup classic, ClusterImage image) {
+    step.forget(classic.id());
+    int epoch = classic.generation();
+    ConsumerGroup group = ConsumerGroup.empty(classic.id()).inEpoch(epoch).assigned(epoch, 0);
+    Set<PartitionId> taken = new HashSet<>();
+    for (ClassicMember member : classic.members().values()) {
+      step.refuseJoin(member, member.id(), Errors.REBALANCE_IN_PROGRESS);
+      step.refuseSync(member, Errors.REBALANCE_IN_PROGRESS);
+      SortedMap<PartitionId, Integer> assigned = new TreeMap<>();
+      for (PartitionId partition : ClassicSubscription.assigned(member.assignment(), image)) {
+        if (taken.add(partition)) {
+          assigned.put(partition, epoch);
+        }
+      }
+      ConsumerMember as =
+          new ConsumerMember(
+              member.id(),
+              metadata(member),
+              new CurrentAssignment<>(epoch, epoch, State.STABLE, assigned, new TreeMap<>()));
+      group = members.add(step, group, as, assigned.keySet());
+      step.timer(new GroupTimer.Session(group.id(), as.id()), member.sessionTimeoutMs());
+    }
+    group = group.withHash(ConsumerTargets.hash(group.topics(), image));
+    group = step.write(group, ConsumerRecords.FORMAT.epoch(group));
+    return step.write(group, ConsumerRecords.FORMAT.targetEpoch(group));
+  }
+
+  private static MemberMetadata metadata(ClassicMember member) {
+    return new MemberMetadata(
+        member.instanceId(),
+        Optional.empty(),
+        member.clientId(),
+        member.clientHost(),
+        new TreeSet<>(ClassicSubscription.of(member.protocols()).orElseThrow().topics()),
+        Optional.empty(),
+        member.rebalanceTimeoutMs(),
+        Optional.empty(),
+        Optional.of(new MemberMetadata.Classic(member.sessionTimeoutMs(), member.protocols())));
+  }
+}

@@ -1,0 +1,236 @@
+package io.barnabas.groups.consumer;
+
+import io.barnabas.groups.assignor.PartitionId;
+import io.barnabas.groups.consumer.ConsumerGroup.ResolvedRegex;
+import io.barnabas.groups.epoch.CurrentAssignment;
+import io.barnabas.groups.epoch.EpochMember;
+import io.barnabas.groups.epoch.Membership;
+import io.barnabas.groups.history.Trigger;
+import io.barnabas.groups.state.GroupStep;
+import io.barnabas.groups.state.RegexMatches;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.reports.groups.GroupCause;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+import org.apache.kafka.common.errors.UnreleasedInstanceIdException;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members and epochs of consumer groups. A change of the members or of their topics begins an
+ * epoch. The targets are computed anew, not more often than the settings say.
+ */
+public final class ConsumerMembership
+    extends Membership<ConsumerGroup, ConsumerMember, PartitionId> {
+  private final ConsumerLimits limits;
+  private final ConsumerTargets targets;
+  private final RegexTopics regexes;
+  private final GroupDowngrade downgrade;
+
+  public ConsumerMembership(ConsumerLimits limits, GroupDowngrade downgrade) {
+    super(ConsumerRecords.FORMAT);
+    this.limits = limits;
+    this.downgrade = downgrade;
+    targets = new ConsumerTargets(limits);
+    regexes = new RegexTopics(limits);
+  }
+
+  /**
+   * The result of a search for a member.
+   *
+   * @param group with the changes that the search had to make
+   * @param member a member of the group, or a newcomer
+   */
+  record Found(ConsumerGroup group, ConsumerMember member) {}
+
+  /**
+   * The cluster as one heartbeat sees it.
+   *
+   * @param matches the topics that a regular expression matches in the image, if they were searched
+   *     before
+   * @param isVisible whether a member may get a topic by its regular expression
+   */
+  record Seen(ClusterImage image, Optional<RegexMatches> matches, Predicate<String> isVisible) {}
+
+  @Override
+  protected ToIntFunction<ConsumerMember> sessionTimeoutsMs(
+      ConsumerGroup group, ClusterImage image) {
+    int ofGroup = ConsumerSettings.of(image, group.id(), limits).sessionTimeoutMs();
+    return it ->
+        it.metadata().classic().map(MemberMetadata.Classic::sessionTimeoutMs).orElse(ofGroup);
+  }
+
+  /**
+   * The member that sends a heartbeat.
+   *
+   * @throws org.apache.kafka.common.errors.ApiException if it is none
+   */
+  Found find(
+      GroupStep step,
+      ConsumerGroup group,
+      ConsumerGroupHeartbeatRequestData request,
+      String memberId) {
+    boolean joins = request.memberEpoch() == EpochMember.JOINS;
+    String instanceId = request.instanceId();
+    if (instanceId != null && !joins) {
+      ConsumerMember member = ConsumerChecks.known(group, instanceId, memberId);
+      ConsumerChecks.checkEpoch(member, request);
+      return new Found(group, member);
+    }
+    Optional<ConsumerMember> released =
+        instanceId == null ? Optional.empty() : group.staticMember(instanceId);
+    if (released.isPresent()) {
+      return comesBack(step, group, released.get(), instanceId, memberId);
+    }
+    Optional<ConsumerMember> known = group.member(memberId);
+    if (known.isEmpty() && !joins) {
+      throw ConsumerChecks.unknown(group.id(), memberId);
+    }
+    known.ifPresent(member -> ConsumerChecks.checkEpoch(member, request));
+    return new Found(group, known.orElseGet(() -> ConsumerMember.named(memberId)));
+  }
+
+  private Found comesBack(
+      GroupStep step,
+      ConsumerGroup group,
+      ConsumerMember member,
+      String instanceId,
+      String memberId) {
+    boolean isHimself = member.id().equals(memberId);
+    if (!isHimself && !member.isClassic() && member.epoch() != EpochMember.AWAY) {
+      throw new UnreleasedInstanceIdException(
+          ("Static member %s with instance id %s cannot join the group because the instance id is"
+                  + " owned by %s member.")
+              .formatted(memberId, instanceId, member.id()));
+    }
+    if (isHimself && member.epoch() != EpochMember.AWAY) {
+      return new Found(group, member);
+    }
+    ConsumerGroup replaced = replace(step, group, member, memberId);
+    return new Found(replaced, replaced.member(memberId).orElseThrow());
+  }
+
+  /** A static member leaves for a while, and keeps its partitions until its session ends. */
+  void away(GroupStep step, ConsumerGroup group, ConsumerMember member) {
+    move(step, group, member.with(member.current().stopped(EpochMember.AWAY, member.epoch())));
+  }
+
+  @Override
+  protected Optional<ConsumerGroup> afterRemoval(
+      GroupStep step, ConsumerGroup before, Trigger trigger) {
+    if (downgrade.isDue(before)) {
+      step.history(before.id()).memberChanged(before.epoch(), trigger);
+      downgrade.carryOut(step, before);
+      return Optional.empty();
+    }
+    ConsumerGroup group = RegexTopics.forgetUnused(step, before);
+    Optional<Long> hash =
+        group.seenImage().map(it -> ConsumerTargets.hash(group.topics(), it.image()));
+    return Optional.of(hash.map(group::withHash).orElse(group));
+  }
+
+  // --- epochs and targets
+
+  /**
+   * Stores a member's metadata. Begins an epoch if the subscription or the topics changed.
+   *
+   * @param clientReason that a classic member gave for its join
+   */
+  ConsumerGroup update(
+      GroupStep step,
+      ConsumerGroup before,
+      ConsumerMember was,
+      ConsumerMember sent,
+      Seen seen,
+      @Nullable String clientReason) {
+    ClusterImage image = seen.image();
+    ConsumerGroup group = before;
+    boolean isNew = !group.members().containsKey(sent.id());
+    if (isNew || !was.metadata().equals(sent.metadata())) {
+      group = group.with(sent);
+      group = step.write(group, records().member(group.id(), sent));
+    }
+    boolean isByMember = isNew || !was.metadata().subscribesLike(sent.metadata());
+    boolean changed = isByMember;
+    boolean topicsMayDiffer = changed || isUnseen(group, image) || seen.matches().isPresent();
+    if (topicsMayDiffer) {
+      SeenImage seenImage = SeenImage.at(image, RegexTopics.compared(group, seen));
+      ConsumerGroup resolved = regexes.resolve(step, group, seen);
+      changed |= !sameTopics(group, resolved);
+      group = resolved.with(seenImage);
+    }
+    long hash =
+        topicsMayDiffer ? ConsumerTargets.hash(group.topics(), image) : group.metadataHash();
+    if (changed || hash != group.metadataHash()) {
+      GroupCause ofMember = isNew ? GroupCause.MEMBER_JOINED : GroupCause.SUBSCRIPTION_CHANGED;
+      Trigger trigger =
+          isByMember
+              ? Trigger.of(ofMember, sent.name()).withReason(clientReason)
+              : Trigger.of(GroupCause.TOPICS_CHANGED);
+      group = beginEpoch(step, group.withHash(hash), trigger);
+    }
+    if (topicsMayDiffer) {
+      step.keep(group);
+    }
+    return group;
+  }
+
+  private static boolean isUnseen(ConsumerGroup group, ClusterImage image) {
+    return group.seenImage().map(seenImage -> !seenImage.isStill(image)).orElse(true);
+  }
+
+  private static boolean sameTopics(ConsumerGroup before, ConsumerGroup after) {
+    for (Map.Entry<String, ResolvedRegex> each : after.regexes().entrySet()) {
+      ResolvedRegex other = before.regexes().get(each.getKey());
+      if (other == null || !other.topics().equals(each.getValue().topics())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Computes the members' targets, if they are outdated and the assignment interval has passed. */
+  ConsumerGroup retarget(
+      GroupStep step, ConsumerGroup group, ConsumerSettings settings, ClusterImage image) {
+    boolean waits = leftMs(step, group.core().assignedMs(), settings.assignmentIntervalMs()) > 0;
+    return group.needsTargets() && !waits
+        ? assign(step, group, targets.compute(group, image), step.nowMs())
+        : group;
+  }
+
+  /**
+   * Has a member go towards its target as far as it can.
+   *
+   * @param ownedPartitions the partitions that the member is known to own
+   */
+  ConsumerMember reconcile(
+      GroupStep step,
+      ConsumerGroup group,
+      String memberId,
+      OwnedPartitions ownedPartitions,
+      ClusterImage image) {
+    ConsumerMember member = group.member(memberId).orElseThrow().with(ownedPartitions);
+    Set<String> names = group.topicsOf(member);
+    CurrentAssignment<PartitionId> next =
+        new Reconciliation(group, member, partition -> reads(names, partition, image)).next();
+    if (next.equals(member.current())) {
+      step.keep(group.with(member));
+      return member;
+    }
+    ConsumerMember moved = member.with(next).with(ownedPartitions.unheard());
+    move(step, group, moved);
+    return moved;
+  }
+
+  private static boolean reads(Set<String> names, PartitionId partition, ClusterImage image) {
+    return image
+        .topicById(partition.topic())
+        .map(TopicImage::name)
+        .filter(names::contains)
+        .isPresent();
+  }
+}

@@ -1,0 +1,166 @@
+package io.barnabas.groups.consumer;
+
+import io.barnabas.groups.assignor.PartitionId;
+import io.barnabas.groups.epoch.CurrentAssignment.State;
+import io.barnabas.groups.history.Trigger;
+import io.barnabas.groups.state.ClassicMember.Protocol;
+import io.barnabas.groups.state.GroupStep;
+import io.barnabas.groups.state.GroupTimer;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.reports.groups.GroupCause;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.message.LeaveGroupRequestData;
+import org.apache.kafka.common.message.LeaveGroupRequestData.MemberIdentity;
+import org.apache.kafka.common.message.LeaveGroupResponseData;
+import org.apache.kafka.common.message.LeaveGroupResponseData.MemberResponse;
+import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.message.SyncGroupResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/** Decides the requests of classic members of consumer groups, after they have joined. */
+public final class MixedMembers {
+  private final ConsumerMembership members;
+
+  public MixedMembers(ConsumerMembership members) {
+    this.members = members;
+  }
+
+  // --- assignments
+
+  public void sync(
+      GroupStep step,
+      ConsumerGroup group,
+      SyncGroupRequestData request,
+      ClusterImage image,
+      long waiter) {
+    Errors refusal =
+        check(group, request.memberId(), request.groupInstanceId(), request.generationId());
+    if (refusal != Errors.NONE) {
+      step.answer(waiter, new SyncGroupResponseData().setErrorCode(refusal.code()));
+      return;
+    }
+    ConsumerMember member = group.member(request.memberId()).orElseThrow();
+    MemberMetadata.Classic classic = member.metadata().classic().orElseThrow();
+    List<Protocol> protocols = classic.protocols();
+    String protocol = protocols.getFirst().name();
+    if (differs(request.protocolType(), ConsumerGroup.TYPE)
+        || differs(request.protocolName(), protocol)) {
+      refusal = Errors.INCONSISTENT_GROUP_PROTOCOL;
+      // A member that waits for the next assignment is not told to join: its old assignment holds,
+      // and it would join again and again.
+    } else if (group.assignmentEpoch() > member.epoch()
+        && member.current().state() != State.UNREVOKED) {
+      // A member that must give up partitions is told that first, and then joins again by itself.
+      step.timer(
+          new GroupTimer.Rejoin(group.id(), member.id()), member.metadata().rebalanceTimeoutMs());
+      refusal = Errors.REBALANCE_IN_PROGRESS;
+    }
+    step.cancel(new GroupTimer.Resync(group.id(), member.id()));
+    heard(step, group, member);
+    SyncGroupResponseData answer = new SyncGroupResponseData().setErrorCode(refusal.code());
+    if (refusal == Errors.NONE) {
+      answer
+          .setProtocolType(ConsumerGroup.TYPE)
+          .setProtocolName(protocol)
+          .setAssignment(
+              ClassicSubscription.assignment(member.current().assigned().keySet(), protocols, image)
+                  .array());
+    }
+    step.answer(waiter, answer);
+  }
+
+  private static boolean differs(@Nullable String said, String is) {
+    return said != null && !said.equals(is);
+  }
+
+  private static Errors check(
+      ConsumerGroup group, String memberId, @Nullable String instanceId, int generation) {
+    Optional<ConsumerMember> member =
+        instanceId == null ? group.member(memberId) : group.staticMember(instanceId);
+    if (member.isEmpty() || !member.get().isClassic()) {
+      return Errors.UNKNOWN_MEMBER_ID;
+    } else if (!member.get().id().equals(memberId)) {
+      return Errors.FENCED_INSTANCE_ID;
+    }
+    return member.get().epoch() == generation ? Errors.NONE : Errors.ILLEGAL_GENERATION;
+  }
+
+  private static void heard(GroupStep step, ConsumerGroup group, ConsumerMember member) {
+    int timeoutMs = member.metadata().classic().orElseThrow().sessionTimeoutMs();
+    step.timer(new GroupTimer.Session(group.id(), member.id()), timeoutMs);
+  }
+
+  // --- heartbeats
+
+  public void heartbeat(
+      GroupStep step, ConsumerGroup group, HeartbeatRequestData request, long waiter) {
+    Errors answer =
+        check(group, request.memberId(), request.groupInstanceId(), request.generationId());
+    if (answer == Errors.NONE) {
+      ConsumerMember member = group.member(request.memberId()).orElseThrow();
+      heard(step, group, member);
+      if (hasToJoin(group, member)) {
+        answer = Errors.REBALANCE_IN_PROGRESS;
+        step.timerIfNone(
+            new GroupTimer.Rejoin(group.id(), member.id()), member.metadata().rebalanceTimeoutMs());
+      }
+    }
+    step.answer(waiter, new HeartbeatResponseData().setErrorCode(answer.code()));
+  }
+
+  private static boolean hasToJoin(ConsumerGroup group, ConsumerMember member) {
+    return member.epoch() < group.epoch()
+        || member.current().state() == State.UNREVOKED
+        || (member.current().state() == State.UNRELEASED && isNothingHeld(group, member));
+  }
+
+  private static boolean isNothingHeld(ConsumerGroup group, ConsumerMember member) {
+    Set<PartitionId> missing = new TreeSet<>(group.targetOf(member.id()));
+    missing.removeAll(member.current().assigned().keySet());
+    return group.heldByOthers(member.id()).stream().noneMatch(missing::contains);
+  }
+
+  // --- leaving
+
+  /** Members of either protocol: an administrator removes them with the same request. */
+  public void leave(
+      GroupStep step, LeaveGroupRequestData request, ConsumerGroup group, long waiter) {
+    List<MemberResponse> answers = new ArrayList<>();
+    List<ConsumerMember> gone = new ArrayList<>();
+    Map<String, Trigger> why = new HashMap<>();
+    for (MemberIdentity identity : request.members()) {
+      Optional<ConsumerMember> member =
+          identity.groupInstanceId() == null
+              ? group.member(identity.memberId())
+              : group.staticMember(identity.groupInstanceId());
+      Errors error = Errors.NONE;
+      if (member.isEmpty()) {
+        error = Errors.UNKNOWN_MEMBER_ID;
+      } else if (!identity.memberId().isEmpty() && !member.get().id().equals(identity.memberId())) {
+        error = Errors.FENCED_INSTANCE_ID;
+      } else if (!why.containsKey(member.get().id())) {
+        gone.add(member.get());
+        why.put(
+            member.get().id(),
+            Trigger.of(GroupCause.MEMBER_LEFT, member.get().name()).withReason(identity.reason()));
+      }
+      answers.add(
+          new MemberResponse()
+              .setMemberId(identity.memberId())
+              .setGroupInstanceId(identity.groupInstanceId())
+              .setErrorCode(error.code()));
+    }
+    members.remove(step, group, gone, member -> Objects.requireNonNull(why.get(member.id())));
+    step.answer(waiter, new LeaveGroupResponseData().setMembers(answers));
+  }
+}

@@ -1,0 +1,73 @@
+package io.barnabas.groups.consumer;
+
+import io.barnabas.groups.assignor.PartitionId;
+import io.barnabas.groups.epoch.CurrentAssignment;
+import io.barnabas.groups.epoch.CurrentAssignment.State;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.apache.kafka.common.errors.FencedMemberEpochException;
+
+/**
+ * The next step of a member of a consumer group towards its target.
+ *
+ * @param group with the member as it is
+ * @param subscribed whether the member reads the topic of a partition of its target
+ */
+record Reconciliation(
+    ConsumerGroup group, ConsumerMember member, Predicate<PartitionId> subscribed) {
+
+  /**
+   * The member's assignment after this heartbeat; the same if it has not moved.
+   *
+   * @throws FencedMemberEpochException if the member has to begin anew
+   */
+  CurrentAssignment<PartitionId> next() {
+    CurrentAssignment<PartitionId> now = member.current();
+    return switch (now.state()) {
+      case STABLE -> now.epoch() == group.assignmentEpoch() && hasOnlyItsOwn() ? now : towards();
+      case UNREVOKED ->
+          member.ownedPartitions().hasGivenUp(now.revoking().keySet()) ? towards() : now;
+      case UNRELEASED -> towards();
+      case UNKNOWN -> {
+        if (!member.ownedPartitions().isFinal()) {
+          throw new FencedMemberEpochException(
+              "The consumer group member is in a unknown state. "
+                  + "The member must abandon all its partitions and rejoin.");
+        }
+        yield towards();
+      }
+    };
+  }
+
+  private boolean hasOnlyItsOwn() {
+    return member.current().assigned().keySet().stream().allMatch(subscribed);
+  }
+
+  /** A member that may have missed a partition hears of it again before it must give it up. */
+  private boolean isToldOnceMore(PartitionId partition) {
+    return subscribed.test(partition) && member.ownedPartitions().mayNotKnowOf(partition);
+  }
+
+  private CurrentAssignment<PartitionId> towards() {
+    CurrentAssignment<PartitionId> now = member.current();
+    int epoch = group.assignmentEpoch();
+    Set<PartitionId> target = new TreeSet<>(group.targetOf(member.id()));
+    target.removeIf(subscribed.negate());
+    CurrentAssignment<PartitionId> next =
+        now.towards(
+            target, epoch, member.ownedPartitions()::neverHas, this::removeHeld, _ -> epoch);
+    if (next.isRevoking()) {
+      return next.revoking().keySet().stream().anyMatch(this::isToldOnceMore) ? now : next;
+    }
+    boolean isSameState =
+        now.state() == State.STABLE || (now.state() == next.state() && now.revoking().isEmpty());
+    return isSameState && now.epoch() == epoch && next.assigned().equals(now.assigned())
+        ? now
+        : next;
+  }
+
+  private void removeHeld(Set<PartitionId> wanted) {
+    wanted.removeAll(group.heldByOthers(member.id()));
+  }
+}

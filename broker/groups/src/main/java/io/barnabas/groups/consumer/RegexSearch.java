@@ -1,0 +1,189 @@
+package io.barnabas.groups.consumer;
+
+import io.barnabas.groups.epoch.EpochMember;
+import io.barnabas.groups.state.GroupsState;
+import io.barnabas.groups.state.RegexMatches;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.world.World;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the topics that members' new regular expressions match. One platform thread does that, and
+ * lives as long as there is work: a match over many names never yields, and connections must not
+ * wait for it. Requests for the same expression over the same topics get the same future.
+ * Thread-safe.
+ */
+public final class RegexSearch {
+  /** The limit for searches that have not begun. */
+  static final int MAX_WAITING = 64;
+
+  /**
+   * How many results are kept. Until a group's first member is replicated, its other members ask
+   * for the same search.
+   */
+  private static final int MAX_KEPT = 8;
+
+  private static final CompletableFuture<Optional<RegexMatches>> NOTHING =
+      CompletableFuture.completedFuture(Optional.empty());
+
+  private record Search(
+      String regex, ClusterImage image, CompletableFuture<Optional<RegexMatches>> found) {
+
+    /** Topics that are the same object have the same names; images differ in much else. */
+    boolean isFor(String wanted, ClusterImage over) {
+      return regex.equals(wanted) && image.topicIds() == over.topicIds();
+    }
+  }
+
+  private final World world;
+  private final List<String> assignors;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  // Under the lock.
+  private final Deque<Search> waiting = new ArrayDeque<>();
+
+  /** The running search is the last element, until it has its result. */
+  private final Deque<Search> kept = new ArrayDeque<>();
+
+  private boolean isRunning;
+
+  /**
+   * Has searched for nothing yet.
+   *
+   * @param assignors that requests may ask for
+   */
+  public RegexSearch(World world, List<String> assignors) {
+    this.world = world;
+    this.assignors = List.copyOf(assignors);
+  }
+
+  /**
+   * Finds the topics that a member's regular expression matches. Never waits.
+   *
+   * @param version of the request
+   * @return an empty result at once if the member has no expression, its group knows the
+   *     expression, or the request is refused anyway. If too many searches wait, the result is
+   *     empty for an expression that is in the log, and fails with COORDINATOR_LOAD_IN_PROGRESS for
+   *     any other
+   */
+  public CompletableFuture<Optional<RegexMatches>> matches(
+      ConsumerGroupHeartbeatRequestData request,
+      int version,
+      GroupsState state,
+      ClusterImage image) {
+    return unknown(request, version, state, assignors, image)
+        .map(regex -> find(regex, image, isInLog(regex, request.groupId(), state)))
+        .orElse(NOTHING);
+  }
+
+  /** The regular expression that is to be searched for before a request is decided. */
+  static Optional<String> unknown(
+      ConsumerGroupHeartbeatRequestData request,
+      int version,
+      GroupsState state,
+      List<String> assignors,
+      ClusterImage image) {
+    Optional<ConsumerGroup> group = state.group(request.groupId(), ConsumerGroup.class);
+    Optional<ConsumerMember> member = group.flatMap(each -> each.member(request.memberId()));
+    // A member need not repeat its expression. Only the previous leader may have compared it with
+    // the topics.
+    Optional<String> regex =
+        request.subscribedTopicRegex() == null
+            ? member.flatMap(each -> each.metadata().regex())
+            : ConsumerChecks.regex(request);
+    if (regex.isEmpty() || request.memberEpoch() < EpochMember.JOINS) {
+      return Optional.empty();
+    }
+    boolean isKnown = group.filter(each -> each.isCompared(regex.get(), image)).isPresent();
+    boolean mayReport = request.memberEpoch() == EpochMember.JOINS || member.isPresent();
+    if (isKnown || !mayReport) {
+      return Optional.empty();
+    }
+    try {
+      ConsumerChecks.check(request, version, assignors);
+      return regex;
+    } catch (ApiException e) {
+      // The member gets this error when its heartbeat is decided.
+      return Optional.empty();
+    }
+  }
+
+  private static boolean isInLog(String regex, String group, GroupsState state) {
+    return state
+        .group(group, ConsumerGroup.class)
+        .filter(each -> each.regexes().containsKey(regex))
+        .isPresent();
+  }
+
+  private CompletableFuture<Optional<RegexMatches>> find(
+      String regex, ClusterImage image, boolean isInLog) {
+    Search search = new Search(regex, image, new CompletableFuture<>());
+    lock.lock();
+    try {
+      Optional<Search> same = same(kept, search).or(() -> same(waiting, search));
+      if (same.isPresent()) {
+        return same.get().found();
+      }
+      if (waiting.size() == MAX_WAITING && isInLog) {
+        // The expression keeps its stored matches until a later heartbeat finds room.
+        return NOTHING;
+      } else if (waiting.size() == MAX_WAITING) {
+        return CompletableFuture.failedFuture(
+            new CoordinatorLoadInProgressException(
+                "Too many new regular expressions are being resolved"));
+      }
+      waiting.add(search);
+      if (isRunning) {
+        return search.found();
+      }
+      isRunning = true;
+    } finally {
+      lock.unlock();
+    }
+    world.threads().startPlatform("barnabas-regex", this::run);
+    return search.found();
+  }
+
+  private static Optional<Search> same(Collection<Search> among, Search search) {
+    return among.stream().filter(each -> each.isFor(search.regex(), search.image())).findFirst();
+  }
+
+  private void run() {
+    for (Search search = next(); search != null; search = next()) {
+      try {
+        search.found().complete(RegexMatches.of(search.regex(), search.image()));
+      } catch (RuntimeException e) {
+        // A defect that one expression triggers fails only the requests with this expression.
+        search.found().completeExceptionally(e);
+      }
+    }
+  }
+
+  private @Nullable Search next() {
+    lock.lock();
+    try {
+      Search search = waiting.poll();
+      if (search == null) {
+        isRunning = false;
+        return null;
+      }
+      kept.add(search);
+      if (kept.size() > MAX_KEPT) {
+        kept.remove();
+      }
+      return search;
+    } finally {
+      lock.unlock();
+    }
+  }
+}

@@ -1,0 +1,151 @@
+package io.barnabas.groups.consumer;
+
+import com.google.re2j.Pattern;
+import io.barnabas.coordinator.ClientRegex;
+import io.barnabas.groups.consumer.ConsumerGroup.ResolvedRegex;
+import io.barnabas.groups.state.GroupStep;
+import io.barnabas.groups.state.RegexMatches;
+import io.barnabas.metadata.ClusterImage;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.errors.InvalidRegularExpression;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The topics that the regular expressions of a consumer group's members match. An expression that
+ * is new to this leader is compared with all names, and later only with new names. An expression
+ * from the log keeps its stored matches until a heartbeat of one of its members brings a search.
+ * Matches are written when they change, and when they have not been written for a while.
+ */
+final class RegexTopics {
+  private static final Logger LOG = LoggerFactory.getLogger(RegexTopics.class);
+
+  private final ConsumerLimits limits;
+
+  RegexTopics(ConsumerLimits limits) {
+    this.limits = limits;
+  }
+
+  /** Forgets the expressions that no member has any more. */
+  static ConsumerGroup forgetUnused(GroupStep step, ConsumerGroup before) {
+    ConsumerGroup group = before;
+    for (String regex : new TreeSet<>(before.regexes().keySet())) {
+      if (!before.uses(regex)) {
+        group = group.withRegexes(group.regexes().minus(regex));
+        group = step.write(group, ConsumerRecords.regexGone(group.id(), regex));
+      }
+    }
+    return group;
+  }
+
+  /** Stores the present matches, and forgets the expressions that no member has any more. */
+  ConsumerGroup resolve(GroupStep step, ConsumerGroup before, ConsumerMembership.Seen seen) {
+    ClusterImage image = seen.image();
+    ConsumerGroup group = forgetUnused(step, before);
+    Set<String> used = new TreeSet<>();
+    before.members().values().forEach(member -> member.metadata().regex().ifPresent(used::add));
+    for (String regex : used) {
+      ResolvedRegex known = group.regexes().get(regex);
+      boolean isCompared = before.isCompared(regex, image);
+      if (known == null || !isCompared || known.version() != image.version()) {
+        Set<String> topics =
+            known == null || !isCompared
+                ? matching(group, regex, seen)
+                : matching(group, regex, before.seenImage().orElseThrow().image(), seen);
+        ResolvedRegex resolved = new ResolvedRegex(topics, image.version(), step.nowMs());
+        if (known == null || !known.topics().equals(resolved.topics()) || isOld(step, known)) {
+          group = group.withRegexes(group.regexes().plus(regex, resolved));
+          group = step.write(group, ConsumerRecords.regex(group.id(), regex, resolved));
+        }
+      }
+    }
+    return group;
+  }
+
+  /** The expressions that will have been compared with all names once they are resolved. */
+  static Set<String> compared(ConsumerGroup before, ConsumerMembership.Seen seen) {
+    Set<String> compared = new TreeSet<>();
+    for (ConsumerMember member : before.members().values()) {
+      member
+          .metadata()
+          .regex()
+          .filter(
+              regex ->
+                  before.isCompared(regex, seen.image())
+                      || !before.regexes().containsKey(regex)
+                      || found(regex, seen).isPresent())
+          .ifPresent(compared::add);
+    }
+    return compared;
+  }
+
+  private static Optional<Set<String>> found(String regex, ConsumerMembership.Seen seen) {
+    return seen.matches().filter(found -> found.regex().equals(regex)).map(RegexMatches::topics);
+  }
+
+  private boolean isOld(GroupStep step, ResolvedRegex known) {
+    return step.nowMs() - known.resolvedMs() >= limits.regexRefreshIntervalMs();
+  }
+
+  private static Set<String> matching(
+      ConsumerGroup group, String regex, ConsumerMembership.Seen seen) {
+    return found(regex, seen)
+        .or(
+            () ->
+                group.regexes().containsKey(regex)
+                    ? Optional.empty()
+                    : matching(group, regex, seen.image().topicIds().keySet(), seen.isVisible()))
+        .orElseGet(() -> left(group, regex, seen.image()));
+  }
+
+  /** Compares only the names that are new since the expression was last compared. */
+  private static Set<String> matching(
+      ConsumerGroup group, String regex, ClusterImage before, ConsumerMembership.Seen seen) {
+    ClusterImage now = seen.image();
+    Set<String> topics = left(group, regex, now);
+    if (before.topicIds() != now.topicIds()) {
+      Set<String> names = now.topicIds().keySet();
+      matching(
+              group,
+              regex,
+              names,
+              name -> !before.topicIds().containsKey(name) && seen.isVisible().test(name))
+          .ifPresent(topics::addAll);
+    }
+    return topics;
+  }
+
+  /** The expression's known matches, without deleted topics. */
+  private static Set<String> left(ConsumerGroup group, String regex, ClusterImage now) {
+    ResolvedRegex known = group.regexes().get(regex);
+    Set<String> topics = known == null ? new TreeSet<>() : new TreeSet<>(known.topics());
+    topics.retainAll(now.topicIds().keySet());
+    return topics;
+  }
+
+  /** Empty if the expression is invalid. */
+  private static Optional<Set<String>> matching(
+      ConsumerGroup group, String regex, Set<String> names, Predicate<String> isLookedAt) {
+    Pattern pattern;
+    try {
+      pattern = ClientRegex.compile(RegexMatches.FIELD, regex);
+    } catch (InvalidRegularExpression e) {
+      // A member that sends such an expression gets an error. This expression is from the log, and
+      // must not fail the other members.
+      LOG.warn(
+          "A stored regular expression of group {} is invalid, and matches no new topics: {}",
+          group.id(),
+          e.getMessage());
+      return Optional.empty();
+    }
+    return Optional.of(
+        names.stream()
+            .filter(isLookedAt)
+            .filter(pattern::matches)
+            .collect(Collectors.toCollection(TreeSet::new)));
+  }
+}

@@ -1,0 +1,222 @@
+package io.barnabas.groups.epoch;
+
+import io.barnabas.groups.history.Trigger;
+import io.barnabas.groups.state.ClassicGroup;
+import io.barnabas.groups.state.EventRecorder;
+import io.barnabas.groups.state.Group;
+import io.barnabas.groups.state.GroupStep;
+import io.barnabas.groups.state.GroupTimer;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.reports.groups.GroupCause;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+
+/**
+ * The changes that all types of {@link EpochGroup} make in the same way: members are replaced,
+ * leave or time out, epochs begin, and targets are stored and reached. Each change goes into a step
+ * with its records and timers. A subclass adds what begins an epoch, and how targets are computed.
+ */
+public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochMember<M, W>, W> {
+  private final EpochRecords<G, M, W> records;
+
+  protected Membership(EpochRecords<G, M, W> records) {
+    this.records = records;
+  }
+
+  /** How long each member of a group may be silent. */
+  protected abstract ToIntFunction<M> sessionTimeoutsMs(G group, ClusterImage image);
+
+  /**
+   * Prepares the next epoch after members were removed. Empty if the group has changed its type.
+   */
+  protected abstract Optional<G> afterRemoval(GroupStep step, G group, Trigger trigger);
+
+  public EpochRecords<G, M, W> records() {
+    return records;
+  }
+
+  // --- joining
+
+  /**
+   * The group that a heartbeat names. A join creates it, also in place of a classic group without
+   * members, whose offsets stay.
+   *
+   * @param upgrade converts a classic group that has members, if that is possible
+   * @throws GroupIdNotFoundException if there is no such group of this type
+   */
+  public G group(
+      GroupStep step, String id, boolean joins, Function<ClassicGroup, Optional<G>> upgrade) {
+    Optional<G> found = records.find(step.state(), id);
+    if (found.isPresent()) {
+      return found.get();
+    }
+    G empty = records.empty(id);
+    Optional<ClassicGroup> classic = step.state().classic(id).filter(_ -> joins);
+    boolean exists = step.state().group(id).isPresent();
+    if ((joins && !exists) || classic.filter(Group::isVacant).isPresent()) {
+      step.forget(id);
+      return empty;
+    }
+    String message = exists ? "is not a " + empty.type() + " group." : "not found.";
+    return classic
+        .flatMap(upgrade)
+        .orElseThrow(() -> new GroupIdNotFoundException("Group " + id + " " + message));
+  }
+
+  /** Stores a member with its metadata, its target and its assignment. */
+  public G add(GroupStep step, G before, M member, Set<W> target) {
+    G group = before.with(member).withTarget(member.id(), target);
+    step.write(group, records.member(group.id(), member));
+    step.write(group, records.target(group.id(), member.id(), target));
+    return step.write(group, records.current(group.id(), member));
+  }
+
+  /** A static member goes on under another id, and keeps its work. */
+  public G replace(GroupStep step, G group, M member, String newId) {
+    M successor = member.successor(newId, member.current().stopped(0, 0));
+    step.history(group.id())
+        .memberChanged(
+            group.epoch(), Trigger.of(GroupCause.STATIC_MEMBER_REPLACED, successor.name()));
+    return add(step, forget(step, group, member.id()), successor, group.targetOf(member.id()));
+  }
+
+  // --- targets
+
+  protected G beginEpoch(GroupStep step, G before, Trigger trigger) {
+    G group = before.inEpoch(before.epoch() + 1);
+    step.history(group.id()).epochBumped(group.epoch(), trigger);
+    return step.write(group, records.epoch(group));
+  }
+
+  /** How much is left of a wait. It is over if the clock has gone back before its beginning. */
+  protected static long leftMs(GroupStep step, long sinceMs, int lengthMs) {
+    long passedMs = step.nowMs() - sinceMs;
+    return passedMs < 0 ? 0 : Math.max(0, lengthMs - passedMs);
+  }
+
+  /**
+   * Stores the targets for the group's epoch.
+   *
+   * @param atMs from when the assignment interval counts; 0 if the next targets need not wait
+   */
+  protected G assign(GroupStep step, G before, Map<String, ? extends Set<W>> targets, long atMs) {
+    G group = before;
+    for (Map.Entry<String, ? extends Set<W>> each : targets.entrySet()) {
+      if (!each.getValue().equals(before.core().targets().get(each.getKey()))) {
+        group = group.withTarget(each.getKey(), each.getValue());
+        step.write(group, records.target(group.id(), each.getKey(), each.getValue()));
+      }
+    }
+    group = group.assigned(group.epoch(), atMs);
+    return endRebalanceIfDone(step, step.write(group, records.targetEpoch(group)));
+  }
+
+  /** Stores a member's new assignment. It has a deadline while it must give up work. */
+  protected G move(GroupStep step, G group, M moved) {
+    GroupTimer revoke = new GroupTimer.Revoke(group.id(), moved.id());
+    if (moved.current().isRevoking()) {
+      step.timer(revoke, moved.rebalanceTimeoutMs());
+    } else {
+      step.cancel(revoke);
+      if (group.member(moved.id()).filter(was -> was.current().isRevoking()).isPresent()) {
+        step.history(group.id()).waitedFor(moved.name());
+      }
+    }
+    return endRebalanceIfDone(
+        step, step.write(group.with(moved), records.current(group.id(), moved)));
+  }
+
+  private G endRebalanceIfDone(GroupStep step, G group) {
+    EventRecorder history = step.history(group.id());
+    if (history.isRebalancing()
+        && (group.isVacant() || group.stateText().equals(EpochGroup.STABLE))) {
+      history.stabilized(group.epoch(), group.members().size());
+    }
+    return group;
+  }
+
+  // --- leaving
+
+  public void remove(GroupStep step, G before, M member, GroupCause cause) {
+    remove(step, before, List.of(member), _ -> Trigger.of(cause, member.name()));
+  }
+
+  /** Removes members in one epoch. Other members may then get their work. */
+  public void remove(GroupStep step, G before, List<M> gone, Function<M, Trigger> why) {
+    if (gone.isEmpty()) {
+      return;
+    }
+    G left = before;
+    for (M member : gone) {
+      left = forget(step, left, member.id());
+      if (member.current().isRevoking()) {
+        step.history(left.id()).waitedFor(member.name());
+      }
+    }
+    for (M member : gone.subList(0, gone.size() - 1)) {
+      step.history(left.id()).memberChanged(left.epoch(), why.apply(member));
+    }
+    Trigger last = why.apply(gone.getLast());
+    afterRemoval(step, left, last)
+        .map(group -> beginEpoch(step, group, last))
+        .filter(Group::isVacant)
+        // No work is left to be assigned, and the next member need not wait.
+        .ifPresent(group -> assign(step, group, Map.of(), 0));
+  }
+
+  private G forget(GroupStep step, G before, String memberId) {
+    G group = before.without(memberId).withoutTarget(memberId);
+    records.tombstones(group.id(), memberId).forEach(record -> step.write(group, record));
+    step.cancel(new GroupTimer.Session(group.id(), memberId));
+    step.cancelDeadlines(group.id(), memberId);
+    return group;
+  }
+
+  // --- timers
+
+  /** Sets the members' timers after a load, if the group is of this type. */
+  public void loaded(GroupStep step, String id, ClusterImage image) {
+    records.find(step.state(), id).ifPresent(group -> setTimers(step, group, image));
+  }
+
+  private void setTimers(GroupStep step, G group, ClusterImage image) {
+    ToIntFunction<M> sessionMs = sessionTimeoutsMs(group, image);
+    for (M member : group.members().values()) {
+      step.timer(new GroupTimer.Session(group.id(), member.id()), sessionMs.applyAsInt(member));
+      if (member.current().isRevoking()) {
+        step.timer(new GroupTimer.Revoke(group.id(), member.id()), member.rebalanceTimeoutMs());
+      }
+    }
+  }
+
+  /** Removes a member that has been silent for too long, or has missed a deadline. */
+  public void timedOut(GroupStep step, String id, String memberId, GroupCause cause) {
+    removeIf(step, id, memberId, cause, _ -> true);
+  }
+
+  /** Removes a member that has not given up its work in time. */
+  public void revokeTimedOut(GroupStep step, String id, String memberId) {
+    removeIf(
+        step, id, memberId, GroupCause.REVOKE_TIMEOUT, member -> member.current().isRevoking());
+  }
+
+  private void removeIf(
+      GroupStep step, String id, String memberId, GroupCause cause, Predicate<M> isDue) {
+    Function<M, Trigger> why =
+        member ->
+            cause == GroupCause.SESSION_TIMEOUT
+                ? Trigger.of(cause, member.name())
+                : Trigger.of(cause, member.name()).after(member.rebalanceTimeoutMs());
+    records
+        .find(step.state(), id)
+        .ifPresent(
+            group ->
+                remove(step, group, group.member(memberId).filter(isDue).stream().toList(), why));
+  }
+}

@@ -1,0 +1,75 @@
+package io.barnabas.groups.history;
+
+import io.barnabas.world.heap.HeapShare;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+
+/**
+ * The histories of a partition's groups. Immutable, and cheap to change.
+ *
+ * @param bytes an upper estimate of the heap that they take
+ * @param sequence that of the newest event
+ * @param budgetBytes above this, no history grows beyond a few events, so that histories do not
+ *     displace groups and offsets
+ * @param isStored whether {@code barnabas.version} allows their records. Otherwise they end with
+ *     the leadership
+ */
+public record GroupHistories(
+    PMap<String, GroupHistory> byGroup,
+    long bytes,
+    long sequence,
+    long budgetBytes,
+    boolean isStored) {
+  public static final GroupHistories NONE =
+      new GroupHistories(HashTreePMap.empty(), 0, 0, 0, false);
+
+  /** About 50 events. */
+  public static final int MAX_BYTES_PER_GROUP = 8 * 1024;
+
+  private static final int MIN_BYTES_PER_GROUP = 512;
+
+  /** A history with its entry in the map, without its texts. */
+  private static final int HISTORY_BYTES = 200;
+
+  private static final int SEQUENCES_PER_MS = 1_000;
+
+  public GroupHistory of(String group) {
+    return byGroup.getOrDefault(group, GroupHistory.NONE);
+  }
+
+  /** The size to which a group's events may grow. */
+  public int maxBytesOf(String group) {
+    return bytes < budgetBytes
+        ? MAX_BYTES_PER_GROUP
+        : Math.max(MIN_BYTES_PER_GROUP, of(group).encoded().size());
+  }
+
+  /** Follows the clock, so that it also grows if the newest event was deleted with its group. */
+  public long nextSequence(long nowMs) {
+    return Math.max(sequence + 1, nowMs * SEQUENCES_PER_MS);
+  }
+
+  /** Replaces a group's history. One without events is dropped. */
+  public GroupHistories with(String group, GroupHistory history) {
+    return new GroupHistories(
+        history.encoded().size() == 0 ? byGroup.minus(group) : byGroup.plus(group, history),
+        bytes + bytesOf(group, history) - bytesOf(group, of(group)),
+        Math.max(sequence, history.newest().map(event -> event.sequence()).orElse(0L)),
+        budgetBytes,
+        isStored);
+  }
+
+  public GroupHistories keeping(long newBudgetBytes, boolean stored) {
+    return new GroupHistories(byGroup, bytes, sequence, newBudgetBytes, stored);
+  }
+
+  private static long bytesOf(String group, GroupHistory history) {
+    long ofLate =
+        history
+            .late()
+            .map(it -> HISTORY_BYTES + HeapShare.bytesOf(it.id()) + HeapShare.bytesOf(it.client()))
+            .orElse(0L);
+    int ofEvents = history.encoded().size();
+    return ofEvents == 0 ? 0 : HISTORY_BYTES + HeapShare.bytesOf(group) + ofEvents + ofLate;
+  }
+}

@@ -1,0 +1,67 @@
+package io.barnabas.groups.history;
+
+import io.barnabas.reports.groups.GroupCause;
+import io.barnabas.reports.groups.MemberName;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Why a group changes. No generation or epoch begins without one.
+ *
+ * @param clientReason the client's own words (KIP-800)
+ * @param durationMs the timeout or retention that ran out, or the length of a rebalance
+ */
+public record Trigger(
+    GroupCause cause,
+    Optional<MemberName> member,
+    Optional<String> clientReason,
+    OptionalLong durationMs) {
+  /** Kafka's Java client truncates its reasons at the same length. */
+  private static final int MAX_REASON_CHARACTERS = 255;
+
+  private static final int MAX_CLIENT_CHARACTERS = 128;
+
+  /** The id of a classic member is its client id and a UUID. */
+  private static final int MAX_MEMBER_CHARACTERS = MAX_CLIENT_CHARACTERS + 37;
+
+  public static Trigger of(GroupCause cause) {
+    return new Trigger(cause, Optional.empty(), Optional.empty(), OptionalLong.empty());
+  }
+
+  public static Trigger of(GroupCause cause, MemberName member) {
+    return new Trigger(cause, Optional.of(member), Optional.empty(), OptionalLong.empty());
+  }
+
+  /**
+   * Names a member, with truncated ids.
+   *
+   * @param host as Kafka shows it: {@code /10.0.0.1}
+   */
+  public static MemberName name(String id, String clientId, String host) {
+    return new MemberName(
+        truncated(id, MAX_MEMBER_CHARACTERS),
+        truncated(clientId, MAX_CLIENT_CHARACTERS),
+        host.startsWith("/") ? host.substring(1) : host);
+  }
+
+  public Trigger withReason(@Nullable String own) {
+    Optional<String> reason =
+        Optional.ofNullable(own)
+            .filter(text -> !text.isEmpty())
+            .map(text -> truncated(text, MAX_REASON_CHARACTERS));
+    return new Trigger(cause, member, reason, durationMs);
+  }
+
+  public Trigger after(long ms) {
+    return new Trigger(cause, member, clientReason, OptionalLong.of(ms));
+  }
+
+  private static String truncated(String text, int maxCharacters) {
+    if (text.length() <= maxCharacters) {
+      return text;
+    }
+    int end = maxCharacters - 3;
+    return text.substring(0, Character.isLowSurrogate(text.charAt(end)) ? end - 1 : end) + "...";
+  }
+}

@@ -1,0 +1,61 @@
+package io.barnabas.groups.machine;
+
+import io.barnabas.groups.epoch.EpochGroup;
+import io.barnabas.groups.epoch.EpochMember;
+import io.barnabas.groups.state.ClassicGroup;
+import io.barnabas.groups.state.ClassicMember;
+import io.barnabas.groups.state.Group;
+import io.barnabas.reports.groups.GroupReport.Awaited;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/** How far a group of any type has come with its rebalance. */
+public final class GroupProgress {
+  private GroupProgress() {}
+
+  /** The generation of a classic group, or the epoch of another. */
+  public static int generation(Group group) {
+    return group instanceof EpochGroup<?, ?, ?> withEpochs
+        ? withEpochs.epoch()
+        : ((ClassicGroup) group).generation();
+  }
+
+  /** The longest max.poll.interval.ms of the members; empty if there are none. */
+  public static OptionalLong pollIntervalMs(Group group) {
+    return group.members().values().stream()
+        .mapToLong(
+            member ->
+                member instanceof EpochMember<?, ?> withEpochs
+                    ? withEpochs.rebalanceTimeoutMs()
+                    : ((ClassicMember) member).rebalanceTimeoutMs())
+        .max();
+  }
+
+  /** The client id of each member. */
+  public static Stream<String> clientIds(Group group) {
+    return group.members().values().stream()
+        .map(
+            member ->
+                member instanceof EpochMember<?, ?> withEpochs
+                    ? withEpochs.name().client()
+                    : ((ClassicMember) member).clientId());
+  }
+
+  /** What the other members wait for from this one. */
+  public static Optional<Awaited> awaited(Group group, String memberId) {
+    if (group instanceof EpochGroup<?, ?, ?> withEpochs) {
+      return withEpochs
+          .member(memberId)
+          .filter(member -> member.current().isRevoking())
+          .map(_ -> Awaited.REVOCATION);
+    }
+    ClassicGroup classic = (ClassicGroup) group;
+    return switch (classic.state()) {
+      case PREPARING ->
+          classic.member(memberId).filter(it -> !it.awaitsJoin()).map(_ -> Awaited.REJOIN);
+      case COMPLETING -> Optional.of(Awaited.ASSIGNMENT).filter(_ -> classic.isLeader(memberId));
+      case EMPTY, STABLE -> Optional.empty();
+    };
+  }
+}

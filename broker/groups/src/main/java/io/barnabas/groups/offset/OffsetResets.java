@@ -1,0 +1,94 @@
+package io.barnabas.groups.offset;
+
+import io.barnabas.groups.history.Trigger;
+import io.barnabas.groups.state.CommittedOffset;
+import io.barnabas.groups.state.Group;
+import io.barnabas.groups.state.GroupCommand;
+import io.barnabas.groups.state.GroupStep;
+import io.barnabas.groups.state.GroupsState;
+import io.barnabas.reports.groups.GroupCause;
+import io.barnabas.reports.groups.GroupEvent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+
+/**
+ * Records the commits from outside a group that may be resets. A consumer that assigns its own
+ * partitions sends the same requests as its ordinary work. So a commit is a reset only if it comes
+ * from an admin client or moves an offset back. The first to follow the group's own members may be
+ * either, and has a cause of its own.
+ */
+final class OffsetResets {
+  /** Two consumers that overwrite each other's offsets make one event in this time. */
+  private static final long REPEAT_MS = 60_000;
+
+  private OffsetResets() {}
+
+  /**
+   * Looks at a commit that the step has decided.
+   *
+   * @param before the state before that commit
+   */
+  static void record(
+      GroupStep step, GroupsState before, OffsetCommitRequestData request, GroupCommand.Client by) {
+    String id = request.groupId();
+    List<GroupEvent.Offset> moved = moved(before, step.state(), request);
+    if (!moved.isEmpty()) {
+      (by.isAdmin() ? Optional.of(GroupCause.OFFSETS_RESET) : cause(step, id, moved))
+          .ifPresent(cause -> step.history(id).offsetsChanged(Trigger.of(cause, by.name()), moved));
+    }
+  }
+
+  private static Optional<GroupCause> cause(
+      GroupStep step, String id, List<GroupEvent.Offset> moved) {
+    boolean goesBack = moved.stream().anyMatch(it -> it.after().orElse(0) < it.before().orElse(0));
+    Group group = step.state().groups().get(id);
+    if (!goesBack && (group == null || group.purpose().isEmpty())) {
+      return Optional.empty();
+    }
+    Predicate<GroupEvent> isRepeated =
+        last ->
+            switch (last.cause()) {
+              case OFFSETS_RESET -> !goesBack || step.nowMs() - last.timeMs() < REPEAT_MS;
+              case NON_MEMBER_COMMITTED -> !goesBack;
+              default -> false;
+            };
+    return step.state().histories().of(id).newest().filter(isRepeated).isPresent()
+        ? Optional.empty()
+        : Optional.of(goesBack ? GroupCause.OFFSETS_RESET : GroupCause.NON_MEMBER_COMMITTED);
+  }
+
+  private static List<GroupEvent.Offset> moved(
+      GroupsState before, GroupsState after, OffsetCommitRequestData request) {
+    List<GroupEvent.Offset> moved = new ArrayList<>();
+    for (var topic : request.topics()) {
+      for (var each : topic.partitions()) {
+        TopicPartition partition = new TopicPartition(topic.name(), each.partitionIndex());
+        OptionalLong was = offset(before, request.groupId(), partition);
+        OptionalLong is = offset(after, request.groupId(), partition);
+        if (!was.equals(is)) {
+          moved.add(new GroupEvent.Offset(topic.name(), each.partitionIndex(), was, is));
+        }
+      }
+    }
+    return moved;
+  }
+
+  /** The change of an offset that is about to be forgotten. */
+  static GroupEvent.Offset loss(GroupsState state, String group, TopicPartition partition) {
+    return new GroupEvent.Offset(
+        partition.topic(),
+        partition.partition(),
+        offset(state, group, partition),
+        OptionalLong.empty());
+  }
+
+  private static OptionalLong offset(GroupsState state, String group, TopicPartition partition) {
+    Optional<CommittedOffset> found = state.offsets().find(group, partition);
+    return found.isPresent() ? OptionalLong.of(found.get().offset()) : OptionalLong.empty();
+  }
+}

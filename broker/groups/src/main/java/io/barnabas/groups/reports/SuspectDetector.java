@@ -1,0 +1,212 @@
+package io.barnabas.groups.reports;
+
+import io.barnabas.groups.history.GroupHistory;
+import io.barnabas.groups.machine.GroupProgress;
+import io.barnabas.groups.state.CommittedOffset;
+import io.barnabas.groups.state.Group;
+import io.barnabas.groups.state.GroupsState;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.reports.clients.ClientsQuery;
+import io.barnabas.reports.groups.GroupCause;
+import io.barnabas.reports.groups.GroupEvent;
+import io.barnabas.reports.groups.GroupReport.Backlog;
+import io.barnabas.reports.groups.GroupReport.Course;
+import io.barnabas.reports.groups.GroupsReport;
+import io.barnabas.reports.groups.LagSample;
+import io.barnabas.reports.groups.LagTrend;
+import io.barnabas.reports.groups.Patience;
+import io.barnabas.reports.groups.SuspectsReport.Sign;
+import io.barnabas.reports.groups.SuspectsReport.Suspect;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Looks for signs of a problem in one group, without asking another node. A sign too many costs an
+ * examination; a sign too few hides a problem from the explanation of the cluster.
+ */
+final class SuspectDetector {
+  private static final int MAX_CLIENTS = 50;
+  private static final int MAX_MARKS = 1_000;
+
+  /** Three times the longest pause between two samples. */
+  private static final long STALE_MS = 180_000;
+
+  private final GroupsState state;
+  private final Group group;
+  private final LagSeries series;
+  private final long nowMs;
+  private final GroupHistory history;
+  private final Map<TopicPartition, Backlog> backlogs;
+  private final long changedMs;
+  private final Set<Sign> signs = EnumSet.noneOf(Sign.class);
+  private final Map<TopicPartition, Backlog> uncommitted = new HashMap<>();
+
+  SuspectDetector(GroupsState state, Group group, LagSeries series, long nowMs) {
+    this.state = state;
+    this.group = group;
+    this.series = series;
+    this.nowMs = nowMs;
+    history = state.histories().of(group.id());
+    backlogs = series.backlogs();
+    changedMs = GroupEvent.membersChangedMs(history.newestFirst());
+  }
+
+  /** A quick test for the many groups that have read everything and gone. */
+  static boolean isDone(GroupsState state, Group group, LagSeries series, long nowMs) {
+    return group.members().isEmpty()
+        && !series.samples().isEmpty()
+        && series.samples().getLast().partitions() > 0
+        && series.lag() == 0
+        && !hasRebalanced(state.histories().of(group.id()), nowMs);
+  }
+
+  Optional<Suspect> suspect(ClusterImage image) {
+    if (group.members().isEmpty()) {
+      withoutMembers();
+    } else {
+      withMembers(image);
+    }
+    addIf(Sign.REBALANCES, hasRebalanced(history, nowMs));
+    if (signs.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Suspect(
+            group.id(),
+            List.copyOf(signs),
+            series.lag(),
+            GroupProgress.clientIds(group)
+                .map(ClientsQuery::keptPartOf)
+                .distinct()
+                .limit(MAX_CLIENTS)
+                .collect(Collectors.toSet()),
+            marks(),
+            uncommitted.values().stream().allMatch(Backlog::isAlive)));
+  }
+
+  private void addIf(Sign sign, boolean isSeen) {
+    if (isSeen) {
+      signs.add(sign);
+    }
+  }
+
+  private void withMembers(ClusterImage image) {
+    Set<String> topics = group.subscribedTopics().orElse(Set.of());
+    if (group.takesOffsets()) {
+      addIf(Sign.OVERDUE, anyBacklog(it -> it.is(Course.OVERDUE)));
+      addIf(Sign.FALLS_BEHIND, fallsBehind());
+      addIf(Sign.UNSAMPLED, !topics.isEmpty() && isUnsampled());
+    }
+    addIf(Sign.WAITS, waits());
+    addIf(Sign.MISSING_TOPIC, !image.topicIds().keySet().containsAll(topics));
+    long lastCommitMs = backlogs.isEmpty() ? 0 : lastCommitMs();
+    backlogs.forEach(
+        (id, backlog) -> {
+          boolean isLeftBehind =
+              backlog.offset() >= 0 && lastCommitMs - fromMs(backlog) >= Patience.LEFT_BEHIND_MS;
+          if (topics.contains(id.topic()) && (hasWaited(backlog) || isLeftBehind)) {
+            uncommitted.put(id, backlog);
+          }
+        });
+    addIf(Sign.UNCOMMITTED, !uncommitted.isEmpty());
+  }
+
+  /** Consumers that assign their own partitions commit without being members. */
+  private void withoutMembers() {
+    long commitMs = lastCommitMs();
+    boolean hadOutsiders = GroupEvent.isByOutsider(commitMs, history.newest());
+    boolean hasOutsiders =
+        hadOutsiders
+            && !anyBacklog(it -> it.is(Course.OVERDUE))
+            && (nowMs - commitMs < Patience.RARE_COMMIT_MS
+                || anyBacklog(it -> it.is(Course.EXPECTED)));
+    if (hasOutsiders) {
+      addIf(Sign.FALLS_BEHIND, fallsBehind());
+      addIf(Sign.UNCOMMITTED, anyBacklog(it -> hasWaited(it) && !it.is(Course.EXPECTED)));
+    } else if (grows() || (hasHung() && (series.lag() > 0 || commitMs == 0))) {
+      signs.add(Sign.ABANDONED);
+    } else {
+      addIf(Sign.UNUSED, !hadOutsiders || anyBacklog(this::hasWaited));
+    }
+  }
+
+  private boolean hasHung() {
+    return GroupEvent.lastTrigger(history.newestFirst()).filter(GroupEvent::isSlowPoll).isPresent();
+  }
+
+  private boolean anyBacklog(Predicate<Backlog> matches) {
+    return backlogs.values().stream().anyMatch(matches);
+  }
+
+  private long fromMs(Backlog backlog) {
+    return Math.max(backlog.sinceMs(), changedMs);
+  }
+
+  private boolean hasWaited(Backlog backlog) {
+    return nowMs - fromMs(backlog) >= Patience.STUCK_MS;
+  }
+
+  private long lastCommitMs() {
+    return state.offsets().of(group.id()).values().stream()
+        .flatMap(topic -> topic.values().stream())
+        .mapToLong(CommittedOffset::committedMs)
+        .max()
+        .orElse(0);
+  }
+
+  private boolean grows() {
+    return LagTrend.of(series.samples())
+        .filter(trend -> trend.direction() == LagTrend.Direction.GROWING)
+        .isPresent();
+  }
+
+  private boolean fallsBehind() {
+    return anyBacklog(Backlog::trails) && grows();
+  }
+
+  private boolean isUnsampled() {
+    List<LagSample> samples = series.samples();
+    return nowMs - changedMs >= Patience.STUCK_MS
+        && (samples.isEmpty()
+            || nowMs - samples.getLast().timeMs() >= STALE_MS
+            || (nowMs - samples.getFirst().timeMs() < Patience.STUCK_MS && !backlogs.isEmpty()));
+  }
+
+  private boolean waits() {
+    return nowMs - history.rebalanceSinceMs().orElse(nowMs) >= Patience.REBALANCE_MS
+        || state.pending().of(group.id()).stream()
+            .flatMapToLong(id -> state.pending().sinceMs(group.id(), id).stream())
+            .anyMatch(sinceMs -> nowMs - sinceMs >= Patience.TRANSACTION_MS);
+  }
+
+  private static boolean hasRebalanced(GroupHistory history, long nowMs) {
+    List<GroupEvent> triggers =
+        history
+            .newestFirst()
+            .takeWhile(it -> nowMs - it.timeMs() < Patience.FAILURES_MS)
+            .filter(it -> it.isTrigger() && it.cause() != GroupCause.MEMBER_JOINED)
+            .limit(Patience.MIN_FAILURES)
+            .toList();
+    return triggers.size() == Patience.MIN_FAILURES
+        && nowMs - triggers.getFirst().timeMs() < GroupsReport.RECENT_MS;
+  }
+
+  private Map<String, Map<Integer, Long>> marks() {
+    Map<String, Map<Integer, Long>> marks = new HashMap<>();
+    if (group.takesOffsets() && uncommitted.size() <= MAX_MARKS) {
+      uncommitted.forEach(
+          (id, backlog) ->
+              marks
+                  .computeIfAbsent(id.topic(), _ -> new HashMap<>())
+                  .put(id.partition(), backlog.earlierEnd().orElse(backlog.end())));
+    }
+    return marks;
+  }
+}

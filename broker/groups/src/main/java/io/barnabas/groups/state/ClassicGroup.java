@@ -1,0 +1,420 @@
+package io.barnabas.groups.state;
+
+import static io.barnabas.groups.state.GroupBytes.ofOwner;
+import static io.barnabas.groups.state.GroupBytes.ofProtocols;
+import static io.barnabas.groups.state.GroupBytes.ofText;
+import static io.barnabas.world.heap.HeapShare.bytesOf;
+
+import io.barnabas.coordinator.Bytes;
+import io.barnabas.coordinator.CoordinatorRecord;
+import io.barnabas.groups.state.ClassicMember.Protocol;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.types.SchemaException;
+import org.pcollections.HashTreePSet;
+import org.pcollections.PSet;
+import org.pcollections.PSortedMap;
+import org.pcollections.TreePMap;
+
+/**
+ * A group of the classic protocol, or one that has nothing but offsets. Immutable.
+ *
+ * <pre>
+ *   EMPTY ----- a member joins -----&gt; PREPARING
+ *   PREPARING - all have joined, or it took too long -&gt; COMPLETING, or EMPTY without members
+ *   COMPLETING - the leader brings the assignment ----&gt; STABLE
+ *   COMPLETING, STABLE - a member joins or leaves ----&gt; PREPARING
+ * </pre>
+ *
+ * @param protocolType the group's purpose; empty if it has never had members
+ * @param generation how often it has rebalanced
+ * @param protocol which of the members' protocols was chosen
+ * @param leader the member that assigns
+ * @param members by id
+ * @param pendingJoin the ids that were given to newcomers which have not come back with them
+ * @param pendingSync the members that have not asked for their assignment
+ * @param gathering the wait of a formerly empty group for more members; only while it is being
+ *     prepared
+ * @param stateSinceMs by the wall clock; -1 if it is not known
+ */
+public record ClassicGroup(
+    String id,
+    State state,
+    Optional<String> protocolType,
+    int generation,
+    Optional<String> protocol,
+    Optional<String> leader,
+    PSortedMap<String, ClassicMember> members,
+    PSet<String> pendingJoin,
+    PSet<String> pendingSync,
+    Optional<Gathering> gathering,
+    long stateSinceMs)
+    implements Group {
+  static final String TYPE = "classic";
+
+  public enum State {
+    EMPTY("Empty"),
+    PREPARING("PreparingRebalance"),
+    COMPLETING("CompletingRebalance"),
+    STABLE("Stable");
+
+    private final String text;
+
+    State(String text) {
+      this.text = text;
+    }
+
+    @Override
+    public String toString() {
+      return text;
+    }
+  }
+
+  /**
+   * The time for which newcomers may still make other members wait.
+   *
+   * @param delayMs the wait under way
+   * @param leftMs after that
+   * @param hasNewcomers whether a member joined during that wait
+   */
+  public record Gathering(int delayMs, int leftMs, boolean hasNewcomers) {}
+
+  public static ClassicGroup empty(String id) {
+    return new ClassicGroup(
+        id,
+        State.EMPTY,
+        Optional.empty(),
+        0,
+        Optional.empty(),
+        Optional.empty(),
+        TreePMap.empty(),
+        HashTreePSet.empty(),
+        HashTreePSet.empty(),
+        Optional.empty(),
+        -1);
+  }
+
+  @Override
+  public String type() {
+    return TYPE;
+  }
+
+  @Override
+  public String purpose() {
+    return protocolType.orElse("");
+  }
+
+  @Override
+  public String stateText() {
+    return state.toString();
+  }
+
+  @Override
+  public boolean isVacant() {
+    return is(State.EMPTY);
+  }
+
+  /** Classic consumers name their topics only in the metadata of their protocols. */
+  @Override
+  public Optional<Set<String>> subscribedTopics() {
+    if (!isConsumerGroup() || protocol.isEmpty()) {
+      return Optional.empty();
+    }
+    Set<String> topics = new HashSet<>();
+    for (ClassicMember member : members.values()) {
+      try {
+        topics.addAll(
+            ConsumerProtocol.deserializeSubscription(ByteBuffer.wrap(metadataOf(member).array()))
+                .topics());
+      } catch (SchemaException e) {
+        // The client uses a format of its own, so its topics are unknown.
+        return Optional.empty();
+      }
+    }
+    return Optional.of(topics);
+  }
+
+  @Override
+  public Function<TopicIdPartition, Errors> checkCommit(
+      GroupStep step, GroupCommand.Commit command) {
+    Errors error = commitError(step, command);
+    return _ -> error;
+  }
+
+  private Errors commitError(GroupStep step, GroupCommand.Commit command) {
+    OffsetCommitRequestData request = command.request();
+    int named = request.generationIdOrMemberEpoch();
+    if (named < 0 && is(State.EMPTY)) {
+      // A consumer that assigns its partitions itself, or an administrator.
+      return Errors.NONE;
+    }
+    if (!command.namesMember()) {
+      return Errors.UNKNOWN_MEMBER_ID;
+    }
+    Errors wrong = check(request.memberId(), Optional.ofNullable(request.groupInstanceId()));
+    if (wrong != Errors.NONE) {
+      return wrong;
+    } else if (named != generation) {
+      return Errors.ILLEGAL_GENERATION;
+    } else if (is(State.COMPLETING) && command.transaction().isEmpty()) {
+      return Errors.REBALANCE_IN_PROGRESS;
+    }
+    member(request.memberId()).ifPresent(member -> step.heard(this, member));
+    return Errors.NONE;
+  }
+
+  @Override
+  public Errors checkFetch(Optional<String> memberId, int memberEpoch) {
+    return Errors.NONE;
+  }
+
+  @Override
+  public long heapBytes() {
+    long bytes = ofText(protocolType) + ofText(protocol);
+    bytes += pendingJoin.stream().mapToLong(GroupBytes::ofOwner).sum();
+    for (ClassicMember member : members().values()) {
+      bytes += ofOwner(member.id()) + ofText(member.instanceId()) + bytesOf(member.clientId());
+      // The request of a waiting member stays in the heap, with its own copy of the group's id.
+      bytes += bytesOf(id) + ofProtocols(member.protocols()) + member.assignment().size();
+    }
+    return bytes;
+  }
+
+  @Override
+  public List<CoordinatorRecord> tombstones() {
+    return List.of(ClassicRecords.gone(id));
+  }
+
+  public boolean is(State asked) {
+    return state == asked;
+  }
+
+  public Optional<ClassicMember> member(String memberId) {
+    return Optional.ofNullable(members.get(memberId));
+  }
+
+  public Optional<ClassicMember> staticMember(String instanceId) {
+    return members.values().stream()
+        .filter(each -> each.instanceId().equals(Optional.of(instanceId)))
+        .findFirst();
+  }
+
+  public boolean isLeader(String memberId) {
+    return leader.equals(Optional.of(memberId));
+  }
+
+  public boolean isConsumerGroup() {
+    return protocolType.equals(Optional.of("consumer"));
+  }
+
+  public boolean allHaveJoined() {
+    return pendingJoin.isEmpty() && members.values().stream().allMatch(ClassicMember::awaitsJoin);
+  }
+
+  public long awaitingJoin() {
+    return members.values().stream().filter(ClassicMember::awaitsJoin).count();
+  }
+
+  /** How long the most patient member lets others wait. */
+  public int rebalanceTimeoutMs() {
+    return members.values().stream().mapToInt(ClassicMember::rebalanceTimeoutMs).max().orElse(0);
+  }
+
+  /** Whether a client with these protocols could be a member. */
+  public boolean fits(String type, Collection<Protocol> offered) {
+    if (is(State.EMPTY) || members.isEmpty()) {
+      return !type.isEmpty() && !offered.isEmpty();
+    }
+    Set<String> common = commonProtocols();
+    return protocolType.equals(Optional.of(type))
+        && offered.stream().anyMatch(each -> common.contains(each.name()));
+  }
+
+  private Set<String> commonProtocols() {
+    Set<String> common = new HashSet<>();
+    boolean first = true;
+    for (ClassicMember member : members.values()) {
+      List<String> names = member.protocols().stream().map(Protocol::name).toList();
+      if (first) {
+        common.addAll(names);
+        first = false;
+      } else {
+        common.retainAll(names);
+      }
+    }
+    return common;
+  }
+
+  /** Of the protocols that all members know, the one that most members prefer. */
+  public String chooseProtocol() {
+    Set<String> common = commonProtocols();
+    Map<String, Integer> votes = new HashMap<>();
+    for (ClassicMember member : members.values()) {
+      member.protocols().stream()
+          .map(Protocol::name)
+          .filter(common::contains)
+          .findFirst()
+          .ifPresent(name -> votes.merge(name, 1, Integer::sum));
+    }
+    return votes.entrySet().stream()
+        .max(Map.Entry.<String, Integer>comparingByValue().thenComparing(Map.Entry::getKey))
+        .orElseThrow(() -> new IllegalStateException("no protocol that all members know"))
+        .getKey();
+  }
+
+  /** Checks the ids that a request names. Returns the error, or NONE. */
+  public Errors check(String memberId, Optional<String> instanceId) {
+    if (instanceId.isPresent()) {
+      Optional<ClassicMember> known = staticMember(instanceId.get());
+      if (known.isEmpty()) {
+        return Errors.UNKNOWN_MEMBER_ID;
+      }
+      return known.get().id().equals(memberId) ? Errors.NONE : Errors.FENCED_INSTANCE_ID;
+    }
+    return members.containsKey(memberId) ? Errors.NONE : Errors.UNKNOWN_MEMBER_ID;
+  }
+
+  public ClassicGroup in(State next, long nowMs) {
+    return new ClassicGroup(
+        id,
+        next,
+        protocolType,
+        generation,
+        protocol,
+        leader,
+        members,
+        pendingJoin,
+        pendingSync,
+        next == State.PREPARING ? gathering : Optional.empty(),
+        nowMs);
+  }
+
+  public ClassicGroup withGathering(Optional<Gathering> changed) {
+    return awaiting(pendingJoin, pendingSync, changed);
+  }
+
+  public ClassicGroup nextGeneration(long nowMs) {
+    boolean isEmpty = members.isEmpty();
+    return new ClassicGroup(
+        id,
+        isEmpty ? State.EMPTY : State.COMPLETING,
+        protocolType,
+        generation + 1,
+        isEmpty ? Optional.empty() : Optional.of(chooseProtocol()),
+        leader,
+        members,
+        pendingJoin,
+        HashTreePSet.from(members.keySet()),
+        Optional.empty(),
+        nowMs);
+  }
+
+  public ClassicGroup withProtocol(String chosen) {
+    return new ClassicGroup(
+        id,
+        state,
+        protocolType,
+        generation,
+        Optional.of(chosen),
+        leader,
+        members,
+        pendingJoin,
+        pendingSync,
+        gathering,
+        stateSinceMs);
+  }
+
+  public ClassicGroup withLeader(String memberId) {
+    return withMembers(members, Optional.of(memberId), protocolType);
+  }
+
+  private ClassicGroup withMembers(
+      PSortedMap<String, ClassicMember> changed,
+      Optional<String> changedLeader,
+      Optional<String> changedType) {
+    return new ClassicGroup(
+        id,
+        state,
+        changedType,
+        generation,
+        protocol,
+        changedLeader,
+        changed,
+        pendingJoin,
+        pendingSync,
+        gathering,
+        stateSinceMs);
+  }
+
+  public ClassicGroup with(ClassicMember changed) {
+    return withMembers(members.plus(changed.id(), changed), leader, protocolType);
+  }
+
+  /** The group with a new member. The first member sets the protocol type, and leads. */
+  public ClassicGroup adding(ClassicMember newcomer, String type) {
+    return withMembers(
+            members.plus(newcomer.id(), newcomer),
+            leader.or(() -> Optional.of(newcomer.id())),
+            members.isEmpty() ? Optional.of(type) : protocolType)
+        .withPendingJoin(pendingJoin.minus(newcomer.id()));
+  }
+
+  /** The group without a member. If that member led, another member leads. */
+  public ClassicGroup without(String memberId) {
+    PSortedMap<String, ClassicMember> left = members.minus(memberId);
+    Optional<String> leads = isLeader(memberId) ? left.keySet().stream().findFirst() : leader;
+    return withMembers(left, leads, protocolType).withPendingSync(pendingSync.minus(memberId));
+  }
+
+  /** With a static member under another id. */
+  public ClassicGroup replacing(String oldId, ClassicMember renamed) {
+    return withMembers(
+            members.minus(oldId).plus(renamed.id(), renamed),
+            isLeader(oldId) ? Optional.of(renamed.id()) : leader,
+            protocolType)
+        .withPendingSync(
+            pendingSync.contains(oldId)
+                ? pendingSync.minus(oldId).plus(renamed.id())
+                : pendingSync);
+  }
+
+  public ClassicGroup withPendingJoin(PSet<String> changed) {
+    return awaiting(changed, pendingSync, gathering);
+  }
+
+  public ClassicGroup withPendingSync(PSet<String> changed) {
+    return awaiting(pendingJoin, changed, gathering);
+  }
+
+  /** The same group, waiting for other members. */
+  private ClassicGroup awaiting(
+      PSet<String> join, PSet<String> sync, Optional<Gathering> newcomers) {
+    return new ClassicGroup(
+        id,
+        state,
+        protocolType,
+        generation,
+        protocol,
+        leader,
+        members,
+        join,
+        sync,
+        newcomers,
+        stateSinceMs);
+  }
+
+  public Bytes metadataOf(ClassicMember member) {
+    return protocol.map(member::metadata).orElse(Bytes.EMPTY);
+  }
+}

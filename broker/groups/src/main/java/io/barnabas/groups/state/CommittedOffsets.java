@@ -1,0 +1,125 @@
+package io.barnabas.groups.state;
+
+import static io.barnabas.world.heap.HeapShare.bytesOf;
+
+import io.barnabas.api.OffsetsSnapshot;
+import io.barnabas.coordinator.NamedTopic;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+
+/**
+ * The committed offsets of a partition's groups. Immutable, and cheap to change. The offsets of one
+ * topic are found without a look at other topics.
+ *
+ * @param byGroup by group, topic and number of the partition; no map in it is empty
+ * @param counts how many offsets each group has of a topic, by the topics that they were committed
+ *     for
+ * @param bytes an upper estimate of the heap that they take
+ */
+public record CommittedOffsets(
+    PMap<String, PMap<String, PMap<Integer, CommittedOffset>>> byGroup,
+    PMap<NamedTopic, PMap<String, Integer>> counts,
+    long bytes)
+    implements OffsetsSnapshot {
+  /** An offset with its entry in a map, without its metadata. */
+  private static final int OFFSET_BYTES = 200;
+
+  /** The entries and maps for a group's offsets of one topic, without their keys. */
+  private static final int TOPIC_BYTES = 600;
+
+  static final CommittedOffsets NONE =
+      new CommittedOffsets(HashTreePMap.empty(), HashTreePMap.empty(), 0);
+
+  Set<String> groups() {
+    return byGroup.keySet();
+  }
+
+  /** A group's offsets, by topic and number of the partition. */
+  public PMap<String, PMap<Integer, CommittedOffset>> of(String group) {
+    return Objects.requireNonNullElse(byGroup.get(group), HashTreePMap.empty());
+  }
+
+  /** A group's offsets for topics of one name, by number of the partition. */
+  public PMap<Integer, CommittedOffset> of(String group, String topic) {
+    return Objects.requireNonNullElse(of(group).get(topic), HashTreePMap.empty());
+  }
+
+  public Optional<CommittedOffset> find(String group, TopicPartition partition) {
+    return Optional.ofNullable(of(group, partition.topic()).get(partition.partition()));
+  }
+
+  public Set<NamedTopic> topics() {
+    return counts.keySet();
+  }
+
+  public Set<String> groupsOf(NamedTopic topic) {
+    PMap<String, Integer> found = counts.get(topic);
+    return found == null ? Set.of() : found.keySet();
+  }
+
+  CommittedOffsets with(String group, TopicPartition partition, CommittedOffset offset) {
+    PMap<Integer, CommittedOffset> numbers = of(group, partition.topic());
+    CommittedOffset before = numbers.get(partition.partition());
+    PMap<NamedTopic, PMap<String, Integer>> counted = counts;
+    if (before == null || !before.topicId().equals(offset.topicId())) {
+      counted = before == null ? counts : counted(counts, topic(partition, before), group, -1);
+      counted = counted(counted, topic(partition, offset), group, 1);
+    }
+    long moreBytes = ofOffset(offset) - (before == null ? 0 : ofOffset(before));
+    return new CommittedOffsets(
+        byGroup.plus(
+            group, of(group).plus(partition.topic(), numbers.plus(partition.partition(), offset))),
+        counted,
+        bytes + moreBytes + (numbers.isEmpty() ? ofTopic(group, partition.topic()) : 0));
+  }
+
+  CommittedOffsets without(String group, TopicPartition partition) {
+    Optional<CommittedOffset> before = find(group, partition);
+    if (before.isEmpty()) {
+      return this;
+    }
+    PMap<Integer, CommittedOffset> left = of(group, partition.topic()).minus(partition.partition());
+    PMap<String, PMap<Integer, CommittedOffset>> topics =
+        left.isEmpty()
+            ? of(group).minus(partition.topic())
+            : of(group).plus(partition.topic(), left);
+    return new CommittedOffsets(
+        topics.isEmpty() ? byGroup.minus(group) : byGroup.plus(group, topics),
+        counted(counts, topic(partition, before.get()), group, -1),
+        bytes - ofOffset(before.get()) - (left.isEmpty() ? ofTopic(group, partition.topic()) : 0));
+  }
+
+  long bytesOfGroup(String group) {
+    long sum = 0;
+    for (var topic : of(group).entrySet()) {
+      sum += ofTopic(group, topic.getKey());
+      sum += topic.getValue().values().stream().mapToLong(CommittedOffsets::ofOffset).sum();
+    }
+    return sum;
+  }
+
+  private static long ofOffset(CommittedOffset offset) {
+    return OFFSET_BYTES + bytesOf(offset.metadata());
+  }
+
+  /** Each of the two maps may have its own copy of both names. */
+  private static long ofTopic(String group, String topic) {
+    return TOPIC_BYTES + 2 * (bytesOf(group) + bytesOf(topic));
+  }
+
+  private static NamedTopic topic(TopicPartition partition, CommittedOffset offset) {
+    return new NamedTopic(partition.topic(), offset.topicId());
+  }
+
+  private static PMap<NamedTopic, PMap<String, Integer>> counted(
+      PMap<NamedTopic, PMap<String, Integer>> before, NamedTopic topic, String group, int more) {
+    PMap<String, Integer> groups = before.getOrDefault(topic, HashTreePMap.empty());
+    int count = groups.getOrDefault(group, 0) + more;
+    groups = count == 0 ? groups.minus(group) : groups.plus(group, count);
+    return groups.isEmpty() ? before.minus(topic) : before.plus(topic, groups);
+  }
+}

@@ -1,0 +1,144 @@
+package io.barnabas.groups.state;
+
+import io.barnabas.groups.history.GroupHistories;
+import io.barnabas.groups.history.GroupHistory;
+import io.barnabas.groups.history.Trigger;
+import io.barnabas.reports.groups.GroupCause;
+import io.barnabas.reports.groups.GroupEvent;
+import io.barnabas.reports.groups.GroupEvent.Kind;
+import io.barnabas.reports.groups.MemberName;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
+/** Adds the events of a step to the history of one group, and has them logged. */
+public final class EventRecorder {
+  private static final int NO_GENERATION = -1;
+  private static final int MAX_NAMED_OFFSETS = 3;
+
+  /** How long the expiry of offsets is remembered after their group is gone. */
+  private static final long EXPIRY_KEPT_MS = TimeUnit.DAYS.toMillis(7);
+
+  private final GroupStep step;
+  private final String group;
+
+  EventRecorder(GroupStep step, String group) {
+    this.step = step;
+    this.group = group;
+  }
+
+  private GroupHistory history() {
+    return step.state().histories().of(group);
+  }
+
+  public boolean isRebalancing() {
+    return history().rebalanceSinceMs().isPresent();
+  }
+
+  /**
+   * All members of a classic group have to rejoin.
+   *
+   * @param goesOn whether the last rebalance was not complete, so that this one prolongs it
+   */
+  public void rebalanceStarted(int oldGeneration, boolean goesOn, Trigger trigger) {
+    add(rebalancing(goesOn), Kind.REBALANCE_STARTED, oldGeneration, trigger, 0, List.of());
+  }
+
+  public void epochBumped(int epoch, Trigger trigger) {
+    add(rebalancing(true), Kind.EPOCH_BUMPED, epoch, trigger, 0, List.of());
+  }
+
+  private GroupHistory rebalancing(boolean goesOn) {
+    return goesOn && isRebalancing()
+        ? history()
+        : history().rebalancing(OptionalLong.of(step.nowMs()));
+  }
+
+  /** A member was removed or replaced, and starts no rebalance of its own. */
+  public void memberChanged(int generation, Trigger trigger) {
+    add(history(), Kind.MEMBER_CHANGED, generation, trigger, 0, List.of());
+  }
+
+  /** Notes the member that the running rebalance had to wait for until now. */
+  public void waitedFor(MemberName member) {
+    if (isRebalancing()) {
+      step.keep(group, history().waitingFor(member));
+    }
+  }
+
+  /** Ends the running rebalance. */
+  public void stabilized(int generation, int members) {
+    GroupHistory history = history();
+    long tookMs = Math.max(0, step.nowMs() - history.rebalanceSinceMs().orElse(step.nowMs()));
+    Trigger end =
+        new Trigger(
+            GroupCause.REBALANCE_COMPLETED,
+            history.late(),
+            Optional.empty(),
+            OptionalLong.of(tookMs));
+    add(
+        history.rebalancing(OptionalLong.empty()),
+        Kind.STABILIZED,
+        generation,
+        end,
+        members,
+        List.of());
+  }
+
+  /** Does nothing if no offset changed. */
+  public void offsetsChanged(Trigger trigger, List<GroupEvent.Offset> offsets) {
+    if (!offsets.isEmpty()) {
+      List<GroupEvent.Offset> named = offsets.stream().limit(MAX_NAMED_OFFSETS).toList();
+      add(history(), Kind.OFFSETS_CHANGED, NO_GENERATION, trigger, offsets.size(), named);
+    }
+  }
+
+  private void add(
+      GroupHistory history,
+      Kind kind,
+      int generation,
+      Trigger trigger,
+      int count,
+      List<GroupEvent.Offset> offsets) {
+    GroupHistories all = step.state().histories();
+    GroupEvent event =
+        new GroupEvent(
+            all.nextSequence(step.nowMs()),
+            step.nowMs(),
+            kind,
+            trigger.cause(),
+            generation,
+            trigger.member(),
+            trigger.clientReason(),
+            trigger.durationMs(),
+            count,
+            offsets);
+    step.store(group, history.with(event, all.maxBytesOf(group)));
+    step.log(() -> event.message(group));
+  }
+
+  /** The group was deleted. */
+  public void forget() {
+    if (step.state().histories().byGroup().containsKey(group)) {
+      step.store(group, GroupHistory.NONE);
+    }
+  }
+
+  /**
+   * The group no longer exists. Only the last expiry of its offsets stays for a while: it explains
+   * to a consumer that comes back why it has lost its position.
+   */
+  public void forgetAllButExpiry() {
+    List<GroupEvent> events = history().events();
+    List<GroupEvent> kept =
+        events.reversed().stream()
+            .filter(event -> event.cause() == GroupCause.OFFSETS_EXPIRED)
+            .filter(event -> step.nowMs() - event.timeMs() < EXPIRY_KEPT_MS)
+            .limit(1)
+            .toList();
+    if (kept.size() < events.size()) {
+      step.store(group, GroupHistory.NONE.with(kept));
+    }
+  }
+}

@@ -1,0 +1,152 @@
+package io.barnabas.groups.state;
+
+import io.barnabas.coordinator.NamedTopic;
+import io.barnabas.groups.history.GroupHistories;
+import io.barnabas.groups.state.PendingOffsets.Pending;
+import io.barnabas.groups.state.PendingOffsets.Place;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.pcollections.HashTreePMap;
+import org.pcollections.HashTreePSet;
+import org.pcollections.PMap;
+import org.pcollections.PSet;
+
+/**
+ * All groups of a partition. Immutable, and cheap to change.
+ *
+ * @param groups the groups that have or had members
+ * @param pending the offsets of open transactions
+ * @param deleted the topics whose offsets are still to be forgotten; not in the records
+ * @param heldNames the names of deleted topics that consumers have not given up, by id; not in the
+ *     records
+ */
+public record GroupsState(
+    PMap<String, Group> groups,
+    CommittedOffsets offsets,
+    PendingOffsets pending,
+    PSet<NamedTopic> deleted,
+    PMap<Uuid, String> heldNames,
+    GroupHistories histories,
+    Optional<Extension> extension) {
+  /** What the {@code GroupExtension} keeps besides its groups. Immutable. */
+  public interface Extension {}
+
+  public static final GroupsState EMPTY =
+      new GroupsState(
+          HashTreePMap.empty(),
+          CommittedOffsets.NONE,
+          PendingOffsets.NONE,
+          HashTreePSet.empty(),
+          HashTreePMap.empty(),
+          GroupHistories.NONE,
+          Optional.empty());
+
+  /** A group that has members, had some, or has offsets. */
+  public Optional<Group> group(String id) {
+    Group known = groups.get(id);
+    if (known == null && (offsets.groups().contains(id) || pending.groups().contains(id))) {
+      return Optional.of(ClassicGroup.empty(id));
+    }
+    return Optional.ofNullable(known);
+  }
+
+  /** The classic group with this id. A group that has nothing but offsets counts as classic. */
+  public Optional<ClassicGroup> classic(String id) {
+    return group(id).filter(ClassicGroup.class::isInstance).map(ClassicGroup.class::cast);
+  }
+
+  /** The group with this id, if it has had members and is of this type. */
+  public <G extends Group> Optional<G> group(String id, Class<G> type) {
+    return Optional.ofNullable(groups.get(id)).filter(type::isInstance).map(type::cast);
+  }
+
+  public Set<String> ids() {
+    Set<String> ids = new HashSet<>(groups.keySet());
+    ids.addAll(offsets.groups());
+    ids.addAll(pending.groups());
+    return ids;
+  }
+
+  public GroupsState with(Group group) {
+    return new GroupsState(
+        groups.plus(group.id(), group), offsets, pending, deleted, heldNames, histories, extension);
+  }
+
+  public GroupsState without(String group) {
+    return new GroupsState(
+        groups.minus(group), offsets, pending, deleted, heldNames, histories, extension);
+  }
+
+  /** An offset that counts at once, in place of all earlier ones. */
+  public GroupsState with(String group, TopicPartition partition, CommittedOffset offset) {
+    return new GroupsState(
+        groups,
+        offsets.with(group, partition, offset),
+        pending.overwritten(new Place(group, partition), Long.MAX_VALUE),
+        deleted,
+        heldNames,
+        histories,
+        extension);
+  }
+
+  /** No offset any more, in a transaction or not. */
+  public GroupsState without(String group, TopicPartition partition) {
+    return new GroupsState(
+        groups,
+        offsets.without(group, partition),
+        pending.without(new Place(group, partition)),
+        deleted,
+        heldNames,
+        histories,
+        extension);
+  }
+
+  /** An offset that counts if the transaction commits. */
+  public GroupsState withPending(
+      String group, TopicPartition partition, CommittedOffset offset, long producerId) {
+    return new GroupsState(
+        groups,
+        offsets,
+        pending.with(producerId, new Place(group, partition), offset),
+        deleted,
+        heldNames,
+        histories,
+        extension);
+  }
+
+  /** The state after the end of a producer's transaction. */
+  public GroupsState ended(long producerId, boolean commits) {
+    CommittedOffsets committed = offsets;
+    PendingOffsets left = pending;
+    for (Place place : pending.of(producerId)) {
+      Optional<Pending> counts = commits ? left.find(producerId, place) : Optional.empty();
+      left = left.without(producerId, place);
+      if (counts.isPresent()) {
+        CommittedOffset offset = counts.get().offset().orElseThrow();
+        committed = committed.with(place.group(), place.partition(), offset);
+        left = left.overwritten(place, counts.get().number());
+      }
+    }
+    return new GroupsState(groups, committed, left, deleted, heldNames, histories, extension);
+  }
+
+  public GroupsState with(GroupHistories changed) {
+    return new GroupsState(groups, offsets, pending, deleted, heldNames, changed, extension);
+  }
+
+  public GroupsState with(Extension changed) {
+    return new GroupsState(
+        groups, offsets, pending, deleted, heldNames, histories, Optional.of(changed));
+  }
+
+  GroupsState withDeleted(PSet<NamedTopic> topics) {
+    return new GroupsState(groups, offsets, pending, topics, heldNames, histories, extension);
+  }
+
+  GroupsState withHeldNames(PMap<Uuid, String> names) {
+    return new GroupsState(groups, offsets, pending, deleted, names, histories, extension);
+  }
+}

@@ -1,0 +1,200 @@
+package io.barnabas.groups.state;
+
+import static io.barnabas.world.heap.HeapShare.bytesOf;
+
+import io.barnabas.coordinator.NamedTopic;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.HashTreePMap;
+import org.pcollections.HashTreePSet;
+import org.pcollections.PMap;
+import org.pcollections.PSet;
+
+/**
+ * Offsets that were committed in open transactions. They count when their transaction commits,
+ * unless a later record in the log has an offset for the same partition: compaction would keep only
+ * that one. Immutable.
+ *
+ * @param byGroup by group, partition, and the producer of the transaction; no map in it is empty
+ * @param byProducer the partitions of each producer; no set in it is empty
+ * @param added how many offsets were added until now
+ * @param bytes an upper estimate of the heap that they take
+ */
+public record PendingOffsets(
+    PMap<String, PMap<TopicPartition, PMap<Long, Pending>>> byGroup,
+    PMap<Long, PSet<Place>> byProducer,
+    long added,
+    long bytes) {
+  /** An offset with its entries in all maps, without its texts. */
+  private static final int OFFSET_BYTES = 700;
+
+  static final PendingOffsets NONE =
+      new PendingOffsets(HashTreePMap.empty(), HashTreePMap.empty(), 0, 0);
+
+  public record Place(String group, TopicPartition partition) {}
+
+  /**
+   * An offset that waits for the end of its transaction.
+   *
+   * @param number grows in the order of the log
+   * @param offset empty once a later record has one for the same partition
+   */
+  record Pending(long number, Optional<CommittedOffset> offset) {}
+
+  /** The groups that have such offsets. */
+  Set<String> groups() {
+    return byGroup.keySet();
+  }
+
+  /** The partitions for which a group has such offsets. */
+  public Set<TopicPartition> of(String group) {
+    return at(group).keySet();
+  }
+
+  /** When the oldest of a partition's offsets was committed. */
+  public OptionalLong sinceMs(String group, TopicPartition partition) {
+    return at(new Place(group, partition)).values().stream()
+        .flatMap(pending -> pending.offset().stream())
+        .mapToLong(CommittedOffset::committedMs)
+        .min();
+  }
+
+  public boolean has(String group, TopicPartition partition) {
+    return at(group).containsKey(partition);
+  }
+
+  private PMap<TopicPartition, PMap<Long, Pending>> at(String group) {
+    return Objects.requireNonNullElse(byGroup.get(group), HashTreePMap.empty());
+  }
+
+  private PMap<Long, Pending> at(Place place) {
+    return Objects.requireNonNullElse(
+        at(place.group()).get(place.partition()), HashTreePMap.empty());
+  }
+
+  /** The partitions for which a producer's transaction has offsets. */
+  public Set<Place> of(long producerId) {
+    return Objects.requireNonNullElse(byProducer.get(producerId), HashTreePSet.empty());
+  }
+
+  /** The offset that begins to count if a producer's transaction commits. */
+  Optional<Pending> find(long producerId, Place place) {
+    return Optional.ofNullable(at(place).get(producerId))
+        .filter(pending -> pending.offset().isPresent());
+  }
+
+  /** The topics of all offsets that may begin to count. */
+  public Set<NamedTopic> topics() {
+    Set<NamedTopic> topics = new HashSet<>();
+    byProducer.forEach(
+        (producerId, places) ->
+            places.forEach(place -> topic(producerId, place).ifPresent(topics::add)));
+    return topics;
+  }
+
+  /** The partitions of a topic for which offsets may begin to count. */
+  public List<Place> of(NamedTopic topic) {
+    return byProducer.entrySet().stream()
+        .flatMap(
+            producer ->
+                producer.getValue().stream()
+                    .filter(place -> topic(producer.getKey(), place).equals(Optional.of(topic))))
+        .distinct()
+        .toList();
+  }
+
+  /** The topics of all offsets that may begin to count there. They have the same name. */
+  public List<NamedTopic> topics(Place place) {
+    return at(place).keySet().stream()
+        .flatMap(producerId -> topic(producerId, place).stream())
+        .toList();
+  }
+
+  private Optional<NamedTopic> topic(long producerId, Place place) {
+    return find(producerId, place)
+        .flatMap(Pending::offset)
+        .map(offset -> new NamedTopic(place.partition().topic(), offset.topicId()));
+  }
+
+  // --- changes
+
+  PendingOffsets with(long producerId, Place place, CommittedOffset offset) {
+    PSet<Place> places = byProducer.getOrDefault(producerId, HashTreePSet.empty());
+    Pending pending = new Pending(added, Optional.of(offset));
+    return new PendingOffsets(
+        put(place, at(place).plus(producerId, pending)),
+        byProducer.plus(producerId, places.plus(place)),
+        added + 1,
+        bytes + ofOffset(place, pending) - ofOffset(place, at(place).get(producerId)));
+  }
+
+  /** Notes that a newer record replaces the pending offsets of this place with lower numbers. */
+  PendingOffsets overwritten(Place place, long below) {
+    PMap<Long, Pending> changed = at(place);
+    long freedBytes = 0;
+    for (Map.Entry<Long, Pending> each : at(place).entrySet()) {
+      if (each.getValue().number() < below) {
+        Pending replaced = new Pending(each.getValue().number(), Optional.empty());
+        changed = changed.plus(each.getKey(), replaced);
+        freedBytes += ofOffset(place, each.getValue()) - ofOffset(place, replaced);
+      }
+    }
+    return changed.isEmpty()
+        ? this
+        : new PendingOffsets(put(place, changed), byProducer, added, bytes - freedBytes);
+  }
+
+  /** A record says that there is no offset any more. */
+  PendingOffsets without(Place place) {
+    PendingOffsets left = this;
+    for (long producerId : at(place).keySet()) {
+      left = left.without(producerId, place);
+    }
+    return left;
+  }
+
+  PendingOffsets without(long producerId, Place place) {
+    PSet<Place> places = byProducer.getOrDefault(producerId, HashTreePSet.empty()).minus(place);
+    return new PendingOffsets(
+        put(place, at(place).minus(producerId)),
+        places.isEmpty() ? byProducer.minus(producerId) : byProducer.plus(producerId, places),
+        added,
+        bytes - ofOffset(place, at(place).get(producerId)));
+  }
+
+  long bytesOfGroup(String group) {
+    long sum = 0;
+    for (TopicPartition partition : of(group)) {
+      Place place = new Place(group, partition);
+      sum += at(place).values().stream().mapToLong(each -> ofOffset(place, each)).sum();
+    }
+    return sum;
+  }
+
+  private static long ofOffset(Place place, @Nullable Pending pending) {
+    if (pending == null) {
+      return 0;
+    }
+    return OFFSET_BYTES
+        + 2 * (bytesOf(place.group()) + bytesOf(place.partition().topic()))
+        + pending.offset().map(offset -> bytesOf(offset.metadata())).orElse(0L);
+  }
+
+  private PMap<String, PMap<TopicPartition, PMap<Long, Pending>>> put(
+      Place place, PMap<Long, Pending> changed) {
+    PMap<TopicPartition, PMap<Long, Pending>> partitions =
+        changed.isEmpty()
+            ? at(place.group()).minus(place.partition())
+            : at(place.group()).plus(place.partition(), changed);
+    return partitions.isEmpty()
+        ? byGroup.minus(place.group())
+        : byGroup.plus(place.group(), partitions);
+  }
+}

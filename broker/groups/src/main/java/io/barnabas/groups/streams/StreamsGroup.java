@@ -1,0 +1,243 @@
+package io.barnabas.groups.streams;
+
+import static io.barnabas.groups.state.GroupBytes.ofAssignment;
+import static io.barnabas.groups.state.GroupBytes.ofOwner;
+import static io.barnabas.groups.state.GroupBytes.ofTargets;
+import static io.barnabas.groups.state.GroupBytes.ofText;
+import static io.barnabas.groups.state.GroupBytes.ofTexts;
+import static io.barnabas.world.heap.HeapShare.bytesOf;
+
+import io.barnabas.coordinator.Bytes;
+import io.barnabas.coordinator.CoordinatorRecord;
+import io.barnabas.groups.epoch.EpochGroup;
+import io.barnabas.groups.epoch.EpochMember;
+import io.barnabas.groups.state.GroupCommand;
+import io.barnabas.groups.topology.Task;
+import io.barnabas.groups.topology.TopicPlan;
+import io.barnabas.groups.topology.Topology;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * A group of Kafka Streams' own protocol (KIP-1071), whose work is tasks. Immutable.
+ *
+ * @param application empty only while the group's records are being replayed
+ * @param endpoints a hash of the members' endpoints and their tasks, see {@link StreamsEndpoints}
+ */
+public record StreamsGroup(
+    String id,
+    Core<StreamsMember, Task> core,
+    Optional<Application> application,
+    Work work,
+    int endpoints,
+    Passing passing)
+    implements EpochGroup<StreamsGroup, StreamsMember, Task> {
+  /** The type of these groups in requests and responses, and also their protocol type. */
+  static final String TYPE = "streams";
+
+  /** Epoch 0 means that a member joins. So members that wait for the first targets have 1. */
+  private static final int FIRST_EPOCH = 1;
+
+  /** A parsed topology with short names takes so many times the size of its record. */
+  private static final int TOPOLOGY_FACTOR = 32;
+
+  /**
+   * The group's topology.
+   *
+   * @param serialized the value of its record, without the description
+   * @param description see {@link TopologyDescriptions}
+   */
+  record Application(Topology topology, Bytes serialized, Optional<Bytes> description) {
+    Application with(Bytes newDescription) {
+      return new Application(topology, serialized, Optional.of(newDescription));
+    }
+
+    long heapBytes() {
+      return (TOPOLOGY_FACTOR + 1L) * serialized.size() + description.map(Bytes::size).orElse(0);
+    }
+  }
+
+  /**
+   * The tasks of the group's epoch.
+   *
+   * @param planHash of the tasks, and of the number of their copies
+   * @param isReady whether the cluster had all topics of the topology
+   */
+  record Work(long planHash, boolean isReady) {}
+
+  /**
+   * The plan of the topology with one image of the cluster.
+   *
+   * @param hash of its tasks
+   * @param inputPartitions the number of partitions in all input topics
+   */
+  record Planned(long imageVersion, TopicPlan plan, long hash, int inputPartitions) {}
+
+  /**
+   * The part that is in no record. It ends with the leadership, or when no member runs.
+   *
+   * @param gathersSinceMs when the first member joined, until the first targets are made
+   * @param stoppedBy the member that has asked all others to shut down
+   */
+  public record Passing(
+      Optional<Planned> planned, Optional<Long> gathersSinceMs, Optional<String> stoppedBy) {
+    public static final Passing NONE =
+        new Passing(Optional.empty(), Optional.empty(), Optional.empty());
+
+    Passing with(Planned newest) {
+      return new Passing(Optional.of(newest), gathersSinceMs, stoppedBy);
+    }
+
+    Passing gathering(Optional<Long> sinceMs) {
+      return new Passing(planned, sinceMs, stoppedBy);
+    }
+
+    Passing stopping(String member) {
+      return new Passing(planned, gathersSinceMs, stoppedBy.or(() -> Optional.of(member)));
+    }
+  }
+
+  static StreamsGroup empty(String id) {
+    return new StreamsGroup(
+        id, Core.empty(FIRST_EPOCH), Optional.empty(), new Work(0, false), 0, Passing.NONE);
+  }
+
+  @Override
+  public String type() {
+    return TYPE;
+  }
+
+  @Override
+  public String stateText() {
+    return isVacant() || work.isReady() ? EpochGroup.super.stateText() : "NotReady";
+  }
+
+  @Override
+  public Optional<Set<String>> subscribedTopics() {
+    return Optional.of(readers().keySet());
+  }
+
+  @Override
+  public List<CoordinatorRecord> tombstones() {
+    return StreamsRecords.FORMAT.tombstones(this);
+  }
+
+  @Override
+  public long heapBytes() {
+    long bytes = ofTargets(core.targets().values());
+    bytes += application.map(Application::heapBytes).orElse(0L);
+    for (StreamsMember member : members().values()) {
+      StreamsMember.Metadata sent = member.metadata();
+      bytes += ofOwner(member.id()) + ofText(sent.instanceId()) + bytesOf(sent.client().id());
+      bytes += ofText(sent.rackId()) + bytesOf(sent.process());
+      bytes += ofText(sent.endpoint().map(StreamsMember.Endpoint::host));
+      bytes += ofTexts(sent.tags().keySet()) + ofTexts(sent.tags().values());
+      bytes += ofAssignment(member.current().assigned(), member.current().revoking());
+    }
+    return bytes;
+  }
+
+  /** A member may commit the inputs of a task that it has had since the epoch that it names. */
+  @Override
+  public Function<TopicIdPartition, Errors> checkOwner(
+      StreamsMember member, GroupCommand.Commit command, Errors stale) {
+    int named = command.request().generationIdOrMemberEpoch();
+    return partition -> {
+      String subtopology = readers().get(partition.topic());
+      boolean isAllowed =
+          subtopology == null
+              ? named == member.epoch()
+              : member
+                  .current()
+                  .since(new Task(Task.Role.ACTIVE, subtopology, partition.partition()))
+                  .filter(since -> since <= named && named <= member.epoch())
+                  .isPresent();
+      return isAllowed ? Errors.NONE : stale;
+    };
+  }
+
+  /** Whether all members have left, also if static ones may come back. */
+  boolean isStopped() {
+    return members().values().stream().allMatch(each -> each.epoch() == EpochMember.AWAY);
+  }
+
+  Optional<Topology> topology() {
+    return application.map(Application::topology);
+  }
+
+  /** For each topic that the group reads, the id of the subtopology that reads it. */
+  Map<String, String> readers() {
+    return topology().map(Topology::readers).orElse(Map.of());
+  }
+
+  /**
+   * Removes the tasks that a member cannot get yet. An active task runs only once in the group. And
+   * a process has one folder for a task's state, so only one of its members may have the task.
+   */
+  void removeHeld(StreamsMember asking, Set<Task> wanted) {
+    for (StreamsMember other : members().values()) {
+      if (!other.id().equals(asking.id())) {
+        boolean isNear = other.metadata().process().equals(asking.metadata().process());
+        removeHeld(other.current().assigned().keySet(), isNear, wanted);
+        removeHeld(other.current().revoking().keySet(), isNear, wanted);
+      }
+    }
+  }
+
+  /** Goes through the smaller of the two sets, so that a large group stays quick. */
+  private static void removeHeld(Set<Task> held, boolean isNear, Set<Task> wanted) {
+    for (Task task : held.size() < wanted.size() ? held : List.copyOf(wanted)) {
+      Task active = task.as(Task.Role.ACTIVE);
+      Task standby = task.as(Task.Role.STANDBY);
+      if (isNear && (held.contains(active) || held.contains(standby))) {
+        wanted.remove(active);
+        wanted.remove(standby);
+      } else if (held.contains(active)) {
+        wanted.remove(active);
+      }
+    }
+  }
+
+  // --- changes
+
+  StreamsGroup running(Optional<Application> other) {
+    return new StreamsGroup(id, core, other, work, endpoints, Passing.NONE);
+  }
+
+  public StreamsGroup with(Work next) {
+    return new StreamsGroup(id, core, application, next, endpoints, passing);
+  }
+
+  @Override
+  public StreamsGroup with(Core<StreamsMember, Task> next) {
+    return new StreamsGroup(id, next, application, work, endpoints, passing);
+  }
+
+  public StreamsGroup with(Passing next) {
+    return new StreamsGroup(id, core, application, work, endpoints, next);
+  }
+
+  @Override
+  public StreamsGroup with(StreamsMember changed) {
+    int hash = endpointsWithout(changed.id()) + StreamsEndpoints.hash(changed);
+    return EpochGroup.super.with(changed).withEndpoints(hash);
+  }
+
+  @Override
+  public StreamsGroup without(String memberId) {
+    return EpochGroup.super.without(memberId).withEndpoints(endpointsWithout(memberId));
+  }
+
+  private StreamsGroup withEndpoints(int hash) {
+    return new StreamsGroup(id, core, application, work, hash, passing);
+  }
+
+  private int endpointsWithout(String memberId) {
+    return endpoints - member(memberId).map(StreamsEndpoints::hash).orElse(0);
+  }
+}

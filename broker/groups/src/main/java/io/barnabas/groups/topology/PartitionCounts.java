@@ -1,0 +1,153 @@
+package io.barnabas.groups.topology;
+
+import io.barnabas.groups.topology.Topology.InternalTopic;
+import io.barnabas.groups.topology.Topology.Subtopology;
+import io.barnabas.metadata.ClusterImage;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.apache.kafka.common.errors.StreamsInvalidTopologyException;
+
+/**
+ * Works out how many partitions each topic of a topology must have. Its source topics must exist.
+ * For one thread.
+ *
+ * <ol>
+ *   <li>A repartition topic has the number that the application demands. Otherwise it keeps the
+ *       number that it has, if it exists: its records are spread by that.
+ *   <li>A new one gets as many as the subtopology that writes it has tasks, or as the topics with
+ *       which it is joined.
+ *   <li>A changelog topic has one partition for each task of its subtopology.
+ * </ol>
+ */
+final class PartitionCounts {
+  private final Topology topology;
+  private final Map<String, Integer> counts = new HashMap<>();
+
+  /** Kept apart, because a source topic may also be a changelog, and must then fit both. */
+  private final Map<String, Integer> changelogs = new HashMap<>();
+
+  /** The topics that may still get another number. */
+  private final Set<String> free = new HashSet<>();
+
+  /**
+   * Works out all numbers.
+   *
+   * @throws StreamsInvalidTopologyException if no input decides the number of a repartition topic
+   */
+  PartitionCounts(Topology topology, ClusterImage image) {
+    this.topology = topology;
+    for (Subtopology part : topology.subtopologies()) {
+      for (String input : part.inputs()) {
+        image.topicByName(input).ifPresent(topic -> counts.put(input, topic.partitions().size()));
+      }
+    }
+    for (Subtopology part : topology.subtopologies()) {
+      for (InternalTopic topic : part.repartitioned()) {
+        if (topic.partitions() > 0) {
+          counts.put(topic.name(), topic.partitions());
+        }
+      }
+    }
+    passOn();
+    copartitioned().forEach(this::align);
+    for (Subtopology part : topology.subtopologies()) {
+      int tasks = tasksOf(part);
+      part.changelogs().forEach(topic -> changelogs.merge(topic.name(), tasks, Math::max));
+    }
+  }
+
+  /** Passes numbers on from the inputs of subtopologies to the topics that these write. */
+  private void passOn() {
+    List<Subtopology> parts = topology.subtopologies();
+    Map<String, List<Integer>> readers = new HashMap<>();
+    NavigableSet<Integer> due = new TreeSet<>();
+    for (int i = 0; i < parts.size(); i++) {
+      for (String input : parts.get(i).inputs()) {
+        if (counts.containsKey(input)) {
+          due.add(i);
+        } else {
+          readers.computeIfAbsent(input, _ -> new ArrayList<>()).add(i);
+        }
+      }
+    }
+    Set<Integer> done = new HashSet<>();
+    while (!due.isEmpty()) {
+      int next = due.removeFirst();
+      if (done.add(next)) {
+        int tasks = tasksOf(parts.get(next));
+        for (String sink : parts.get(next).sinks()) {
+          if (readers.containsKey(sink) && free.add(sink)) {
+            counts.put(sink, tasks);
+            due.addAll(readers.get(sink));
+          }
+        }
+      }
+    }
+    for (String topic : new TreeSet<>(readers.keySet())) {
+      if (!free.contains(topic)) {
+        throw new StreamsInvalidTopologyException(
+            "No records of a source topic reach the repartition topic %s.".formatted(topic));
+      }
+    }
+  }
+
+  private List<SortedSet<String>> copartitioned() {
+    return topology.subtopologies().stream()
+        .flatMap(part -> part.copartitioned().stream())
+        .toList();
+  }
+
+  /** Gives the new topics of a set the number of the others, or else the greatest among them. */
+  private void align(Set<String> joined) {
+    boolean allFree = free.containsAll(joined);
+    int count =
+        joined.stream()
+            .filter(topic -> allFree || !free.contains(topic))
+            .mapToInt(this::of)
+            .max()
+            .orElse(0);
+    for (String topic : joined) {
+      if (free.remove(topic)) {
+        counts.put(topic, count);
+      }
+    }
+  }
+
+  /** The number that a repartition topic or a changelog topic must have. */
+  int neededBy(String topic) {
+    return changelogs.containsKey(topic) ? changelogs.get(topic) : of(topic);
+  }
+
+  /** The number for an input topic. */
+  private int of(String topic) {
+    return Objects.requireNonNull(counts.get(topic), topic);
+  }
+
+  /** A subtopology has as many tasks as its widest input has partitions. */
+  int tasksOf(Subtopology part) {
+    return part.inputs().stream().mapToInt(topic -> counts.getOrDefault(topic, 0)).max().orElse(0);
+  }
+
+  /** The first set of joined topics with different numbers, and these numbers. */
+  Optional<SortedMap<String, Integer>> unequal() {
+    for (Set<String> joined : copartitioned()) {
+      if (joined.stream().mapToInt(this::of).distinct().count() > 1) {
+        SortedMap<String, Integer> numbers = new TreeMap<>();
+        joined.forEach(topic -> numbers.put(topic, of(topic)));
+        return Optional.of(numbers);
+      }
+    }
+    return Optional.empty();
+  }
+}

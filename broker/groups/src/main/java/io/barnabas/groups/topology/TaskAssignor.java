@@ -1,0 +1,208 @@
+package io.barnabas.groups.topology;
+
+import io.barnabas.groups.topology.Task.Role;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Shares tasks out among the members of a streams group: Kafka's {@code sticky} assignor. The
+ * members' numbers of active tasks differ by one at most. Within that, a task stays where it is, or
+ * goes to a process that has a copy of its state. No process has a task twice. The result depends
+ * only on the arguments. For one assignment and one thread.
+ */
+public final class TaskAssignor {
+  /**
+   * A thread of the application.
+   *
+   * @param process its threads share their state on disk
+   * @param before its tasks in the last assignment
+   */
+  public record Member(String id, String process, Set<Task> before) {}
+
+  private static final class Share {
+    final Member member;
+
+    /** Its number in its process. Ties go by that, so that tasks spread over the processes. */
+    final int rank;
+
+    final SortedSet<Task> tasks = new TreeSet<>();
+
+    Share(Member member, int rank) {
+      this.member = member;
+      this.rank = rank;
+    }
+  }
+
+  private static final Comparator<Share> LEAST_FIRST =
+      Comparator.<Share>comparingInt(share -> share.tasks.size())
+          .thenComparingInt(share -> share.rank)
+          .thenComparing(share -> share.member.id());
+
+  private final List<Share> all = new ArrayList<>();
+  private final Map<String, NavigableSet<Share>> byProcess = new HashMap<>();
+
+  /** The smallest share of each process. */
+  private final NavigableSet<Share> smallest = new TreeSet<>(LEAST_FIRST);
+
+  private final Map<Task, List<Share>> hadBefore = new HashMap<>();
+
+  /** The processes that have got a task in any role, by the active task. */
+  private final Map<Task, Set<String>> processes = new HashMap<>();
+
+  private TaskAssignor(List<Member> members) {
+    for (Member member : members) {
+      NavigableSet<Share> ofProcess =
+          byProcess.computeIfAbsent(member.process(), _ -> new TreeSet<>(LEAST_FIRST));
+      Share share = new Share(member, ofProcess.size());
+      all.add(share);
+      ofProcess.add(share);
+      member.before().forEach(task -> holders(task).add(share));
+    }
+    byProcess.values().forEach(ofProcess -> smallest.add(ofProcess.first()));
+  }
+
+  /**
+   * The tasks of each member, by its id.
+   *
+   * @param standbys how many copies each task with state gets, if there are enough processes
+   */
+  public static SortedMap<String, SortedSet<Task>> assign(
+      List<Member> members, List<TopicPlan.Tasks> work, int standbys) {
+    TaskAssignor assignor = new TaskAssignor(members);
+    if (!members.isEmpty()) {
+      assignor.assignActive(tasks(work));
+      assignor.assignStandby(
+          tasks(work.stream().filter(TopicPlan.Tasks::isStateful).toList()),
+          Math.min(standbys, assignor.byProcess.size() - 1));
+    }
+    SortedMap<String, SortedSet<Task>> shares = new TreeMap<>();
+    assignor.all.forEach(share -> shares.put(share.member.id(), share.tasks));
+    return shares;
+  }
+
+  private static List<Task> tasks(List<TopicPlan.Tasks> work) {
+    List<Task> tasks = new ArrayList<>();
+    for (TopicPlan.Tasks each : work) {
+      for (int partition = 0; partition < each.count(); partition++) {
+        tasks.add(new Task(Role.ACTIVE, each.subtopology(), partition));
+      }
+    }
+    return tasks;
+  }
+
+  private List<Share> holders(Task task) {
+    return hadBefore.computeIfAbsent(task, _ -> new ArrayList<>());
+  }
+
+  private void assignActive(List<Task> tasks) {
+    Room room = new Room(tasks.size(), all.size());
+    Set<Task> left = new LinkedHashSet<>(tasks);
+    // By partition, so that a member that gives up tasks keeps some of each subtopology.
+    for (Task task : byPartition(tasks)) {
+      if (giveWithin(room, task, holders(task))) {
+        left.remove(task);
+      }
+    }
+    left.removeIf(task -> giveWithin(room, task, withStateOf(task)));
+    // By subtopology, so that each of them is spread over the members.
+    left.forEach(task -> give(task, smallest.first()));
+  }
+
+  private static List<Task> byPartition(List<Task> tasks) {
+    return tasks.stream().sorted(Comparator.comparingInt(Task::partition)).toList();
+  }
+
+  /** The members that had a task, and then the smallest share in each of their processes. */
+  private List<Share> withStateOf(Task task) {
+    List<Share> found = new ArrayList<>(holders(task.as(Role.STANDBY)));
+    found.addAll(holders(task.as(Role.ACTIVE)));
+    for (Share share : List.copyOf(found)) {
+      found.add(ofProcess(share).first());
+    }
+    return found;
+  }
+
+  private void assignStandby(List<Task> stateful, int copies) {
+    int active = all.stream().mapToInt(share -> share.tasks.size()).sum();
+    int most = Math.ceilDiv(active + stateful.size() * copies, all.size());
+    for (Task task : byPartition(stateful)) {
+      for (Share share : withStateOf(task)) {
+        if (having(task).size() <= copies && share.tasks.size() < most && isFree(task, share)) {
+          give(task.as(Role.STANDBY), share);
+        }
+      }
+    }
+    for (Task task : stateful) {
+      while (having(task).size() <= copies) {
+        Optional<Share> least = smallest.stream().filter(share -> isFree(task, share)).findFirst();
+        give(task.as(Role.STANDBY), least.orElseThrow());
+      }
+    }
+  }
+
+  private Set<String> having(Task task) {
+    return processes.computeIfAbsent(task.as(Role.ACTIVE), _ -> new HashSet<>());
+  }
+
+  private boolean isFree(Task task, Share share) {
+    return !having(task).contains(share.member.process());
+  }
+
+  /** Gives a task to the first of some members that has room; whether one has. */
+  private boolean giveWithin(Room room, Task task, List<Share> candidates) {
+    for (Share share : candidates) {
+      if (room.take(share.tasks.size())) {
+        give(task, share);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void give(Task task, Share share) {
+    NavigableSet<Share> ofProcess = ofProcess(share);
+    smallest.remove(ofProcess.first());
+    ofProcess.remove(share);
+    share.tasks.add(task);
+    ofProcess.add(share);
+    smallest.add(ofProcess.first());
+    having(task).add(share.member.process());
+  }
+
+  private NavigableSet<Share> ofProcess(Share share) {
+    return Objects.requireNonNull(byProcess.get(share.member.process()));
+  }
+
+  /** Each member has room for an equal part of the tasks, and some have room for one more. */
+  private static final class Room {
+    private final int forEach;
+    private int forOneMore;
+
+    Room(int tasks, int members) {
+      forEach = tasks / members;
+      forOneMore = tasks % members;
+    }
+
+    /** Takes room at a member that has so many tasks; whether there is some. */
+    boolean take(int has) {
+      if (has == forEach && forOneMore > 0) {
+        forOneMore--;
+        return true;
+      }
+      return has < forEach;
+    }
+  }
+}

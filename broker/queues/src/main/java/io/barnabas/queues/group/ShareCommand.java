@@ -1,0 +1,43 @@
+package io.barnabas.queues.group;
+
+import io.barnabas.groups.assignor.PartitionId;
+import io.barnabas.groups.state.GroupCommand;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+
+/** The commands for share groups. All but a heartbeat are answered with the {@code Errors}. */
+sealed interface ShareCommand extends GroupCommand.Extension {
+  /** Joins a group, stays in it or leaves it; answered with a ShareGroupHeartbeatResponseData. */
+  record Heartbeat(ShareGroupHeartbeatRequestData request, Client client) implements ShareCommand {}
+
+  /** Sets start offsets. */
+  record ResetOffsets(String group, SortedMap<PartitionId, Long> startOffsets, Client client)
+      implements ShareCommand {}
+
+  /** Deletes a group's state of some topics. */
+  record DeleteOffsets(String group, List<Uuid> topics, Client client) implements ShareCommand {}
+
+  /**
+   * The outcome of a task.
+   *
+   * @param storedEpochs for each change that the share coordinator has decided: its state epoch, or
+   *     the higher one that fenced it
+   */
+  record StateChanged(ShareTask task, Map<PartitionId, Integer> storedEpochs)
+      implements ShareCommand {}
+
+  @Override
+  default Optional<String> growingGroup() {
+    return switch (this) {
+      case ShareCommand.Heartbeat beat when beat.request().memberEpoch() >= 0 ->
+          Optional.of(beat.request().groupId());
+      case ResetOffsets reset -> Optional.of(reset.group());
+      case StateChanged outcome -> Optional.of(outcome.task().group());
+      case ShareCommand.Heartbeat _, ShareCommand.DeleteOffsets _ -> Optional.empty();
+    };
+  }
+}

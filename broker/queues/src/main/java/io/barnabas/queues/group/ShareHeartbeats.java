@@ -1,0 +1,153 @@
+package io.barnabas.queues.group;
+
+import io.barnabas.groups.assignor.PartitionId;
+import io.barnabas.groups.epoch.EpochMember;
+import io.barnabas.groups.state.GroupStep;
+import io.barnabas.groups.state.GroupTimer;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.ErrorMessages;
+import io.barnabas.reports.groups.GroupCause;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.FencedMemberEpochException;
+import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.UnknownMemberIdException;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData.Assignment;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData.TopicPartitions;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Decides the heartbeats of share groups. A refusal is an {@link ApiException}, and discards the
+ * whole step.
+ */
+final class ShareHeartbeats {
+  /** The heartbeat interval of a member whose partitions are being initialized. */
+  static final int INITIALIZING_INTERVAL_MS = 100;
+
+  /** Keeps a large group to 50 heartbeats a second, as an initialization may be stuck. */
+  private static final int INTERVAL_PER_MEMBER_MS = 20;
+
+  /** The length of a UUID with its hyphens. */
+  private static final int MAX_MEMBER_ID_LENGTH = 36;
+
+  private final ShareLimits.Lookup lookup;
+  private final ShareMembership members;
+
+  ShareHeartbeats(ShareLimits.Lookup lookup, ShareMembership members) {
+    this.lookup = lookup;
+    this.members = members;
+  }
+
+  ShareGroupHeartbeatResponseData decide(
+      GroupStep step, ShareCommand.Heartbeat command, ClusterImage image) {
+    ShareGroupHeartbeatRequestData request = command.request();
+    check(request);
+    ShareGroup group =
+        ShareMembership.find(
+            step.state(), request.groupId(), request.memberEpoch() == EpochMember.JOINS);
+    ShareLimits limits = lookup.of(image, group.id());
+    ShareMember before = sender(group, request, limits.maxSize());
+    var response = new ShareGroupHeartbeatResponseData().setMemberId(before.id());
+    if (request.memberEpoch() == EpochMember.LEAVES) {
+      members.remove(step, group, before, GroupCause.MEMBER_LEFT);
+      return response.setMemberEpoch(EpochMember.LEAVES);
+    }
+    ShareMember sent = before.with(merged(before.metadata(), command));
+    group = members.update(step, group, sent, image);
+    ShareMember after = members.reconcile(step, group, sent);
+    step.timer(new GroupTimer.Session(group.id(), after.id()), limits.sessionTimeoutMs());
+
+    Set<PartitionId> assigned = after.current().assigned().keySet();
+    boolean mayHaveMissedResponse =
+        request.subscribedTopicNames() != null || request.memberEpoch() != before.epoch();
+    if (mayHaveMissedResponse || !assigned.equals(before.current().assigned().keySet())) {
+      response.setAssignment(assignment(assigned));
+    }
+    boolean waits =
+        group.topicsNamed(sent.metadata().topics(), image).anyMatch(it -> !it.pending().isEmpty());
+    int soonMs =
+        Math.max(INITIALIZING_INTERVAL_MS, INTERVAL_PER_MEMBER_MS * group.members().size());
+    int intervalMs = limits.heartbeatIntervalMs();
+    return response
+        .setMemberEpoch(after.epoch())
+        .setHeartbeatIntervalMs(waits ? Math.min(soonMs, intervalMs) : intervalMs);
+  }
+
+  /** The response to a heartbeat that has changed nothing. */
+  static ShareGroupHeartbeatResponseData refusal(ApiException reason) {
+    return new ShareGroupHeartbeatResponseData()
+        .setErrorCode(Errors.forException(reason).code())
+        .setErrorMessage(ErrorMessages.messageOf(reason));
+  }
+
+  private static void check(ShareGroupHeartbeatRequestData request) {
+    require(
+        !request.memberId().isBlank() && request.memberId().length() <= MAX_MEMBER_ID_LENGTH,
+        "MemberId must have 1 to " + MAX_MEMBER_ID_LENGTH + " characters.");
+    require(!request.groupId().isBlank(), "GroupId must not be empty.");
+    require(request.rackId() == null || !request.rackId().isBlank(), "RackId must not be empty.");
+    require(request.memberEpoch() >= EpochMember.LEAVES, "MemberEpoch must be at least -1.");
+    List<String> topics = request.subscribedTopicNames();
+    require(
+        request.memberEpoch() != EpochMember.JOINS || (topics != null && !topics.isEmpty()),
+        "A member that joins must send SubscribedTopicNames.");
+  }
+
+  private static void require(boolean isValid, String message) {
+    if (!isValid) {
+      throw new InvalidRequestException(message);
+    }
+  }
+
+  /** A known member may join again with epoch 0, as it does after it was fenced. */
+  private static ShareMember sender(
+      ShareGroup group, ShareGroupHeartbeatRequestData request, int maxSize) {
+    int epoch = request.memberEpoch();
+    ShareMember known = group.members().get(request.memberId());
+    if (known == null) {
+      if (epoch != EpochMember.JOINS) {
+        throw new UnknownMemberIdException(
+            "Group %s has no member %s.".formatted(group.id(), request.memberId()));
+      } else if (group.members().size() >= maxSize) {
+        throw new GroupMaxSizeReachedException(
+            "The share group is full: group.share.max.size allows %s members.".formatted(maxSize));
+      }
+      return ShareMember.named(request.memberId());
+    }
+    if (epoch > EpochMember.JOINS
+        && epoch != known.epoch()
+        && epoch != known.current().previousEpoch()) {
+      throw new FencedMemberEpochException(
+          "The member's epoch is %s, not %s. It must join again with epoch 0."
+              .formatted(known.epoch(), epoch));
+    }
+    return known;
+  }
+
+  /** A field that the request leaves out has not changed. */
+  private static ShareMember.Metadata merged(
+      ShareMember.Metadata before, ShareCommand.Heartbeat command) {
+    List<String> topics = command.request().subscribedTopicNames();
+    return new ShareMember.Metadata(
+        Optional.ofNullable(command.request().rackId()).or(before::rackId),
+        command.client().id(),
+        command.client().host(),
+        topics == null ? before.topics() : new TreeSet<>(topics));
+  }
+
+  private static Assignment assignment(Set<PartitionId> assigned) {
+    return new Assignment()
+        .setTopicPartitions(
+            PartitionId.byTopic(assigned).entrySet().stream()
+                .map(
+                    it ->
+                        new TopicPartitions().setTopicId(it.getKey()).setPartitions(it.getValue()))
+                .toList());
+  }
+}

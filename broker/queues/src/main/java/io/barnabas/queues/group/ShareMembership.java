@@ -1,0 +1,148 @@
+package io.barnabas.queues.group;
+
+import io.barnabas.coordinator.FieldWriter;
+import io.barnabas.groups.assignor.AssignorInput;
+import io.barnabas.groups.assignor.PartitionId;
+import io.barnabas.groups.epoch.CurrentAssignment;
+import io.barnabas.groups.epoch.Membership;
+import io.barnabas.groups.history.Trigger;
+import io.barnabas.groups.state.GroupStep;
+import io.barnabas.groups.state.GroupsState;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.reports.groups.GroupCause;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
+
+/** The members and epochs of share groups. A member reaches its target with its next heartbeat. */
+final class ShareMembership extends Membership<ShareGroup, ShareMember, PartitionId> {
+  private final ShareLimits.Lookup limits;
+
+  ShareMembership(ShareLimits.Lookup limits) {
+    super(ShareGroupRecords.FORMAT);
+    this.limits = limits;
+  }
+
+  @Override
+  protected ToIntFunction<ShareMember> sessionTimeoutsMs(ShareGroup group, ClusterImage image) {
+    int timeoutMs = limits.of(image, group.id()).sessionTimeoutMs();
+    return _ -> timeoutMs;
+  }
+
+  @Override
+  protected Optional<ShareGroup> afterRemoval(GroupStep step, ShareGroup group, Trigger trigger) {
+    return Optional.of(group.withHash(hash(group)));
+  }
+
+  /**
+   * The group that a command changes. A share group never replaces a group of another type.
+   *
+   * @throws ApiException if there is none, or while it is being deleted
+   */
+  static ShareGroup find(GroupsState state, String id, boolean creates) {
+    if (creates && state.group(id).isEmpty()) {
+      return ShareGroup.empty(id);
+    }
+    ShareGroup group = ShareReads.group(state, id);
+    if (group.isDeleting()) {
+      throw new CoordinatorLoadInProgressException("Group %s is being deleted.".formatted(id));
+    }
+    return group;
+  }
+
+  /** Stores a member's metadata, and brings the epoch and the targets up to date. */
+  ShareGroup update(GroupStep step, ShareGroup before, ShareMember sent, ClusterImage image) {
+    Optional<ShareMember.Metadata> was = before.member(sent.id()).map(ShareMember::metadata);
+    ShareGroup group = before;
+    if (!was.equals(Optional.of(sent.metadata()))) {
+      group = step.write(group.with(sent), records().member(group.id(), sent));
+    }
+    group = SharePartitionChanges.initializeSubscribed(step, group, image);
+    if (was.isEmpty() || !was.get().topics().equals(sent.metadata().topics())) {
+      GroupCause cause = was.isEmpty() ? GroupCause.MEMBER_JOINED : GroupCause.SUBSCRIPTION_CHANGED;
+      group = beginEpoch(step, group.withHash(hash(group)), Trigger.of(cause, sent.name()));
+    }
+    return retarget(step, group, GroupCause.TOPICS_CHANGED);
+  }
+
+  /** Takes the outcome of a task, and assigns the partitions that it has initialized. */
+  void stateChanged(GroupStep step, ShareCommand.StateChanged outcome) {
+    String id = outcome.task().group();
+    records()
+        .find(step.state(), id)
+        .ifPresent(it -> SharePartitionChanges.complete(step, it, outcome));
+    records()
+        .find(step.state(), id)
+        .ifPresent(it -> retarget(step, it, GroupCause.PARTITIONS_INITIALIZED));
+  }
+
+  private ShareGroup retarget(GroupStep step, ShareGroup before, GroupCause cause) {
+    long hash = hash(before);
+    ShareGroup group =
+        hash == before.metadataHash()
+            ? before
+            : beginEpoch(step, before.withHash(hash), Trigger.of(cause));
+    return group.needsTargets() ? assign(step, group, targets(group), step.nowMs()) : group;
+  }
+
+  private static List<ShareTopic> assignable(ShareGroup group) {
+    Set<String> names = group.subscribed();
+    return group.topics().values().stream()
+        .filter(it -> names.contains(it.name()) && !it.initialized().isEmpty())
+        .toList();
+  }
+
+  /** Counts suffice: a topic loses single share partitions only while the group has no members. */
+  private static long hash(ShareGroup group) {
+    List<ShareTopic> topics = assignable(group);
+    FieldWriter seen = new FieldWriter();
+    topics.forEach(topic -> seen.uuid(topic.id()).int32(topic.initialized().size()));
+    return topics.isEmpty() ? 0 : seen.hash();
+  }
+
+  private static Map<String, NavigableSet<PartitionId>> targets(ShareGroup group) {
+    List<ShareTopic> topics = assignable(group);
+    SortedMap<String, AssignorInput.Member> members = new TreeMap<>();
+    for (ShareMember member : group.members().values()) {
+      SortedSet<Uuid> ids =
+          topics.stream()
+              .filter(it -> member.metadata().topics().contains(it.name()))
+              .map(ShareTopic::id)
+              .collect(Collectors.toCollection(TreeSet::new));
+      members.put(
+          member.id(),
+          new AssignorInput.Member(Optional.empty(), ids, group.targetOf(member.id())));
+    }
+    return ShareAssignor.assign(
+        members,
+        topics.stream()
+            .flatMap(it -> it.initialized().stream().map(n -> new PartitionId(it.id(), n)))
+            .toList());
+  }
+
+  /** Gives a member its target. */
+  ShareMember reconcile(GroupStep step, ShareGroup group, ShareMember member) {
+    int epoch = group.assignmentEpoch();
+    if (member.current().isReconciledTo(epoch)) {
+      return member;
+    }
+    SortedMap<PartitionId, Integer> assigned = new TreeMap<>();
+    group.targetOf(member.id()).forEach(partition -> assigned.put(partition, epoch));
+    ShareMember moved =
+        member.with(
+            new CurrentAssignment<>(
+                epoch, member.epoch(), CurrentAssignment.State.STABLE, assigned, new TreeMap<>()));
+    move(step, group, moved);
+    return moved;
+  }
+}

@@ -1,0 +1,50 @@
+package io.barnabas.queues.group;
+
+import io.barnabas.queues.state.SharePartitionKey;
+import io.barnabas.queues.state.ShareStateStore;
+import io.barnabas.queues.state.StateSummary;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicIdPartition;
+
+/** How far a share group has come in its partitions, according to the share coordinator. */
+record SharePositions(Map<TopicIdPartition, StateSummary> summaries) {
+  /** Fails unless the share coordinator responds for all partitions. */
+  static CompletableFuture<SharePositions> read(
+      ShareStateStore store, String group, List<TopicIdPartition> partitions) {
+    Map<TopicIdPartition, CompletableFuture<StateSummary>> asked = new LinkedHashMap<>();
+    for (TopicIdPartition id : partitions) {
+      asked.computeIfAbsent(
+          id, _ -> store.summary(new SharePartitionKey(group, id.topicId(), id.partition())));
+    }
+    return CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new))
+        .thenApply(
+            _ -> {
+              Map<TopicIdPartition, StateSummary> summaries = new LinkedHashMap<>();
+              asked.forEach((id, summary) -> summaries.put(id, summary.join()));
+              return new SharePositions(summaries);
+            });
+  }
+
+  StateSummary summary(TopicIdPartition id) {
+    return summaries.getOrDefault(id, StateSummary.UNINITIALIZED);
+  }
+
+  /** The start offset plus the finished records after it. The lag counts from there. */
+  OptionalLong position(TopicIdPartition id) {
+    StateSummary summary = summary(id);
+    return summary.startOffset() < 0 || summary.deliveryCompleteCount() < 0
+        ? OptionalLong.empty()
+        : OptionalLong.of(summary.startOffset() + summary.deliveryCompleteCount());
+  }
+
+  /** The positions that are known. */
+  Map<TopicIdPartition, Long> known() {
+    Map<TopicIdPartition, Long> known = new LinkedHashMap<>();
+    summaries.keySet().forEach(id -> position(id).ifPresent(offset -> known.put(id, offset)));
+    return known;
+  }
+}

@@ -1,0 +1,5 @@
+/** Owns the settings of share groups. Start at {@link ShareGroupConfig}. */
+@NullMarked
+package io.barnabas.queues.settings;
+
+import org.jspecify.annotations.NullMarked;

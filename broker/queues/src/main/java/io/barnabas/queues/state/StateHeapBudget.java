@@ -1,0 +1,75 @@
+package io.barnabas.queues.state;
+
+import io.barnabas.world.heap.HeapAllowance;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+
+/**
+ * Keeps the stored ranges within the share coordinator's heap. The response to a write tells the
+ * leader how many of its oldest unfinished records it may deliver. Only those can become further
+ * ranges, and they can always be finished, so a queue that is limited still drains.
+ */
+public final class StateHeapBudget {
+  /** A share partition may deliver so many records even if its group has used its part. */
+  static final int LEAST_RECORDS = 8;
+
+  /** An unfinished range, and the finished one after it. */
+  private static final int RECORD_BYTES = 2 * ShareStates.RANGE_BYTES;
+
+  /** No leader has more unfinished records. */
+  private static final int ENOUGH_RECORDS = ShareStateMachine.MAX_RANGES / 2;
+
+  /** Far above the tags that Kafka may assign. */
+  private static final int TAG = 10_000;
+
+  private StateHeapBudget() {}
+
+  /**
+   * The limit for a share partition; empty if it needs none. A group gets half of what the others
+   * leave. Ranges stop well before new share partitions are refused.
+   *
+   * @param states all that this node coordinates
+   */
+  public static OptionalInt of(
+      SharePartitionKey key, HeapAllowance heap, Supplier<Collection<ShareStates>> states) {
+    long limitBytes = heap.limitBytes();
+    if (freeRecords(limitBytes, heap.usedBytes(), heap.usedBytes()) >= ENOUGH_RECORDS) {
+      return OptionalInt.empty();
+    }
+    long usedBytes = 0;
+    long ofGroup = 0;
+    long ofPartition = 0;
+    for (ShareStates each : states.get()) {
+      usedBytes += each.bytes();
+      ofGroup += each.rangesOfGroup(key.group());
+      ofPartition += each.ranges(key);
+    }
+    long free = freeRecords(limitBytes, usedBytes, ofGroup * ShareStates.RANGE_BYTES);
+    if (free == 0) {
+      heap.refused();
+    }
+    long records = usedBytes >= limitBytes ? 1 : Math.max(LEAST_RECORDS, ofPartition / 2 + free);
+    return records >= ENOUGH_RECORDS ? OptionalInt.empty() : OptionalInt.of((int) records);
+  }
+
+  private static long freeRecords(long limitBytes, long usedBytes, long groupBytes) {
+    return Math.max(0, limitBytes / 5 * 3 - usedBytes - groupBytes) / 2 / RECORD_BYTES;
+  }
+
+  /** The limit in a partition's result. Leaders of earlier releases ignore it. */
+  public static RawTaggedField tag(int records) {
+    return new RawTaggedField(TAG, ByteBuffer.allocate(Integer.BYTES).putInt(records).array());
+  }
+
+  /** The limit that {@link #tag} has put among these. */
+  public static OptionalInt in(List<RawTaggedField> tags) {
+    return tags.stream()
+        .filter(field -> field.tag() == TAG && field.size() == Integer.BYTES)
+        .mapToInt(field -> ByteBuffer.wrap(field.data()).getInt())
+        .findAny();
+  }
+}

@@ -1,0 +1,26 @@
+package io.barnabas.queues.state;
+
+/**
+ * Consecutive offsets with the same state.
+ *
+ * @param lastOffset inclusive
+ * @param notBeforeMs the wall-clock time at which a back-off ends, or 0 for none
+ */
+public record StateRange(
+    long firstOffset,
+    long lastOffset,
+    DeliveryState state,
+    int deliveryCount,
+    long notBeforeMs,
+    DeadLetterCause cause) {
+
+  /** The number of offsets. */
+  public long count() {
+    return lastOffset - firstOffset + 1;
+  }
+
+  /** The same state for other offsets. */
+  public StateRange over(long first, long last) {
+    return new StateRange(first, last, state, deliveryCount, notBeforeMs, cause);
+  }
+}

@@ -1,0 +1,58 @@
+package io.barnabas.transactions.state;
+
+import io.barnabas.coordinator.Producer;
+import io.barnabas.transactions.state.TransactionCommand.Add;
+import io.barnabas.transactions.state.TransactionsState.Held;
+import java.util.Optional;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Adds partitions to transactions, and begins one with the first of them. */
+final class AddPartitions {
+  private AddPartitions() {}
+
+  static void add(TransactionStep step, Add asked, Held held) {
+    Optional<Transaction> known = step.state().find(asked.id());
+    Errors wrong = check(known, asked.producer());
+    if (wrong != Errors.NONE) {
+      step.confirmRefusal(asked.id(), asked.producer());
+      step.answer(held.waiter(), PartitionsAnswer.refusal(wrong));
+      return;
+    }
+    Transaction transaction = known.orElseThrow();
+    boolean isOpen = transaction.status() == TransactionStatus.ONGOING;
+    if (transaction.status().isEnding() && !asked.onlyVerifies()) {
+      DeferredCommands.hold(step, transaction, held);
+    } else if (transaction.status().isEnding()) {
+      step.answer(held.waiter(), PartitionsAnswer.refusal(Errors.CONCURRENT_TRANSACTIONS));
+    } else if (asked.onlyVerifies()) {
+      // The partitions of the last transaction no longer count.
+      TransactionPartitions missing =
+          isOpen ? asked.partitions().minus(transaction.partitions()) : asked.partitions();
+      // Only clients without own epochs are verified, so a successor may know a later transaction.
+      step.confirm(transaction);
+      step.answer(held.waiter(), new PartitionsAnswer(Errors.NONE, missing));
+    } else {
+      TransactionPartitions all = transaction.partitions().plus(asked.partitions().list());
+      if (!isOpen || !all.equals(transaction.partitions())) {
+        step.store(transaction.open(all, asked.version(), step.nowMs()));
+      } else if (asked.isOfClient()) {
+        // Only clients without own epochs add partitions themselves.
+        step.confirm(transaction);
+      }
+      if (!isOpen) {
+        step.timer(new TransactionTimer.Timeout(asked.id()), transaction.timeoutMs());
+      }
+      step.answer(held.waiter(), PartitionsAnswer.ALL);
+    }
+  }
+
+  /** Checks a producer that wants to use a transactional id. Returns the error, or NONE. */
+  static Errors check(Optional<Transaction> known, Producer producer) {
+    if (known.isEmpty() || known.get().current().id() != producer.id()) {
+      return Errors.INVALID_PRODUCER_ID_MAPPING;
+    }
+    return known.get().current().equals(producer) && known.get().isUsable()
+        ? Errors.NONE
+        : Errors.PRODUCER_FENCED;
+  }
+}

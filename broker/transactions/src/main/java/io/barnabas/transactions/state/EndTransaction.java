@@ -1,0 +1,147 @@
+package io.barnabas.transactions.state;
+
+import io.barnabas.coordinator.Producer;
+import io.barnabas.transactions.state.TransactionCommand.End;
+import io.barnabas.transactions.state.TransactionCommand.Marked;
+import io.barnabas.transactions.state.TransactionsState.Held;
+import java.util.Optional;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ends transactions.
+ *
+ * <p>A client of {@code transaction.version} 2 gets its next epoch with the response, so the epoch
+ * tells a repeated request from one about the next transaction. It may also abort without knowing
+ * whether it has begun one. Others keep their epoch, so for them the last result must do.
+ */
+final class EndTransaction {
+  private static final Logger LOG = LoggerFactory.getLogger(EndTransaction.class);
+
+  private EndTransaction() {}
+
+  static void end(TransactionStep step, End asked, Held held) {
+    Optional<Transaction> known = step.state().find(asked.id());
+    boolean hasOwnEpoch = asked.version() >= Transaction.WITH_OWN_EPOCH;
+    boolean repeats =
+        hasOwnEpoch
+            && known.flatMap(Transaction::former).filter(asked.producer()::equals).isPresent();
+    Errors wrong = repeats ? Errors.NONE : AddPartitions.check(known, asked.producer());
+    if (wrong != Errors.NONE) {
+      refuse(step, asked, held, wrong);
+      return;
+    }
+    Transaction transaction = known.orElseThrow();
+    if (transaction.status().isEnding()) {
+      DeferredCommands.hold(step, transaction, held);
+    } else if (repeats) {
+      endAgain(step, asked, held, transaction);
+    } else if (transaction.status() == TransactionStatus.ONGOING
+        || (hasOwnEpoch && !asked.commits())) {
+      end(step, asked, held, transaction);
+    } else if (!hasOwnEpoch && hasEndedSo(transaction, asked.commits())) {
+      step.confirm(transaction);
+      step.answer(held.waiter(), ProducerAnswer.of(transaction.current()));
+    } else {
+      refuse(step, asked, held, Errors.INVALID_TXN_STATE);
+    }
+  }
+
+  private static void end(TransactionStep step, End asked, Held held, Transaction transaction) {
+    boolean hasOwnEpoch = asked.version() >= Transaction.WITH_OWN_EPOCH;
+    boolean needsId = hasOwnEpoch && transaction.isUsedUp();
+    if (needsId && asked.newProducerId().isEmpty()) {
+      step.answer(held.waiter(), ProducerAnswer.NEEDS_PRODUCER_ID);
+      return;
+    }
+    long nextId = needsId ? asked.newProducerId().getAsLong() : Transaction.NO_ID;
+    Transaction ended =
+        hasOwnEpoch
+            ? transaction.endingWithNextEpoch(
+                asked.commits(), Optional.of(asked.producer()), nextId, step.nowMs())
+            : transaction.ending(asked.commits(), step.nowMs());
+    store(step, ended);
+    step.answer(held.waiter(), ProducerAnswer.of(ended.current()));
+  }
+
+  /** Answers a request once more, or one after a time-out. */
+  private static void endAgain(
+      TransactionStep step, End asked, Held held, Transaction transaction) {
+    if (transaction.status() == TransactionStatus.EMPTY
+        || (asked.commits() && transaction.status() == TransactionStatus.COMPLETE_ABORT)) {
+      // The commit came after a time-out. Kafka Streams goes on after this error only.
+      refuse(step, asked, held, Errors.PRODUCER_FENCED);
+    } else if (!hasEndedSo(transaction, asked.commits())) {
+      refuse(step, asked, held, Errors.INVALID_TXN_STATE);
+    } else if (transaction.isUsable()) {
+      step.answer(held.waiter(), ProducerAnswer.of(transaction.current()));
+    } else if (asked.newProducerId().isEmpty()) {
+      step.answer(held.waiter(), ProducerAnswer.NEEDS_PRODUCER_ID);
+    } else {
+      Transaction renewed =
+          transaction.withProducerId(asked.newProducerId().getAsLong(), step.nowMs());
+      step.store(renewed);
+      step.answer(held.waiter(), ProducerAnswer.of(renewed.current()));
+    }
+  }
+
+  private static boolean hasEndedSo(Transaction transaction, boolean commits) {
+    return transaction.status()
+        == (commits ? TransactionStatus.COMPLETE_COMMIT : TransactionStatus.COMPLETE_ABORT);
+  }
+
+  private static void refuse(TransactionStep step, End asked, Held held, Errors error) {
+    step.confirmRefusal(asked.id(), asked.producer());
+    step.answer(held.waiter(), ProducerAnswer.refusal(error));
+  }
+
+  private static void store(TransactionStep step, Transaction ended) {
+    step.cancel(new TransactionTimer.Timeout(ended.id()));
+    step.store(ended);
+  }
+
+  /**
+   * Aborts an open transaction without its client.
+   *
+   * @param mayGoOn the client that gets the next epoch if it asks. All others are fenced
+   */
+  static void abort(TransactionStep step, Transaction transaction, Optional<Producer> mayGoOn) {
+    store(step, transaction.endingWithNextEpoch(false, mayGoOn, Transaction.NO_ID, step.nowMs()));
+  }
+
+  /** Aborts a transaction that was open for too long. */
+  static void timedOut(TransactionStep step, String id) {
+    step.state()
+        .find(id)
+        .filter(transaction -> transaction.status() == TransactionStatus.ONGOING)
+        .ifPresent(
+            transaction -> {
+              LOG.info(
+                  "The transaction of {} is aborted: it was open for {} ms",
+                  id,
+                  transaction.timeoutMs());
+              abort(step, transaction, Optional.of(transaction.producer()));
+            });
+  }
+
+  /**
+   * Takes notice of markers.
+   *
+   * @return whether the transaction is over with them
+   */
+  static boolean marked(TransactionStep step, Marked marked) {
+    PendingMarkers ending = marked.ending();
+    if (!step.state().endings().contains(ending)) {
+      return false;
+    }
+    Transaction transaction = step.state().find(ending.id()).orElseThrow();
+    TransactionPartitions left = ending.partitions().minus(marked.done());
+    if (left.isEmpty()) {
+      step.store(transaction.complete(step.nowMs()));
+    } else {
+      step.keep(transaction.withLeft(left));
+    }
+    return left.isEmpty();
+  }
+}

@@ -1,0 +1,86 @@
+package io.barnabas.transactions.state;
+
+import io.barnabas.coordinator.Producer;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.cluster.SkippedEpochsAndIds;
+import io.barnabas.transactions.state.TransactionCommand.Initialise;
+import io.barnabas.transactions.state.TransactionsState.Held;
+import java.util.Optional;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Gives clients their producer ids and epochs.
+ *
+ * <p>A client that brings the id and epoch that it has goes on with the next epoch. If it brings
+ * those before them, the last response was lost, and it gets the same one again. Anything older is
+ * fenced, and does not touch the open transaction.
+ */
+final class InitProducer {
+  private final TransactionLimits limits;
+
+  InitProducer(TransactionLimits limits) {
+    this.limits = limits;
+  }
+
+  void initialise(TransactionStep step, Initialise asked, Held held, ClusterImage image) {
+    Optional<Transaction> known = step.state().find(asked.id());
+    if (asked.timeoutMs() <= 0 || asked.timeoutMs() > limits.maxTimeoutMs()) {
+      refuse(step, held, Errors.INVALID_TRANSACTION_TIMEOUT);
+    } else if (known.isEmpty()) {
+      give(step, asked, held, Optional.empty());
+    } else {
+      initialise(step, asked, held, known.get(), image);
+    }
+  }
+
+  private void initialise(
+      TransactionStep step,
+      Initialise asked,
+      Held held,
+      Transaction transaction,
+      ClusterImage image) {
+    Optional<Producer> has = asked.has();
+    boolean repeats = has.isPresent() && has.equals(transaction.former());
+    if (has.isPresent() && !repeats && !has.get().equals(transaction.current())) {
+      step.confirmRefusal(asked.id(), has.get());
+      refuse(step, held, Errors.PRODUCER_FENCED);
+    } else if (transaction.status().isEnding()) {
+      DeferredCommands.hold(step, transaction, held);
+    } else if (transaction.status() == TransactionStatus.ONGOING) {
+      EndTransaction.abort(step, transaction, has);
+      initialise(step, asked, held, step.state().find(asked.id()).orElseThrow(), image);
+    } else if (repeats && transaction.isUsable()) {
+      step.answer(held.waiter(), ProducerAnswer.of(transaction.current()));
+    } else if (has.isEmpty() && SkippedEpochsAndIds.isSkipped(transaction.current().id(), image)) {
+      // Another cluster's producer may have this id, or a living client a later epoch of it.
+      give(step, asked, held, Optional.empty());
+    } else {
+      give(step, asked, held, Optional.of(transaction));
+    }
+  }
+
+  private static void give(
+      TransactionStep step, Initialise asked, Held held, Optional<Transaction> known) {
+    boolean needsId = known.map(Transaction::isUsedUp).orElse(true);
+    if (needsId && asked.newProducerId().isEmpty()) {
+      step.answer(held.waiter(), ProducerAnswer.NEEDS_PRODUCER_ID);
+      return;
+    }
+    Producer producer =
+        needsId
+            ? new Producer(asked.newProducerId().getAsLong(), (short) 0)
+            : next(known.orElseThrow().current());
+    step.store(
+        Transaction.initialised(
+            asked.id(), producer, asked.has(), asked.timeoutMs(), step.nowMs()));
+    step.answer(held.waiter(), ProducerAnswer.of(producer));
+  }
+
+  private static Producer next(Producer producer) {
+    return new Producer(producer.id(), (short) (producer.epoch() + 1));
+  }
+
+  private static void refuse(TransactionStep step, Held held, Errors error) {
+    step.answer(held.waiter(), ProducerAnswer.refusal(error));
+  }
+}

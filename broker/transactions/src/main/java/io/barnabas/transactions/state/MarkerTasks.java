@@ -1,0 +1,196 @@
+package io.barnabas.transactions.state;
+
+import io.barnabas.coordinator.RemoteTasks;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.world.RareLog;
+import io.barnabas.world.World;
+import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.TaskStatus;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarker;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarkerTopic;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ends decided transactions: asks the leader of each partition to write the marker. A deleted
+ * partition needs none. Partitions without a leader are tried again, and the other partitions do
+ * not wait for them.
+ */
+public final class MarkerTasks
+    implements RemoteTasks<TransactionsState, TransactionCommand, PendingMarkers> {
+  private static final Logger LOG = LoggerFactory.getLogger(MarkerTasks.class);
+
+  /** Many, as each may wait for another broker. */
+  private static final int MAX_RUNNING = 1_000;
+
+  /** After this time without its marker a partition is worth a line in the log. */
+  private static final long LONG_MS = TimeUnit.MINUTES.toMillis(1);
+
+  private static final long REMINDER_NANOS = TimeUnit.MINUTES.toNanos(10);
+  private static final int MAX_REMINDERS = 100;
+
+  private final World world;
+  private final Supplier<ClusterImage> images;
+  private final Supplier<CompletableFuture<ClusterImage>> confirmedImages;
+  private final MarkerQueues queues;
+  private final RareLog reminders;
+  private final TaskStatus status;
+
+  /**
+   * Has no tasks yet.
+   *
+   * @param images gives this node's newest image
+   * @param confirmedImages gives an image with all that the cluster has decided so far, or fails
+   *     within a bounded time
+   */
+  public MarkerTasks(
+      World world,
+      Supplier<ClusterImage> images,
+      Supplier<CompletableFuture<ClusterImage>> confirmedImages,
+      MarkerQueues queues) {
+    this.confirmedImages = confirmedImages;
+    this.world = world;
+    this.images = images;
+    this.queues = queues;
+    status = world.tasks().of(BackgroundTask.TRANSACTION_MARKERS);
+    reminders = new RareLog(world.clock(), REMINDER_NANOS, MAX_REMINDERS);
+  }
+
+  @Override
+  public Set<PendingMarkers> due(TransactionsState state) {
+    return state.endings();
+  }
+
+  @Override
+  public int maxRunning() {
+    return MAX_RUNNING;
+  }
+
+  @Override
+  public TransactionCommand carryOut(PendingMarkers ending, int leaderEpoch) {
+    ClusterImage image = images.get();
+    List<TopicPartition> missing = new ArrayList<>();
+    Map<Integer, List<TopicPartition>> byLeader = new TreeMap<>();
+    for (TopicPartition partition : ending.partitions().list()) {
+      Optional<PartitionImage> found = find(image, partition);
+      if (found.isEmpty()) {
+        missing.add(partition);
+      } else if (found.get().leader() != PartitionImage.NO_LEADER) {
+        byLeader.computeIfAbsent(found.get().leader(), _ -> new ArrayList<>()).add(partition);
+      }
+    }
+    Map<TopicPartition, Errors> answers = write(ending, leaderEpoch, byLeader);
+    List<TopicPartition> done = new ArrayList<>(deleted(missing));
+    answers.forEach(
+        (partition, error) -> {
+          if (needsNoMarker(error)) {
+            done.add(partition);
+          }
+        });
+    // Kafka's log may have an end without partitions. Nothing was written in that transaction.
+    if (done.isEmpty() && !ending.partitions().isEmpty()) {
+      remind(ending, answers);
+      throw new NotLeaderOrFollowerException(
+          "No partition has accepted its transaction marker: " + answers);
+    }
+    status.succeeded(subject(ending));
+    return new TransactionCommand.Marked(ending, TransactionPartitions.of(done));
+  }
+
+  /** Describe on the cluster shows the tasks, but no transactional ids. */
+  private static String subject(PendingMarkers ending) {
+    return "producer " + ending.producer().id();
+  }
+
+  private static Optional<PartitionImage> find(ClusterImage image, TopicPartition partition) {
+    return image
+        .topicByName(partition.topic())
+        .map(topic -> topic.partitions().get(partition.partition()));
+  }
+
+  /**
+   * The missing partitions that the quorum confirms as deleted. This node's image may lack a topic
+   * that was created anew, and has records of the transaction.
+   */
+  private List<TopicPartition> deleted(List<TopicPartition> missing) {
+    if (missing.isEmpty()) {
+      return List.of();
+    }
+    try {
+      ClusterImage confirmed = confirmedImages.get().join();
+      return missing.stream().filter(partition -> find(confirmed, partition).isEmpty()).toList();
+    } catch (CompletionException e) {
+      LOG.debug("The quorum does not confirm now that {} are deleted", missing, e);
+      return List.of();
+    }
+  }
+
+  private Map<TopicPartition, Errors> write(
+      PendingMarkers ending, int leaderEpoch, Map<Integer, List<TopicPartition>> byLeader) {
+    List<CompletableFuture<Map<TopicPartition, Errors>>> sent = new ArrayList<>();
+    byLeader.forEach(
+        (leader, partitions) ->
+            sent.add(queues.write(leader, marker(ending, leaderEpoch, partitions))));
+    Map<TopicPartition, Errors> answers = new HashMap<>();
+    sent.forEach(outcome -> answers.putAll(outcome.join()));
+    return answers;
+  }
+
+  private static WritableTxnMarker marker(
+      PendingMarkers ending, int leaderEpoch, List<TopicPartition> partitions) {
+    WritableTxnMarker marker =
+        new WritableTxnMarker()
+            .setProducerId(ending.producer().id())
+            .setProducerEpoch(ending.producer().epoch())
+            .setTransactionResult(ending.commits())
+            .setCoordinatorEpoch(leaderEpoch)
+            .setTransactionVersion((byte) ending.version());
+    TransactionPartitions.of(partitions)
+        .byTopic()
+        .forEach(
+            (topic, numbers) ->
+                marker
+                    .topics()
+                    .add(new WritableTxnMarkerTopic().setName(topic).setPartitionIndexes(numbers)));
+    return marker;
+  }
+
+  /**
+   * A higher epoch in the partition means that the transaction has ended there: the producer's next
+   * one cannot begin before this one is over.
+   */
+  private static boolean needsNoMarker(Errors error) {
+    return error == Errors.NONE || error == Errors.INVALID_PRODUCER_EPOCH;
+  }
+
+  private void remind(PendingMarkers ending, Map<TopicPartition, Errors> answers) {
+    long sinceMs = world.clock().wallTimeMillis() - ending.decidedMs();
+    if (sinceMs >= LONG_MS) {
+      status.failed(subject(ending), "%s have no marker.".formatted(ending.partitions().list()));
+    }
+    if (sinceMs >= LONG_MS && reminders.isDue(ending.id())) {
+      LOG.warn(
+          "The transaction of {} ended {} s ago, and {} have no marker yet. Consumers"
+              + " with read_committed are blocked there. The leaders respond with {}",
+          ending.id(),
+          TimeUnit.MILLISECONDS.toSeconds(sinceMs),
+          ending.partitions(),
+          answers);
+    }
+  }
+}

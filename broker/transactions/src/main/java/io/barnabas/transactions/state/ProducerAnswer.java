@@ -1,0 +1,27 @@
+package io.barnabas.transactions.state;
+
+import io.barnabas.coordinator.Producer;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * The response to a producer's command.
+ *
+ * @param producer its id and epoch from now on, {@link #NO_PRODUCER} after an error
+ * @param needsProducerId whether the command must be repeated with a new producer id. Nothing was
+ *     decided then
+ */
+public record ProducerAnswer(Errors error, Producer producer, boolean needsProducerId) {
+  public static final Producer NO_PRODUCER = new Producer(-1, (short) -1);
+
+  static final ProducerAnswer NEEDS_PRODUCER_ID =
+      new ProducerAnswer(Errors.NONE, NO_PRODUCER, true);
+
+  static ProducerAnswer of(Producer producer) {
+    return new ProducerAnswer(Errors.NONE, producer, false);
+  }
+
+  /** Nothing was decided. */
+  public static ProducerAnswer refusal(Errors error) {
+    return new ProducerAnswer(error, NO_PRODUCER, false);
+  }
+}

@@ -1,0 +1,169 @@
+package io.barnabas.transactions.state;
+
+import io.barnabas.coordinator.CoordinatorDecision;
+import io.barnabas.coordinator.CoordinatorRecord;
+import io.barnabas.coordinator.HeapGrowth;
+import io.barnabas.coordinator.NamedTopic;
+import io.barnabas.coordinator.Producer;
+import io.barnabas.coordinator.StateMachine;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.transactions.state.TransactionsState.Held;
+import io.barnabas.world.heap.HeapShare;
+import java.util.Optional;
+import java.util.Set;
+
+/** The transactional ids of one partition of {@code __transaction_state}. Has no state itself. */
+public final class TransactionMachine
+    implements StateMachine<TransactionsState, TransactionCommand, TransactionTimer> {
+  /** Few enough for a topic that takes small batches only. The others wait for the next turn. */
+  private static final int MAX_EXPIRED = 200;
+
+  /** A transactional id with its entries in maps and its timer, without its name and partitions. */
+  private static final int ID_BYTES = 500;
+
+  private final TransactionLimits limits;
+  private final InitProducer producers;
+
+  public TransactionMachine(TransactionLimits limits) {
+    this.limits = limits;
+    producers = new InitProducer(limits);
+  }
+
+  @Override
+  public TransactionsState initial() {
+    return TransactionsState.EMPTY;
+  }
+
+  @Override
+  public TransactionsState replay(TransactionsState state, CoordinatorRecord record) {
+    Optional<String> id = TransactionRecords.id(record.key());
+    if (id.isEmpty()) {
+      return state;
+    }
+    return record.value().isEmpty()
+        ? state.without(id.get())
+        : TransactionRecords.decode(id.get(), record.value().get()).map(state::with).orElse(state);
+  }
+
+  /** This topic has no transactional records. */
+  @Override
+  public TransactionsState replay(
+      TransactionsState state, CoordinatorRecord record, Producer producer) {
+    return replay(state, record);
+  }
+
+  @Override
+  public TransactionsState ended(TransactionsState state, Producer producer, boolean commits) {
+    return state;
+  }
+
+  /** Transactions that end now need no timer: they are tasks. */
+  @Override
+  public CoordinatorDecision<TransactionsState, TransactionTimer> loaded(
+      TransactionsState state, ClusterImage image, long nowMs) {
+    TransactionStep step = new TransactionStep(state, nowMs);
+    for (Transaction transaction : state.transactions().values()) {
+      if (transaction.status() == TransactionStatus.ONGOING) {
+        long leftMs = transaction.startedMs() + transaction.timeoutMs() - nowMs;
+        step.timer(
+            new TransactionTimer.Timeout(transaction.id()),
+            Math.clamp(leftMs, 0, transaction.timeoutMs()));
+      }
+    }
+    step.timer(new TransactionTimer.Expiry(), limits.expiryIntervalMs());
+    return step.decision();
+  }
+
+  /** A deleted partition needs no marker, which the task notices when the transaction ends. */
+  @Override
+  public CoordinatorDecision<TransactionsState, TransactionTimer> deleted(
+      TransactionsState state, Set<NamedTopic> topics, long nowMs) {
+    return CoordinatorDecision.nothing(state);
+  }
+
+  @Override
+  public CoordinatorDecision<TransactionsState, TransactionTimer> decide(
+      TransactionsState state,
+      TransactionCommand command,
+      long waiter,
+      ClusterImage image,
+      long nowMs) {
+    TransactionStep step = new TransactionStep(state, nowMs);
+    decide(step, new Held(command, waiter), image);
+    return step.decision();
+  }
+
+  private void decide(TransactionStep step, Held asked, ClusterImage image) {
+    switch (asked.command()) {
+      case TransactionCommand.Initialise initialise ->
+          producers.initialise(step, initialise, asked, image);
+      case TransactionCommand.Add add -> AddPartitions.add(step, add, asked);
+      case TransactionCommand.End end -> EndTransaction.end(step, end, asked);
+      case TransactionCommand.Marked marked -> {
+        boolean isOver = EndTransaction.marked(step, marked);
+        step.answer(asked.waiter(), marked.ending());
+        if (isOver) {
+          step.release(marked.id()).forEach(held -> decide(step, held, image));
+        }
+      }
+    }
+  }
+
+  @Override
+  public CoordinatorDecision<TransactionsState, TransactionTimer> expired(
+      TransactionsState state, TransactionTimer timer, long nowMs) {
+    TransactionStep step = new TransactionStep(state, nowMs);
+    switch (timer) {
+      case TransactionTimer.Timeout(String id) -> EndTransaction.timedOut(step, id);
+      case TransactionTimer.Hold(String id) -> DeferredCommands.refuseAll(step, id);
+      case TransactionTimer.Expiry _ -> expire(step);
+    }
+    return step.decision();
+  }
+
+  /** Forgets the transactional ids that were not used for long. */
+  private void expire(TransactionStep step) {
+    int expired = 0;
+    for (Transaction transaction : step.state().transactions().values()) {
+      if (transaction.status().isOver()
+          && step.nowMs() - transaction.changedMs() >= limits.idExpirationMs()) {
+        if (expired == MAX_EXPIRED) {
+          step.timer(new TransactionTimer.Expiry(), 0);
+          return;
+        }
+        expired++;
+        step.forget(transaction.id());
+      }
+    }
+    step.timer(new TransactionTimer.Expiry(), limits.expiryIntervalMs());
+  }
+
+  @Override
+  public long bytes(TransactionsState state) {
+    return state.transactions().values().stream().mapToLong(TransactionMachine::bytesOf).sum();
+  }
+
+  @Override
+  public long bytesOf(TransactionsState state, String name) {
+    return state.find(name).map(TransactionMachine::bytesOf).orElse(0L);
+  }
+
+  /** A transaction may always end. */
+  @Override
+  public HeapGrowth growth(
+      TransactionCommand command, TransactionsState before, TransactionsState after) {
+    if (command instanceof TransactionCommand.End || command instanceof TransactionCommand.Marked) {
+      return HeapGrowth.NONE;
+    }
+    Optional<Long> old = before.find(command.id()).map(TransactionMachine::bytesOf);
+    return after
+        .find(command.id())
+        .map(now -> HeapGrowth.of(now.id(), bytesOf(now) - old.orElse(0L), old.isEmpty()))
+        .orElse(HeapGrowth.NONE);
+  }
+
+  /** The timer of an open transaction has its own copy of the id. */
+  private static long bytesOf(Transaction transaction) {
+    return ID_BYTES + 2 * HeapShare.bytesOf(transaction.id()) + transaction.partitions().bytes();
+  }
+}

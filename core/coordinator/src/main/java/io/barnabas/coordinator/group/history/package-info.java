@@ -1,9 +1,0 @@
-/**
- * The recent events of each group: rebalances with their causes, and changes of its offsets that no
- * member made. {@link io.barnabas.coordinator.group.history.GroupHistory} bounds them, and {@link
- * io.barnabas.coordinator.group.history.HistoryRecords} stores them in {@code __consumer_offsets}.
- */
-@NullMarked
-package io.barnabas.coordinator.group.history;
-
-import org.jspecify.annotations.NullMarked;

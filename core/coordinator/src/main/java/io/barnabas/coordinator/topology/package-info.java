@@ -1,9 +1,0 @@
-/**
- * Owns the work of a Kafka Streams application, as pure functions: its topology, the topics and
- * tasks that follow from it, and their assignment. Start at {@link
- * io.barnabas.coordinator.topology.Topology}.
- */
-@NullMarked
-package io.barnabas.coordinator.topology;
-
-import org.jspecify.annotations.NullMarked;
