@@ -101,7 +101,7 @@ record TopicReports(
     }
     return new TopicReport(
         topic.name(),
-        RemoteSegmentsTopic.isInternal(topic.name()),
+        TopicImage.isInternal(topic.name()),
         topic.partitions().values().stream()
             .mapToInt(TopicHealth::replicationFactor)
             .min()

@@ -4,7 +4,7 @@ import io.barnabas.api.Countdown;
 import io.barnabas.api.Handler;
 import io.barnabas.api.LegacyErrors;
 import io.barnabas.control.FutureFailures;
-import io.barnabas.metadata.RemoteSegmentsTopic;
+import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.Call;
 import io.barnabas.replica.manager.ReplicaLookup;
 import io.barnabas.replica.manager.Replicas;
@@ -117,7 +117,7 @@ final class DeleteRecordsHandler extends Handler<DeleteRecordsRequestData> {
     CompletableFuture<Long> lowWatermark;
     try {
       TopicPartition name = new TopicPartition(topic, asked.partitionIndex());
-      if (RemoteSegmentsTopic.isInternal(topic)) {
+      if (TopicImage.isInternal(topic)) {
         throw new InvalidTopicException("Records of internal topics are not deleted");
       }
       lowWatermark = lookup.require(name).deleteRecords(asked.offset());

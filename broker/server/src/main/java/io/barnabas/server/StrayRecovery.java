@@ -8,7 +8,6 @@ import io.barnabas.log.StrayFolders;
 import io.barnabas.log.directory.SeenMetadata;
 import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.quorum.StoredCopy;
 import io.barnabas.quorum.StoredEntries;
@@ -232,7 +231,7 @@ public final class StrayRecovery implements AutoCloseable {
             .filter(StrayPlan.Folder::hasRecords)
             .flatMap(folder -> best.image().topicById(folder.partition().id().topicId()).stream())
             .map(TopicImage::name)
-            .filter(topic -> !RemoteSegmentsTopic.isInternal(topic))
+            .filter(topic -> !TopicImage.isInternal(topic))
             .distinct()
             .sorted()
             .toList();

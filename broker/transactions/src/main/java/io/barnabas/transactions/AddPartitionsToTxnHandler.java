@@ -5,7 +5,6 @@ import io.barnabas.api.Handler;
 import io.barnabas.control.FutureFailures;
 import io.barnabas.coordinator.Producer;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.Call;
 import io.barnabas.transactions.state.PartitionsAnswer;
@@ -159,9 +158,9 @@ final class AddPartitionsToTxnHandler extends Handler<AddPartitionsToTxnRequestD
   /** Only the coordinators of groups write to an internal topic in transactions. */
   private static boolean mayWrite(String topic, Call call) {
     return call.version() < FIRST_OF_BROKERS
-        ? !RemoteSegmentsTopic.isInternal(topic)
+        ? !TopicImage.isInternal(topic)
             && call.access().allows(AclOperation.WRITE, ResourceType.TOPIC, topic)
-        : !RemoteSegmentsTopic.isInternal(topic) || topic.equals(Topic.GROUP_METADATA_TOPIC_NAME);
+        : !TopicImage.isInternal(topic) || topic.equals(Topic.GROUP_METADATA_TOPIC_NAME);
   }
 
   private static Map<TopicPartition, Errors> with(

@@ -4,7 +4,7 @@ import io.barnabas.api.Countdown;
 import io.barnabas.api.Handler;
 import io.barnabas.control.FutureFailures;
 import io.barnabas.log.partition.TransactionEnd;
-import io.barnabas.metadata.RemoteSegmentsTopic;
+import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.Call;
 import io.barnabas.replica.AppendListener;
 import io.barnabas.replica.Replica;
@@ -133,7 +133,7 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
             offsets
                 .write(partition.partition(), end)
                 .whenComplete((done, failure) -> writing.accept(error(failure)));
-      } else if (RemoteSegmentsTopic.isInternal(partition.topic())) {
+      } else if (TopicImage.isInternal(partition.topic())) {
         throw new InvalidTopicException("There are no transactions in " + partition.topic());
       } else {
         replica.endTransaction(end, OptionalInt.empty()).whenAcknowledged(writing);

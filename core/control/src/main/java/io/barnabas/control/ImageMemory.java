@@ -8,7 +8,7 @@ import io.barnabas.metadata.BalancerChange;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.ManagedMove;
 import io.barnabas.metadata.MetadataRecord;
-import io.barnabas.metadata.RemoteSegmentsTopic;
+import io.barnabas.metadata.TopicImage;
 import io.barnabas.world.Clock;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.heap.HeapAccount;
@@ -147,6 +147,6 @@ final class ImageMemory {
             .filter(MetadataRecord.TopicCreated.class::isInstance)
             .map(record -> ((MetadataRecord.TopicCreated) record).name())
             .toList();
-    return !created.isEmpty() && created.stream().allMatch(RemoteSegmentsTopic::isInternal);
+    return !created.isEmpty() && created.stream().allMatch(TopicImage::isInternal);
   }
 }

@@ -5,7 +5,6 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.internals.Topic;
 
 /** The compacted topic that lists the segments in tiered storage. Without it they are lost. */
 public final class RemoteSegmentsTopic {
@@ -39,11 +38,6 @@ public final class RemoteSegmentsTopic {
     Map<String, String> visible = new TreeMap<>(stored);
     visible.remove(GENERATION);
     return visible;
-  }
-
-  /** Whether a topic is this one, or one of Kafka's internal topics. */
-  public static boolean isInternal(String topic) {
-    return Topic.isInternal(topic) || NAME.equals(topic);
   }
 
   /** Whether a topic with these settings of its own keeps every committed entry. */

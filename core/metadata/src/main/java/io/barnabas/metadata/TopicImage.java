@@ -5,10 +5,16 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.IntBinaryOperator;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
 import org.pcollections.PMap;
 
 /** A topic and its partitions by number. */
 public record TopicImage(String name, Uuid id, PMap<Integer, PartitionImage> partitions) {
+  /** Whether a topic is internal: one of Kafka's, or one that only Barnabas has. */
+  public static boolean isInternal(String name) {
+    return Topic.isInternal(name) || RemoteSegmentsTopic.NAME.equals(name);
+  }
+
   /**
    * The records that raise leader epochs, under the same leaders.
    *

@@ -7,6 +7,7 @@ import io.barnabas.metadata.partition.Elections;
 import io.barnabas.metadata.partition.PartitionChange;
 import io.barnabas.replica.isr.LogBounds;
 import io.barnabas.replica.isr.Role;
+import io.barnabas.replica.remote.RemotePrefix;
 import io.barnabas.replica.throttle.MoveThrottle;
 import io.barnabas.replica.throttle.ReplicaThrottle;
 import java.io.IOException;
@@ -21,7 +22,7 @@ record FollowerReads(
     ReplicaContext context,
     ReplicationState replication,
     ReplicaReads reads,
-    TieredReplica tiering,
+    RemotePrefix prefix,
     ReplicaThrottle sending) {
   /** As {@link Replica#read(FetchSpec, FollowerFetch)}. */
   ReplicaRead read(Role.Leader leader, FetchSpec spec, FollowerFetch follower) {
@@ -87,6 +88,6 @@ record FollowerReads(
     Optional<MoveThrottle> move = context.throttles().balancing().of(log.id(), follower.broker());
     return move.isPresent()
         && !leader.isr().contains(follower.broker())
-        && !move.get().admits(read.records().sizeBytes(), tiering.bytesToCopy());
+        && !move.get().admits(read.records().sizeBytes(), prefix.bytesToCopy());
   }
 }

@@ -9,7 +9,6 @@ import io.barnabas.log.partition.OffsetAndTimestamp;
 import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.log.producer.VerificationGuard;
 import io.barnabas.log.segment.EpochEnd;
-import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.replica.isr.Role;
 import io.barnabas.replica.isr.TopicMode;
 import io.barnabas.replica.manager.Replicas;
@@ -40,6 +39,7 @@ public final class Replica {
   private final RoleChecks roles;
   private final TieredReplica tiering;
   private final ReplicaReads reads;
+  private final TieredReads tieredReads;
   private final FollowerReads followerReads;
   private final MissedMarkerCheck missedMarkerCheck = new MissedMarkerCheck();
   private final CompactedEnds compactedEnds;
@@ -66,15 +66,13 @@ public final class Replica {
     roles = new RoleChecks(log.id(), replication);
     tiering = new TieredReplica(log, replication, context.remoteLog());
     reads = new ReplicaReads(log, replication, tiering);
+    tieredReads = new TieredReads(log, replication, reads, tiering);
     followerReads = new FollowerReads(log, context, replication, reads, tiering, sending);
     compactedEnds = new CompactedEnds(log, context.nodeId(), replication::role);
     // Before the high watermark, which lets compaction begin.
     log.watchCompactedByOthers(() -> compactedEnds.ofOthers(context.nodeId()));
     log.watchHighWatermark(replication::highWatermark);
-    log.watchTieredEnd(tiering::endForRetention);
-    if (log.id().topic().equals(RemoteSegmentsTopic.NAME)) {
-      log.allowReserve();
-    }
+    tiering.watchLog();
     // The listener comes first: a flush between the two steps would go unnoticed.
     log.onFlushed(end -> replication.advance());
     update(role, config);
@@ -163,6 +161,11 @@ public final class Replica {
             local.logEndOffset(),
             local.acknowledgedEnd())
         : local;
+  }
+
+  /** The log start offset for the response to an append. */
+  public long logStartOffset(Appended appended) {
+    return tiering.isEnabled() ? view().logStartOffset() : appended.logStartOffset();
   }
 
   /** The in-sync replicas in the cluster metadata; none if this node does not lead. */
@@ -283,7 +286,7 @@ public final class Replica {
           "Offset %s of %s is not here yet".formatted(spec.fetchOffset(), id().topicPartition()));
     }
     try {
-      return reads.read(role, spec);
+      return tiering.isEnabled() ? tieredReads.read(role, spec) : reads.readLocal(role, spec);
     } catch (IOException e) {
       throw ReplicaErrors.storage(id(), e);
     }

@@ -6,11 +6,9 @@ import io.barnabas.log.partition.OffsetAndTimestamp;
 import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.log.segment.LogSlice;
 import io.barnabas.replica.isr.Role;
-import io.barnabas.replica.remote.TieredEpochs;
-import io.barnabas.replica.remote.TieredRange;
+import io.barnabas.replica.remote.RemotePrefix;
 import java.io.IOException;
 import java.util.Optional;
-import org.apache.kafka.common.errors.OffsetNotAvailableException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
@@ -22,119 +20,12 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 final class ReplicaReads {
   private final PartitionLog log;
   private final ReplicationState replication;
-  private final TieredReplica tiering;
-  private final TieredEpochs tieredEpochs;
+  private final RemotePrefix prefix;
 
-  ReplicaReads(PartitionLog log, ReplicationState replication, TieredReplica tiering) {
+  ReplicaReads(PartitionLog log, ReplicationState replication, RemotePrefix prefix) {
     this.log = log;
     this.replication = replication;
-    this.tiering = tiering;
-    tieredEpochs = new TieredEpochs(offset -> tiering.read(offset, 1, true));
-  }
-
-  /** As {@link Replica#read}. */
-  ReplicaRead read(Role role, FetchSpec spec) throws IOException {
-    if (!tiering.isEnabled()) {
-      return readLocal(role, spec);
-    }
-    try {
-      if (spec.fetchOffset() >= log.view().logStartOffset()) {
-        return readFromLocalStart(role, spec);
-      }
-    } catch (OffsetOutOfRangeException e) {
-      // Local retention may have passed the offset just now.
-      if (spec.fetchOffset() >= log.view().logStartOffset()) {
-        throw e;
-      }
-    }
-    return readTiered(role, spec);
-  }
-
-  private ReplicaRead readFromLocalStart(Role role, FetchSpec spec) throws IOException {
-    long localStart = log.view().logStartOffset();
-    int epoch = spec.lastFetchedEpoch().orElse(-1);
-    boolean mayBeForgotten = epoch >= 0 && tiering.startOffset(localStart) < localStart;
-    if (mayBeForgotten
-        && spec.fetchOffset() == localStart
-        && epoch != log.epochOf(localStart).value()) {
-      Optional<ReplicaRead> instead = compareWithTiered(role, spec);
-      if (instead.isPresent()) {
-        return instead.get();
-      }
-    }
-    ReplicaRead read = readLocal(role, spec);
-    if (mayBeForgotten
-        && role instanceof Role.Leader
-        && read.divergingEpoch().filter(end -> end.endOffset() <= localStart).isPresent()) {
-      return divergedBelow(role, spec, localStart);
-    }
-    return read.withStart(tiering.startOffset(read.logStartOffset()));
-  }
-
-  private ReplicaRead readTiered(Role role, FetchSpec spec) throws IOException {
-    if (!(role instanceof Role.Leader)) {
-      throw ReplicaErrors.notLeader(log.id());
-    }
-    ReplicaRead bounds = nothing(spec, replication.highWatermark());
-    long offset = spec.fetchOffset();
-    if (offset < bounds.logStartOffset()) {
-      checkStill(role);
-      throw belowStart(offset, bounds.logStartOffset());
-    }
-    if (spec.lastFetchedEpoch().isPresent()
-        && offset > bounds.logStartOffset()
-        && (spec.maxBytes() > 0 || spec.atLeastOneBatch())) {
-      Optional<ReplicaRead> instead = compareWithTiered(role, spec);
-      if (instead.isPresent()) {
-        return instead.get();
-      }
-    }
-    return bounds.with(
-        tiering.read(offset, spec.maxBytes(), spec.atLeastOneBatch()), Optional.empty());
-  }
-
-  /**
-   * The log has forgotten the epochs below the local start, so the reader's last batch is compared
-   * with the tiered one. Empty if they agree; otherwise the response.
-   */
-  private Optional<ReplicaRead> compareWithTiered(Role role, FetchSpec spec) throws IOException {
-    if (!(role instanceof Role.Leader)) {
-      throw ReplicaErrors.notLeader(log.id());
-    }
-    int epoch = spec.lastFetchedEpoch().orElseThrow();
-    long last = spec.fetchOffset() - 1;
-    TieredRange range = tiering.range();
-    if (range.endOffset() == spec.fetchOffset() && range.lastEpoch() == epoch) {
-      return Optional.empty();
-    }
-    try (LogSlice batch = tiering.read(last, 1, true)) {
-      if (batch == LogSlice.PENDING) {
-        return Optional.of(pending(spec));
-      } else if (!TieredReplica.hasOtherEpoch(batch, last, epoch)) {
-        return Optional.empty();
-      }
-    }
-    return Optional.of(divergedBelow(role, spec, last));
-  }
-
-  /** For a reader that has at most the records below an offset in common with this log. */
-  private ReplicaRead divergedBelow(Role role, FetchSpec spec, long offset) throws IOException {
-    ReplicaRead bounds = nothing(spec, replication.highWatermark());
-    Optional<EpochEnd> end =
-        tieredEpochs.endOf(spec.lastFetchedEpoch().orElseThrow(), bounds.logStartOffset(), offset);
-    checkStill(role);
-    return end.isPresent() ? bounds.with(LogSlice.EMPTY, end) : pending(spec);
-  }
-
-  /** At the end of the log, an empty response would tell the reader that it has caught up. */
-  private ReplicaRead pending(FetchSpec spec) {
-    long highWatermark = replication.highWatermark();
-    if (spec.fetchOffset() >= highWatermark) {
-      throw new OffsetNotAvailableException(
-          "The leader of %s is reading the reader's last epoch from tiered storage"
-              .formatted(log.id().topicPartition()));
-    }
-    return nothing(spec, highWatermark).with(LogSlice.PENDING, Optional.empty());
+    this.prefix = prefix;
   }
 
   /** Reads as if the partition began at the local start. */
@@ -197,7 +88,7 @@ final class ReplicaReads {
         : log.endOffsetForEpoch(Math.min(epoch, latest));
   }
 
-  private void checkStill(Role before) {
+  void checkStill(Role before) {
     Role now = replication.roleAfterChange();
     if (now.leaderEpoch() != before.leaderEpoch()
         || now instanceof Role.Leader != before instanceof Role.Leader) {
@@ -222,7 +113,7 @@ final class ReplicaReads {
         LogSlice.EMPTY,
         highWatermark,
         stable,
-        tiering.startOffset(view.logStartOffset()),
+        prefix.startOffset(view.logStartOffset()),
         end(view, spec, highWatermark, stable),
         Optional.empty());
   }
@@ -281,7 +172,7 @@ final class ReplicaReads {
         : Optional.empty();
   }
 
-  private OffsetOutOfRangeException belowStart(long offset, long start) {
+  OffsetOutOfRangeException belowStart(long offset, long start) {
     return new OffsetOutOfRangeException(
         "Offset %s is below the log start offset %s of %s"
             .formatted(offset, start, log.id().topicPartition()));
@@ -296,33 +187,17 @@ final class ReplicaReads {
         || timestampMs == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) {
       long local = log.view().logStartOffset();
       long start =
-          timestampMs == ListOffsetsRequest.EARLIEST_TIMESTAMP ? tiering.startOffset(local) : local;
+          timestampMs == ListOffsetsRequest.EARLIEST_TIMESTAMP ? prefix.startOffset(local) : local;
       return at(start, log.epochOf(start).value());
     } else if (timestampMs == ListOffsetsRequest.MAX_TIMESTAMP) {
       return log.maxTimestamp(upTo);
     } else if (timestampMs < 0) {
-      return tieredOffset(timestampMs).orElse(none);
+      return prefix.boundary(timestampMs).orElse(none);
     }
     return log.offsetForTimestamp(timestampMs).filter(f -> f.offset() < upTo).orElse(none);
   }
 
-  /** The last tiered offset, or the next one to upload. Only the leader knows them. */
-  private Optional<OffsetAndTimestamp> tieredOffset(long kind) {
-    long localStart = log.view().logStartOffset();
-    TieredRange range = tiering.range();
-    if (tiering.electedEpoch().isEmpty()) {
-      return Optional.empty();
-    }
-    if (kind == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP) {
-      return range.isContinuedAt(localStart)
-          ? Optional.of(at(range.endOffset() - 1, range.lastEpoch()))
-          : Optional.empty();
-    }
-    long next = Math.max(range.endOffset(), localStart);
-    return Optional.of(at(next, log.epochOf(next).value()));
-  }
-
-  private static OffsetAndTimestamp at(long offset, int epoch) {
+  static OffsetAndTimestamp at(long offset, int epoch) {
     return new OffsetAndTimestamp(offset, -1, epoch < 0 ? Optional.empty() : Optional.of(epoch));
   }
 }

@@ -7,8 +7,10 @@ import io.barnabas.log.partition.OffsetAndTimestamp;
 import io.barnabas.log.segment.LogSlice;
 import io.barnabas.log.tiered.Upload;
 import io.barnabas.log.tiered.UploadBacklog;
+import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.replica.isr.Role;
 import io.barnabas.replica.remote.RemoteLog;
+import io.barnabas.replica.remote.RemotePrefix;
 import io.barnabas.replica.remote.RemoteReader;
 import io.barnabas.replica.remote.TieredEnd;
 import io.barnabas.replica.remote.TieredLeadership;
@@ -31,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * local start; only the leader knows the partition's. A method with a leader epoch throws an {@link
  * ApiException} unless this node is elected in it. Thread-safe.
  */
-public final class TieredReplica {
+public final class TieredReplica implements RemotePrefix {
   private static final Logger LOG = LoggerFactory.getLogger(TieredReplica.class);
 
   private final PartitionLog log;
@@ -192,7 +194,7 @@ public final class TieredReplica {
     return log.uploads().backlog(range().endOffset());
   }
 
-  /** The bytes that a new replica copies from this leader; all bytes of a follower. */
+  @Override
   public long bytesToCopy() {
     return replication.tiered().isCurrent() ? backlog().totalBytes() : log.sizeBytes();
   }
@@ -202,8 +204,16 @@ public final class TieredReplica {
     return remote().reader().end(log.id());
   }
 
+  /** Connects the log's retention. The list of remote segments may also use the disk's reserve. */
+  void watchLog() {
+    log.watchTieredEnd(this::endForRetention);
+    if (log.id().topic().equals(RemoteSegmentsTopic.NAME)) {
+      log.allowReserve();
+    }
+  }
+
   /** As {@link PartitionLog#watchTieredEnd}. Followers take their local start from the leader. */
-  OptionalLong endForRetention() {
+  private OptionalLong endForRetention() {
     TieredLeadership known = replication.tiered();
     if (!known.isCurrent()) {
       return OptionalLong.of(0);
@@ -213,10 +223,24 @@ public final class TieredReplica {
         : OptionalLong.empty();
   }
 
-  /**
-   * The partition's log start offset. A follower of a tiered partition knows only a lower bound.
-   */
-  long startOffset(long localStart) {
+  @Override
+  public Optional<OffsetAndTimestamp> boundary(long kind) {
+    long localStart = log.view().logStartOffset();
+    TieredRange range = range();
+    if (electedEpoch().isEmpty()) {
+      return Optional.empty();
+    }
+    if (kind == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP) {
+      return range.isContinuedAt(localStart)
+          ? Optional.of(ReplicaReads.at(range.endOffset() - 1, range.lastEpoch()))
+          : Optional.empty();
+    }
+    long next = Math.max(range.endOffset(), localStart);
+    return Optional.of(ReplicaReads.at(next, log.epochOf(next).value()));
+  }
+
+  @Override
+  public long startOffset(long localStart) {
     if (!isEnabled()) {
       return localStart;
     }

@@ -396,7 +396,7 @@ class ReplicasFaultTest {
                           ReadLimit.LOG_END,
                           true,
                           -1);
-                  assertThatThrownBy(() -> reads.read(before, beyond))
+                  assertThatThrownBy(() -> reads.readLocal(before, beyond))
                       .isInstanceOf(NotLeaderOrFollowerException.class);
                 }));
   }

@@ -4,7 +4,7 @@ import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.Outcomes;
 import io.barnabas.admin.config.ResourceSettings;
-import io.barnabas.metadata.RemoteSegmentsTopic;
+import io.barnabas.metadata.TopicImage;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +75,7 @@ public final class Topics {
    */
   static void refuseInternal(Collection<String> topics) {
     List<String> internal =
-        topics.stream().filter(RemoteSegmentsTopic::isInternal).distinct().sorted().toList();
+        topics.stream().filter(TopicImage::isInternal).distinct().sorted().toList();
     if (!internal.isEmpty()) {
       throw new AdminException(
           ("Internal topics hold the state of groups, transactions and tiered storage: %s."

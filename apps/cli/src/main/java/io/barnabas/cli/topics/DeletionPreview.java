@@ -7,7 +7,7 @@ import io.barnabas.admin.changes.TopicDeletion;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.topics.Topics;
 import io.barnabas.admin.units.Amounts;
-import io.barnabas.metadata.RemoteSegmentsTopic;
+import io.barnabas.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +31,7 @@ record DeletionPreview(List<String> losses, Set<String> existing, Map<String, Uu
     List<String> losses = new ArrayList<>();
     Map<String, Uuid> ids = new HashMap<>();
     for (String name : names.stream().distinct().filter(existing::contains).toList()) {
-      if (RemoteSegmentsTopic.isInternal(name)) {
+      if (TopicImage.isInternal(name)) {
         losses.add(name + " is internal: the cluster's state in it is deleted.");
         continue;
       }

@@ -27,7 +27,7 @@ import io.barnabas.cli.options.Confirmation;
 import io.barnabas.cli.options.ThrottleOption;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
-import io.barnabas.metadata.RemoteSegmentsTopic;
+import io.barnabas.metadata.TopicImage;
 import io.barnabas.reports.json.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -366,7 +366,7 @@ public final class TopicsCommand extends CommandGroup {
     @Override
     protected void run(ClientFactory cluster, Output out) {
       try (Admin admin = cluster.admin()) {
-        boolean isRefused = !force && names.stream().anyMatch(RemoteSegmentsTopic::isInternal);
+        boolean isRefused = !force && names.stream().anyMatch(TopicImage::isInternal);
         report(
             confirmation.isNeeded(out) && !isRefused
                 ? deleteIfAgreed(cluster, admin, out)

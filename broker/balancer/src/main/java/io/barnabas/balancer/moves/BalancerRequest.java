@@ -2,7 +2,7 @@ package io.barnabas.balancer.moves;
 
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ManagedMove.Pace;
-import io.barnabas.metadata.RemoteSegmentsTopic;
+import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.encoding.RecordInput;
 import io.barnabas.metadata.encoding.RecordOutput;
 import io.barnabas.metadata.encoding.UnreadableMetadataException;
@@ -64,7 +64,7 @@ public sealed interface BalancerRequest {
   record Pins(Optional<String> topic, Optional<Integer> partition, boolean isOn)
       implements BalancerRequest {
     public boolean selects(String name, int number) {
-      return topic.map(name::equals).orElse(!isOn || !RemoteSegmentsTopic.isInternal(name))
+      return topic.map(name::equals).orElse(!isOn || !TopicImage.isInternal(name))
           && partition.stream().allMatch(each -> each == number);
     }
   }

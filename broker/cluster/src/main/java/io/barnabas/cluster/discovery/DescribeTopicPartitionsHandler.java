@@ -4,7 +4,6 @@ import io.barnabas.api.AccessChecks;
 import io.barnabas.api.AuthorizedOperations;
 import io.barnabas.api.Handler;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
@@ -127,7 +126,7 @@ final class DescribeTopicPartitionsHandler extends Handler<DescribeTopicPartitio
         Topic.isValid(name) ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.INVALID_TOPIC_EXCEPTION;
     return new DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic()
         .setName(name)
-        .setIsInternal(RemoteSegmentsTopic.isInternal(name))
+        .setIsInternal(TopicImage.isInternal(name))
         .setTopicAuthorizedOperations(AuthorizedOperations.onTopic(access, name))
         .setErrorCode(error.code());
   }
@@ -138,7 +137,7 @@ final class DescribeTopicPartitionsHandler extends Handler<DescribeTopicPartitio
         new DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic()
             .setName(topic.name())
             .setTopicId(topic.id())
-            .setIsInternal(RemoteSegmentsTopic.isInternal(topic.name()))
+            .setIsInternal(TopicImage.isInternal(topic.name()))
             .setTopicAuthorizedOperations(AuthorizedOperations.onTopic(access, topic.name()));
     for (ListenerView.Shown partition : partitions) {
       answer

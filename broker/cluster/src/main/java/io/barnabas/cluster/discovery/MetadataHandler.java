@@ -5,7 +5,6 @@ import io.barnabas.api.AuthorizedOperations;
 import io.barnabas.api.Handler;
 import io.barnabas.api.LegacyErrors;
 import io.barnabas.api.pipeline.TopicCreator;
-import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
@@ -181,14 +180,14 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
     }
     boolean valid = Topic.isValid(name);
     if (creates && !shown.mayCreate(name)) {
-      return forbidden(name).setIsInternal(RemoteSegmentsTopic.isInternal(name));
+      return forbidden(name).setIsInternal(TopicImage.isInternal(name));
     }
     if (valid && creates) {
       creator.begin(name, call);
     }
     return new MetadataResponseTopic()
         .setName(name)
-        .setIsInternal(RemoteSegmentsTopic.isInternal(name))
+        .setIsInternal(TopicImage.isInternal(name))
         .setTopicAuthorizedOperations(shown.operationsOn(name))
         .setErrorCode(
             (valid ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.INVALID_TOPIC_EXCEPTION).code());
@@ -199,7 +198,7 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
         new MetadataResponseTopic()
             .setName(topic.name())
             .setTopicId(topic.id())
-            .setIsInternal(RemoteSegmentsTopic.isInternal(topic.name()))
+            .setIsInternal(TopicImage.isInternal(topic.name()))
             .setTopicAuthorizedOperations(shown.operationsOn(topic.name()));
     for (ListenerView.Shown partition : shown.view().partitions(topic)) {
       answer

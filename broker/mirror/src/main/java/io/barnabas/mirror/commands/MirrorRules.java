@@ -1,6 +1,6 @@
 package io.barnabas.mirror.commands;
 
-import io.barnabas.metadata.RemoteSegmentsTopic;
+import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.settings.TieredTopicSettings;
 import io.barnabas.metadata.settings.TopicSettings;
 import java.util.List;
@@ -49,7 +49,7 @@ public final class MirrorRules {
 
   /** Whether a topic belongs to its cluster, and is never copied. */
   public static boolean isInternal(String topic) {
-    return RemoteSegmentsTopic.isInternal(topic)
+    return TopicImage.isInternal(topic)
         || topic.equals(Topic.CLUSTER_METADATA_TOPIC_NAME)
         || topic.equals("__remote_log_metadata");
   }

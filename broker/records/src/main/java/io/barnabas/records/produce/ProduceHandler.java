@@ -9,7 +9,6 @@ import io.barnabas.log.partition.Appended;
 import io.barnabas.log.producer.VerificationGuard;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.ErrorMessages;
-import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.Call;
 import io.barnabas.replica.Acks;
@@ -31,6 +30,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
@@ -81,7 +81,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
   private static final int FIRST_WITH_TOPIC_IDS = 13;
   private static final int FIRST_WITH_ZSTD = 7;
 
-  /** The only client that may write to internal topics. */
+  /** The only client that may write to Kafka's internal topics. None may write to our own. */
   private static final String ADMIN_CLIENT = "__admin_client";
 
   /** Every live node learns of a new leader in much less time. */
@@ -267,10 +267,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
       response
           .setBaseOffset(ticket.appended().firstOffset())
           .setLogAppendTimeMs(ticket.appended().logAppendTimeMs())
-          .setLogStartOffset(
-              replica.tiering().isEnabled()
-                  ? replica.view().logStartOffset()
-                  : ticket.appended().logStartOffset());
+          .setLogStartOffset(replica.logStartOffset(ticket.appended()));
       answer.await(replica, response, ticket);
     } catch (RefusedRecordsException e) {
       refuse(response, e.error(), e, replica);
@@ -321,8 +318,8 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
       // The topic has arrived during the wait, or the replicas do not know of its deletion yet.
       AccessChecks.require(call.access(), AclOperation.WRITE, name);
     }
-    if (RemoteSegmentsTopic.isInternal(name)
-        && (!ADMIN_CLIENT.equals(call.clientId()) || name.equals(RemoteSegmentsTopic.NAME))) {
+    if (TopicImage.isInternal(name)
+        && (!ADMIN_CLIENT.equals(call.clientId()) || !Topic.isInternal(name))) {
       throw new InvalidTopicException("Clients cannot write to the internal topic " + name);
     }
     return replica;

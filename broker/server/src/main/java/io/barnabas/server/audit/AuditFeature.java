@@ -10,7 +10,7 @@ import io.barnabas.api.Route;
 import io.barnabas.api.audit.AuditTrail;
 import io.barnabas.api.pipeline.InternalClient;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.RemoteSegmentsTopic;
+import io.barnabas.metadata.TopicImage;
 import io.barnabas.settings.Declarations;
 import io.barnabas.settings.NewTopicSettings;
 import io.barnabas.settings.NodeSettings;
@@ -53,7 +53,7 @@ public record AuditFeature(
       } catch (InvalidTopicException e) {
         throw new ConfigException(name, topic, e.getMessage());
       }
-      if (RemoteSegmentsTopic.isInternal(topic)) {
+      if (TopicImage.isInternal(topic)) {
         throw new ConfigException(name, topic, "Kafka keeps its own records there");
       }
     }

@@ -9,8 +9,8 @@ import io.barnabas.metadata.Features;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MetadataRecord.FeatureRange;
 import io.barnabas.metadata.ReleaseLevels;
-import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.ShareStateTopic;
+import io.barnabas.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -72,8 +72,7 @@ public record UpdateFeatures(int nodeId, List<Update> updates, boolean validateO
    */
   private static List<MetadataRecord> pinsOfEarlierPlacements(ClusterImage image) {
     return image.topics().values().stream()
-        .filter(
-            topic -> image.brokers().size() > 1 && !RemoteSegmentsTopic.isInternal(topic.name()))
+        .filter(topic -> image.brokers().size() > 1 && !TopicImage.isInternal(topic.name()))
         .flatMap(
             topic -> topic.partitions().keySet().stream().map(n -> new PartitionId(topic.id(), n)))
         .limit(MOST_PINS)

@@ -70,7 +70,7 @@ public final class TieredTopicSettings {
         isTiered(before) || isOn(SYSTEM_ENABLE, inherited),
         "Tiered storage is disabled: start all nodes with %s=true.",
         SYSTEM_ENABLE);
-    require(!RemoteSegmentsTopic.isInternal(topic), "An internal topic cannot be tiered.");
+    require(!TopicImage.isInternal(topic), "An internal topic cannot be tiered.");
     require(
         !TopicSettings.valueOf("cleanup.policy", after, inherited).contains("compact"),
         "A compacted topic cannot be tiered.");

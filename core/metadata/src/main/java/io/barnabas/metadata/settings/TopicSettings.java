@@ -14,6 +14,7 @@ import static org.apache.kafka.common.config.ConfigDef.ValidString.in;
 
 import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.ShareStateTopic;
+import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.TransactionTopic;
 import java.util.HashMap;
 import java.util.List;
@@ -130,7 +131,7 @@ public final class TopicSettings {
       String topic, Map<String, String> own, Map<String, String> inherited) {
     validate(own, inherited);
     String flushed = own.getOrDefault(FLUSH_MESSAGES, "1");
-    if (RemoteSegmentsTopic.isInternal(topic) && Long.parseLong(flushed.trim()) != 1) {
+    if (TopicImage.isInternal(topic) && Long.parseLong(flushed.trim()) != 1) {
       throw new InvalidConfigurationException(
           "Invalid value %s for configuration flush.messages: Value must be 1 in an internal topic"
               .formatted(flushed));
@@ -156,7 +157,7 @@ public final class TopicSettings {
    * acknowledgement, and retention never deletes the state of share groups.
    */
   public static Map<String, String> inheritedBy(String topic, Map<String, String> inherited) {
-    if (!RemoteSegmentsTopic.isInternal(topic)) {
+    if (!TopicImage.isInternal(topic)) {
       return inherited;
     }
     Map<String, String> stronger = new HashMap<>(inherited);

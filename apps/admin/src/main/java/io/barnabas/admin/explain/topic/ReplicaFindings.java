@@ -10,7 +10,7 @@ import io.barnabas.admin.topics.PartitionPage;
 import io.barnabas.admin.topics.PartitionView;
 import io.barnabas.admin.topics.PartitionView.ReplicaPosition;
 import io.barnabas.admin.units.Amounts;
-import io.barnabas.metadata.RemoteSegmentsTopic;
+import io.barnabas.metadata.TopicImage;
 import io.barnabas.reports.events.Event;
 import io.barnabas.reports.events.EventKind;
 import java.util.ArrayList;
@@ -61,7 +61,7 @@ public final class ReplicaFindings {
             each -> each.leader().isEmpty() ? offline(each, brokers) : led(each, brokers, silent))
         .sorted(
             Comparator.comparing((Case each) -> each.key().symptom())
-                .thenComparing(each -> RemoteSegmentsTopic.isInternal(each.id().topic())))
+                .thenComparing(each -> TopicImage.isInternal(each.id().topic())))
         .forEach(each -> alike.computeIfAbsent(each.key(), _ -> new ArrayList<>()).add(each));
     return Stream.concat(
             alike.values().stream().map(ReplicaFindings::finding),
