@@ -125,5 +125,10 @@
       <artifactId>slf4j-api</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.barnabas</groupId>
+      <artifactId>barnabas-balancer</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

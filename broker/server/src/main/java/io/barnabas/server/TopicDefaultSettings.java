@@ -11,7 +11,7 @@ import static org.apache.kafka.common.config.ConfigDef.Range.between;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
-import io.barnabas.metadata.config.ClusterDefaults;
+import io.barnabas.metadata.cluster.ClusterDefaults;
 import io.barnabas.metadata.settings.DecimalRange;
 import io.barnabas.settings.Declarations;
 import io.barnabas.settings.NodeSettings;

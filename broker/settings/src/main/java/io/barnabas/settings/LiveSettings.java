@@ -1,7 +1,7 @@
 package io.barnabas.settings;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.config.ClusterDefaults;
+import io.barnabas.metadata.cluster.ClusterDefaults;
 import io.barnabas.settings.SettingDescriptions.Description;
 import java.nio.file.Path;
 import java.util.ArrayList;

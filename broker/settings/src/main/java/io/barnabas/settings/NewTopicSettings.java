@@ -4,7 +4,7 @@ import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 import static org.apache.kafka.common.config.ConfigDef.Range.between;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.config.ClusterDefaults;
+import io.barnabas.metadata.cluster.ClusterDefaults;
 
 /** The partitions and replicas of topics that are created without a count, by any feature. */
 public final class NewTopicSettings {

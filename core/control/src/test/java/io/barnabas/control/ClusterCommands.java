@@ -3,6 +3,7 @@ package io.barnabas.control;
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
+import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
@@ -11,13 +12,11 @@ import io.barnabas.metadata.cluster.BrokerHeartbeat;
 import io.barnabas.metadata.cluster.FenceBrokers;
 import io.barnabas.metadata.cluster.RegisterBroker;
 import io.barnabas.metadata.cluster.UnregisterBroker;
-import io.barnabas.metadata.config.IncrementalAlterConfigs;
 import io.barnabas.metadata.partition.AlterPartition;
 import io.barnabas.metadata.partition.AssignReplicasToDirs;
 import io.barnabas.metadata.partition.ElectLeaders;
+import io.barnabas.metadata.partition.Elections;
 import io.barnabas.metadata.partition.RestorePreferredLeaders;
-import io.barnabas.metadata.settings.BrokerSettings;
-import io.barnabas.metadata.settings.GroupBounds;
 import io.barnabas.metadata.topic.AlterPartitionReassignments;
 import io.barnabas.metadata.topic.CreatePartitions;
 import io.barnabas.metadata.topic.CreateTopics;
@@ -29,12 +28,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
@@ -46,17 +42,6 @@ final class ClusterCommands {
 
   private static final List<String> TOPICS = List.of("a", "b", "c", "d");
   private static final TopicDefaults DEFAULTS = new TopicDefaults(2, 2, Map.of());
-  private static final BrokerSettings BROKER_SETTINGS =
-      new BrokerSettings(
-          new ConfigDef()
-              .define("min.insync.replicas", ConfigDef.Type.INT, 1, ConfigDef.Importance.LOW, "")
-              .define(
-                  "unclean.leader.election.enable",
-                  ConfigDef.Type.BOOLEAN,
-                  false,
-                  ConfigDef.Importance.LOW,
-                  ""),
-          Set.of());
 
   private final Randomness random;
   private long lastId;
@@ -131,25 +116,33 @@ final class ClusterCommands {
         PartitionQuota.UNLIMITED);
   }
 
-  private IncrementalAlterConfigs configs() {
+  private Command<?> configs() {
     ConfigResource resource =
         oneIn(4)
             ? new ConfigResource(ConfigResource.Type.BROKER, "")
             : new ConfigResource(ConfigResource.Type.TOPIC, pick(TOPICS));
-    IncrementalAlterConfigs.Op op =
-        oneIn(3)
-            ? new IncrementalAlterConfigs.Op(
-                "unclean.leader.election.enable", OpType.SET, Optional.of(String.valueOf(oneIn(3))))
-            : new IncrementalAlterConfigs.Op(
-                "min.insync.replicas",
-                oneIn(4) ? OpType.DELETE : OpType.SET,
-                Optional.of(String.valueOf(1 + below(3))));
-    return new IncrementalAlterConfigs(
-        List.of(new IncrementalAlterConfigs.Change(resource, List.of(op))),
-        false,
-        Map.of(),
-        BROKER_SETTINGS,
-        GroupBounds.DEFAULTS);
+    if (oneIn(3)) {
+      return setting(resource, Elections.UNCLEAN, Optional.of(String.valueOf(oneIn(3))));
+    }
+    boolean isDeleted = oneIn(4);
+    Optional<String> value = Optional.of(String.valueOf(1 + below(3)));
+    return setting(resource, Elections.MIN_INSYNC_REPLICAS, isDeleted ? Optional.empty() : value);
+  }
+
+  /** Decides as IncrementalAlterConfigs does, which never deletes the cluster's minimum. */
+  private static Command<?> setting(ConfigResource resource, String name, Optional<String> value) {
+    return (image, _) -> {
+      boolean isAllowed =
+          resource.type() == ConfigResource.Type.TOPIC
+              ? image.topicByName(resource.name()).isPresent()
+              : value.isPresent();
+      List<MetadataRecord> records = new ArrayList<>();
+      if (isAllowed && !value.equals(Optional.ofNullable(image.configsOf(resource).get(name)))) {
+        records.add(new MetadataRecord.ConfigChanged(resource, name, value));
+      }
+      records.addAll(Elections.afterSettings(image, records));
+      return new Decision<>(records, isAllowed);
+    };
   }
 
   private FenceBrokers fence(ClusterImage image) {

@@ -1,6 +1,5 @@
 package io.barnabas.metadata;
 
-import io.barnabas.metadata.security.Authorizer;
 import java.util.Arrays;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
@@ -13,7 +12,7 @@ import org.pcollections.PMap;
 /**
  * The ACLs, the quotas, the credentials of users, and the delegation tokens.
  *
- * @param aclIndex the same ACLs, for {@link Authorizer}
+ * @param aclIndex the same ACLs, for the authorizer
  * @param delegationTokens by their ids; an expired token stays until the controller removes it
  * @param hadDelegationTokens whether the cluster has ever had such a token
  */

@@ -4,7 +4,8 @@
  * {@link io.barnabas.metadata.MetadataRecord}.
  *
  * <p>A request to the controller is a {@link io.barnabas.metadata.Command}, which decides on
- * records and a response. The subpackages have the commands, by subject.
+ * records and a response. The subpackages have the commands that the controller or several features
+ * submit, by subject.
  */
 @NullMarked
 package io.barnabas.metadata;

@@ -71,7 +71,9 @@ class ArchitectureTest {
           // The group machine stores share groups in __consumer_offsets.
           entry("queues", union(BELOW_FEATURES, Set.of("groups"))),
           entry("server", union(BELOW_FEATURES, FEATURES)),
-          entry("admin", Set.of("world", "log", "metadata", "reports", "balancer", "mirror")),
+          entry(
+              "admin",
+              Set.of("world", "log", "metadata", "reports", "balancer", "mirror", "security")),
           entry(
               "console",
               union(
@@ -90,6 +92,7 @@ class ArchitectureTest {
                   "cluster",
                   "balancer",
                   "mirror",
+                  "security",
                   "server",
                   "admin",
                   "console")));

@@ -2,10 +2,10 @@ package io.barnabas.admin.security;
 
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.InvalidArgumentException;
-import io.barnabas.metadata.security.Authorizer;
-import io.barnabas.metadata.security.Authorizer.Subject;
-import io.barnabas.metadata.security.Authorizer.Verdict;
 import io.barnabas.reports.json.Json;
+import io.barnabas.security.acl.Authorizer;
+import io.barnabas.security.acl.Authorizer.Subject;
+import io.barnabas.security.acl.Authorizer.Verdict;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

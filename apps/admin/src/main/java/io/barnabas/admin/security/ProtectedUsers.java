@@ -3,7 +3,7 @@ package io.barnabas.admin.security;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.client.NodeClient;
-import io.barnabas.metadata.security.UserRole;
+import io.barnabas.security.credentials.UserRole;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashMap;

@@ -2,8 +2,8 @@ package io.barnabas.admin.security;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
-import io.barnabas.metadata.security.ExpireDelegationToken;
 import io.barnabas.reports.json.Json;
+import io.barnabas.security.commands.ExpireDelegationToken;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,8 +1,8 @@
 package io.barnabas.cluster.configs;
 
-import io.barnabas.metadata.config.IncrementalAlterConfigs.Change;
-import io.barnabas.metadata.config.IncrementalAlterConfigs.Op;
-import io.barnabas.metadata.config.IncrementalAlterConfigs.ResourceResult;
+import io.barnabas.cluster.configs.alteration.IncrementalAlterConfigs.Change;
+import io.barnabas.cluster.configs.alteration.IncrementalAlterConfigs.Op;
+import io.barnabas.cluster.configs.alteration.IncrementalAlterConfigs.ResourceResult;
 import io.barnabas.net.Access;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,8 +2,8 @@ package io.barnabas.cluster.configs;
 
 import io.barnabas.api.Handler;
 import io.barnabas.api.InterceptedCall;
+import io.barnabas.cluster.configs.alteration.IncrementalAlterConfigs.Op;
 import io.barnabas.metadata.ErrorMessages;
-import io.barnabas.metadata.config.IncrementalAlterConfigs.Op;
 import io.barnabas.net.Access;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Call;

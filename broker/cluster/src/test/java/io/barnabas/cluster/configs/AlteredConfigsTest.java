@@ -2,7 +2,7 @@ package io.barnabas.cluster.configs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.metadata.config.IncrementalAlterConfigs.Op;
+import io.barnabas.cluster.configs.alteration.IncrementalAlterConfigs.Op;
 import io.barnabas.net.Access;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.api.simulated.ControlNode;
 import io.barnabas.api.simulated.FakeCall;
-import io.barnabas.metadata.config.IncrementalAlterConfigs;
-import io.barnabas.metadata.config.IncrementalAlterConfigs.Change;
-import io.barnabas.metadata.config.IncrementalAlterConfigs.Op;
-import io.barnabas.metadata.config.IncrementalAlterConfigs.ResourceResult;
+import io.barnabas.cluster.configs.alteration.IncrementalAlterConfigs;
+import io.barnabas.cluster.configs.alteration.IncrementalAlterConfigs.Change;
+import io.barnabas.cluster.configs.alteration.IncrementalAlterConfigs.Op;
+import io.barnabas.cluster.configs.alteration.IncrementalAlterConfigs.ResourceResult;
 import io.barnabas.metadata.settings.BrokerSettings;
 import io.barnabas.metadata.settings.GroupBounds;
 import io.barnabas.net.Client;

@@ -1,11 +1,11 @@
 package io.barnabas.security.acl;
 
-import io.barnabas.metadata.security.Authorizer.Verdict;
 import io.barnabas.net.RefusedRequest;
 import io.barnabas.reports.clients.Refusal.Denial;
 import io.barnabas.reports.clients.Refusal.DenyingAcl;
 import io.barnabas.reports.clients.Refusal.Reason;
 import io.barnabas.reports.clients.Refusal.Resource;
+import io.barnabas.security.acl.Authorizer.Verdict;
 import java.util.Optional;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;

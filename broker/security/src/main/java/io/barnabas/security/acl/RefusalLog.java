@@ -1,8 +1,8 @@
 package io.barnabas.security.acl;
 
-import io.barnabas.metadata.security.Authorizer.Reason;
-import io.barnabas.metadata.security.Authorizer.Subject;
-import io.barnabas.metadata.security.Authorizer.Verdict;
+import io.barnabas.security.acl.Authorizer.Reason;
+import io.barnabas.security.acl.Authorizer.Subject;
+import io.barnabas.security.acl.Authorizer.Verdict;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Printable;
 import io.barnabas.world.RareLog;

@@ -1,7 +1,7 @@
 package io.barnabas.security.credentials;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.security.CreateDelegationToken;
+import io.barnabas.security.commands.CreateDelegationToken;
 import io.barnabas.security.settings.DelegationTokenSettings;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

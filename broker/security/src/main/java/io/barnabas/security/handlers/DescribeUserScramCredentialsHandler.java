@@ -2,8 +2,8 @@ package io.barnabas.security.handlers;
 
 import io.barnabas.api.Handler;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.security.UserRole;
 import io.barnabas.net.Call;
+import io.barnabas.security.credentials.UserRole;
 import io.barnabas.security.settings.SecuritySettings;
 import java.util.ArrayList;
 import java.util.Collection;

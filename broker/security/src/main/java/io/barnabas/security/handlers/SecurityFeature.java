@@ -7,7 +7,7 @@ import io.barnabas.api.Route;
 import io.barnabas.api.audit.AuditLog;
 import io.barnabas.api.audit.Auditor;
 import io.barnabas.control.Controller;
-import io.barnabas.control.TokenExpiry;
+import io.barnabas.security.commands.TokenExpiry;
 import io.barnabas.security.credentials.DelegationTokens;
 import io.barnabas.security.credentials.StoredCredentials;
 import io.barnabas.security.credentials.TokenCredentials;

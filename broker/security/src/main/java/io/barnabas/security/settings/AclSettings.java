@@ -3,8 +3,8 @@ package io.barnabas.security.settings;
 import static io.barnabas.settings.Declarations.like;
 import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
 
-import io.barnabas.metadata.security.Authorizer;
 import io.barnabas.net.sasl.SaslUser;
+import io.barnabas.security.acl.Authorizer;
 import io.barnabas.settings.ClusterSettings;
 import io.barnabas.settings.Declarations;
 import io.barnabas.settings.ListenerSettings;

@@ -3,9 +3,8 @@ package io.barnabas.security.acl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.SecurityImage;
-import io.barnabas.metadata.security.Authorizer;
-import io.barnabas.metadata.security.Authorizer.Subject;
-import io.barnabas.metadata.security.Authorizer.Verdict;
+import io.barnabas.security.acl.Authorizer.Subject;
+import io.barnabas.security.acl.Authorizer.Verdict;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.util.Optional;

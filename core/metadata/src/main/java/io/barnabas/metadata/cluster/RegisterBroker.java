@@ -14,7 +14,6 @@ import io.barnabas.metadata.MetadataRecord.FormerDirectory;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.TopicImage;
-import io.barnabas.metadata.config.ClusterDefaults;
 import io.barnabas.metadata.partition.Elections;
 import java.util.ArrayList;
 import java.util.Comparator;

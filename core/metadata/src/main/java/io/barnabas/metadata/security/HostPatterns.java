@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.errors.InvalidRequestException;
 
 /** Addresses as rules and quotas name them. Nothing is looked up. */
-final class HostPatterns {
+public final class HostPatterns {
   private static final Pattern HOST = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]{0,252}");
 
   private static final String ALL = "*";
@@ -62,7 +62,7 @@ final class HostPatterns {
    * @param host * for all, an address, or a range such as 10.0.0.0/8
    * @param address of the client, as text
    */
-  static boolean includes(String host, String address) {
+  public static boolean includes(String host, String address) {
     return host.equals(ALL) || host.equals(address) || isInRange(host, address);
   }
 

@@ -1,6 +1,6 @@
 /**
- * Owns authorization and the commands for ACLs, client quotas, SCRAM credentials and delegation
- * tokens. Start at {@link io.barnabas.metadata.security.Authorizer}.
+ * Owns the rules for new ACLs and for client quotas, which several features apply. Start at {@link
+ * io.barnabas.metadata.security.CreateAcls}.
  */
 @NullMarked
 package io.barnabas.metadata.security;

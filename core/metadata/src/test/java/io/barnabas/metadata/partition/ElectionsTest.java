@@ -14,17 +14,11 @@ import io.barnabas.metadata.cluster.BrokerHeartbeat;
 import io.barnabas.metadata.cluster.FenceBrokers;
 import io.barnabas.metadata.cluster.FenceBrokers.Incarnation;
 import io.barnabas.metadata.cluster.UnregisterBroker;
-import io.barnabas.metadata.config.IncrementalAlterConfigs;
 import io.barnabas.metadata.partition.AssignReplicasToDirs.Assignment;
-import io.barnabas.metadata.settings.BrokerSettings;
-import io.barnabas.metadata.settings.GroupBounds;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -144,17 +138,12 @@ class ElectionsTest {
   void newSettingsCountAtOnce(
       String brokers, String before, String name, String value, String after) {
     ClusterImage image = Partitions.cluster(brokers, before, Map.of("min.insync.replicas", "2"));
-    IncrementalAlterConfigs command =
-        new IncrementalAlterConfigs(
-            List.of(
-                new IncrementalAlterConfigs.Change(
-                    Clusters.topicResource("words"),
-                    List.of(new IncrementalAlterConfigs.Op(name, OpType.SET, Optional.of(value))))),
-            false,
-            Map.of(),
-            new BrokerSettings(new ConfigDef(), Set.of()),
-            GroupBounds.DEFAULTS);
-    assertThat(Partitions.show(image.apply(command.decide(image, 0).records()))).isEqualTo(after);
+    List<MetadataRecord> change =
+        List.of(
+            new MetadataRecord.ConfigChanged(
+                Clusters.topicResource("words"), name, Optional.of(value)));
+    ClusterImage next = image.apply(change).apply(Elections.afterSettings(image, change));
+    assertThat(Partitions.show(next)).isEqualTo(after);
   }
 
   @Test

@@ -7,7 +7,7 @@ import io.barnabas.api.simulated.Requests;
 import io.barnabas.api.simulated.TestClient;
 import io.barnabas.clusters.fixtures.SimulatedCluster;
 import io.barnabas.clusters.fixtures.TransactionalClient;
-import io.barnabas.metadata.security.CreateDelegationToken;
+import io.barnabas.security.commands.CreateDelegationToken;
 import io.barnabas.world.simulated.fixtures.NodeLanguage;
 import java.io.IOException;
 import java.util.HashMap;

@@ -1,0 +1,81 @@
+package io.barnabas.security.commands;
+
+import io.barnabas.control.Controller;
+import io.barnabas.control.FutureFailures;
+import io.barnabas.world.Clock;
+import io.barnabas.world.World;
+import io.barnabas.world.tasks.BackgroundTask;
+import io.barnabas.world.tasks.TaskStatus;
+import java.time.Duration;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.kafka.common.errors.NotControllerException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Removes expired delegation tokens at intervals, while this node's controller is active. */
+public final class TokenExpiry implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(TokenExpiry.class);
+
+  private final World world;
+  private final Controller controller;
+  private final Duration interval;
+  private final ReentrantLock lock = new ReentrantLock();
+  private Clock.@Nullable Timer timer;
+  private boolean closed;
+
+  /** Begins after one interval. */
+  public TokenExpiry(World world, Controller controller, Duration interval) {
+    this.world = world;
+    this.controller = controller;
+    this.interval = interval;
+    schedule();
+  }
+
+  private void schedule() {
+    lock.lock();
+    try {
+      if (!closed) {
+        timer = world.clock().schedule(interval.toNanos(), this::submit);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void submit() {
+    var _ = controller.submit(new RemoveExpiredTokens()).whenComplete(this::decided);
+  }
+
+  /** Runs on the control thread, so it must not wait. */
+  private void decided(Integer removed, @Nullable Throwable failure) {
+    TaskStatus status = world.tasks().of(BackgroundTask.TOKEN_EXPIRY);
+    if (failure == null) {
+      status.succeeded();
+      if (removed > 0) {
+        LOG.info("The controller removed expired delegation tokens: {}", removed);
+      }
+    } else if (FutureFailures.cause(failure) instanceof NotControllerException) {
+      status.isNotDue("");
+    } else {
+      String reason = String.valueOf(FutureFailures.cause(failure).getMessage());
+      status.failed(reason);
+      LOG.warn("Expired delegation tokens could not be removed: {}", reason);
+    }
+    schedule();
+  }
+
+  /** Stops. A change that was submitted before still happens. */
+  @Override
+  public void close() {
+    lock.lock();
+    try {
+      closed = true;
+      if (timer != null) {
+        timer.cancel();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+}
