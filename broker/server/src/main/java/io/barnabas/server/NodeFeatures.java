@@ -25,6 +25,7 @@ import io.barnabas.diagnostics.clients.ClientsFeature;
 import io.barnabas.diagnostics.history.HistoryFeature;
 import io.barnabas.groups.Groups;
 import io.barnabas.groups.GroupsFeature;
+import io.barnabas.groups.machine.GroupExtension;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.mirror.MirrorFeature;
@@ -88,15 +89,10 @@ record NodeFeatures(
     QueuesFeature queues =
         new QueuesFeature(
             world, live, images, replicas, client, quotas, fetchLimits.fetchMaxBytes());
+    Optional<GroupExtension> shareGroups =
+        Optional.of(new ShareGroupExtension(world, settings, queues.store()));
     GroupsFeature groups =
-        new GroupsFeature(
-            world,
-            settings,
-            controller,
-            replicas,
-            client,
-            verifier,
-            Optional.of(new ShareGroupExtension(world, settings, queues.store())));
+        new GroupsFeature(world, settings, controller, replicas, client, verifier, shareGroups);
     OffsetMarkers offsets = groups.coordinator()::endTransaction;
     TieringFeature tiering =
         new TieringFeature(
