@@ -1,19 +1,12 @@
 package io.barnabas.cluster.configs;
 
-import io.barnabas.api.Futures;
 import io.barnabas.api.Handler;
-import io.barnabas.api.MetadataWriter;
 import io.barnabas.cluster.configs.alteration.AlterConfigs;
 import io.barnabas.cluster.configs.alteration.IncrementalAlterConfigs.Op;
 import io.barnabas.cluster.configs.alteration.IncrementalAlterConfigs.ResourceResult;
-import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.settings.GroupBounds;
 import io.barnabas.net.Call;
-import io.barnabas.settings.LiveSettings;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData.AlterConfigsResource;
@@ -31,42 +24,22 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * <p>Versions 0 to 2. Version 1 changed nothing on the wire; 2 has tagged fields.
  */
 final class AlterConfigsHandler extends Handler<AlterConfigsRequestData> {
-  private final Supplier<ClusterImage> images;
-  private final MetadataWriter writer;
-  private final LiveSettings settings;
+  private final ConfigWriter writer;
 
-  /** Changes through the controller. */
-  AlterConfigsHandler(Supplier<ClusterImage> images, MetadataWriter writer, LiveSettings settings) {
+  AlterConfigsHandler(ConfigWriter writer) {
     super(ApiKeys.ALTER_CONFIGS, 0, 2);
-    this.images = images;
+
     this.writer = writer;
-    this.settings = settings;
   }
 
   @Override
   public void handle(AlterConfigsRequestData request, Call call) {
-    List<AlteredConfigs.Answer> forbidden = new ArrayList<>();
-    List<AlteredConfigs> asked =
-        AlteredConfigs.allowed(
-            request.resources().stream().map(AlterConfigsHandler::asked).toList(),
-            call.access(),
-            forbidden);
-    AlterConfigs command =
-        new AlterConfigs(
-            asked.stream().map(AlteredConfigs::change).toList(),
-            request.validateOnly(),
-            settings.topicDefaults(images.get()),
-            settings.atStart().catalog().ofBrokers(),
-            settings.atStart().part(GroupBounds.class));
-    Futures.answer(
+    writer.alter(
+        request.resources().stream().map(AlterConfigsHandler::asked).toList(),
+        /* replacesAll= */ true,
+        request.validateOnly(),
         call,
-        writer.submitAndReconcile(
-            command,
-            request.validateOnly(),
-            ResourceResult::error,
-            MetadataWriter.DEFAULT_TIMEOUT_MS),
-        results -> answer(forbidden, AlteredConfigs.answers(asked, results)),
-        error -> answer(forbidden, AlteredConfigs.answers(asked, error)));
+        AlterConfigsHandler::answer);
   }
 
   /** The settings that a request gives one resource. */
@@ -78,10 +51,7 @@ final class AlterConfigsHandler extends Handler<AlterConfigsRequestData> {
     return new AlteredConfigs(resource.resourceType(), resource.resourceName(), ops);
   }
 
-  private static AlterConfigsResponseData answer(
-      List<AlteredConfigs.Answer> forbidden, List<AlteredConfigs.Answer> others) {
-    List<AlteredConfigs.Answer> answers = new ArrayList<>(others);
-    answers.addAll(forbidden);
+  private static AlterConfigsResponseData answer(List<AlteredConfigs.Answer> answers) {
     AlterConfigsResponseData response = new AlterConfigsResponseData();
     for (AlteredConfigs.Answer one : answers) {
       response

@@ -26,11 +26,12 @@ public record ConfigsFeature(
   @Override
   public List<Route<?>> routes() {
     Auditor auditor = new SettingChanges(images, settings.atStart());
+    ConfigWriter configs = new ConfigWriter(images, writer, settings);
     return List.of(
         Route.local(new DescribeConfigsHandler(images, settings)),
         Route.local(new ListConfigResourcesHandler(images)),
-        Route.forwarded(new AlterConfigsHandler(images, writer, settings)).audited(auditor),
-        Route.forwarded(new IncrementalAlterConfigsHandler(images, writer, settings))
+        Route.forwarded(new AlterConfigsHandler(configs)).audited(auditor),
+        Route.forwarded(new IncrementalAlterConfigsHandler(configs))
             .audited(auditor)
             .onArrival(this::ofThisNode),
         Route.local(new DescribeClientQuotasHandler(images)),

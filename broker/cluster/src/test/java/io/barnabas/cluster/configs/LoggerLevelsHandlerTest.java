@@ -51,7 +51,8 @@ class LoggerLevelsHandlerTest {
     List.of(resources).forEach(each -> request.resources().add(each));
     LoggerLevelsHandler handler =
         new LoggerLevelsHandler(
-            new IncrementalAlterConfigsHandler(node::image, node.writer(), node.settings()),
+            new IncrementalAlterConfigsHandler(
+                new ConfigWriter(node::image, node.writer(), node.settings())),
             1,
             levels);
     Map<Byte, Errors> errors = new TreeMap<>();

@@ -6,10 +6,14 @@ import java.util.Set;
 /** The settings that one resource can have. */
 interface ConfigTarget {
   /** Whether elements can be added to a setting; false for an unknown setting. */
-  boolean isList(String name);
+  default boolean isList(String name) {
+    return false;
+  }
 
   /** The value in effect of a setting that is a list. */
-  String valueOf(String name, Map<String, String> own);
+  default String valueOf(String name, Map<String, String> own) {
+    throw new IllegalStateException(name + " is not a list");
+  }
 
   /** A value in the form in which it is stored; unchanged if it is invalid. */
   String plain(String name, String value);

@@ -190,19 +190,10 @@ record ConfigTargets(
 
   /** As in Kafka, the lists of groups and of clients' metrics take no added elements. */
   private record OfGroup(GroupBounds bounds) implements ConfigTarget {
-    @Override
-    public boolean isList(String name) {
-      return false;
-    }
 
     @Override
     public String plain(String name, String value) {
       return GroupSettings.plain(name, value);
-    }
-
-    @Override
-    public String valueOf(String name, Map<String, String> own) {
-      throw new IllegalStateException(name + " is not a list");
     }
 
     @Override
@@ -212,19 +203,10 @@ record ConfigTargets(
   }
 
   private record OfClientMetrics() implements ConfigTarget {
-    @Override
-    public boolean isList(String name) {
-      return false;
-    }
 
     @Override
     public String plain(String name, String value) {
       return ClientMetricsSettings.plain(name, value);
-    }
-
-    @Override
-    public String valueOf(String name, Map<String, String> own) {
-      throw new IllegalStateException(name + " is not a list");
     }
 
     @Override
