@@ -1,6 +1,9 @@
 package io.barnabas.api;
 
 import io.barnabas.net.ApiHandler;
+import io.barnabas.net.Call;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -26,6 +29,20 @@ public abstract class Handler<Q extends ApiMessage> implements ApiHandler<Q> {
   /** For a handler that wraps another one, and serves the same versions. */
   protected Handler(ApiHandler<Q> next) {
     this(next.api(), next.oldestVersion(), next.newestVersion());
+  }
+
+  /** A handler whose response is made elsewhere, such as in the controller. */
+  public static <Q extends ApiMessage> Handler<Q> of(
+      ApiKeys api,
+      int oldestVersion,
+      int newestVersion,
+      BiFunction<Q, Call, CompletableFuture<? extends ApiMessage>> respond) {
+    return new Handler<>(api, oldestVersion, newestVersion) {
+      @Override
+      public void handle(Q request, Call call) {
+        Futures.answer(call, respond.apply(request, call));
+      }
+    };
   }
 
   @Override

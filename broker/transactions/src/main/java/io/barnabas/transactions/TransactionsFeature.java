@@ -2,6 +2,7 @@ package io.barnabas.transactions;
 
 import io.barnabas.api.Feature;
 import io.barnabas.api.Futures;
+import io.barnabas.api.Handler;
 import io.barnabas.api.InternalTopic;
 import io.barnabas.api.Lifecycle;
 import io.barnabas.api.Route;
@@ -34,6 +35,8 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.AllocateProducerIdsRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -117,7 +120,14 @@ public final class TransactionsFeature implements Feature {
         Route.local(new WriteTxnMarkersHandler(world, replicas, offsets)).audited(auditor),
         Route.local(new DescribeTransactionsHandler(transactions)),
         Route.local(new ListTransactionsHandler(world.clock(), transactions)),
-        Route.betweenNodes(new AllocateProducerIdsHandler(new BrokerRequests(controller))));
+        Route.betweenNodes(allocateProducerIds(new BrokerRequests(controller))));
+  }
+
+  /** The active controller gives a broker a block of producer ids. */
+  private static Handler<AllocateProducerIdsRequestData> allocateProducerIds(
+      BrokerRequests requests) {
+    return Handler.of(
+        ApiKeys.ALLOCATE_PRODUCER_IDS, 0, 0, (request, _) -> requests.allocateProducerIds(request));
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.barnabas.cluster.partitions;
 import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 
 import io.barnabas.api.Feature;
+import io.barnabas.api.Handler;
 import io.barnabas.api.Lifecycle;
 import io.barnabas.api.MetadataWriter;
 import io.barnabas.api.Route;
@@ -17,6 +18,9 @@ import io.barnabas.world.World;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.message.AlterPartitionRequestData;
+import org.apache.kafka.common.message.AssignReplicasToDirsRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Changes the ISR and the leaders of partitions.
@@ -56,8 +60,23 @@ public record PartitionsFeature(
     return List.of(
         Route.forwarded(new ElectLeadersHandler(controller::image, writer, replicaEnds))
             .audited(new PartitionChanges()),
-        Route.betweenNodes(new AlterPartitionHandler(requests)),
-        Route.betweenNodes(new AssignReplicasToDirsHandler(requests)));
+        Route.betweenNodes(alterPartition(requests)),
+        Route.betweenNodes(assignReplicasToDirs(requests)));
+  }
+
+  /** A leader reports the ISR of its partitions. Version 3 has each replica's broker epoch. */
+  static Handler<AlterPartitionRequestData> alterPartition(BrokerRequests requests) {
+    return Handler.of(
+        ApiKeys.ALTER_PARTITION, 2, 3, (request, _) -> requests.alterPartition(request));
+  }
+
+  /** A broker reports in which of its log directories its replicas are. */
+  static Handler<AssignReplicasToDirsRequestData> assignReplicasToDirs(BrokerRequests requests) {
+    return Handler.of(
+        ApiKeys.ASSIGN_REPLICAS_TO_DIRS,
+        0,
+        0,
+        (request, _) -> requests.assignReplicasToDirs(request));
   }
 
   @Override

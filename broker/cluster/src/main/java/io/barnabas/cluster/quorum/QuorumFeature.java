@@ -54,14 +54,15 @@ public record QuorumFeature(
                     Route.Scope.CONTROLLER_LISTENER),
                 Route.forwarded(new AddRaftVoterHandler(world, controller)).audited(auditor),
                 Route.forwarded(new RemoveRaftVoterHandler(world, controller)).audited(auditor),
-                Route.forwarded(new UnregisterBrokerHandler(controller)).audited(auditor),
-                Route.forwarded(new UnregisterControllerHandler(controller)).audited(auditor),
+                Route.forwarded(MembershipHandlers.unregisterBroker(controller)).audited(auditor),
+                Route.forwarded(MembershipHandlers.unregisterController(controller))
+                    .audited(auditor),
                 Route.forwarded(new UpdateFeaturesHandler(world, controller, settings.nodeId()))
                     .audited(auditor)));
     if (members.isPresent()) {
-      routes.add(Route.betweenNodes(new BrokerRegistrationHandler(members.get())));
-      routes.add(Route.betweenNodes(new BrokerHeartbeatHandler(members.get())));
-      routes.add(Route.betweenNodes(new ControllerRegistrationHandler(members.get())));
+      routes.add(Route.betweenNodes(MembershipHandlers.registerBroker(members.get())));
+      routes.add(Route.betweenNodes(MembershipHandlers.heartbeat(members.get())));
+      routes.add(Route.betweenNodes(MembershipHandlers.registerController(members.get())));
     }
     return routes;
   }

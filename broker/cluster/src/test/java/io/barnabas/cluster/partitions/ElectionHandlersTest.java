@@ -132,7 +132,7 @@ class ElectionHandlersTest {
   private static AlterPartitionResponseData alter(
       ControlNode node, AlterPartitionRequestData request) {
     return ask(
-        new AlterPartitionHandler(new BrokerRequests(node.controller())),
+        PartitionsFeature.alterPartition(new BrokerRequests(node.controller())),
         ALTER,
         request,
         AlterPartitionResponseData.class);
@@ -175,7 +175,7 @@ class ElectionHandlersTest {
   private static AssignReplicasToDirsResponseData assign(
       ControlNode node, AssignReplicasToDirsRequestData request) {
     return ask(
-        new AssignReplicasToDirsHandler(new BrokerRequests(node.controller())),
+        PartitionsFeature.assignReplicasToDirs(new BrokerRequests(node.controller())),
         ASSIGN,
         request,
         AssignReplicasToDirsResponseData.class);
