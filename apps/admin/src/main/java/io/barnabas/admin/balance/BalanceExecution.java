@@ -111,11 +111,7 @@ final class BalanceExecution {
    */
   private void tellCopied(List<Throttle.Copying> waiting) {
     Set<Integer> nodes = new TreeSet<>();
-    waiting.forEach(
-        copying -> {
-          nodes.addAll(copying.senders());
-          nodes.addAll(copying.receivers());
-        });
+    waiting.forEach(copying -> nodes.addAll(copying.brokers()));
     Map<Integer, Map<TopicPartition, Long>> sizes = cluster.sizes(nodes);
     long copied = 0;
     long of = 0;

@@ -1,12 +1,14 @@
 package io.barnabas.admin.balance;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.TopicPartition;
@@ -45,6 +47,10 @@ final class Throttle {
       senders = List.copyOf(senders);
       receivers = List.copyOf(receivers);
     }
+
+    List<Integer> brokers() {
+      return Stream.concat(senders.stream(), receivers.stream()).toList();
+    }
   }
 
   /** Adds these copies to the throttle. */
@@ -52,51 +58,37 @@ final class Throttle {
     if (bytesPerSecond == 0) {
       return;
     }
+    List<Copying> growing = copies.stream().filter(it -> !it.receivers().isEmpty()).toList();
     Map<ConfigResource, Collection<AlterConfigOp>> changes = new HashMap<>();
-    Set<Integer> participants = new TreeSet<>();
-    for (Copying copying : copies) {
-      if (!copying.receivers().isEmpty()) {
-        participants.addAll(copying.senders());
-        participants.addAll(copying.receivers());
-        Collection<AlterConfigOp> ops =
-            changes.computeIfAbsent(topic(copying.id().topic()), key -> new ArrayList<>());
-        add(ops, SENDERS, copying.id(), copying.senders());
-        add(ops, RECEIVERS, copying.id(), copying.receivers());
-        topics.add(copying.id().topic());
-      }
+    growing.stream()
+        .collect(Collectors.groupingBy(it -> it.id().topic()))
+        .forEach(
+            (name, its) ->
+                changes.put(
+                    topic(name),
+                    List.of(
+                        append(SENDERS, its, Copying::senders),
+                        append(RECEIVERS, its, Copying::receivers))));
+    for (Copying copying : growing) {
+      copying.brokers().forEach(id -> changes.put(broker(id), limit()));
+      remember(copying);
     }
-    participants.forEach(id -> changes.put(broker(id), limit()));
-    brokers.addAll(participants);
-    alter(merged(changes));
+    alter(changes);
   }
 
-  private static void add(
-      Collection<AlterConfigOp> ops, String setting, TopicPartition id, List<Integer> replicas) {
-    for (int replica : replicas) {
-      ops.add(op(setting, id.partition() + ":" + replica, AlterConfigOp.OpType.APPEND));
-    }
+  private void remember(Copying copying) {
+    topics.add(copying.id().topic());
+    brokers.addAll(copying.brokers());
   }
 
-  /** A setting may be named once in a request only. */
-  private static Map<ConfigResource, Collection<AlterConfigOp>> merged(
-      Map<ConfigResource, Collection<AlterConfigOp>> changes) {
-    Map<ConfigResource, Collection<AlterConfigOp>> merged = new HashMap<>();
-    changes.forEach(
-        (resource, ops) -> {
-          Map<String, AlterConfigOp> byName = new HashMap<>();
-          for (AlterConfigOp one : ops) {
-            byName.merge(
-                one.configEntry().name(),
-                one,
-                (a, b) ->
-                    op(
-                        a.configEntry().name(),
-                        a.configEntry().value() + "," + b.configEntry().value(),
-                        a.opType()));
-          }
-          merged.put(resource, byName.values());
-        });
-    return merged;
+  /** One operation for all copies, because a request may name a setting only once. */
+  private static AlterConfigOp append(
+      String setting, List<Copying> copies, Function<Copying, List<Integer>> replicas) {
+    String entries =
+        copies.stream()
+            .flatMap(it -> replicas.apply(it).stream().map(id -> it.id().partition() + ":" + id))
+            .collect(Collectors.joining(","));
+    return op(setting, entries, AlterConfigOp.OpType.APPEND);
   }
 
   private Collection<AlterConfigOp> limit() {
@@ -110,11 +102,7 @@ final class Throttle {
    * given copies.
    */
   void remove(Collection<Copying> ofOthers) {
-    for (Copying copying : ofOthers) {
-      topics.add(copying.id().topic());
-      brokers.addAll(copying.senders());
-      brokers.addAll(copying.receivers());
-    }
+    ofOthers.forEach(this::remember);
     Map<ConfigResource, Collection<AlterConfigOp>> changes = new HashMap<>();
     topics.forEach(name -> changes.put(topic(name), deleted(List.of(SENDERS, RECEIVERS))));
     brokers.forEach(id -> changes.put(broker(id), deleted(RATES)));
