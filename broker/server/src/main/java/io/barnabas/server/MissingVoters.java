@@ -2,9 +2,9 @@ package io.barnabas.server;
 
 import io.barnabas.quorum.Leadership;
 import io.barnabas.settings.NodeSettings;
+import io.barnabas.world.Network;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -93,11 +93,7 @@ final class MissingVoters implements AutoCloseable {
   }
 
   private boolean answers(InetSocketAddress address) {
-    try (var _ = world.network().connect(address, CONNECT_NANOS)) {
-      return true;
-    } catch (IOException e) {
-      return false;
-    }
+    return Network.isListening(world.network(), address, CONNECT_NANOS);
   }
 
   @Override

@@ -57,21 +57,16 @@ final class SnapshotFile {
    * @throws IOException if it is damaged
    */
   static byte[] read(Disk disk, Path path, long index) throws IOException {
-    try (DiskFile file = disk.openForRead(path)) {
-      ByteBuffer content = ByteBuffer.allocate(Math.toIntExact(file.size()));
-      file.read(content, 0);
-      content.flip();
-      if (content.remaining() < HEADER_BYTES
-          || content.getInt() != MAGIC
-          || content.getInt()
-              != checksum(content.slice(HEADER_BYTES, content.limit() - HEADER_BYTES))
-          || content.getLong() != index) {
-        throw new IOException("The snapshot " + path + " is corrupt; restore it from a backup");
-      }
-      byte[] state = new byte[content.remaining()];
-      content.get(state);
-      return state;
+    ByteBuffer content = Disk.read(disk, path);
+    if (content.remaining() < HEADER_BYTES
+        || content.getInt() != MAGIC
+        || content.getInt() != checksum(content.slice(HEADER_BYTES, content.limit() - HEADER_BYTES))
+        || content.getLong() != index) {
+      throw new IOException("The snapshot " + path + " is corrupt; restore it from a backup");
     }
+    byte[] state = new byte[content.remaining()];
+    content.get(state);
+    return state;
   }
 
   private static int checksum(ByteBuffer state) {

@@ -77,7 +77,7 @@ public final class StoredCopy implements StoredEntries {
   private static List<Run> runs(Disk disk, Path file) throws IOException {
     List<Run> runs =
         new ArrayList<>(List.of(new Run(QuorumFileNames.index(file), new ArrayList<>())));
-    ByteBuffer rest = read(disk, file);
+    ByteBuffer rest = Disk.read(disk, file);
     while (rest.hasRemaining()) {
       Optional<EntryFrame> found = EntryFrame.decode(rest);
       if (found.isEmpty()) {
@@ -97,14 +97,6 @@ public final class StoredCopy implements StoredEntries {
       rest.position(rest.position() + frame.sizeBytes());
     }
     return runs;
-  }
-
-  private static ByteBuffer read(Disk disk, Path path) throws IOException {
-    try (DiskFile file = disk.openForRead(path)) {
-      ByteBuffer content = ByteBuffer.allocate(Math.toIntExact(file.size()));
-      file.read(content, 0);
-      return content.flip();
-    }
   }
 
   @Override

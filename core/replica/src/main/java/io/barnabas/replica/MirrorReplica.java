@@ -38,11 +38,6 @@ public final class MirrorReplica {
     return replica.replication().mode().isMirrored();
   }
 
-  /** Whether this node leads, and takes the source's batches. */
-  public boolean isCopying() {
-    return replica.isLeader() && isIn(Phase.COPYING);
-  }
-
   /** Whether this node leads, and takes batches from neither the source nor producers. */
   public boolean isSealed() {
     return replica.isLeader() && isIn(Phase.SEALED);

@@ -2,6 +2,7 @@ package io.barnabas.world;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -78,4 +79,23 @@ public interface Disk {
    * @return empty if the file is locked already
    */
   Optional<Closeable> tryLock(Path path) throws IOException;
+
+  /** The whole content of a small file. */
+  static ByteBuffer read(Disk disk, Path path) throws IOException {
+    try (DiskFile file = disk.openForRead(path)) {
+      ByteBuffer content = ByteBuffer.allocate(Math.toIntExact(file.size()));
+      file.read(content, 0);
+      return content.flip();
+    }
+  }
+
+  /** Deletes a directory and the files in it, if it exists. */
+  static void deleteWithFiles(Disk disk, Path directory) throws IOException {
+    if (disk.exists(directory)) {
+      for (Path name : disk.list(directory)) {
+        disk.delete(directory.resolve(name));
+      }
+      disk.delete(directory);
+    }
+  }
 }

@@ -26,6 +26,15 @@ public interface Network {
    */
   Connection connect(InetSocketAddress remote, long timeoutNanos) throws IOException;
 
+  /** Whether a process accepts a connection at this address in time. */
+  static boolean isListening(Network network, InetSocketAddress remote, long timeoutNanos) {
+    try (var _ = network.connect(remote, timeoutNanos)) {
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   /**
    * Looks up all addresses of a host. May take long, and then holds up a thread of the system, so
    * it is for platform threads.

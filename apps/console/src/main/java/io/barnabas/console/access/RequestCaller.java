@@ -103,11 +103,6 @@ public final class RequestCaller implements Caller, AutoCloseable {
   }
 
   @Override
-  public Deadline deadline() {
-    return deadline;
-  }
-
-  @Override
   public long memoryBytes() {
     return MEMORY_BYTES;
   }

@@ -1,6 +1,5 @@
 package io.barnabas.console.endpoint;
 
-import io.barnabas.admin.client.Deadline;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.cluster.NodeProbe;
 import io.barnabas.world.World;
@@ -39,9 +38,6 @@ public interface Caller {
 
   /** Asks that broker for its own view of the cluster. */
   NodeProbe probe();
-
-  /** Until when this request waits for silent nodes. */
-  Deadline deadline();
 
   /** The most heap that this request may hold at a time for records, fetched and found together. */
   long memoryBytes();

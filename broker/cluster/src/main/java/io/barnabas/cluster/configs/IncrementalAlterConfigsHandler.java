@@ -1,9 +1,7 @@
 package io.barnabas.cluster.configs;
 
 import io.barnabas.api.Handler;
-import io.barnabas.cluster.configs.alteration.IncrementalAlterConfigs;
 import io.barnabas.cluster.configs.alteration.IncrementalAlterConfigs.Op;
-import io.barnabas.cluster.configs.alteration.IncrementalAlterConfigs.ResourceResult;
 import io.barnabas.net.Call;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.barnabas.cluster.quorum;
 
 import io.barnabas.settings.ClusterSettings.Voter;
+import io.barnabas.world.Network;
 import io.barnabas.world.World;
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Set;
@@ -100,11 +100,7 @@ public final class LeaderlessQuorum {
 
   private boolean answers(Voter voter) {
     InetSocketAddress address = InetSocketAddress.createUnresolved(voter.host(), voter.port());
-    try (var _ = world.network().connect(address, CONNECT_NANOS)) {
-      return true;
-    } catch (IOException e) {
-      return false;
-    }
+    return Network.isListening(world.network(), address, CONNECT_NANOS);
   }
 
   /** The answer, once it is known which voters can be reached. */

@@ -67,7 +67,7 @@ public final class CodecLibraries {
     for (Path directory : dataDirectories) {
       Path folder = directory.resolve(FOLDER);
       try {
-        remove(disk, folder);
+        Disk.deleteWithFiles(disk, folder);
         if (found.isEmpty()) {
           disk.createDirectories(folder);
           found = Optional.of(folder).filter(disk::takesLibraries);
@@ -80,15 +80,6 @@ public final class CodecLibraries {
       }
     }
     return found;
-  }
-
-  private static void remove(Disk disk, Path folder) throws IOException {
-    if (disk.exists(folder)) {
-      for (Path name : disk.list(folder)) {
-        disk.delete(folder.resolve(name));
-      }
-      disk.delete(folder);
-    }
   }
 
   /**

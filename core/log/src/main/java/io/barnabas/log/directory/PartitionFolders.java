@@ -204,12 +204,7 @@ public final class PartitionFolders {
 
   /** Removes a folder with its files, if it exists. */
   public void remove(Path folder) throws IOException {
-    if (disk.exists(folder)) {
-      for (Path name : disk.list(folder)) {
-        disk.delete(folder.resolve(name));
-      }
-      disk.delete(folder);
-    }
+    Disk.deleteWithFiles(disk, folder);
   }
 
   /**

@@ -87,20 +87,12 @@ public final class AtomicFiles {
     replace(disk, target, ByteBuffer.wrap(content.getBytes(StandardCharsets.UTF_8)));
   }
 
-  public static ByteBuffer read(Disk disk, Path path) throws IOException {
-    try (DiskFile file = disk.openForRead(path)) {
-      ByteBuffer content = ByteBuffer.allocate(Math.toIntExact(file.size()));
-      file.read(content, 0);
-      return content.flip();
-    }
-  }
-
   public static List<String> readLines(Disk disk, Path path) throws IOException {
     return readText(disk, path).lines().toList();
   }
 
   public static String readText(Disk disk, Path path) throws IOException {
-    return StandardCharsets.UTF_8.decode(read(disk, path)).toString();
+    return StandardCharsets.UTF_8.decode(Disk.read(disk, path)).toString();
   }
 
   public static void writeOffsets(Disk disk, Path path, Map<TopicPartition, Long> offsets)

@@ -25,7 +25,7 @@ public final class ChecksummedFile {
     if (!disk.exists(path)) {
       return Optional.empty();
     }
-    ByteBuffer file = AtomicFiles.read(disk, path);
+    ByteBuffer file = Disk.read(disk, path);
     int bytes = file.remaining() - Integer.BYTES;
     return bytes >= 0 && file.getInt(bytes) == crc(file, bytes)
         ? Optional.of(file.limit(bytes))

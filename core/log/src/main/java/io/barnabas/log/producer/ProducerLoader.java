@@ -2,7 +2,6 @@ package io.barnabas.log.producer;
 
 import io.barnabas.log.batch.BatchCursor;
 import io.barnabas.log.batch.BatchFormat;
-import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.segment.AbortedTransaction;
 import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.Segment;
@@ -100,7 +99,7 @@ public final class ProducerLoader {
     for (Map.Entry<Long, Path> snapshot :
         snapshots.headMap(offset, true).descendingMap().entrySet()) {
       if (snapshot.getKey() >= segments.getFirst().baseOffset
-          && producers.load(AtomicFiles.read(disk, snapshot.getValue()), nowMs)) {
+          && producers.load(Disk.read(disk, snapshot.getValue()), nowMs)) {
         from = snapshot.getKey();
         break;
       }
@@ -146,7 +145,7 @@ public final class ProducerLoader {
     for (long offset : snapshots.descendingKeySet()) {
       Path snapshot = folder.resolve(Segment.name(offset, ".snapshot"));
       boolean isWithinLog = offset >= notBelow && offset <= notAbove;
-      if (isWithinLog && producers.load(AtomicFiles.read(disk, snapshot), nowMs)) {
+      if (isWithinLog && producers.load(Disk.read(disk, snapshot), nowMs)) {
         from = offset;
         break;
       }

@@ -2,7 +2,6 @@ package io.barnabas.log.producer;
 
 import io.barnabas.log.batch.BatchCursor;
 import io.barnabas.log.batch.BatchFormat;
-import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.segment.AbortedTransaction;
 import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.Segment;
@@ -116,7 +115,7 @@ public final class TransactionIndexLoader {
     Path file = segment.path(".snapshot");
     Optional<SequencedMap<Long, Long>> found =
         disk.exists(file)
-            ? ProducerSnapshot.openTransactions(AtomicFiles.read(disk, file))
+            ? ProducerSnapshot.openTransactions(Disk.read(disk, file))
             : Optional.empty();
     open = found.orElse(open);
     return found.isPresent();

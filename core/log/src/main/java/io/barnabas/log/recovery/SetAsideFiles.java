@@ -138,11 +138,6 @@ public final class SetAsideFiles {
 
   /** Removes the folder. It must have nothing but copies. */
   public void cancel() throws IOException {
-    if (disk.exists(folder)) {
-      for (Path name : disk.list(folder)) {
-        disk.delete(folder.resolve(name));
-      }
-      disk.delete(folder);
-    }
+    Disk.deleteWithFiles(disk, folder);
   }
 }

@@ -2,7 +2,6 @@ package io.barnabas.log.segment;
 
 import io.barnabas.log.batch.BatchCursor;
 import io.barnabas.log.batch.BatchFormat;
-import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.disk.HeapBudget;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.disk.WatchedDisk;
@@ -321,8 +320,8 @@ public final class Segment {
       return false;
     }
     long relative = belowOffset - baseOffset;
-    ByteBuffer offsets = AtomicFiles.read(disk, path(".index"));
-    ByteBuffer times = AtomicFiles.read(disk, path(".timeindex"));
+    ByteBuffer offsets = Disk.read(disk, path(".index"));
+    ByteBuffer times = Disk.read(disk, path(".timeindex"));
     if (!checksumsHold(disk, offsets, times)
         || !offsetIndex.load(offsets, size, relative)
         || !timeIndex.load(times, relative)) {
@@ -339,7 +338,7 @@ public final class Segment {
   private boolean checksumsHold(Disk disk, ByteBuffer offsets, ByteBuffer times)
       throws IOException {
     Path file = path(SegmentFiles.CHECKSUMS);
-    return !disk.exists(file) || AtomicFiles.read(disk, file).equals(checksums(offsets, times));
+    return !disk.exists(file) || Disk.read(disk, file).equals(checksums(offsets, times));
   }
 
   private static ByteBuffer checksums(ByteBuffer... files) {
@@ -357,8 +356,8 @@ public final class Segment {
    * that a crash took away, and would mislead once another batch is in its place.
    */
   public boolean indexFilesEndBelow(Disk disk, long offset) throws IOException {
-    ByteBuffer offsets = AtomicFiles.read(disk, path(".index"));
-    ByteBuffer times = AtomicFiles.read(disk, path(".timeindex"));
+    ByteBuffer offsets = Disk.read(disk, path(".index"));
+    ByteBuffer times = Disk.read(disk, path(".timeindex"));
     int lastOfOffsets = offsets.limit() - OffsetIndex.ENTRY_BYTES;
     int lastOfTimes = times.limit() - Integer.BYTES;
     long relative = offset - baseOffset;

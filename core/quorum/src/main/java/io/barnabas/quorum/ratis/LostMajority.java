@@ -12,6 +12,7 @@ import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
 import io.barnabas.quorum.ratis.rpc.MembershipRpc;
 import io.barnabas.quorum.ratis.storage.ClusterFile;
 import io.barnabas.quorum.ratis.transport.RatisGlobals;
+import io.barnabas.world.Network;
 import io.barnabas.world.World;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -105,11 +106,7 @@ public final class LostMajority {
 
   private boolean listens(Voter voter) {
     InetSocketAddress address = InetSocketAddress.createUnresolved(voter.host(), voter.port());
-    try (var _ = world.network().connect(address, CONNECT_NANOS)) {
-      return true;
-    } catch (IOException e) {
-      return false;
-    }
+    return Network.isListening(world.network(), address, CONNECT_NANOS);
   }
 
   /** What the directory has. */

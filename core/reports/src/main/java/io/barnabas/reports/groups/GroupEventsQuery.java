@@ -28,10 +28,6 @@ public record GroupEventsQuery(
         Optional.empty(), OptionalLong.empty(), OptionalLong.empty(), Optional.empty(), limit);
   }
 
-  public GroupEventsQuery ofGroup(String id) {
-    return new GroupEventsQuery(Optional.of(id), sinceMs, untilMs, after, limit);
-  }
-
   public GroupEventsQuery between(OptionalLong since, OptionalLong until) {
     return new GroupEventsQuery(group, since, until, after, limit);
   }

@@ -76,7 +76,7 @@ record Diagnosis(TopicCause cause, String why, List<Step> steps) {
         Step.of(ClusterAdvice.toStart(List.of(node))));
   }
 
-  static Diagnosis ofSilent(int node) {
+  static Diagnosis ofSilent() {
     return new Diagnosis(
         TopicCause.LEADER_SILENT,
         "The node is not fenced. It may have just failed, be unreachable only from this machine, or"

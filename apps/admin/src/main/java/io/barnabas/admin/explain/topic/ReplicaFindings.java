@@ -123,12 +123,7 @@ public final class ReplicaFindings {
   private static Optional<Case> silentLeader(PartitionView partition, ReplicaPosition replica) {
     return replica.isLeader()
         ? Optional.of(
-            at(
-                Symptom.LEADER_SILENT,
-                partition,
-                replica,
-                Diagnosis.ofSilent(replica.node()),
-                Optional.empty()))
+            at(Symptom.LEADER_SILENT, partition, replica, Diagnosis.ofSilent(), Optional.empty()))
         : Optional.empty();
   }
 
