@@ -284,7 +284,14 @@ class JournalFaultsTest {
         world -> {
           PartitionLog log = journalled(world, Samples.open(world), ID, config());
           fill(log, 5);
+          assertThat(log.acknowledgedEnd()).isEqualTo(5);
+          assertThat(log.durableEnd()).as("fsynced in the segment itself").isEqualTo(1);
+          world.crash(CrashMode.LOSE_UNFORCED);
         });
+    live(
+        world ->
+            assertThat(valuesOf(Samples.open(world).openOrCreate(ID, config())))
+                .isEqualTo(expected(0, 5)));
   }
 
   @Test
