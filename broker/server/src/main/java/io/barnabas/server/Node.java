@@ -62,10 +62,6 @@ public final class Node implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
   private final World world;
-
-  /** The same world, with the network that connects to other nodes. */
-  private final World amongNodes;
-
   private final NodeSettings settings;
   private final LiveSettings live;
   private final AuditTrail trail;
@@ -73,24 +69,32 @@ public final class Node implements AutoCloseable {
   private final Lifecycle lifecycle;
   private final CompletableFuture<Optional<String>> ended = new CompletableFuture<>();
   private final ReentrantLock closing = new ReentrantLock();
+  private final NodeWatch watch;
+  private final StartProgress progress;
+  private final ClientServer server;
+  private final DataDirectories data;
+  private final LogDirectories directories;
   private final String clusterId;
   private final MissingVoters missingVoters;
-  private final LogDirectories directories;
+  private final MetadataNotes notes;
   private final Controller controller;
+  private final NodeIdentity self;
   private final Replicas replicas;
+  private final Reconciler reconciler;
   private final Quotas quotas;
+  private final Optional<MemberSessions> sessions;
   private final AuditLog audit;
   private final RequestPipeline pipeline;
-
-  private final Optional<ClusterMembership> membership;
-  private final Optional<MemberSessions> sessions;
-  private final CompletableFuture<Void> ready;
-  private final NodeWatch watch;
   private final DiagnosticsFeature diagnostics;
+
+  // Set once, by startServing.
+  private volatile Optional<ClusterMembership> membership = Optional.empty();
+  private volatile CompletableFuture<Void> ready = new CompletableFuture<>();
 
   /** Whether the quorum's leadership was handed over. Guarded by {@link #closing}. */
   private boolean handedOver;
 
+  /** Builds the parts, each from those before it. They stop in the opposite order. */
   private Node(
       World world,
       NodeSettings settings,
@@ -106,25 +110,63 @@ public final class Node implements AutoCloseable {
     trail = AuditFeature.newTrail(world, settings);
     // Comes first, so that a node without certificates or ports leaves new directories empty.
     security = new NodeSecurity(world, settings, quorums.port(world, settings), trail, lifecycle);
-    amongNodes = security.amongNodes();
-    StartProgress progress = new StartProgress(world, settings, watch);
-    ClientServer server =
-        lifecycle.add(
-            "The early server", progress.serve(security.listeners(), security.admission()));
-
-    DataDirectories data =
-        new DataDirectories(world, settings, lifecycle, quorums.isOnDisk(), this::fail);
-    progress.hasDirectories(data);
+    progress = new StartProgress(world, settings, watch);
+    server = acceptConnections();
+    data = lockDirectories(quorums);
     ControllerStart control = new ControllerStart(world, settings, security);
     QuorumFactory.Opened opened = control.openQuorum(data, quorums);
+    clusterId = opened.clusterId();
     directories = data.logs();
     progress.reached(Stage.WAITS_FOR_CONTROLLER);
-    clusterId = opened.clusterId();
     CodecLibraries.place(world.disk(), directories.all().stream().map(LogDirectory::path).toList());
     missingVoters =
         lifecycle.add("The search for voters", new MissingVoters(world, settings, LOG::warn));
-    var notes = lifecycle.add("The metadata notes", new MetadataNotes(world, directories));
+    notes = lifecycle.add("The metadata notes", new MetadataNotes(world, directories));
     controller = lifecycle.add("The controller", control.start(opened, directories, this::fail));
+    awaitMetadata(opened);
+    self = identity();
+    replicas = newReplicas();
+    reconciler = followPartitions();
+    quotas = new Quotas(world.clock(), controller::image);
+    followSettings();
+    sessions = watchMembers();
+    audit = new AuditLog(world.clock(), trail);
+    pipeline =
+        new RequestPipeline(world, controller, security.admission(), quotas, audit, forwarder());
+    diagnostics =
+        new DiagnosticsFeature(
+            world, live, controller, new Storage(replicas, directories, DiskHealth.HUNG_NANOS));
+  }
+
+  /** Starts the features, registers the broker, and lets the clients' requests in. */
+  private void startServing() throws IOException, StartupException {
+    Started features = startFeatures();
+    reconciler.release();
+    membership = join();
+    // Must follow the registration: until then the image describes the previous start.
+    ready = reconciler.carriedOut();
+    // Must follow it too: clients would see no broker, or the addresses of the previous start.
+    serve(features);
+    membership.ifPresent(each -> each.onDisk(this::standAside));
+    data.logHowTheyWereLeft();
+    watch.serves(ready);
+    progress.logEnd(ready, replicas);
+  }
+
+  private ClientServer acceptConnections() {
+    return lifecycle.add(
+        "The early server", progress.serve(security.listeners(), security.admission()));
+  }
+
+  private DataDirectories lockDirectories(QuorumFactory quorums)
+      throws IOException, SettingsException, StartupException {
+    var locked = new DataDirectories(world, settings, lifecycle, quorums.isOnDisk(), this::fail);
+    progress.hasDirectories(locked);
+    return locked;
+  }
+
+  /** Catches up with the quorum, and checks the directories and settings against its metadata. */
+  private void awaitMetadata(QuorumFactory.Opened opened) throws IOException, StartupException {
     controller.onLeadership(missingVoters::heard);
     security.follow(controller::image);
     MetadataCatchUp.await(world, opened.quorum(), controller, ended);
@@ -132,37 +174,27 @@ public final class Node implements AutoCloseable {
     data.checkAgainst(controller.image());
     progress.reached(Stage.TAKES_PART);
     OverriddenSettings.log(live, controller.image());
-    NodeIdentity self = self();
-    replicas =
-        lifecycle.add(
-            "The replicas",
-            new Replicas(world, directories, nodeId(), live::topicDefaults, links(self)));
-    Reconciler reconciler = new Reconciler(replicas, settings.get(StoreSettings.ENABLED));
-    controller.onImage(reconciler::accept);
-    quotas = new Quotas(world.clock(), controller::image);
-    controller.onImage(new ChangedSettings(world, lifecycle, live, directories, server)::accept);
-    controller.onImage(new DeferredFsyncWarning(live::topicDefaults)::accept);
-    sessions = watchMembers(self);
-    audit = new AuditLog(world.clock(), trail);
-    pipeline =
-        new RequestPipeline(world, controller, security.admission(), quotas, audit, forwarder());
-    diagnostics =
-        new DiagnosticsFeature(
-            world, live, controller, new Storage(replicas, directories, DiskHealth.HUNG_NANOS));
-    Started features = startFeatures(server);
-    reconciler.release();
-    membership = join(self, notes);
-    // Must follow the registration: until then the image describes the previous start.
-    ready = reconciler.carriedOut();
-    // Must follow it too: clients would see no broker, or the addresses of the previous start.
-    serve(server, features);
-    membership.ifPresent(each -> each.onDisk(health -> standAside(health, server)));
-    data.logHowTheyWereLeft();
-    watch.serves(ready);
-    progress.logEnd(ready, replicas);
   }
 
-  private Started startFeatures(ClientServer server) {
+  private Replicas newReplicas() {
+    PeerLinks peers = new PeerLinks(security.amongNodes(), self, controller, live);
+    ReplicaLinks links = lifecycle.add("The links to other replicas", peers).links();
+    return lifecycle.add(
+        "The replicas", new Replicas(world, directories, nodeId(), live::topicDefaults, links));
+  }
+
+  private Reconciler followPartitions() {
+    Reconciler following = new Reconciler(replicas, settings.get(StoreSettings.ENABLED));
+    controller.onImage(following::accept);
+    return following;
+  }
+
+  private void followSettings() {
+    controller.onImage(new ChangedSettings(world, lifecycle, live, directories, server)::accept);
+    controller.onImage(new DeferredFsyncWarning(live::topicDefaults)::accept);
+  }
+
+  private Started startFeatures() {
     controller.countHeapFor(nodeId(), world.heap());
     return new NodeFeatures(
             world,
@@ -181,18 +213,18 @@ public final class Node implements AutoCloseable {
   }
 
   /** Empty on a lone node. */
-  private Optional<MemberSessions> watchMembers(NodeIdentity self) {
+  private Optional<MemberSessions> watchMembers() {
     return settings.cluster().hasQuorum()
         ? Optional.of(
             lifecycle.add(
                 "The sessions of brokers",
-                new MemberSessions(world, amongNodes, self, settings.cluster(), controller)))
+                new MemberSessions(
+                    world, security.amongNodes(), self, settings.cluster(), controller)))
         : Optional.empty();
   }
 
   /** Joins the cluster. Empty if this node is the whole cluster. */
-  private Optional<ClusterMembership> join(NodeIdentity self, MetadataNotes notes)
-      throws IOException, StartupException {
+  private Optional<ClusterMembership> join() throws IOException, StartupException {
     DirectoryStatus news = DirectoryStatus.of(controller, replicas, live, directories);
     if (sessions.isEmpty()) {
       new LoneBroker(self, controller, directories, news).join();
@@ -206,7 +238,7 @@ public final class Node implements AutoCloseable {
             "The membership",
             new ClusterMembership(
                 world,
-                amongNodes,
+                security.amongNodes(),
                 self,
                 settings.cluster(),
                 controller,
@@ -217,7 +249,7 @@ public final class Node implements AutoCloseable {
     return Optional.of(member);
   }
 
-  private void serve(ClientServer server, Started features) {
+  private void serve(Started features) {
     // Added again, so that it stops before the coordinators and replicas that its requests use.
     lifecycle.add("The server", server);
     features.all().forEach(feature -> feature.startTasks(lifecycle));
@@ -230,12 +262,6 @@ public final class Node implements AutoCloseable {
         });
   }
 
-  private ReplicaLinks links(NodeIdentity self) {
-    return lifecycle
-        .add("The links to other replicas", new PeerLinks(amongNodes, self, controller, live))
-        .links();
-  }
-
   /**
    * Takes requests to the active controller. Empty on a lone node, which is always active itself.
    */
@@ -245,7 +271,7 @@ public final class Node implements AutoCloseable {
     }
     return Optional.of(
         new Forwarder(
-            amongNodes,
+            security.amongNodes(),
             controller,
             new Forwarder.Connections(
                 forwards("barnabas-forward-"), forwards("barnabas-forward-slow-")),
@@ -256,7 +282,8 @@ public final class Node implements AutoCloseable {
 
   private Peers forwards(String purpose) {
     return lifecycle.add(
-        "Forwarding", new Peers(amongNodes, purpose + nodeId(), PeerLimits.forClients()));
+        "Forwarding",
+        new Peers(security.amongNodes(), purpose + nodeId(), PeerLimits.forClients()));
   }
 
   /**
@@ -292,7 +319,9 @@ public final class Node implements AutoCloseable {
       throws StartupException {
     Lifecycle lifecycle = new Lifecycle();
     try {
-      return new Node(world, settings, lifecycle, quorums, watch);
+      Node node = new Node(world, settings, lifecycle, quorums, watch);
+      node.startServing();
+      return node;
     } catch (IOException e) {
       lifecycle.stopAll();
       throw new StartupException(
@@ -308,7 +337,7 @@ public final class Node implements AutoCloseable {
     }
   }
 
-  private NodeIdentity self() {
+  private NodeIdentity identity() {
     return new NodeIdentity(
         nodeId(),
         clusterId,
@@ -324,7 +353,7 @@ public final class Node implements AutoCloseable {
    * While the disk hangs, refuses requests for partitions that other brokers can lead, and closes
    * connections whose requests wait for the disk.
    */
-  private void standAside(Health disk, ClientServer server) {
+  private void standAside(Health disk) {
     replicas.standAside(disk.isHung());
     if (disk.isHung()) {
       server.endStuck(new StuckAppends(replicas), "the disk holds its request up");
