@@ -2,7 +2,7 @@ package io.barnabas.control;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
-import io.barnabas.metadata.encoding.UnreadableMetadataException;
+import io.barnabas.metadata.UnreadableMetadataException;
 import io.barnabas.metadata.history.ClusterEvent;
 import io.barnabas.metadata.history.ClusterHistory;
 import io.barnabas.metadata.history.DecisionEvents;

@@ -5,7 +5,7 @@ import io.barnabas.metadata.Features;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.RecordCodec;
 import io.barnabas.metadata.ReleaseLevels;
-import io.barnabas.metadata.encoding.UnreadableMetadataException;
+import io.barnabas.metadata.UnreadableMetadataException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;

@@ -3,8 +3,6 @@ package io.barnabas.metadata;
 import io.barnabas.metadata.BalancerImage.Mark;
 import io.barnabas.metadata.BalancerImage.PartitionId;
 import io.barnabas.metadata.BalancerImage.Silence;
-import io.barnabas.metadata.encoding.RecordInput;
-import io.barnabas.metadata.encoding.RecordOutput;
 import java.util.List;
 import java.util.Optional;
 

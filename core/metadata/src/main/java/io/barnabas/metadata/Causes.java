@@ -1,7 +1,5 @@
 package io.barnabas.metadata;
 
-import io.barnabas.metadata.encoding.RecordInput;
-import io.barnabas.metadata.encoding.RecordOutput;
 import java.util.List;
 
 /**

@@ -1,9 +1,7 @@
 package io.barnabas.metadata;
 
-import io.barnabas.metadata.encoding.RecordOutput;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
@@ -19,12 +17,6 @@ public final class Hash64 {
   private static final long SECOND = 0xC4CEB9FE1A85EC53L;
 
   private Hash64() {}
-
-  @SuppressWarnings("ByteBufferBackingArray") // The buffer wraps an array from its start.
-  public static long of(RecordOutput out) {
-    ByteBuffer written = out.written();
-    return of(written.array(), written.limit());
-  }
 
   public static long of(byte[] bytes, int length) {
     long hash = stir(SEED ^ length);

@@ -1,8 +1,5 @@
 package io.barnabas.metadata;
 
-import io.barnabas.metadata.encoding.RecordInput;
-import io.barnabas.metadata.encoding.RecordOutput;
-import io.barnabas.metadata.encoding.UnreadableMetadataException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,6 +1,5 @@
 package io.barnabas.metadata;
 
-import io.barnabas.metadata.encoding.RecordOutput;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +27,7 @@ public final class ImageDigest {
   public static long of(ClusterImage image) {
     RecordOutput id = new RecordOutput();
     id.string(image.clusterId());
-    ImageDigest digest = new ImageDigest(Hash64.of(id));
+    ImageDigest digest = new ImageDigest(id.hash());
     ImageCodec.records(image).forEach(record -> digest.replace(null, record));
     return digest.value;
   }
@@ -54,6 +53,6 @@ public final class ImageDigest {
   private long hash(MetadataRecord record) {
     out.clear();
     RecordCodec.writeContent(out, record);
-    return Hash64.of(out);
+    return out.hash();
   }
 }

@@ -1,7 +1,5 @@
 package io.barnabas.metadata;
 
-import io.barnabas.metadata.encoding.RecordInput;
-import io.barnabas.metadata.encoding.RecordOutput;
 import io.barnabas.metadata.mirror.Mirror;
 import io.barnabas.metadata.mirror.MirrorSource;
 import io.barnabas.metadata.mirror.MirrorStatus;

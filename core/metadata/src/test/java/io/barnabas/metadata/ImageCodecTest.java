@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.metadata.BalancerImage.Mark;
 import io.barnabas.metadata.BalancerImage.PartitionId;
-import io.barnabas.metadata.encoding.RecordOutput;
-import io.barnabas.metadata.encoding.UnreadableMetadataException;
 import io.barnabas.metadata.mirror.MirrorTopic;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;

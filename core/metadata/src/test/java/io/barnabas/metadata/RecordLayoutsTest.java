@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.metadata.RecordLayouts.Since;
-import io.barnabas.metadata.encoding.UnreadableMetadataException;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;

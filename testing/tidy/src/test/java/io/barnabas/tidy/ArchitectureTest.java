@@ -162,8 +162,7 @@ class ArchitectureTest {
           entry("console.endpoint", Set.of()),
           entry("console.http", Set.of()),
           entry("console.jmx", Set.of("console.metrics")),
-          entry("console.metrics", Set.of("console.http", "console.otlp", "console.process")),
-          entry("console.process", Set.of()),
+          entry("console.metrics", Set.of("console.http", "console.otlp")),
           entry("console.otlp", Set.of()),
           entry(
               "console.web",
@@ -174,20 +173,9 @@ class ArchitectureTest {
           entry("net", Set.of()),
           entry("net.clients", Set.of("net")),
           entry("net.memory", Set.of("net")),
-          entry("net.metrics", Set.of("net", "net.memory")),
           entry("net.peers", Set.of("net.memory", "net.sasl")),
           entry("net.sasl", Set.of()),
-          entry(
-              "net.server",
-              Set.of(
-                  "net",
-                  "net.clients",
-                  "net.memory",
-                  "net.metrics",
-                  "net.sasl",
-                  "net.throttle",
-                  "net.tls")),
-          entry("net.throttle", Set.of("net", "net.memory", "net.sasl")),
+          entry("net.server", Set.of("net", "net.clients", "net.memory", "net.sasl", "net.tls")),
           entry("net.tls", Set.of()));
 
   /** The types of log that other modules use; cli also uses all of log.inspect. */

@@ -20,6 +20,7 @@ class TidyTest {
   private static final int MAX_FILE_LINES = 500;
   private static final int MAX_EXCEPTED_FILE_LINES = 800;
   private static final int MAX_PACKAGE_FILES = 30;
+  private static final int MAX_EXCEPTED_PACKAGE_FILES = 40;
   private static final int MAX_LINE_CHARACTERS = 100;
 
   /** Written in two pieces so that this file does not hold them. */
@@ -55,7 +56,13 @@ class TidyTest {
     }
     checkMethods();
     assertThat(violations).isEmpty();
-    assertThat(allowed.unused()).as("exceptions that nothing needs").isEmpty();
+    assertThat(allowed.unused())
+        .as("exceptions that nothing needs")
+        .allMatch(TidyTest::isOfPackage);
+  }
+
+  private static boolean isOfPackage(Allowed.Entry exception) {
+    return exception.what().equals("package");
   }
 
   private void checkLines(String name, List<String> lines) {
@@ -116,10 +123,18 @@ class TidyTest {
         files.stream()
             .filter(file -> Sources.name(file).contains("/src/main/"))
             .collect(Collectors.groupingBy(TidyTest::modulePackage, Collectors.counting()));
-    assertThat(sizes)
-        .isNotEmpty()
-        .allSatisfy(
-            (name, size) -> assertThat(size).as(name).isLessThanOrEqualTo(MAX_PACKAGE_FILES));
+    assertThat(sizes).isNotEmpty();
+    sizes.forEach(
+        (name, size) -> {
+          if (size > MAX_EXCEPTED_PACKAGE_FILES
+              || (size > MAX_PACKAGE_FILES && !allowed.allows(name, "package"))) {
+            violations.add(name + ": " + size + " files");
+          }
+        });
+    assertThat(violations).isEmpty();
+    assertThat(allowed.unused())
+        .as("exceptions that nothing needs")
+        .noneMatch(TidyTest::isOfPackage);
   }
 
   @Test

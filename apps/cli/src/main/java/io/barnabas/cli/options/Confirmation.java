@@ -2,7 +2,7 @@ package io.barnabas.cli.options;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.cli.text.Output;
-import io.barnabas.console.process.ProcessFiles;
+import io.barnabas.console.metrics.ProcessFiles;
 import io.barnabas.world.real.RealWorld;
 import java.io.Console;
 import java.util.List;

@@ -1,7 +1,6 @@
 package io.barnabas.console.metrics;
 
 import io.barnabas.console.http.Reply;
-import io.barnabas.console.process.ProcessFiles;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;

@@ -2,7 +2,6 @@ package io.barnabas.console.metrics;
 
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.barnabas.console.process.ProcessFiles;
 import io.barnabas.world.heap.HeapAccount;
 import io.barnabas.world.heap.HeapAllowance;
 import java.io.IOException;

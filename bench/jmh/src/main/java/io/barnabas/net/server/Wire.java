@@ -3,7 +3,6 @@ package io.barnabas.net.server;
 import io.barnabas.net.Admission;
 import io.barnabas.net.Client;
 import io.barnabas.net.memory.SlabPool;
-import io.barnabas.net.metrics.RequestCounters;
 import io.barnabas.world.real.RealWorld;
 import java.util.List;
 

@@ -2,10 +2,10 @@ package io.barnabas.balancer.moves;
 
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ManagedMove.Pace;
+import io.barnabas.metadata.RecordInput;
+import io.barnabas.metadata.RecordOutput;
 import io.barnabas.metadata.TopicImage;
-import io.barnabas.metadata.encoding.RecordInput;
-import io.barnabas.metadata.encoding.RecordOutput;
-import io.barnabas.metadata.encoding.UnreadableMetadataException;
+import io.barnabas.metadata.UnreadableMetadataException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

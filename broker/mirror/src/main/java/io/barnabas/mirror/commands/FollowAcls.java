@@ -3,9 +3,8 @@ package io.barnabas.mirror.commands;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
-import io.barnabas.metadata.Hash64;
 import io.barnabas.metadata.MetadataRecord;
-import io.barnabas.metadata.encoding.RecordOutput;
+import io.barnabas.metadata.RecordOutput;
 import io.barnabas.metadata.mirror.MirrorStatus;
 import io.barnabas.metadata.mirror.MirrorStatus.Note;
 import io.barnabas.metadata.security.CreateAcls;
@@ -84,7 +83,7 @@ public record FollowAcls(
     RecordOutput owner = new RecordOutput();
     owner.string(mirror);
     owner.string(image.mirrors().status(mirror).sourceClusterId().orElse(""));
-    return Hash64.of(owner);
+    return owner.hash();
   }
 
   private static Note note(AclBinding acl, String why) {

@@ -3,10 +3,9 @@ package io.barnabas.mirror.commands;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
-import io.barnabas.metadata.Hash64;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MirrorChange;
-import io.barnabas.metadata.encoding.RecordOutput;
+import io.barnabas.metadata.RecordOutput;
 import io.barnabas.metadata.mirror.MirrorStatus;
 import io.barnabas.metadata.mirror.MirrorStatus.Note;
 import io.barnabas.metadata.security.AlterClientQuotas;
@@ -88,7 +87,7 @@ public record FollowQuotas(String mirror, Map<ClientQuotaEntity, Map<String, Dou
         new TreeMap<>(values),
         RecordOutput::string,
         (each, value) -> each.int64(Double.doubleToLongBits(value)));
-    return Hash64.of(out);
+    return out.hash();
   }
 
   private static Note note(ClientQuotaEntity entity, String why) {

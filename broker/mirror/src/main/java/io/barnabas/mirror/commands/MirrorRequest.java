@@ -1,9 +1,9 @@
 package io.barnabas.mirror.commands;
 
 import io.barnabas.metadata.MirrorChange;
-import io.barnabas.metadata.encoding.RecordInput;
-import io.barnabas.metadata.encoding.RecordOutput;
-import io.barnabas.metadata.encoding.UnreadableMetadataException;
+import io.barnabas.metadata.RecordInput;
+import io.barnabas.metadata.RecordOutput;
+import io.barnabas.metadata.UnreadableMetadataException;
 import io.barnabas.metadata.mirror.Mirror;
 import java.util.List;
 import java.util.Map;

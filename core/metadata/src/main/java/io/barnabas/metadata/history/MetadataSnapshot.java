@@ -4,9 +4,9 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Features;
 import io.barnabas.metadata.ImageCodec;
 import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.RecordInput;
+import io.barnabas.metadata.RecordOutput;
 import io.barnabas.metadata.ReleaseLevels;
-import io.barnabas.metadata.encoding.RecordInput;
-import io.barnabas.metadata.encoding.RecordOutput;
 import java.util.List;
 
 /**
@@ -38,7 +38,7 @@ public record MetadataSnapshot(ClusterImage image, ClusterHistory history) {
   /**
    * Decodes a snapshot of this release or an earlier one.
    *
-   * @throws io.barnabas.metadata.encoding.UnreadableMetadataException if the bytes are none
+   * @throws io.barnabas.metadata.UnreadableMetadataException if the bytes are none
    */
   public static MetadataSnapshot decode(byte[] bytes) {
     if (bytes.length == 0 || bytes[0] != FORMAT_WITH_HISTORY) {

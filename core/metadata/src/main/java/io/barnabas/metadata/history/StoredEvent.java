@@ -1,8 +1,8 @@
 package io.barnabas.metadata.history;
 
 import io.barnabas.metadata.Cause;
-import io.barnabas.metadata.encoding.RecordInput;
-import io.barnabas.metadata.encoding.RecordOutput;
+import io.barnabas.metadata.RecordInput;
+import io.barnabas.metadata.RecordOutput;
 import io.barnabas.metadata.history.ClusterEvent.Kind;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -96,7 +96,7 @@ public final class StoredEvent {
   /**
    * Decodes the event.
    *
-   * @throws io.barnabas.metadata.encoding.UnreadableMetadataException if its body is corrupt
+   * @throws io.barnabas.metadata.UnreadableMetadataException if its body is corrupt
    */
   public ClusterEvent event() {
     byte[] body = new byte[length() - HEAD_BYTES];

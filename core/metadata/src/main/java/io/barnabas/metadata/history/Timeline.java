@@ -1,7 +1,7 @@
 package io.barnabas.metadata.history;
 
-import io.barnabas.metadata.encoding.RecordInput;
-import io.barnabas.metadata.encoding.RecordOutput;
+import io.barnabas.metadata.RecordInput;
+import io.barnabas.metadata.RecordOutput;
 import io.barnabas.metadata.history.ClusterEvent.Kind;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.barnabas.metadata.history;
 
 import io.barnabas.metadata.PartitionImage;
-import io.barnabas.metadata.encoding.RecordInput;
-import io.barnabas.metadata.encoding.RecordOutput;
+import io.barnabas.metadata.RecordInput;
+import io.barnabas.metadata.RecordOutput;
 import java.util.List;
 
 /**

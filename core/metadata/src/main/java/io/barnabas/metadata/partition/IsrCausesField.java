@@ -1,9 +1,9 @@
 package io.barnabas.metadata.partition;
 
 import io.barnabas.metadata.Cause;
-import io.barnabas.metadata.encoding.RecordInput;
-import io.barnabas.metadata.encoding.RecordOutput;
-import io.barnabas.metadata.encoding.UnreadableMetadataException;
+import io.barnabas.metadata.RecordInput;
+import io.barnabas.metadata.RecordOutput;
+import io.barnabas.metadata.UnreadableMetadataException;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.message.AlterPartitionRequestData.PartitionData;

@@ -5,8 +5,6 @@ import io.barnabas.net.sasl.Delegation;
 import io.barnabas.net.sasl.RefusedLoginException;
 import io.barnabas.net.sasl.SaslExchange;
 import io.barnabas.net.sasl.SaslServers;
-import io.barnabas.net.throttle.FailedAuthenticationDelay;
-import io.barnabas.net.throttle.LongTokenChecks;
 import io.barnabas.reports.clients.FailedConnection.Cause;
 import io.barnabas.world.World;
 import java.nio.ByteBuffer;

@@ -9,7 +9,6 @@ import io.barnabas.net.clients.ConnectionTracker;
 import io.barnabas.net.memory.HeavyRequests;
 import io.barnabas.net.memory.NoMemoryException;
 import io.barnabas.net.memory.WaitingMemory;
-import io.barnabas.net.throttle.ConnectionThrottle;
 import io.barnabas.net.tls.TlsConnection;
 import io.barnabas.net.tls.TlsException;
 import io.barnabas.reports.clients.FailedConnection.Cause;

@@ -7,7 +7,6 @@ import io.barnabas.net.ClientActivity;
 import io.barnabas.net.clients.TrackedClient;
 import io.barnabas.net.memory.HeavyRequests;
 import io.barnabas.net.memory.WaitingMemory;
-import io.barnabas.net.metrics.SampledTimes;
 import io.barnabas.world.MemoryFile;
 import java.io.IOException;
 import java.util.List;

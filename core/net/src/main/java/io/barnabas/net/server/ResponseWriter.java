@@ -4,7 +4,6 @@ import io.barnabas.net.StoredRecords;
 import io.barnabas.net.memory.NoMemoryException;
 import io.barnabas.net.memory.Slab;
 import io.barnabas.net.memory.SlabPool;
-import io.barnabas.net.metrics.SampledTimes;
 import io.barnabas.world.Connection;
 import io.barnabas.world.FileRegion;
 import java.io.EOFException;

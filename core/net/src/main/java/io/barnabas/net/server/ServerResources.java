@@ -7,10 +7,6 @@ import io.barnabas.net.memory.HeavyRequests;
 import io.barnabas.net.memory.RequestMemory;
 import io.barnabas.net.memory.SlabPool;
 import io.barnabas.net.memory.WaitingMemory;
-import io.barnabas.net.metrics.RequestCounters;
-import io.barnabas.net.throttle.FailedAuthenticationDelay;
-import io.barnabas.net.throttle.FailedHandshakes;
-import io.barnabas.net.throttle.LongTokenChecks;
 import io.barnabas.world.World;
 import java.util.function.Consumer;
 

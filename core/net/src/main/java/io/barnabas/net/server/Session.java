@@ -3,7 +3,6 @@ package io.barnabas.net.server;
 import io.barnabas.net.Admission;
 import io.barnabas.net.Client;
 import io.barnabas.net.ClientSoftware;
-import io.barnabas.net.metrics.RequestCounters;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**

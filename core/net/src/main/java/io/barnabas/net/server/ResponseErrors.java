@@ -1,4 +1,4 @@
-package io.barnabas.net.metrics;
+package io.barnabas.net.server;
 
 import io.barnabas.net.ClientActivity;
 import io.barnabas.net.RefusedRequest;

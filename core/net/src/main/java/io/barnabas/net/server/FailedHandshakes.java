@@ -1,4 +1,4 @@
-package io.barnabas.net.throttle;
+package io.barnabas.net.server;
 
 import io.barnabas.net.Client;
 import io.barnabas.world.Clock;
@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * Log lines about clients whose TLS handshake or login failed, or that sent a bad request. Each
  * host gets one line a minute, so that no client can fill the log. Thread-safe.
  */
-public final class FailedHandshakes {
+final class FailedHandshakes {
   private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /** Further hosts within a minute share one line. */
@@ -22,12 +22,12 @@ public final class FailedHandshakes {
 
   private final RareLog log;
 
-  public FailedHandshakes(Clock clock) {
+  FailedHandshakes(Clock clock) {
     log = new RareLog(clock, MINUTE_NANOS, MAX_HOSTS);
   }
 
   /** The log line for a failed handshake; empty if the host had a line less than a minute ago. */
-  public Optional<String> line(Client client, String why) {
+  Optional<String> line(Client client, String why) {
     return line(client, why, log.take(client.remoteAddress().getHostString()));
   }
 
@@ -36,7 +36,7 @@ public final class FailedHandshakes {
    * a minute ago. Each reason is counted separately, as the operator may be trying one user after
    * the other.
    */
-  public Optional<String> lineForReason(Client client, String why) {
+  Optional<String> lineForReason(Client client, String why) {
     String host = client.remoteAddress().getHostString();
     String reason = Printable.line(why, MAX_REASON_LENGTH);
     return line(client, reason, log.take(host, host + " " + reason));

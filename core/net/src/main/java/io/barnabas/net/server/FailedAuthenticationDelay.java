@@ -1,4 +1,4 @@
-package io.barnabas.net.throttle;
+package io.barnabas.net.server;
 
 import io.barnabas.net.memory.RequestMemory;
 import io.barnabas.world.World;
@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * connects again at once, and each try costs the node a connection. So refusals wait longer while
  * there are many. A login that succeeds never waits. Thread-safe.
  */
-public final class FailedAuthenticationDelay {
+final class FailedAuthenticationDelay {
   /** Kafka's default. */
   private static final long LEAST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -23,13 +23,13 @@ public final class FailedAuthenticationDelay {
   private final World world;
   private final AtomicLong lastDueNanos;
 
-  public FailedAuthenticationDelay(World world) {
+  FailedAuthenticationDelay(World world) {
     this.world = world;
     lastDueNanos = new AtomicLong(world.clock().nanoTime());
   }
 
   /** Waits until the refusal of a request of this length may be sent. */
-  public void await(int requestBytes) {
+  void await(int requestBytes) {
     if (Integer.BYTES + requestBytes > RequestMemory.SMALL_BYTES) {
       // A long request holds a place in a LoginShare, and other logins may wait for that place.
       world.threads().sleep(LEAST_NANOS);

@@ -1,4 +1,4 @@
-package io.barnabas.console.process;
+package io.barnabas.console.metrics;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -23,17 +23,17 @@ public final class ProcessFiles {
   }
 
   /** The bytes that the process has caused to be read from disks. */
-  public OptionalLong diskReadBytes() {
+  OptionalLong diskReadBytes() {
     return find(IO, "read_bytes:");
   }
 
   /** The bytes that the process has caused to be written to disks. */
-  public OptionalLong diskWriteBytes() {
+  OptionalLong diskWriteBytes() {
     return find(IO, "write_bytes:");
   }
 
   /** The memory of the process that is not swapped out. */
-  public OptionalLong residentBytes() {
+  OptionalLong residentBytes() {
     OptionalLong kib = find(STATUS, "VmRSS:");
     return kib.isPresent() ? OptionalLong.of(kib.getAsLong() * KIB) : kib;
   }

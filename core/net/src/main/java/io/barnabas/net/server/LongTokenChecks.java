@@ -1,4 +1,4 @@
-package io.barnabas.net.throttle;
+package io.barnabas.net.server;
 
 import io.barnabas.net.sasl.RefusedLoginException;
 import io.barnabas.world.Clock;
@@ -12,7 +12,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * of a second. A virtual thread would keep its carrier thread for so long, and a few clients
  * without a login could then stop all requests. Thread-safe.
  */
-public final class LongTokenChecks {
+final class LongTokenChecks {
   /** A token of this length is checked within a few milliseconds. */
   static final int SHORT_BYTES = 16 * 1024;
 
@@ -23,7 +23,7 @@ public final class LongTokenChecks {
   private static final long TURN_NANOS_PER_BYTE = 500;
 
   /** The check of one token. Returns the token for the client. */
-  public interface Check {
+  interface Check {
     byte[] run() throws RefusedLoginException;
   }
 
@@ -32,12 +32,12 @@ public final class LongTokenChecks {
   /** Each thread that waits here has a request in memory, so their number is bounded. */
   private final ReentrantLock turn = new ReentrantLock(true);
 
-  public LongTokenChecks(World world) {
+  LongTokenChecks(World world) {
     this.world = world;
   }
 
   /** Returns the check's result. A short token is checked on the caller's thread. */
-  public byte[] check(int tokenBytes, Check check) throws RefusedLoginException {
+  byte[] check(int tokenBytes, Check check) throws RefusedLoginException {
     if (tokenBytes <= SHORT_BYTES) {
       return check.run();
     }

@@ -1,4 +1,4 @@
-package io.barnabas.metadata.encoding;
+package io.barnabas.metadata;
 
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -55,7 +55,7 @@ public final class RecordInput {
   }
 
   /** The constant whose ordinal was written as a count. */
-  public <E extends Enum<E>> E constant(List<E> constants) {
+  <E extends Enum<E>> E constant(List<E> constants) {
     int ordinal = count();
     if (ordinal >= constants.size()) {
       throw new IllegalArgumentException("A constant that this release does not know");

@@ -1,4 +1,4 @@
-package io.barnabas.net.metrics;
+package io.barnabas.net.server;
 
 import io.barnabas.net.ClientActivity;
 import io.barnabas.world.Counters;
@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * is the rest: the wait for disks, other nodes and records. Fetch also has the times of {@code
  * FetchConsumer} and {@code FetchFollower}, as in Kafka. Thread-safe.
  */
-public final class RequestCounters {
+final class RequestCounters {
   private final World world;
 
   /** The counters by API number, each made with its API's first request. */
@@ -27,14 +27,14 @@ public final class RequestCounters {
   private final Times ofFollowers;
   private final SampledTimes sampled;
 
-  public RequestCounters(World world) {
+  RequestCounters(World world) {
     this.world = world;
     ofConsumers = new Times(world.counters(), "FetchConsumer");
     ofFollowers = new Times(world.counters(), "FetchFollower");
     sampled = new SampledTimes(world, all.length());
   }
 
-  public SampledTimes sampled() {
+  SampledTimes sampled() {
     return sampled;
   }
 
@@ -96,19 +96,19 @@ public final class RequestCounters {
     return known;
   }
 
-  public void received(ApiKeys api, short version) {
+  void received(ApiKeys api, short version) {
     of(api).byVersion[version].increment();
   }
 
-  public void refused(ApiKeys api) {
+  void refused(ApiKeys api) {
     of(api).refused.increment();
   }
 
-  public void countErrors(ApiKeys api, ApiMessage answer, ClientActivity client) {
+  void countErrors(ApiKeys api, ApiMessage answer, ClientActivity client) {
     of(api).errors.count(answer, client);
   }
 
-  public long nanoTime() {
+  long nanoTime() {
     return world.clock().nanoTime();
   }
 
@@ -119,7 +119,7 @@ public final class RequestCounters {
    * @param readyNanos when the handler gave the answer
    * @return the time
    */
-  public long answered(
+  long answered(
       ApiKeys api, boolean isOfFollower, long receivedNanos, long handledNanos, long readyNanos) {
     long now = nanoTime();
     long nanos = now - receivedNanos;

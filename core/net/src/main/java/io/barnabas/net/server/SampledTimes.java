@@ -1,4 +1,4 @@
-package io.barnabas.net.metrics;
+package io.barnabas.net.server;
 
 import io.barnabas.net.memory.HeavyRequests;
 import io.barnabas.world.Clock;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * shared memory. Fetch also has the times of {@code FetchConsumer} and {@code FetchFollower}.
  * Thread-safe.
  */
-public final class SampledTimes {
+final class SampledTimes {
   /** The least time between two samples of one kind of requests. */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -57,7 +57,7 @@ public final class SampledTimes {
   }
 
   /** An answer that is being sent. */
-  public static final class Sample {
+  static final class Sample {
     private final Clock clock;
     private final Kind kind;
     private final Kind ofApi;
@@ -73,7 +73,7 @@ public final class SampledTimes {
     }
 
     /** Called once the connection has taken the answer's last byte. */
-    public void sent() {
+    void sent() {
       long sentNanos = clock.nanoTime() - beganNanos;
       kind.add(queuedNanos, sentNanos);
       if (ofApi != kind) {
@@ -88,8 +88,7 @@ public final class SampledTimes {
    * @param readyNanos when the handler gave the answer
    * @param queuedNanos how long the request waited before it was parsed
    */
-  public @Nullable Sample begin(
-      ApiKeys api, boolean isOfFollower, long readyNanos, long queuedNanos) {
+  @Nullable Sample begin(ApiKeys api, boolean isOfFollower, long readyNanos, long queuedNanos) {
     Kind kind = api != ApiKeys.FETCH ? of(api) : isOfFollower ? ofFollowers : ofConsumers;
     long dueNanos = kind.dueNanos;
     if (dueNanos != AT_ONCE && readyNanos - dueNanos < 0) {

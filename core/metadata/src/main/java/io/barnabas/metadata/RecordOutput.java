@@ -1,6 +1,5 @@
-package io.barnabas.metadata.encoding;
+package io.barnabas.metadata;
 
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -20,13 +19,13 @@ public final class RecordOutput {
     return Arrays.copyOf(bytes, length);
   }
 
-  public void clear() {
+  void clear() {
     length = 0;
   }
 
-  /** The written bytes, without a copy. Valid until the next write. */
-  public ByteBuffer written() {
-    return ByteBuffer.wrap(bytes, 0, length);
+  /** The {@link Hash64} of the written bytes. */
+  public long hash() {
+    return Hash64.of(bytes, length);
   }
 
   private void write(int value) {
@@ -98,7 +97,7 @@ public final class RecordOutput {
   }
 
   @SuppressWarnings("EnumOrdinal") // Tests pin the ordinals.
-  public void constant(Enum<?> value) {
+  void constant(Enum<?> value) {
     count(value.ordinal());
   }
 

@@ -1,4 +1,4 @@
-package io.barnabas.net.throttle;
+package io.barnabas.net.server;
 
 import io.barnabas.net.ConnectionRateLimits;
 import io.barnabas.world.Monitor;
@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * listener accepts no connection until it may serve one more; the others wait in the system. A
  * connection of a host that opens too many is served later. Thread-safe.
  */
-public final class ConnectionThrottle {
+final class ConnectionThrottle {
   /** As in Kafka, the average of ten seconds must keep to the rate. */
   private static final TokenBucket.Terms TERMS =
       new TokenBucket.Terms(TimeUnit.SECONDS.toNanos(10), TimeUnit.MINUTES.toNanos(1));
@@ -56,7 +56,7 @@ public final class ConnectionThrottle {
    * @param ofControllers the listeners at which the quorum's connections begin. Only their own
    *     rates hold there, so that the clients of a broker cannot keep voters out
    */
-  public ConnectionThrottle(World world, Optional<String> ofNodes, Set<String> ofControllers) {
+  ConnectionThrottle(World world, Optional<String> ofNodes, Set<String> ofControllers) {
     this.ofControllers = ofControllers;
     this.world = world;
     this.ofNodes = ofNodes;
@@ -65,12 +65,12 @@ public final class ConnectionThrottle {
     hosts = new TokenBuckets<>(world.clock(), MAX_HOSTS, _ -> TERMS, _ -> ALL);
   }
 
-  public void limit(ConnectionRateLimits newLimits) {
+  void limit(ConnectionRateLimits newLimits) {
     monitor.update(() -> limits = newLimits);
   }
 
   /** Ends all waiting. */
-  public void close() {
+  void close() {
     monitor.update(() -> closed = true);
   }
 
@@ -78,7 +78,7 @@ public final class ConnectionThrottle {
    * Waits until a listener may serve the connection that it has accepted. Adds the wait to the
    * counter {@code listener-blocked-nanos[listener]}.
    */
-  public void awaitTurn(String listener) {
+  void awaitTurn(String listener) {
     monitor.lock();
     try {
       long pauseNanos = Math.min(MAX_PAUSE_NANOS, takeTurn(listener));
@@ -119,7 +119,7 @@ public final class ConnectionThrottle {
    *
    * @param host the client's address in digits
    */
-  public Entry enter(String listener, String host) {
+  Entry enter(String listener, String host) {
     monitor.lock();
     try {
       Origin origin = new Origin(host, ofControllers.contains(listener));
@@ -154,7 +154,7 @@ public final class ConnectionThrottle {
     return new Entry(waitNanos, Optional.empty());
   }
 
-  public void leave(String listener, String host) {
+  void leave(String listener, String host) {
     monitor.lock();
     try {
       countOfListener.merge(listener, -1, Integer::sum);
@@ -168,12 +168,12 @@ public final class ConnectionThrottle {
   }
 
   /** The new connections of each listener, by name; those of all together have the name "". */
-  public Map<String, TokenBucket> ofListeners() {
+  Map<String, TokenBucket> ofListeners() {
     return listeners.inUse();
   }
 
   /** The new connections of the hosts that have a limit, by address. */
-  public Map<String, TokenBucket> ofHosts() {
+  Map<String, TokenBucket> ofHosts() {
     return hosts.inUse();
   }
 
@@ -183,8 +183,8 @@ public final class ConnectionThrottle {
    * @param waitNanos the time until it is served or closed
    * @param refusal why it is closed; empty if it is served
    */
-  public record Entry(long waitNanos, Optional<String> refusal) {
-    public static final Entry AT_ONCE = new Entry(0, Optional.empty());
+  record Entry(long waitNanos, Optional<String> refusal) {
+    static final Entry AT_ONCE = new Entry(0, Optional.empty());
     static final Entry TOO_MANY =
         new Entry(
             0, Optional.of("its host has as many connections as max.connections.per.ip allows"));

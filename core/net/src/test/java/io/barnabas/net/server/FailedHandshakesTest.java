@@ -1,4 +1,4 @@
-package io.barnabas.net.throttle;
+package io.barnabas.net.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.barnabas.metadata.encoding;
+package io.barnabas.metadata;
 
 /**
  * Bytes that should hold metadata records or an image do not, or hold a kind of metadata record
