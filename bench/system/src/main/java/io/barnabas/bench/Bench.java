@@ -11,7 +11,7 @@ import io.barnabas.bench.mirror.MirrorPartitionsMeasure;
 import io.barnabas.bench.node.ColdReadersMeasure;
 import io.barnabas.bench.node.ConsumeMeasure;
 import io.barnabas.bench.node.CrashStartMeasure;
-import io.barnabas.bench.node.ForcedMeasure;
+import io.barnabas.bench.node.FsyncMeasure;
 import io.barnabas.bench.node.GrowthMeasure;
 import io.barnabas.bench.node.LatencyMeasure;
 import io.barnabas.bench.node.LibrdkafkaMeasure;
@@ -247,7 +247,7 @@ public final class Bench implements Runnable {
         new LatencyMeasure(),
         new PartitionsMeasure(),
         new ManyPartitionsMeasure(),
-        new ForcedMeasure(),
+        new FsyncMeasure(),
         new GrowthMeasure(),
         new ColdReadersMeasure(),
         new ConsumeMeasure(),

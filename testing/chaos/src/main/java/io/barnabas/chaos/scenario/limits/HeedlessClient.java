@@ -1,5 +1,6 @@
 package io.barnabas.chaos.scenario.limits;
 
+import io.barnabas.chaos.clients.Repeater;
 import io.barnabas.harness.RawClient;
 import io.barnabas.harness.RawLogin;
 import java.io.IOException;

@@ -1,9 +1,10 @@
 package io.barnabas.chaos.scenario.limits;
 
+import io.barnabas.chaos.clients.Latencies;
 import io.barnabas.chaos.scenario.Report;
 import io.barnabas.chaos.scenario.Scenario;
 import io.barnabas.chaos.scenario.Testbed;
-import io.barnabas.chaos.scenario.workload.LoggedErrors;
+import io.barnabas.chaos.scenario.cluster.LoggedErrors;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.ClusterProcess;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.barnabas.chaos.scenario.limits;
 
 import io.barnabas.chaos.scenario.Testbed;
-import io.barnabas.chaos.scenario.workload.Footprint;
+import io.barnabas.chaos.scenario.cluster.Footprint;
 import io.barnabas.harness.BrokerProcess;
 import java.io.IOException;
 import java.util.ArrayList;

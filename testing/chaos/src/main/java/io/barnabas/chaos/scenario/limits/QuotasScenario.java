@@ -1,5 +1,6 @@
 package io.barnabas.chaos.scenario.limits;
 
+import io.barnabas.chaos.clients.Latencies;
 import io.barnabas.chaos.scenario.Report;
 import io.barnabas.chaos.scenario.Scenario;
 import io.barnabas.chaos.scenario.Testbed;

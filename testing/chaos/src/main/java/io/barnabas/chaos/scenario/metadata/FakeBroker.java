@@ -1,6 +1,6 @@
 package io.barnabas.chaos.scenario.metadata;
 
-import io.barnabas.chaos.scenario.workload.ClusterView;
+import io.barnabas.chaos.scenario.cluster.ClusterView;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.RawClient;
 import io.barnabas.harness.Until;

@@ -2,7 +2,7 @@ package io.barnabas.chaos.scenario.mirror;
 
 import io.barnabas.chaos.scenario.Report;
 import io.barnabas.chaos.scenario.Testbed;
-import io.barnabas.chaos.scenario.workload.LoggedErrors;
+import io.barnabas.chaos.scenario.cluster.LoggedErrors;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.ClientAccess;
 import io.barnabas.harness.ClusterProcess;

@@ -1,8 +1,8 @@
 package io.barnabas.chaos.scenario.mirror;
 
 import io.barnabas.chaos.scenario.Report;
-import io.barnabas.chaos.scenario.workload.Ledger;
-import io.barnabas.chaos.scenario.workload.NumberedProducer;
+import io.barnabas.chaos.clients.Ledger;
+import io.barnabas.chaos.clients.NumberedProducer;
 import io.barnabas.harness.ClientAccess;
 import io.barnabas.harness.Until;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.barnabas.chaos.scenario.mirror;
 import io.barnabas.chaos.scenario.Report;
 import io.barnabas.chaos.scenario.Scenario;
 import io.barnabas.chaos.scenario.Testbed;
-import io.barnabas.chaos.scenario.workload.LoggedErrors;
+import io.barnabas.chaos.scenario.cluster.LoggedErrors;
 import io.barnabas.harness.ClientAccess;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.Offsets;

@@ -1,8 +1,8 @@
 package io.barnabas.chaos.scenario.operations;
 
 import io.barnabas.chaos.scenario.Report;
-import io.barnabas.chaos.scenario.workload.Ledger;
-import io.barnabas.chaos.scenario.workload.WaitHistogram;
+import io.barnabas.chaos.clients.Ledger;
+import io.barnabas.chaos.clients.WaitHistogram;
 import io.barnabas.harness.ClientAccess;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.Until;

@@ -3,7 +3,7 @@ package io.barnabas.chaos.scenario.operations;
 import io.barnabas.chaos.scenario.Report;
 import io.barnabas.chaos.scenario.Scenario;
 import io.barnabas.chaos.scenario.Testbed;
-import io.barnabas.chaos.scenario.workload.Traffic;
+import io.barnabas.chaos.clients.Traffic;
 import io.barnabas.harness.ClusterProcess;
 import java.io.IOException;
 import java.util.List;

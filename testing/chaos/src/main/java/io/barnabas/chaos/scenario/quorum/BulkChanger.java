@@ -1,6 +1,6 @@
 package io.barnabas.chaos.scenario.quorum;
 
-import io.barnabas.chaos.scenario.workload.TopicState;
+import io.barnabas.chaos.scenario.cluster.TopicState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 package io.barnabas.chaos.scenario.quorum;
 
 import io.barnabas.chaos.scenario.Report;
-import io.barnabas.chaos.scenario.workload.ChangeClock;
-import io.barnabas.chaos.scenario.workload.ImageCheck;
-import io.barnabas.chaos.scenario.workload.TopicChanges;
-import io.barnabas.chaos.scenario.workload.TopicState;
+import io.barnabas.chaos.scenario.cluster.ChangeClock;
+import io.barnabas.chaos.scenario.cluster.ImageCheck;
+import io.barnabas.chaos.scenario.cluster.TopicChanges;
+import io.barnabas.chaos.scenario.cluster.TopicState;
 import io.barnabas.harness.ClusterProcess;
 import java.io.Closeable;
 import java.io.IOException;

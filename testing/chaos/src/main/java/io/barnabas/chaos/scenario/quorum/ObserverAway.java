@@ -1,7 +1,7 @@
 package io.barnabas.chaos.scenario.quorum;
 
 import io.barnabas.chaos.scenario.Report;
-import io.barnabas.chaos.scenario.workload.QuorumFiles;
+import io.barnabas.chaos.scenario.cluster.QuorumFiles;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.Until;

@@ -1,10 +1,10 @@
 package io.barnabas.chaos.scenario.quorum;
 
 import io.barnabas.chaos.scenario.Report;
-import io.barnabas.chaos.scenario.workload.ClusterView;
-import io.barnabas.chaos.scenario.workload.Ledger;
-import io.barnabas.chaos.scenario.workload.TopicRequests;
-import io.barnabas.chaos.scenario.workload.TopicState;
+import io.barnabas.chaos.scenario.cluster.ClusterView;
+import io.barnabas.chaos.clients.Ledger;
+import io.barnabas.chaos.scenario.cluster.TopicRequests;
+import io.barnabas.chaos.scenario.cluster.TopicState;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.Directories;

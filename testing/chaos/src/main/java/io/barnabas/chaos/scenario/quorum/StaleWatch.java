@@ -1,6 +1,6 @@
 package io.barnabas.chaos.scenario.quorum;
 
-import io.barnabas.chaos.scenario.workload.ClusterView;
+import io.barnabas.chaos.scenario.cluster.ClusterView;
 import io.barnabas.harness.ClusterProcess;
 import java.io.IOException;
 import java.util.List;

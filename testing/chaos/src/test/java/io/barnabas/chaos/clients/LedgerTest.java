@@ -1,4 +1,4 @@
-package io.barnabas.chaos.scenario.workload;
+package io.barnabas.chaos.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.barnabas.chaos.scenario.workload;
+package io.barnabas.chaos.clients;
 
 import io.barnabas.harness.ClientAccess;
 import io.barnabas.harness.Until;

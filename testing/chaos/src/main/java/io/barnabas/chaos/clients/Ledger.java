@@ -1,4 +1,4 @@
-package io.barnabas.chaos.scenario.workload;
+package io.barnabas.chaos.clients;
 
 import io.barnabas.chaos.check.Findings;
 import io.barnabas.chaos.check.PartitionHistory;

@@ -1,7 +1,7 @@
-package io.barnabas.chaos.scenario.workload;
+package io.barnabas.chaos.scenario.cluster;
 
 import io.barnabas.chaos.scenario.Report;
-import io.barnabas.chaos.scenario.workload.ClusterView.Partition;
+import io.barnabas.chaos.scenario.cluster.ClusterView.Partition;
 import io.barnabas.harness.ClusterProcess;
 import java.io.IOException;
 import java.util.List;

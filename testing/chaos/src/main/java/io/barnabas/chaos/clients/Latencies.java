@@ -1,4 +1,4 @@
-package io.barnabas.chaos.scenario.limits;
+package io.barnabas.chaos.clients;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;

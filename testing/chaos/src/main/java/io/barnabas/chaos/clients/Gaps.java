@@ -1,4 +1,4 @@
-package io.barnabas.chaos.scenario.workload;
+package io.barnabas.chaos.clients;
 
 import java.util.concurrent.TimeUnit;
 

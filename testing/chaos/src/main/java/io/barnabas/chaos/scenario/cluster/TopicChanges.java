@@ -1,4 +1,4 @@
-package io.barnabas.chaos.scenario.workload;
+package io.barnabas.chaos.scenario.cluster;
 
 import io.barnabas.chaos.scenario.Report;
 import io.barnabas.harness.ClusterProcess;

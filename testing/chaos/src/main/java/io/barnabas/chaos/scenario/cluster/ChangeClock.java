@@ -1,4 +1,4 @@
-package io.barnabas.chaos.scenario.workload;
+package io.barnabas.chaos.scenario.cluster;
 
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;

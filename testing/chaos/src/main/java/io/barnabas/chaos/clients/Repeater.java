@@ -1,4 +1,4 @@
-package io.barnabas.chaos.scenario.limits;
+package io.barnabas.chaos.clients;
 
 import java.io.IOException;
 import java.time.Duration;

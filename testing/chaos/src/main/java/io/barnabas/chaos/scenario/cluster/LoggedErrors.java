@@ -1,4 +1,4 @@
-package io.barnabas.chaos.scenario.workload;
+package io.barnabas.chaos.scenario.cluster;
 
 import io.barnabas.harness.BrokerProcess;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.barnabas.chaos.scenario.workload;
+package io.barnabas.chaos.scenario.cluster;
 
 /**
  * A topic as clients see it.

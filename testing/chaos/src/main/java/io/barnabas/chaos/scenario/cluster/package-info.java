@@ -5,6 +5,6 @@
  * <p>Start reading at Ledger, Traffic and TopicChanges.
  */
 @NullMarked
-package io.barnabas.chaos.scenario.workload;
+package io.barnabas.chaos.scenario.cluster;
 
 import org.jspecify.annotations.NullMarked;

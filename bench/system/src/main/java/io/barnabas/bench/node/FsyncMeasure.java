@@ -11,7 +11,7 @@ import java.util.Map;
  * partition or many, acks=all. Each request has a batch for each partition. The disk's own figures
  * are taken in the same turn.
  */
-public final class ForcedMeasure implements NodeMeasure {
+public final class FsyncMeasure implements NodeMeasure {
   private static final int RECORD_BYTES = 1_000;
   private static final int BATCH_BYTES = 16_384;
   private static final int MANY_PRODUCERS = 20;
