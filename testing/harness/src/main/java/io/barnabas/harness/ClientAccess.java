@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.GroupProtocol;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.TopicPartition;
@@ -20,7 +21,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** How a client reaches a cluster: the addresses, the protocol and the login, as its settings. */
 public record ClientAccess(Map<String, String> settings) {
-  private static final long SILENCE_LIMIT_MS = 60_000;
+  private static final Duration SILENCE_LIMIT = Duration.ofMinutes(1);
   public static final String SCRAM = "SCRAM-SHA-512";
   public static final String PLAIN = "PLAIN";
 
@@ -107,6 +108,17 @@ public record ClientAccess(Map<String, String> settings) {
         with(more), new ByteArrayDeserializer(), new ByteArrayDeserializer());
   }
 
+  /** A consumer of a group that commits by hand. Without an offset it reads from the start. */
+  public KafkaConsumer<byte[], byte[]> member(
+      String group, GroupProtocol protocol, Map<String, ?> more) {
+    Map<String, Object> all = new HashMap<>(more);
+    all.put("group.id", group);
+    all.put("group.protocol", protocol.name());
+    all.put("enable.auto.commit", "false");
+    all.putIfAbsent("auto.offset.reset", "earliest");
+    return consumer(all);
+  }
+
   /** Creates a topic. */
   public void createTopic(NewTopic topic) throws IOException, InterruptedException {
     try (Admin admin = admin()) {
@@ -132,23 +144,13 @@ public record ClientAccess(Map<String, String> settings) {
         .allMatch(each -> each.isr().size() == each.replicas().size());
   }
 
-  /** Reads a partition from offset 0 to its end. The Java consumer verifies every checksum. */
+  /** Reads a partition from offset 0 to its end. */
   public void readAll(TopicPartition partition, Consumer<ConsumerRecord<byte[], byte[]>> reader)
       throws IOException {
     try (KafkaConsumer<byte[], byte[]> consumer = consumer(Map.of("enable.auto.commit", "false"))) {
       consumer.assign(List.of(partition));
       consumer.seek(partition, 0);
-      long end = consumer.endOffsets(List.of(partition)).getOrDefault(partition, 0L);
-      long lastProgressNanos = System.nanoTime();
-      while (consumer.position(partition) < end) {
-        for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofSeconds(1))) {
-          reader.accept(record);
-          lastProgressNanos = System.nanoTime();
-        }
-        if (Until.millisSince(lastProgressNanos) > SILENCE_LIMIT_MS) {
-          throw new IOException("nothing comes at " + consumer.position(partition) + " of " + end);
-        }
-      }
+      Reads.upTo(consumer, consumer.endOffsets(List.of(partition)), SILENCE_LIMIT, reader);
     }
   }
 }

@@ -1,5 +1,7 @@
 package io.barnabas.harness.released;
 
+import io.barnabas.harness.ClientAccess;
+import io.barnabas.harness.Configs;
 import io.barnabas.harness.Until;
 import java.io.IOException;
 import java.time.Duration;
@@ -13,7 +15,6 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
@@ -91,7 +92,7 @@ public final class SampleData {
       for (GroupProtocol protocol : GroupProtocol.values()) {
         commit(bootstrapServers, protocol);
       }
-      changeSettings(admin);
+      Configs.set(admin, ConfigResource.Type.BROKER, "", Map.of("message.max.bytes", "2000000"));
       secure(admin);
     }
   }
@@ -113,20 +114,9 @@ public final class SampleData {
 
   private static void commit(String bootstrapServers, GroupProtocol protocol)
       throws IOException, InterruptedException {
-    Map<String, Object> config =
-        Map.of(
-            "bootstrap.servers",
-            bootstrapServers,
-            "group.id",
-            "group-" + protocol.name(),
-            "group.protocol",
-            protocol.name(),
-            "auto.offset.reset",
-            "earliest",
-            "enable.auto.commit",
-            "false");
-    try (KafkaConsumer<String, String> consumer =
-        new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+    try (var consumer =
+        ClientAccess.open(bootstrapServers)
+            .member("group-" + protocol.name(), protocol, Map.of())) {
       consumer.subscribe(List.of("plain"));
       int[] read = {0};
       Until.holds(
@@ -137,17 +127,6 @@ public final class SampleData {
           });
       consumer.commitSync();
     }
-  }
-
-  private static void changeSettings(Admin admin) throws InterruptedException, ExecutionException {
-    AlterConfigOp larger =
-        new AlterConfigOp(
-            new ConfigEntry("message.max.bytes", "2000000"), AlterConfigOp.OpType.SET);
-    admin
-        .incrementalAlterConfigs(
-            Map.of(new ConfigResource(ConfigResource.Type.BROKER, ""), List.of(larger)))
-        .all()
-        .get();
   }
 
   private static void secure(Admin admin) throws InterruptedException, ExecutionException {

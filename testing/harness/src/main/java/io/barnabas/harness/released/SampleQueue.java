@@ -1,5 +1,7 @@
 package io.barnabas.harness.released;
 
+import io.barnabas.harness.ClientAccess;
+import io.barnabas.harness.Configs;
 import io.barnabas.harness.Until;
 import java.io.IOException;
 import java.time.Duration;
@@ -9,8 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -63,19 +63,13 @@ public final class SampleQueue {
   }
 
   private static void configure(String servers) throws InterruptedException, ExecutionException {
-    List<AlterConfigOp> settings =
+    Map<String, String> settings =
         Map.of(
-                "share.auto.offset.reset", "earliest",
-                "errors.deadletterqueue.topic.name", DEAD_LETTERS,
-                "errors.deadletterqueue.copy.record.enable", "true")
-            .entrySet()
-            .stream()
-            .map(each -> new ConfigEntry(each.getKey(), each.getValue()))
-            .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.SET))
-            .toList();
-    try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
-      ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, GROUP);
-      admin.incrementalAlterConfigs(Map.of(group, settings)).all().get();
+            "share.auto.offset.reset", "earliest",
+            "errors.deadletterqueue.topic.name", DEAD_LETTERS,
+            "errors.deadletterqueue.copy.record.enable", "true");
+    try (Admin admin = ClientAccess.open(servers).admin()) {
+      Configs.set(admin, ConfigResource.Type.GROUP, GROUP, settings);
     }
   }
 
