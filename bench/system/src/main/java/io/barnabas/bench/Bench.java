@@ -84,7 +84,7 @@ public final class Bench implements Runnable {
       description =
           "What to measure: warm, cluster-warm, writeback, overload-loops, overload-writers,"
               + " overload-both, overload-quota, produce-100, produce-1000, librdkafka, floor,"
-              + " pauses, latency, partitions, many-partitions, forced, growth, cold-readers,"
+              + " pauses, latency, partitions, many-partitions, fsync, growth, cold-readers,"
               + " consume, start, crash-start, security, scrape, search, cluster-librdkafka,"
               + " failover, cluster-restart, groups, transactions, cluster-transactions,"
               + " transactional-ids, cluster-transactional-ids, queues, cluster-queues,"
@@ -198,7 +198,7 @@ public final class Bench implements Runnable {
         usual.idleSeconds(),
         usual.partitions(),
         manyPartitions > 0 ? manyPartitions : usual.veryManyPartitions(),
-        usual.forcedSeconds(),
+        usual.fsyncSeconds(),
         coldMiB > 0 ? coldMiB : usual.coldMiB(),
         usual.steadySeconds(),
         usual.faultLimitSeconds(),

@@ -1,13 +1,11 @@
 package io.barnabas.bench.client;
 
-import java.util.HashMap;
+import io.barnabas.harness.ClientAccess;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /** Kafka's Java producer, given records of 1,000 B at a fixed rate, evenly spaced; acks=all. */
@@ -29,11 +27,9 @@ public final class PacedProducer {
     Latencies latencies = new Latencies(records);
     AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
     CountDownLatch acknowledged = new CountDownLatch(records);
-    Map<String, Object> config = new HashMap<>(connection);
-    config.putAll(Map.of("acks", "all", "linger.ms", "0"));
+    Map<String, String> config = Map.of("acks", "all", "linger.ms", "0");
     byte[] value = new byte[RECORD_BYTES];
-    try (KafkaProducer<byte[], byte[]> producer =
-        new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer())) {
+    try (var producer = new ClientAccess(connection).producer(config)) {
       producer.partitionsFor(topic);
       long firstDue = System.nanoTime();
       for (int i = 0; i < records; i++) {

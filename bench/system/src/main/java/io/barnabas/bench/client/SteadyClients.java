@@ -1,5 +1,6 @@
 package io.barnabas.bench.client;
 
+import io.barnabas.harness.ClientAccess;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -11,8 +12,6 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,39 +52,33 @@ public final class SteadyClients implements Closeable {
   public SteadyClients(String bootstrapServers, String topic, int requestTimeoutMs) {
     partition = new TopicPartition(topic, 0);
     producer =
-        new KafkaProducer<>(
-            Map.of(
-                "bootstrap.servers",
-                bootstrapServers,
-                "acks",
-                "all",
-                "linger.ms",
-                1,
-                "request.timeout.ms",
-                requestTimeoutMs,
-                "socket.connection.setup.timeout.ms",
-                requestTimeoutMs,
-                "socket.connection.setup.timeout.max.ms",
-                requestTimeoutMs),
-            new ByteArraySerializer(),
-            new ByteArraySerializer());
+        ClientAccess.open(bootstrapServers)
+            .producer(
+                Map.of(
+                    "acks",
+                    "all",
+                    "linger.ms",
+                    1,
+                    "request.timeout.ms",
+                    requestTimeoutMs,
+                    "socket.connection.setup.timeout.ms",
+                    requestTimeoutMs,
+                    "socket.connection.setup.timeout.max.ms",
+                    requestTimeoutMs));
     consumer =
-        new KafkaConsumer<>(
-            Map.of(
-                "bootstrap.servers",
-                bootstrapServers,
-                "enable.auto.commit",
-                false,
-                "auto.offset.reset",
-                "earliest",
-                "request.timeout.ms",
-                requestTimeoutMs,
-                "socket.connection.setup.timeout.ms",
-                requestTimeoutMs,
-                "socket.connection.setup.timeout.max.ms",
-                requestTimeoutMs),
-            new ByteArrayDeserializer(),
-            new ByteArrayDeserializer());
+        ClientAccess.open(bootstrapServers)
+            .consumer(
+                Map.of(
+                    "enable.auto.commit",
+                    false,
+                    "auto.offset.reset",
+                    "earliest",
+                    "request.timeout.ms",
+                    requestTimeoutMs,
+                    "socket.connection.setup.timeout.ms",
+                    requestTimeoutMs,
+                    "socket.connection.setup.timeout.max.ms",
+                    requestTimeoutMs));
     sending = Thread.ofPlatform().name("steady-producer").start(this::send);
     reading = Thread.ofPlatform().name("steady-consumer").start(this::read);
   }

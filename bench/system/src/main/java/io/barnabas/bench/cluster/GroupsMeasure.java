@@ -8,6 +8,7 @@ import io.barnabas.bench.trial.Turn;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.NodeHost;
+import io.barnabas.harness.Offsets;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -26,7 +27,6 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
  * Groups on three nodes: how long twenty members over a hundred partitions take to share them, how
@@ -160,16 +160,10 @@ public final class GroupsMeasure implements FreshMeasure {
   private static void commits(ClusterTrial trial) {
     Map<TopicPartition, OffsetAndMetadata> offsets = offsets(1);
     try (KafkaConsumer<byte[], byte[]> consumer =
-        new KafkaConsumer<>(
-            Map.of(
-                "bootstrap.servers",
-                trial.cluster().bootstrapServers(),
-                "group.id",
-                "commits",
-                "enable.auto.commit",
-                false),
-            new ByteArrayDeserializer(),
-            new ByteArrayDeserializer())) {
+        trial
+            .cluster()
+            .clients()
+            .consumer(Map.of("group.id", "commits", "enable.auto.commit", false))) {
       consumer.assign(offsets.keySet());
       consumer.commitSync(offsets);
       long began = System.nanoTime();
@@ -227,7 +221,7 @@ public final class GroupsMeasure implements FreshMeasure {
   private static void checkOffsets(Admin admin, String group) throws Exception {
     int found;
     try {
-      found = admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get().size();
+      found = Offsets.committed(admin, group).size();
     } catch (ExecutionException e) {
       throw new IOException("the offsets of " + group + " are not told", e);
     }

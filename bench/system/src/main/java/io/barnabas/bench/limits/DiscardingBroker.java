@@ -73,24 +73,34 @@ final class DiscardingBroker implements Closeable {
     try (client) {
       client.setOption(StandardSocketOptions.TCP_NODELAY, true);
       while (true) {
-        int length = Sockets.fill(client, frame, Integer.BYTES).getInt();
-        RequestHeader header = RequestHeader.parse(Sockets.fill(client, frame, length));
+        int length = fill(client, frame, Integer.BYTES).getInt();
+        RequestHeader header = RequestHeader.parse(fill(client, frame, length));
         ResponseHeader back = header.toResponseHeader();
         ByteBuffer response =
             RequestUtils.serialize(
                 back.data(), back.headerVersion(), respond(header, frame), header.apiVersion());
-        Sockets.write(
-            client,
-            ByteBuffer.allocate(Integer.BYTES + response.remaining())
-                .putInt(response.remaining())
-                .put(response)
-                .flip());
+        ByteBuffer framed = ByteBuffer.allocate(Integer.BYTES + response.remaining());
+        framed.putInt(response.remaining()).put(response).flip();
+        while (framed.hasRemaining()) {
+          client.write(framed);
+        }
       }
     } catch (EOFException _) {
       // The client has ended.
     } catch (IOException e) {
       failures.add(e);
     }
+  }
+
+  private static ByteBuffer fill(SocketChannel from, ByteBuffer buffer, int bytes)
+      throws IOException {
+    buffer.clear().limit(bytes);
+    while (buffer.hasRemaining()) {
+      if (from.read(buffer) < 0) {
+        throw new EOFException();
+      }
+    }
+    return buffer.flip();
   }
 
   private ApiMessage respond(RequestHeader header, ByteBuffer body) throws IOException {

@@ -1,6 +1,6 @@
 /**
- * What limits any broker on this machine, and a node on a larger one: the clients, the kernel and
- * the disk, and the garbage collector. Start with {@link io.barnabas.bench.limits.FloorMeasure}.
+ * What limits any broker on this machine, and a node on a larger one: the clients, and the garbage
+ * collector. Start with {@link io.barnabas.bench.limits.FloorMeasure}.
  */
 @NullMarked
 package io.barnabas.bench.limits;

@@ -54,7 +54,7 @@ public final class DiskProbe {
     return 1e3 * WRITES * MEBIBYTE / Arrays.stream(journalWritesNanos(MEBIBYTE)).sum();
   }
 
-  /** The rate of a file that grows like a log, and is forced after each MiB. */
+  /** The rate of a file that grows like a log, and is fsynced after each MiB. */
   public double appendedMegabytesPerSecond() throws IOException {
     ByteBuffer part = filled(MEBIBYTE);
     long beganNanos = System.nanoTime();

@@ -4,13 +4,11 @@ import io.barnabas.bench.client.PipelinedProducer;
 import io.barnabas.bench.client.RawReader;
 import io.barnabas.bench.trial.NodeMeasure;
 import io.barnabas.bench.trial.Trial;
+import io.barnabas.harness.ClientAccess;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
  * Records per second and the broker's CPU for reading records of 1 KB that were just written, so
@@ -71,11 +69,9 @@ public final class ConsumeMeasure implements NodeMeasure {
   }
 
   private static long java(Trial trial, long records) {
-    Map<String, Object> config = new HashMap<>(trial.client().settings());
-    config.put("enable.auto.commit", "false");
-    config.put("auto.offset.reset", "earliest");
-    try (KafkaConsumer<byte[], byte[]> consumer =
-        new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+    Map<String, String> config =
+        Map.of("enable.auto.commit", "false", "auto.offset.reset", "earliest");
+    try (var consumer = new ClientAccess(trial.client().settings()).consumer(config)) {
       consumer.assign(
           IntStream.range(0, PARTITIONS).mapToObj(p -> new TopicPartition(TOPIC, p)).toList());
       long startNanos = System.nanoTime();

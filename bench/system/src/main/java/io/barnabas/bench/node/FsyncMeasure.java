@@ -25,7 +25,7 @@ public final class FsyncMeasure implements NodeMeasure {
 
   @Override
   public String name() {
-    return "forced";
+    return "fsync";
   }
 
   @Override
@@ -40,7 +40,7 @@ public final class FsyncMeasure implements NodeMeasure {
     trial.add("disk: a file grows and is forced, MB/s", disk.appendedMegabytesPerSecond());
     warmUp(trial);
     for (int partitions : new int[] {1, 6, 100}) {
-      String topic = "forced-" + partitions;
+      String topic = "fsync-" + partitions;
       String into = partitions + (partitions == 1 ? " partition, " : " partitions, ");
       trial.createTopic(topic, partitions, Map.of());
       PipelinedProducer.Load single = load(topic, partitions, 1);
@@ -58,7 +58,7 @@ public final class FsyncMeasure implements NodeMeasure {
     trial.createTopic("warm-up", WARM_UP_PARTITIONS, Map.of());
     PipelinedProducer.Load small =
         new PipelinedProducer.Load("warm-up", WARM_UP_PARTITIONS, RECORD_BYTES, 1, (short) -1, 1);
-    var _ = new PipelinedProducers(small, 1).run(trial.client(), 2 * trial.sizes().forcedSeconds());
+    var _ = new PipelinedProducers(small, 1).run(trial.client(), 2 * trial.sizes().fsyncSeconds());
     trial.deleteTopic("warm-up");
   }
 
@@ -70,6 +70,6 @@ public final class FsyncMeasure implements NodeMeasure {
   private static void measure(
       Trial trial, String figure, PipelinedProducer.Load load, int producers) throws Exception {
     new PipelinedProducers(load, producers)
-        .measure(trial, figure + ", 1000 B, acks=all", trial.sizes().forcedSeconds());
+        .measure(trial, figure + ", 1000 B, acks=all", trial.sizes().fsyncSeconds());
   }
 }

@@ -21,7 +21,7 @@ public final class GrowthMeasure implements NodeMeasure {
   @Override
   public void run(Trial trial) throws Exception {
     // Long enough for the journal to be used several times over.
-    int seconds = 2 * trial.sizes().forcedSeconds();
+    int seconds = 2 * trial.sizes().fsyncSeconds();
     ActivePartitions active = new ActivePartitions(FEW_PARTITIONS);
     active.create(trial, 0);
     var _ = new PipelinedProducers(active.requests(), PRODUCERS).run(trial.client(), seconds / 2);

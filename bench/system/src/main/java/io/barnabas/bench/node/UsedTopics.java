@@ -48,7 +48,7 @@ record UsedTopics(int count, int partitionsEach) {
     return "scraped-topic-" + number;
   }
 
-  /** One request for all topics, because a forced write for each would take long. */
+  /** One request for all topics, because an fsync for each would take long. */
   private void write(RawConnection connection, List<NewTopic> topics) throws IOException {
     ProduceRequestData request = PipelinedProducer.request(load(topics.getFirst()));
     for (NewTopic topic : topics.subList(1, topics.size())) {

@@ -2,6 +2,7 @@ package io.barnabas.bench.queues;
 
 import io.barnabas.bench.client.PacedProducer;
 import io.barnabas.bench.trial.NodesTrial;
+import io.barnabas.harness.ClientAccess;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -97,7 +98,7 @@ final class QueueTopic implements AutoCloseable {
 
   /** A subscribed consumer, which the caller closes. */
   KafkaShareConsumer<byte[], byte[]> consumer(String group, Map<String, String> settings) {
-    Map<String, Object> all = trial.connected(settings);
+    Map<String, Object> all = ClientAccess.open(trial.bootstrapServers()).with(settings);
     all.put("group.id", group);
     KafkaShareConsumer<byte[], byte[]> consumer =
         new KafkaShareConsumer<>(all, new ByteArrayDeserializer(), new ByteArrayDeserializer());

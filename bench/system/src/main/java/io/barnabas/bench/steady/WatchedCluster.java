@@ -4,6 +4,7 @@ import io.barnabas.bench.client.Latencies;
 import io.barnabas.bench.client.PacedProducer;
 import io.barnabas.bench.trial.NodesTrial;
 import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.Configs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,8 +13,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -133,15 +132,9 @@ final class WatchedCluster implements AutoCloseable {
 
   /** False if the cluster asks for another try. */
   private boolean isChanged() throws InterruptedException, ExecutionException {
-    ConfigEntry entry = new ConfigEntry("retention.ms", Long.toString(++retentionMs));
+    Map<String, String> change = Map.of("retention.ms", Long.toString(++retentionMs));
     try {
-      admin
-          .incrementalAlterConfigs(
-              Map.of(
-                  new ConfigResource(ConfigResource.Type.TOPIC, TOPIC),
-                  List.of(new AlterConfigOp(entry, AlterConfigOp.OpType.SET))))
-          .all()
-          .get();
+      Configs.set(admin, ConfigResource.Type.TOPIC, TOPIC, change);
       return true;
     } catch (ExecutionException e) {
       if (e.getCause() instanceof RetriableException) {

@@ -12,6 +12,7 @@ import io.barnabas.bench.trial.FreshMeasure;
 import io.barnabas.bench.trial.Turn;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.Commands;
+import io.barnabas.harness.Configs;
 import io.barnabas.harness.Directories;
 import io.barnabas.harness.Offsets;
 import io.barnabas.harness.SeaweedFs;
@@ -27,8 +28,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.config.ConfigResource;
@@ -91,14 +90,7 @@ public final class TieringMeasure implements FreshMeasure {
       produce(turn, client, (_, _) -> {}, "warm-up");
       produce(turn, client, turn, "no uploads");
 
-      AlterConfigOp tier =
-          new AlterConfigOp(
-              new ConfigEntry("remote.storage.enable", "true"), AlterConfigOp.OpType.SET);
-      admin
-          .incrementalAlterConfigs(
-              Map.of(new ConfigResource(ConfigResource.Type.TOPIC, OLD), List.of(tier)))
-          .all()
-          .get();
+      Configs.set(admin, ConfigResource.Type.TOPIC, OLD, Map.of("remote.storage.enable", "true"));
       double seconds = produce(turn, client, turn, "uploads");
       long uploaded = Offsets.sum(admin, OLD, OffsetSpec.earliestPendingUpload());
       turn.add("tiering, uploads meanwhile: MB/s", uploaded * RECORD_BYTES / 1e6 / seconds);

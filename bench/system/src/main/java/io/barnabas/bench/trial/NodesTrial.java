@@ -3,8 +3,10 @@ package io.barnabas.bench.trial;
 import io.barnabas.bench.meter.Figures;
 import io.barnabas.bench.meter.ProcessUsage;
 import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.ClientAccess;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.NodeHost;
+import io.barnabas.harness.Offsets;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -15,13 +17,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * One contender's turn on one node or on three.
@@ -106,12 +108,10 @@ public record NodesTrial(List<BrokerProcess> nodes, Topics topics, Turn turn)
   public void createServedTopic(String name)
       throws IOException, InterruptedException, ExecutionException {
     topics.create(name, PARTITIONS);
-    Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
-    for (int i = 0; i < PARTITIONS; i++) {
-      ends.put(new TopicPartition(name, i), OffsetSpec.latest());
-    }
+    List<TopicPartition> all =
+        IntStream.range(0, PARTITIONS).mapToObj(i -> new TopicPartition(name, i)).toList();
     try (Admin admin = admin()) {
-      admin.listOffsets(ends).all().get();
+      var _ = Offsets.of(admin, all, OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
     }
   }
 
@@ -132,28 +132,20 @@ public record NodesTrial(List<BrokerProcess> nodes, Topics topics, Turn turn)
 
   /** Kafka's Java producer, which the caller closes. */
   public KafkaProducer<byte[], byte[]> producer(Map<String, String> settings) {
-    return new KafkaProducer<>(
-        connected(settings), new ByteArraySerializer(), new ByteArraySerializer());
+    return ClientAccess.open(bootstrapServers()).producer(settings);
   }
 
   /** Kafka's Java consumer, which reads committed records from the start. The caller closes it. */
   public KafkaConsumer<byte[], byte[]> consumer(Map<String, String> settings) {
-    Map<String, Object> all = connected(settings);
+    Map<String, Object> all = new HashMap<>(settings);
     all.put("isolation.level", "read_committed");
     all.put("auto.offset.reset", "earliest");
     all.put("enable.auto.commit", "false");
-    return new KafkaConsumer<>(all, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    return ClientAccess.open(bootstrapServers()).consumer(all);
   }
 
   /** Kafka's admin client, which the caller closes. */
   public Admin admin() {
-    return Admin.create(connected(Map.of()));
-  }
-
-  /** A client's settings with the addresses of the nodes. */
-  public Map<String, Object> connected(Map<String, String> settings) {
-    Map<String, Object> all = new HashMap<>(settings);
-    all.put("bootstrap.servers", bootstrapServers());
-    return all;
+    return ClientAccess.open(bootstrapServers()).admin();
   }
 }

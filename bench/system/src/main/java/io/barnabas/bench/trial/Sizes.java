@@ -11,7 +11,7 @@ package io.barnabas.bench.trial;
  * @param idleSeconds how long a broker is left alone before its memory is read
  * @param partitions how many partitions are many
  * @param veryManyPartitions how many a node has that has very many
- * @param forcedSeconds how long each load of the measure of forcing lasts
+ * @param fsyncSeconds how long each load of the measure fsync lasts
  * @param coldMiB how much there is to read that is not in memory, MiB
  * @param steadySeconds how long clients are watched before a fault
  * @param faultLimitSeconds how long a fault lasts if nothing moves on in spite of it
@@ -32,7 +32,7 @@ public record Sizes(
     int idleSeconds,
     int partitions,
     int veryManyPartitions,
-    int forcedSeconds,
+    int fsyncSeconds,
     int coldMiB,
     int steadySeconds,
     int faultLimitSeconds,

@@ -5,6 +5,7 @@ import io.barnabas.bench.client.FirstRecord;
 import io.barnabas.bench.client.KafkaTools;
 import io.barnabas.bench.meter.Figures;
 import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.ClientAccess;
 import io.barnabas.harness.Operator;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -118,7 +119,7 @@ public record Trial(BrokerProcess broker, Turn turn, Protection protection)
 
   /** A client with all rights, which the caller closes. */
   public Admin admin() {
-    return Admin.create(new HashMap<String, Object>(protection.admin(broker.address()).settings()));
+    return new ClientAccess(protection.admin(broker.address()).settings()).admin();
   }
 
   /** Stops the broker. */
