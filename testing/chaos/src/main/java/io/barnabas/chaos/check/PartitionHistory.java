@@ -16,7 +16,7 @@ public final class PartitionHistory {
   private final LongList values = new LongList();
 
   /** By offset, what the final reading has found there. */
-  private final LongList finalValues = new LongList();
+  private LongList finalValues = new LongList();
 
   /** By producer and number. */
   private final List<Sends> producers = new ArrayList<>();
@@ -30,6 +30,7 @@ public final class PartitionHistory {
   private static final class Sends {
     private final LongList ackedAt = new LongList();
     private int sent;
+    private boolean mayBeLost;
   }
 
   /**
@@ -45,11 +46,19 @@ public final class PartitionHistory {
 
   /** The next value of a producer, which is about to send it. */
   public synchronized Value send(int producer) {
+    return new Value(producer, sends(producer).sent++);
+  }
+
+  private Sends sends(int producer) {
     while (producers.size() <= producer) {
       producers.add(new Sends());
     }
-    Sends sends = producers.get(producer);
-    return new Value(producer, sends.sent++);
+    return producers.get(producer);
+  }
+
+  /** From now on a producer's values may be missing, but not duplicated or reordered. */
+  public synchronized void allowLoss(int producer) {
+    sends(producer).mayBeLost = true;
   }
 
   /**
@@ -68,6 +77,12 @@ public final class PartitionHistory {
    */
   public Session session(String reader) {
     return new Session(reader);
+  }
+
+  /** Begins the final reading, which replaces an earlier one. */
+  public synchronized Session finalSession() {
+    finalValues = new LongList();
+    return new Session("the final reading");
   }
 
   /** What one consumer with an assigned partition was given, one thread. */
@@ -240,8 +255,9 @@ public final class PartitionHistory {
     long lastAcked = -1;
     for (int number = 0; number < sends.sent; number++) {
       Value value = new Value(producer, number);
-      long acked = sends.ackedAt.get(number);
       long place = places.get(number);
+      // A value that may be lost counts as acknowledged where it is, so its order is checked.
+      long acked = sends.mayBeLost ? place : sends.ackedAt.get(number);
       if (acked == LongList.NONE) {
         findings.count(AnomalyKind.UNCERTAIN_WRITTEN, place == LongList.NONE ? 0 : 1);
         continue;

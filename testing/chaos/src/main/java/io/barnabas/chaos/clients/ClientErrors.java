@@ -10,7 +10,7 @@ public final class ClientErrors {
   private final Map<String, Long> counts = new TreeMap<>();
   private final Findings findings;
 
-  public ClientErrors(Findings findings) {
+  ClientErrors(Findings findings) {
     this.findings = findings;
   }
 

@@ -10,7 +10,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
@@ -27,7 +26,7 @@ public final class EndReader implements Runnable {
 
   @Override
   public void run() {
-    try (Admin admin = admin(work.clients(), User.END_READER)) {
+    try (Admin admin = work.clients().admin(User.END_READER)) {
       while (!work.isStopped()) {
         ask(admin);
         TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
@@ -54,15 +53,5 @@ public final class EndReader implements Runnable {
         work.trouble().add("end reader", e);
       }
     }
-  }
-
-  /** An admin client that does not wait for long. */
-  public static Admin admin(Clients clients, User user) {
-    Map<String, Object> config = clients.settings(user);
-    config.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, 3_000);
-    config.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, 12_000);
-    config.put(AdminClientConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, 2_000);
-    config.put(AdminClientConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG, 200);
-    return Admin.create(config);
   }
 }

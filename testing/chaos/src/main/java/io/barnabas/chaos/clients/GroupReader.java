@@ -1,10 +1,12 @@
 package io.barnabas.chaos.clients;
 
 import io.barnabas.harness.ClientAccess;
+import io.barnabas.harness.Offsets;
 import io.barnabas.harness.Until;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -24,7 +26,6 @@ import org.apache.kafka.clients.consumer.GroupProtocol;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,19 +87,12 @@ final class GroupReader {
             .toList();
   }
 
-  private Map<String, Object> config(int member, ClientAccess access) {
-    Map<String, Object> config =
-        access.with(
-            Map.of(
-                "group.id", group,
-                "group.protocol", protocol.name(),
-                "auto.offset.reset", "earliest",
-                "enable.auto.commit", "false",
-                "reconnect.backoff.max.ms", "100"));
+  private KafkaConsumer<byte[], byte[]> consumer(int member, ClientAccess access) {
+    Map<String, String> config = new HashMap<>(Map.of("reconnect.backoff.max.ms", "100"));
     if (hasStaticMembers) {
       config.put("group.instance.id", "member-" + member);
     }
-    return config;
+    return access.member(group, protocol, config);
   }
 
   private void run(int member) {
@@ -112,9 +106,7 @@ final class GroupReader {
   }
 
   private void read(int member, ClientAccess access) {
-    try (KafkaConsumer<byte[], byte[]> consumer =
-        new KafkaConsumer<>(
-            config(member, access), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+    try (var consumer = consumer(member, access)) {
       consumer.subscribe(List.of(topic));
       while (!stopped && accesses.get(member).equals(access)) {
         ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
@@ -157,7 +149,7 @@ final class GroupReader {
   /** Returns a complaint for each stored offset that is lower than an acknowledged one. */
   List<String> checkOffsets(Admin admin) throws InterruptedException, ExecutionException {
     Map<TopicPartition, Long> promised = Map.copyOf(acknowledged);
-    Map<TopicPartition, Long> stored = RestingGroup.storedOffsets(admin, group);
+    Map<TopicPartition, Long> stored = Offsets.committed(admin, group);
     return promised.entrySet().stream()
         .filter(each -> stored.getOrDefault(each.getKey(), -1L) < each.getValue())
         .map(each -> "%s had committed %s, and has %s".formatted(group, each, stored))

@@ -8,15 +8,15 @@ import java.util.Locale;
 import java.util.Queue;
 
 /** Collects how long a client waited for its responses. Thread-safe. */
-final class Latencies {
-  static final String HEADING = "ms median / 99 % / longest";
+public final class Latencies {
+  public static final String HEADING = "ms median / 99 % / longest";
 
   /** The slowest responses vary more than the median. */
   private static final int TAIL_FACTOR = 10;
 
   private static final int LONGEST_FACTOR = 100;
 
-  private final List<Long> nanos = new ArrayList<>();
+  private List<Long> nanos = new ArrayList<>();
 
   /** When each request without a response was sent, the oldest first. */
   private final Queue<Long> unanswered = new ArrayDeque<>();
@@ -26,11 +26,11 @@ final class Latencies {
    *
    * @param longestMs also counts a wait that has not ended
    */
-  record Summary(int count, double medianMs, double percentile99Ms, double longestMs) {
+  public record Summary(int count, double medianMs, double percentile99Ms, double longestMs) {
     /**
      * Whether the client has had responses, and has waited little longer than in another period.
      */
-    boolean isLike(Summary before, double slowerMs) {
+    public boolean isLike(Summary before, double slowerMs) {
       return count > 0
           && medianMs <= before.medianMs + slowerMs
           && percentile99Ms <= before.percentile99Ms + TAIL_FACTOR * slowerMs
@@ -44,35 +44,46 @@ final class Latencies {
   }
 
   /** What {@link Summary#isLike} allows, in words. */
-  static String tolerance(double slowerMs) {
+  public static String tolerance(double slowerMs) {
     return "%s ms in the median, %s ms in the 99th percentile and %s ms in the longest wait"
         .formatted(slowerMs, TAIL_FACTOR * slowerMs, LONGEST_FACTOR * slowerMs);
   }
 
   /** A wait begins now. Returns the argument for {@link #answered}. */
-  synchronized long asked() {
+  public synchronized long asked() {
     long askedNanos = System.nanoTime();
     unanswered.add(askedNanos);
     return askedNanos;
   }
 
   /** A response has come now. */
-  synchronized void answered(long askedNanos) {
+  public synchronized void answered(long askedNanos) {
     unanswered.remove(askedNanos);
-    nanos.add(System.nanoTime() - askedNanos);
+    add(System.nanoTime() - askedNanos);
+  }
+
+  /** A wait that the caller has measured. */
+  synchronized void add(long waitedNanos) {
+    nanos.add(waitedNanos);
   }
 
   /** The waits that have ended since the last call. */
-  synchronized Summary take() {
-    Collections.sort(nanos);
-    Long oldestNanos = unanswered.peek();
-    double waitingMs = oldestNanos == null ? 0 : (System.nanoTime() - oldestNanos) / 1e6;
-    Summary summary = new Summary(nanos.size(), ms(0.5), ms(0.99), Math.max(ms(1), waitingMs));
-    nanos.clear();
-    return summary;
+  public Summary take() {
+    List<Long> ended;
+    double waitingMs;
+    synchronized (this) {
+      ended = nanos;
+      nanos = new ArrayList<>();
+      Long oldestNanos = unanswered.peek();
+      waitingMs = oldestNanos == null ? 0 : (System.nanoTime() - oldestNanos) / 1e6;
+    }
+    // Without the lock, or the clients would wait for it.
+    Collections.sort(ended);
+    return new Summary(
+        ended.size(), ms(ended, 0.5), ms(ended, 0.99), Math.max(ms(ended, 1), waitingMs));
   }
 
-  private double ms(double share) {
-    return nanos.isEmpty() ? 0 : nanos.get((int) Math.ceil(share * nanos.size()) - 1) / 1e6;
+  private static double ms(List<Long> sorted, double share) {
+    return sorted.isEmpty() ? 0 : sorted.get((int) Math.ceil(share * sorted.size()) - 1) / 1e6;
   }
 }

@@ -2,13 +2,14 @@ package io.barnabas.chaos.clients;
 
 import io.barnabas.chaos.check.Findings;
 import io.barnabas.chaos.check.PartitionHistory;
-import io.barnabas.chaos.check.Value;
 import io.barnabas.chaos.scenario.Report;
 import io.barnabas.harness.ClientAccess;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -16,16 +17,19 @@ import org.apache.kafka.common.TopicPartition;
  * PartitionHistory}, as after random faults. For one thread.
  */
 public final class Ledger {
+  private static final int MEMBER_LIFE_MS = 20_000;
+
   private final String topic;
-  private final int partitions;
+  private final Findings findings = new Findings();
+  private final Parts parts;
   private final long seed;
   private final List<NumberedProducer> producers = new ArrayList<>();
-  private final WaitHistogram waits = new WaitHistogram();
+  private final Latencies waits = new Latencies();
 
   /** For a topic that exists and has no records. */
   public Ledger(String topic, int partitions, long seed) {
     this.topic = topic;
-    this.partitions = partitions;
+    parts = new Parts(List.of(topic), partitions, findings);
     this.seed = seed;
   }
 
@@ -41,9 +45,21 @@ public final class Ledger {
         new NumberedProducer(
             id,
             access,
-            new NumberedProducer.Load(topic, partitions, compression, perSecond, seed + id),
+            new NumberedProducer.Load(parts.all(), compression, perSecond, seed + id),
             waits));
     return producers.getLast();
+  }
+
+  /** A share group on the topic, which has not begun. Its anomalies count as this ledger's. */
+  public QueueRun queue(ClientAccess access) {
+    Clients clients = new Clients(access.bootstrapServers(), Optional.empty());
+    Acks clock = new Acks(parts.all().size(), 0);
+    return new QueueRun(new Workload(clients, parts, clock, findings, seed, MEMBER_LIFE_MS));
+  }
+
+  /** Reads what the topic has so far. The final check compares this reading too. */
+  public void readSoFar(ClientAccess access, String reader) throws IOException {
+    read(access, parts.reader(reader));
   }
 
   /** All that were started, also those that have finished. */
@@ -52,7 +68,7 @@ public final class Ledger {
   }
 
   /** The waits of all producers for their acknowledgements, since the last call. */
-  public WaitHistogram takeWaits() {
+  public Latencies.Summary takeWaits() {
     return waits.take();
   }
 
@@ -68,22 +84,31 @@ public final class Ledger {
    * @return how many records the topic has
    */
   public long check(ClientAccess access, Report report) throws IOException, InterruptedException {
+    readFinally(access);
+    return judge(report);
+  }
+
+  /** The first half of {@link #check}. */
+  public void readFinally(ClientAccess access) throws IOException, InterruptedException {
     for (NumberedProducer producer : producers) {
       producer.finish();
     }
-    List<SentRecords> sent = producers.stream().map(NumberedProducer::sent).toList();
-    Findings findings = new Findings();
-    long read = 0;
-    for (int number = 0; number < partitions; number++) {
-      TopicPartition partition = new TopicPartition(topic, number);
-      Audit audit = new Audit(partition, sent, findings);
-      access.readAll(
-          partition,
-          record -> audit.read(record.offset(), Value.of(ByteBuffer.wrap(record.key()).getLong())));
-      read += audit.end();
+    read(access, parts.finalReader(parts.ids()));
+  }
+
+  private void read(ClientAccess access, Consumer<ConsumerRecord<byte[], byte[]>> reader)
+      throws IOException {
+    for (TopicPartition partition : parts.ids()) {
+      access.readAll(partition, reader);
     }
+  }
+
+  /** The second half of {@link #check}. */
+  public long judge(Report report) {
+    // These producers never give up a record, so no new epoch excuses a duplicate.
+    parts.all().forEach(part -> part.history().check(_ -> 0));
     findings.forbidden().forEach(report::complain);
-    return read;
+    return parts.sum(PartitionHistory::finalCount);
   }
 
   /** The same, with a line in the report. */
@@ -93,31 +118,5 @@ public final class Ledger {
     report.tell(
         "%n- %,d records acknowledged with acks=all, %,d in %s", acknowledgedCount(), read, topic);
     return read;
-  }
-
-  /** The final reading of one partition. */
-  static final class Audit {
-    private final List<SentRecords> sent;
-    private final PartitionHistory history;
-    private final PartitionHistory.Session reading;
-
-    Audit(TopicPartition partition, List<SentRecords> sent, Findings findings) {
-      this.sent = sent;
-      history = new PartitionHistory(partition.toString(), findings);
-      reading = history.session("the final reading");
-      sent.forEach(each -> each.replay(partition.partition(), history));
-    }
-
-    void read(long offset, Value value) {
-      reading.readFinally(offset, value.packed());
-      sent.forEach(each -> each.found(value, offset, history));
-    }
-
-    /** Judges the partition, and returns how many records it has. */
-    long end() {
-      // These producers never give up a record, so no new epoch excuses a duplicate.
-      history.check(_ -> 0);
-      return history.finalCount();
-    }
   }
 }

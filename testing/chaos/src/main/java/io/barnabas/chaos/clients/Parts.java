@@ -5,24 +5,27 @@ import io.barnabas.chaos.check.Findings;
 import io.barnabas.chaos.check.PartitionHistory;
 import io.barnabas.chaos.check.QueueHistory;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /** All partitions that clients work on. Immutable, but for what happens to each. */
 public final class Parts {
   private final List<Part> all = new ArrayList<>();
   private final Map<TopicPartition, Part> byId = new HashMap<>();
-  private final List<String> topics = new ArrayList<>();
+  private final List<String> topics;
 
-  public Parts(int topicCount, int partitionsEach, Findings findings) {
-    for (int topic = 0; topic < topicCount; topic++) {
-      topics.add("chaos-" + topic);
+  public Parts(List<String> topics, int partitionsEach, Findings findings) {
+    this.topics = List.copyOf(topics);
+    for (String topic : topics) {
       for (int number = 0; number < partitionsEach; number++) {
-        TopicPartition id = new TopicPartition(topics.getLast(), number);
+        TopicPartition id = new TopicPartition(topic, number);
         String name = id.toString();
         Part part =
             new Part(
@@ -38,7 +41,7 @@ public final class Parts {
   }
 
   public List<String> topics() {
-    return List.copyOf(topics);
+    return topics;
   }
 
   public List<Part> all() {
@@ -53,9 +56,23 @@ public final class Parts {
     return Objects.requireNonNull(byId.get(id));
   }
 
-  /** A session of one reader for each partition, by index. */
-  List<PartitionHistory.Session> sessions(String reader) {
-    return all.stream().map(part -> part.history().session(reader)).toList();
+  Part of(ConsumerRecord<?, ?> record) {
+    return of(new TopicPartition(record.topic(), record.partition()));
+  }
+
+  /** Enters what one consumer reads into the histories. Its first record may be any. */
+  Consumer<ConsumerRecord<byte[], byte[]>> reader(String name) {
+    var sessions = all.stream().map(part -> part.history().session(name)).toList();
+    return record -> sessions.get(of(record).index()).read(record.offset(), Reader.value(record));
+  }
+
+  /** The same for the final reading of these partitions, which begins with offset 0. */
+  Consumer<ConsumerRecord<byte[], byte[]>> finalReader(Collection<TopicPartition> ids) {
+    Map<TopicPartition, PartitionHistory.Session> sessions = new HashMap<>();
+    ids.forEach(id -> sessions.put(id, of(id).history().finalSession()));
+    return record ->
+        Objects.requireNonNull(sessions.get(of(record).id()))
+            .readFinally(record.offset(), Reader.value(record));
   }
 
   public long sum(ToLongFunction<PartitionHistory> what) {

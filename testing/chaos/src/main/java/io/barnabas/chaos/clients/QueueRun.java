@@ -2,22 +2,18 @@ package io.barnabas.chaos.clients;
 
 import io.barnabas.chaos.check.AnomalyKind;
 import io.barnabas.chaos.check.Delivery;
+import io.barnabas.harness.Configs;
+import io.barnabas.harness.Reads;
 import io.barnabas.harness.Until;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.ConsumerRecords;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
@@ -50,7 +46,6 @@ public final class QueueRun {
           "share.release.backoff.ms", "100",
           "errors.deadletterqueue.topic.name", DEAD_LETTERS,
           "errors.deadletterqueue.copy.record.enable", "true");
-  private static final Duration LIMIT = Duration.ofMillis(Until.LIMIT_MS);
 
   private final Workload work;
   private final AtomicBoolean stopped = new AtomicBoolean();
@@ -65,9 +60,10 @@ public final class QueueRun {
   public void start(Admin admin) throws IOException, InterruptedException {
     set(
         admin,
-        new ConfigResource(ConfigResource.Type.TOPIC, DEAD_LETTERS),
+        ConfigResource.Type.TOPIC,
+        DEAD_LETTERS,
         Map.of("errors.deadletterqueue.group.enable", "true"));
-    set(admin, new ConfigResource(ConfigResource.Type.GROUP, GROUP), GROUP_SETTINGS);
+    set(admin, ConfigResource.Type.GROUP, GROUP, GROUP_SETTINGS);
     List<String> topics = work.parts().topics();
     for (int i = 0; i < work.parts().all().size() + topics.size(); i++) {
       workers.start(new QueueWorker(work, i, topics.get(i % topics.size()), stopped::get));
@@ -77,16 +73,13 @@ public final class QueueRun {
         () -> admin.describeTopics(TOPICS).allTopicNames().get().size() == TOPICS.size());
   }
 
-  private static void set(Admin admin, ConfigResource resource, Map<String, String> settings)
+  private static void set(
+      Admin admin, ConfigResource.Type type, String name, Map<String, String> settings)
       throws IOException, InterruptedException {
-    List<AlterConfigOp> changes = new ArrayList<>();
-    settings.forEach(
-        (name, value) ->
-            changes.add(new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET)));
     Until.holds(
-        resource.name() + " has its settings",
+        name + " has its settings",
         () -> {
-          admin.incrementalAlterConfigs(Map.of(resource, changes)).all().get();
+          Configs.set(admin, type, name, settings);
           return true;
         });
   }
@@ -98,7 +91,7 @@ public final class QueueRun {
   /** Lets the workers catch up with the final reading, reads the dead letters, and judges. */
   public void finish(Admin admin, Map<TopicPartition, Long> ends) throws InterruptedException {
     try {
-      Until.holds("the share group has finished all records", () -> hasReached(admin, ends));
+      awaitFinished(admin, ends);
     } catch (IOException e) {
       work.findings().add(AnomalyKind.NOT_WELL, e.getMessage() + ": " + e.getCause());
     }
@@ -111,6 +104,12 @@ public final class QueueRun {
         work.findings().add(AnomalyKind.NOT_WELL, part.id() + ": no worker's commit was confirmed");
       }
     }
+  }
+
+  /** Waits until the group has finished all records below these offsets. */
+  public void awaitFinished(Admin admin, Map<TopicPartition, Long> ends)
+      throws IOException, InterruptedException {
+    Until.holds("the share group has finished all records", () -> hasReached(admin, ends));
   }
 
   /** Throws instead of returning false, so that the report names the partition. */
@@ -132,25 +131,10 @@ public final class QueueRun {
   }
 
   private void readDeadLetters() {
-    try (KafkaConsumer<byte[], byte[]> consumer =
-        Reader.consumer(Reader.config(work.clients(), IsolationLevel.READ_UNCOMMITTED))) {
-      List<TopicPartition> ids =
-          consumer.partitionsFor(DEAD_LETTERS, LIMIT).stream()
-              .map(each -> new TopicPartition(DEAD_LETTERS, each.partition()))
-              .toList();
-      consumer.assign(ids);
-      ids.forEach(id -> consumer.seek(id, 0));
-      Map<TopicPartition, Long> ends = consumer.endOffsets(ids, LIMIT);
-      while (ends.entrySet().stream()
-          .anyMatch(end -> consumer.position(end.getKey(), LIMIT) < end.getValue())) {
-        ConsumerRecords<byte[], byte[]> letters = consumer.poll(LIMIT);
-        if (letters.isEmpty()) {
-          work.findings()
-              .add(AnomalyKind.NOT_WELL, "the dead letters cannot be read up to " + ends);
-          return;
-        }
-        letters.forEach(this::note);
-      }
+    try (var consumer = work.clients().consumer(IsolationLevel.READ_UNCOMMITTED, Map.of())) {
+      Reads.topic(consumer, DEAD_LETTERS, this::note);
+    } catch (IOException e) {
+      work.findings().add(AnomalyKind.NOT_WELL, "the dead letters: " + e.getMessage());
     }
   }
 

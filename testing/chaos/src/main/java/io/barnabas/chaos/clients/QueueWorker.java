@@ -10,13 +10,10 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
-import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
  * Members of the share group, one after the other, on one thread. They accept most records, release
@@ -51,23 +48,13 @@ final class QueueWorker implements Runnable {
 
   @Override
   public void run() {
-    while (!stopped.getAsBoolean()) {
-      try {
-        live();
-      } catch (KafkaException e) {
-        work.trouble().add("queue worker", e);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        return;
-      }
-    }
+    work.repeat("queue worker", stopped, random, this::live);
   }
 
-  private void live() throws InterruptedException {
+  private void live(long endMs) throws InterruptedException {
     lives++;
     Member member =
         new Member("worker " + index + ", life " + lives, work.acks().nowMs(), consumer());
-    long endMs = member.joinedMs() + work.lifeMs() / 2 + random.nextInt(work.lifeMs());
     try {
       member.consumer().subscribe(List.of(topic));
       while (!stopped.getAsBoolean() && work.acks().nowMs() < endMs) {
@@ -140,20 +127,23 @@ final class QueueWorker implements Runnable {
 
   /** Has the value checked. Each record gets a session of its own, because a queue has no order. */
   private Part read(Member member, ConsumerRecord<byte[], byte[]> record) {
-    Part part = work.parts().of(new TopicPartition(record.topic(), record.partition()));
+    Part part = work.parts().of(record);
     part.history().session(member.name()).read(record.offset(), Reader.value(record));
     return part;
   }
 
   private KafkaShareConsumer<byte[], byte[]> consumer() {
-    Map<String, Object> config = Reader.connection(work.clients());
-    config.put(ConsumerConfig.GROUP_ID_CONFIG, QueueRun.GROUP);
-    config.put(ConsumerConfig.SHARE_ACKNOWLEDGEMENT_MODE_CONFIG, "explicit");
-    config.put(
-        ConsumerConfig.SHARE_ACQUIRE_MODE_CONFIG,
-        index % 2 == 0 ? "batch_optimized" : "record_limit");
-    config.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 100);
-    return new KafkaShareConsumer<>(
-        config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    String mode = index % 2 == 0 ? "batch_optimized" : "record_limit";
+    return work.clients()
+        .shareConsumer(
+            Map.of(
+                "group.id",
+                QueueRun.GROUP,
+                "share.acknowledgement.mode",
+                "explicit",
+                "share.acquire.mode",
+                mode,
+                "fetch.max.wait.ms",
+                100));
   }
 }

@@ -6,9 +6,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Does one thing again and again, on a thread of its own, until it is stopped or fails. */
-final class Repeater {
+public final class Repeater {
   /** The work that the repeater runs again and again. */
-  interface Step {
+  public interface Step {
     void run() throws IOException, InterruptedException;
   }
 
@@ -16,13 +16,14 @@ final class Repeater {
   private final Thread thread;
   private volatile @Nullable Exception failure;
   private volatile boolean stopped;
+  private volatile boolean abandoned;
 
   /**
    * Begins.
    *
    * @param period from the start of one step to the start of the next one; late steps catch up
    */
-  Repeater(String name, Duration period, Step step) {
+  public Repeater(String name, Duration period, Step step) {
     this.name = name;
     thread = Thread.ofPlatform().name(name).daemon().start(() -> run(period, step));
   }
@@ -34,25 +35,25 @@ final class Repeater {
         step.run();
       }
     } catch (IOException | InterruptedException | RuntimeException e) {
-      // A step may fail after the stop, because its connection is closed then.
-      if (!stopped) {
+      if (!abandoned) {
         failure = e;
       }
     }
   }
 
-  /** No further step begins. */
-  void stop() {
+  /** No further step begins, and the last one may fail, because its connection is closed now. */
+  public void abandon() {
+    abandoned = true;
     stopped = true;
   }
 
   /**
    * Stops, and waits for the last step.
    *
-   * @throws IOException if a step failed before the stop
+   * @throws IOException if a step has failed
    */
-  void finish() throws IOException, InterruptedException {
-    stop();
+  public void finish() throws IOException, InterruptedException {
+    stopped = true;
     thread.join();
     if (failure != null) {
       throw new IOException(name + " failed", failure);

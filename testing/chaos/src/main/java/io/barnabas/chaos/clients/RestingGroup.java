@@ -1,6 +1,7 @@
 package io.barnabas.chaos.clients;
 
 import io.barnabas.harness.ClientAccess;
+import io.barnabas.harness.Offsets;
 import io.barnabas.harness.Until;
 import java.io.IOException;
 import java.time.Duration;
@@ -13,7 +14,6 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.GroupProtocol;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
@@ -31,7 +31,7 @@ public final class RestingGroup {
   private final ClientAccess access;
   private final String topic;
   private final int partitions;
-  private final Map<String, Object> config;
+  private final GroupProtocol protocol;
   private final Map<TopicPartition, Long> committed = new HashMap<>();
 
   private RestingGroup(
@@ -40,18 +40,7 @@ public final class RestingGroup {
     this.access = access;
     this.topic = topic;
     this.partitions = partitions;
-    config =
-        Map.of(
-            "group.id",
-            group,
-            "group.protocol",
-            protocol.name(),
-            "auto.offset.reset",
-            "earliest",
-            "enable.auto.commit",
-            "false",
-            "max.partition.fetch.bytes",
-            FETCH_BYTES);
+    this.protocol = protocol;
   }
 
   /** A group of each protocol. Neither has read yet. */
@@ -70,7 +59,8 @@ public final class RestingGroup {
   public List<String> readOn() throws IOException, InterruptedException {
     Map<TopicPartition, Long> first = new HashMap<>();
     Map<TopicPartition, OffsetAndMetadata> next = new HashMap<>();
-    try (KafkaConsumer<byte[], byte[]> consumer = access.consumer(config)) {
+    try (var consumer =
+        access.member(group, protocol, Map.of("max.partition.fetch.bytes", FETCH_BYTES))) {
       consumer.subscribe(List.of(topic));
       Until.holds(
           group + " reads each partition",
@@ -99,21 +89,9 @@ public final class RestingGroup {
 
   /** Returns a complaint unless the cluster has exactly the offsets of the last commit. */
   public List<String> checkOffsets(Admin admin) throws InterruptedException, ExecutionException {
-    Map<TopicPartition, Long> stored = storedOffsets(admin, group);
+    Map<TopicPartition, Long> stored = Offsets.committed(admin, group);
     return stored.equals(committed)
         ? List.of()
         : List.of("%s had committed %s, and has %s".formatted(group, committed, stored));
-  }
-
-  /** The offsets that the cluster has for a group. */
-  static Map<TopicPartition, Long> storedOffsets(Admin admin, String group)
-      throws InterruptedException, ExecutionException {
-    Map<TopicPartition, Long> stored = new HashMap<>();
-    admin
-        .listConsumerGroupOffsets(group)
-        .partitionsToOffsetAndMetadata()
-        .get()
-        .forEach((partition, offset) -> stored.put(partition, offset.offset()));
-    return stored;
   }
 }

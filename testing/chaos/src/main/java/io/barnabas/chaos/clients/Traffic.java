@@ -4,6 +4,7 @@ import io.barnabas.chaos.scenario.Report;
 import io.barnabas.harness.ClientAccess;
 import io.barnabas.harness.Until;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -25,6 +26,7 @@ public final class Traffic implements AutoCloseable {
   public static final int PARTITIONS = 6;
 
   private static final int PRODUCERS = 2;
+  private static final int PROBE_MS = 5;
 
   /**
    * The load.
@@ -51,7 +53,8 @@ public final class Traffic implements AutoCloseable {
   private final Plan plan;
   private final Ledger ledger;
   private final List<GroupReader> readers;
-  private final SchedulingDelay delay = new SchedulingDelay();
+  private final Latencies delays = new Latencies();
+  private final Repeater probe = new Repeater("the scheduling probe", Duration.ZERO, this::probe);
   private List<NumberedProducer> atWork;
 
   /** Starts the clients. The topic must exist. */
@@ -63,6 +66,13 @@ public final class Traffic implements AutoCloseable {
             .map(each -> new GroupReader(each, access, TOPIC, PARTITIONS, plan.hasStaticMembers()))
             .toList();
     atWork = startProducers(access);
+  }
+
+  /** Measures how long this machine lets a thread wait for a processor. */
+  private void probe() throws InterruptedException {
+    long beganNanos = System.nanoTime();
+    Thread.sleep(PROBE_MS);
+    delays.add(System.nanoTime() - beganNanos - PROBE_MS * 1_000_000L);
   }
 
   private List<NumberedProducer> startProducers(ClientAccess access) {
@@ -83,8 +93,7 @@ public final class Traffic implements AutoCloseable {
   public void awaitProgress() throws IOException, InterruptedException {
     Thread.sleep(plan.pauseMs());
     for (NumberedProducer producer : atWork) {
-      long before = producer.acknowledgedCount();
-      Until.holds("a producer goes on", () -> producer.acknowledgedCount() > before);
+      producer.awaitProgress();
     }
     long written = ledger.acknowledgedCount();
     for (GroupReader reader : readers) {
@@ -122,10 +131,10 @@ public final class Traffic implements AutoCloseable {
   public Waits takeWaits() {
     return new Waits(
         longest(ledger.producers(), NumberedProducer::takeLongestGapMs),
-        longest(ledger.producers(), NumberedProducer::takeLongestWaitNanos) / 1_000_000,
+        (long) ledger.takeWaits().longestMs(),
         longest(readers, GroupReader::takeLongestGapMs),
         longest(readers, GroupReader::takeLongestWaitMs),
-        delay.takeMs());
+        (long) delays.take().longestMs());
   }
 
   private static <C> long longest(List<C> clients, ToLongFunction<C> time) {
@@ -155,6 +164,6 @@ public final class Traffic implements AutoCloseable {
 
   @Override
   public void close() {
-    delay.close();
+    probe.abandon();
   }
 }

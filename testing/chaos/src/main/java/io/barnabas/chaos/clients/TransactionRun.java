@@ -5,6 +5,7 @@ import io.barnabas.chaos.check.Transaction;
 import io.barnabas.chaos.check.TransactionCheck;
 import io.barnabas.chaos.check.TransactionHistory;
 import io.barnabas.chaos.check.TransactionHistory.Ends;
+import io.barnabas.harness.Offsets;
 import io.barnabas.harness.Until;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
@@ -120,7 +122,7 @@ public final class TransactionRun {
     Map<TopicPartition, Ends> ends = awaitStable(admin, parts.stream().map(Part::id).toList());
     Map<TopicPartition, Long> stable = new HashMap<>();
     ends.forEach((id, end) -> stable.put(id, end.lastStableOffset()));
-    FinalReading.read(work, stable, IsolationLevel.READ_COMMITTED);
+    work.readFinally(stable, IsolationLevel.READ_COMMITTED);
     return ends;
   }
 
@@ -148,9 +150,10 @@ public final class TransactionRun {
   private static Map<TopicPartition, Ends> ends(Admin admin, List<TopicPartition> ids)
       throws InterruptedException, ExecutionException {
     // In this order, a marker between the two responses cannot look like an open transaction.
-    Map<TopicPartition, Long> high = FinalReading.ends(admin, ids, IsolationLevel.READ_UNCOMMITTED);
+    Map<TopicPartition, Long> high =
+        Offsets.of(admin, ids, OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
     Map<TopicPartition, Ends> ends = new HashMap<>();
-    FinalReading.ends(admin, ids, IsolationLevel.READ_COMMITTED)
+    Offsets.of(admin, ids, OffsetSpec.latest(), IsolationLevel.READ_COMMITTED)
         .forEach((id, end) -> ends.put(id, new Ends(end, Objects.requireNonNull(high.get(id)))));
     return ends;
   }

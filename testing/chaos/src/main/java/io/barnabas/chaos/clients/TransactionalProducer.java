@@ -16,12 +16,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
-import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,12 +98,15 @@ final class TransactionalProducer implements AutoCloseable {
   }
 
   private Life newLife() {
-    Map<String, Object> config = Writer.config(work.clients(), name, DELIVERY_TIMEOUT_MS);
-    config.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, name + "-" + abandonedIds);
-    config.put(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, TRANSACTION_TIMEOUT_MS);
-    config.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, MAX_BLOCK_MS);
-    Producer<byte[], byte[]> producer =
-        new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
+    Map<String, ?> more =
+        Map.of(
+            "transactional.id",
+            name + "-" + abandonedIds,
+            "transaction.timeout.ms",
+            TRANSACTION_TIMEOUT_MS,
+            "max.block.ms",
+            MAX_BLOCK_MS);
+    var producer = work.clients().producer(name, DELIVERY_TIMEOUT_MS, more);
     try {
       producer.initTransactions();
     } catch (KafkaException e) {

@@ -16,7 +16,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -128,14 +127,15 @@ final class Transformer implements Runnable {
 
   /** A consumer with the id of the transformers' group. */
   static KafkaConsumer<byte[], byte[]> consumer(Clients clients) {
-    Map<String, Object> config = Reader.config(clients, IsolationLevel.READ_COMMITTED);
-    config.put(ConsumerConfig.GROUP_ID_CONFIG, GROUP);
-    config.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
-    config.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 1_000);
-    config.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, 6_000);
-    config.put(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, 1_000);
-    // The consumer waits as long for the response of a frozen node to its JoinGroup.
-    config.put(ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG, 15_000);
-    return Reader.consumer(config);
+    return clients.consumer(
+        IsolationLevel.READ_COMMITTED,
+        Map.of(
+            "group.id", GROUP,
+            "auto.offset.reset", "earliest",
+            "max.poll.records", 1_000,
+            "session.timeout.ms", 6_000,
+            "heartbeat.interval.ms", 1_000,
+            // The consumer waits as long for the response of a frozen node to its JoinGroup.
+            "max.poll.interval.ms", 15_000));
   }
 }

@@ -1,7 +1,6 @@
 package io.barnabas.chaos.clients;
 
 import io.barnabas.chaos.check.Value;
-import io.barnabas.chaos.secured.User;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -11,13 +10,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,44 +47,18 @@ public final class Writer implements Runnable {
 
   @Override
   public void run() {
-    while (!work.isStopped()) {
-      try {
-        live();
-      } catch (KafkaException e) {
-        work.trouble().add("producer", e);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        return;
-      }
-    }
+    work.repeat("producer", work::isStopped, random, this::live);
   }
 
-  private void live() throws InterruptedException {
+  private void live(long endMs) throws InterruptedException {
     int deliveryTimeoutMs = DELIVERY_TIMEOUTS_MS.get(index % DELIVERY_TIMEOUTS_MS.size());
-    Map<String, Object> config = config(work.clients(), "writer-" + index, deliveryTimeoutMs);
-    KafkaProducer<byte[], byte[]> producer =
-        new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
+    var producer = work.clients().producer("writer-" + index, deliveryTimeoutMs, Map.of());
     try {
-      new Life(producer, work.producers().getAndIncrement()).live();
+      new Life(producer, work.producers().getAndIncrement()).live(endMs);
     } finally {
       boolean forgotten = !work.isStopped() && random.nextBoolean();
       producer.close(forgotten ? Duration.ZERO : Duration.ofSeconds(30));
     }
-  }
-
-  /** The settings of a producer, in a map that the caller may add to. */
-  static Map<String, Object> config(Clients clients, String name, int deliveryTimeoutMs) {
-    Map<String, Object> config = clients.settings(User.WRITER);
-    config.put(ProducerConfig.CLIENT_ID_CONFIG, name);
-    config.put(ProducerConfig.ACKS_CONFIG, "all");
-    config.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, true);
-    config.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 3_000);
-    config.put(ProducerConfig.LINGER_MS_CONFIG, 2);
-    config.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 1_000);
-    config.put(ProducerConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG, 200);
-    config.put(ProducerConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, 2_000);
-    config.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, deliveryTimeoutMs);
-    return config;
   }
 
   /** A record with the value and some padding. */
@@ -112,8 +82,7 @@ public final class Writer implements Runnable {
       this.id = id;
     }
 
-    void live() throws InterruptedException {
-      long endMs = work.acks().nowMs() + work.lifeMs() / 2 + random.nextInt(work.lifeMs());
+    void live(long endMs) throws InterruptedException {
       long dueNanos = System.nanoTime();
       while (!work.isStopped() && !broken.get() && work.acks().nowMs() < endMs) {
         if (room.tryAcquire(100, TimeUnit.MILLISECONDS)) {

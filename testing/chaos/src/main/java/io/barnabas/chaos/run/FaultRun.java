@@ -6,11 +6,9 @@ import io.barnabas.chaos.check.PartitionHistory;
 import io.barnabas.chaos.check.ReplicaFiles;
 import io.barnabas.chaos.check.Transaction;
 import io.barnabas.chaos.clients.Acks;
-import io.barnabas.chaos.clients.ClientErrors;
 import io.barnabas.chaos.clients.ClientThreads;
 import io.barnabas.chaos.clients.Clients;
 import io.barnabas.chaos.clients.EndReader;
-import io.barnabas.chaos.clients.FinalReading;
 import io.barnabas.chaos.clients.Parts;
 import io.barnabas.chaos.clients.QueueRun;
 import io.barnabas.chaos.clients.Reader;
@@ -24,6 +22,8 @@ import io.barnabas.chaos.secured.SecuredSetup;
 import io.barnabas.chaos.secured.User;
 import io.barnabas.harness.Broker;
 import io.barnabas.harness.ClusterProcess;
+import io.barnabas.harness.Configs;
+import io.barnabas.harness.Offsets;
 import io.barnabas.harness.Until;
 import io.barnabas.harness.faults.Site;
 import java.io.IOException;
@@ -34,13 +34,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
@@ -52,7 +50,6 @@ public final class FaultRun {
 
   private static final int REPLICAS = 3;
   private static final long WARM_UP_MS = 3_000;
-  private static final long PAUSE_MS = 100;
   private static final Map<String, String> TOPIC_SETTINGS =
       Map.of("min.insync.replicas", "2", "segment.bytes", "1048576", "retention.ms", "-1");
 
@@ -75,7 +72,8 @@ public final class FaultRun {
     this.cluster = cluster;
     this.site = site;
     this.plan = plan;
-    Parts parts = new Parts(plan.topics(), plan.partitions(), findings);
+    List<String> topics = IntStream.range(0, plan.topics()).mapToObj(i -> "chaos-" + i).toList();
+    Parts parts = new Parts(topics, plan.partitions(), findings);
     Acks acks = new Acks(parts.all().size(), (plan.seconds() + 1_800) * 1_000L);
     this.secured =
         setup.isPresent()
@@ -86,12 +84,9 @@ public final class FaultRun {
             new Clients(cluster.bootstrapServers(), secured),
             parts,
             acks,
-            new ClientErrors(findings),
             findings,
             plan.seed(),
-            Math.max(8_000, plan.seconds() * 1_000 / 8),
-            new AtomicInteger(),
-            new AtomicBoolean());
+            Math.max(8_000, plan.seconds() * 1_000 / 8));
     this.transactions =
         plan.transactions() ? Optional.of(new TransactionRun(work)) : Optional.empty();
     this.queues = plan.queues() ? Optional.of(new QueueRun(work)) : Optional.empty();
@@ -99,7 +94,7 @@ public final class FaultRun {
 
   /** Does it all; the nodes have ended at its end. */
   public Outcome run() throws IOException, InterruptedException, ExecutionException {
-    try (Admin admin = EndReader.admin(work.clients(), User.OPERATOR)) {
+    try (Admin admin = work.clients().admin(User.OPERATOR)) {
       createTopics(admin);
       if (secured.isPresent()) {
         secured.get().begin(admin, work.parts().topics());
@@ -178,8 +173,7 @@ public final class FaultRun {
     System.err.println("          " + what);
   }
 
-  private void createTopics(Admin admin)
-      throws IOException, InterruptedException, ExecutionException {
+  private void createTopics(Admin admin) throws IOException, InterruptedException {
     List<NewTopic> topics =
         topics().stream()
             .filter(name -> !name.startsWith("__"))
@@ -187,24 +181,22 @@ public final class FaultRun {
                 name ->
                     new NewTopic(name, plan.partitions(), (short) REPLICAS).configs(TOPIC_SETTINGS))
             .toList();
-    long deadlineMs = work.acks().nowMs() + Until.LIMIT_MS;
-    while (true) {
-      try {
-        if (admin.describeCluster().nodes().get().size() == cluster.size()) {
-          admin.createTopics(topics).all().get();
-          return;
-        }
-      } catch (ExecutionException e) {
-        if (e.getCause() instanceof TopicExistsException) {
-          // The response to the first request has come too late.
-          return;
-        }
-        if (work.acks().nowMs() > deadlineMs) {
-          throw e;
-        }
-      }
-      Thread.sleep(PAUSE_MS);
-    }
+    Until.holds(
+        "all nodes are there",
+        () -> admin.describeCluster().nodes().get().size() == cluster.size());
+    Until.holds(
+        "the topics are created",
+        () -> {
+          try {
+            admin.createTopics(topics).all().get();
+          } catch (ExecutionException e) {
+            // If they exist, the response to an earlier request has come too late.
+            if (!(e.getCause() instanceof TopicExistsException)) {
+              throw e;
+            }
+          }
+          return true;
+        });
   }
 
   private ClientThreads startClients() {
@@ -231,14 +223,11 @@ public final class FaultRun {
     if (cluster.size() > REPLICAS
         && plan.broker().equals(Broker.BARNABAS.toString())
         && secured.isEmpty()) {
-      ConfigResource all = new ConfigResource(ConfigResource.Type.BROKER, "");
-      AlterConfigOp off =
-          new AlterConfigOp(new ConfigEntry("balancer.mode", "off"), AlterConfigOp.OpType.SET);
       try {
         Until.holds(
             "the balancer is off, and all reassignments have ended",
             () -> {
-              admin.incrementalAlterConfigs(Map.of(all, List.of(off))).all().get();
+              Configs.set(admin, ConfigResource.Type.BROKER, "", Map.of("balancer.mode", "off"));
               return admin.listPartitionReassignments().reassignments().get().isEmpty();
             });
       } catch (IOException e) {
@@ -249,43 +238,39 @@ public final class FaultRun {
 
   /** Until all replicas are there and in sync. */
   private void awaitWhole(Admin admin) throws InterruptedException {
-    long deadlineMs = work.acks().nowMs() + Until.LIMIT_MS;
-    String missing = "nothing was told";
-    while (work.acks().nowMs() < deadlineMs) {
-      try {
-        missing = missing(admin);
-        if (missing.isEmpty()) {
-          return;
-        }
-      } catch (ExecutionException e) {
-        missing = e.toString();
-      }
-      Thread.sleep(PAUSE_MS);
+    try {
+      Until.holds("all replicas are in sync after the healing", () -> isWhole(admin));
+    } catch (IOException e) {
+      findings.add(AnomalyKind.NOT_WELL, e.getMessage() + ": " + e.getCause());
     }
-    findings.add(
-        AnomalyKind.NOT_WELL,
-        "replicas not in sync %s s after all was healed: %s"
-            .formatted(Until.LIMIT_MS / 1_000, missing));
   }
 
-  private String missing(Admin admin) throws InterruptedException, ExecutionException {
+  /** Throws instead of returning false, so that the report names the partitions. */
+  private boolean isWhole(Admin admin)
+      throws IOException, InterruptedException, ExecutionException {
     Map<String, TopicDescription> topics = admin.describeTopics(topics()).allTopicNames().get();
-    return topics.values().stream()
-        .flatMap(topic -> topic.partitions().stream().map(each -> Map.entry(topic.name(), each)))
-        .filter(
-            each ->
-                each.getValue().isr().size() < REPLICAS
-                    || each.getValue().replicas().size() != REPLICAS)
-        .map(each -> each.getKey() + each.getValue())
-        .collect(Collectors.joining(", "));
+    String missing =
+        topics.values().stream()
+            .flatMap(
+                topic -> topic.partitions().stream().map(each -> Map.entry(topic.name(), each)))
+            .filter(
+                each ->
+                    each.getValue().isr().size() < REPLICAS
+                        || each.getValue().replicas().size() != REPLICAS)
+            .map(each -> each.getKey() + each.getValue())
+            .collect(Collectors.joining(", "));
+    if (!missing.isEmpty()) {
+      throw new IOException(missing);
+    }
+    return true;
   }
 
   /** Returns the end of each partition. */
   private Map<TopicPartition, Long> readAll(Admin admin)
       throws InterruptedException, ExecutionException {
     Map<TopicPartition, Long> ends =
-        FinalReading.ends(admin, work.parts().ids(), IsolationLevel.READ_UNCOMMITTED);
-    FinalReading.read(work, ends, IsolationLevel.READ_UNCOMMITTED);
+        Offsets.of(admin, work.parts().ids(), OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
+    work.readFinally(ends, IsolationLevel.READ_UNCOMMITTED);
     return ends;
   }
 

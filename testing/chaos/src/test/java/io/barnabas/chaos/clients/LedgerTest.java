@@ -4,30 +4,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.chaos.check.AnomalyKind;
 import io.barnabas.chaos.check.Findings;
+import io.barnabas.chaos.check.PartitionHistory;
 import io.barnabas.chaos.check.Value;
 import java.util.Arrays;
 import java.util.List;
-import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 /** A producer has had its records 0, 1 and 2 acknowledged at these offsets. */
 class LedgerTest {
-  private final SentRecords sent = new SentRecords(0, 1);
-
-  LedgerTest() {
-    for (int offset = 0; offset < 3; offset++) {
-      sent.acknowledged(0, sent.send(0), offset);
-    }
-  }
+  private boolean mayBeLost;
 
   /** The forbidden anomalies of a partition that has the records of these numbers. */
   private List<AnomalyKind> anomalies(int... numbers) {
     Findings findings = new Findings();
-    Ledger.Audit audit = new Ledger.Audit(new TopicPartition("t", 0), List.of(sent), findings);
-    for (int offset = 0; offset < numbers.length; offset++) {
-      audit.read(offset, new Value(0, numbers[offset]));
+    PartitionHistory history = new PartitionHistory("t-0", findings);
+    for (int offset = 0; offset < 3; offset++) {
+      history.acknowledged(history.send(0), offset);
     }
-    assertThat(audit.end()).isEqualTo(numbers.length);
+    if (mayBeLost) {
+      history.allowLoss(0);
+    }
+    PartitionHistory.Session reading = history.finalSession();
+    for (int offset = 0; offset < numbers.length; offset++) {
+      reading.readFinally(offset, new Value(0, numbers[offset]).packed());
+    }
+    history.check(_ -> 0);
+    assertThat(history.finalCount()).isEqualTo(numbers.length);
     return Arrays.stream(AnomalyKind.values())
         .filter(kind -> kind.isForbidden() && findings.count(kind) > 0)
         .toList();
@@ -48,9 +50,21 @@ class LedgerTest {
 
   @Test
   void allowedLossExcusesNeitherDuplicatesNorReordering() {
-    sent.allowLoss();
+    mayBeLost = true;
     assertThat(anomalies(0, 2)).isEmpty();
     assertThat(anomalies(0, 1, 1)).containsExactly(AnomalyKind.DUPLICATE);
     assertThat(anomalies(0, 2, 1)).containsExactly(AnomalyKind.NONMONOTONIC_SEND);
+  }
+
+  @Test
+  void anEarlierFinalReadingHidesNoLoss() {
+    Findings findings = new Findings();
+    PartitionHistory history = new PartitionHistory("t-0", findings);
+    Value value = history.send(0);
+    history.acknowledged(value, 0);
+    history.finalSession().readFinally(0, value.packed());
+    var _ = history.finalSession();
+    history.check(_ -> 0);
+    assertThat(findings.count(AnomalyKind.LOST_WRITE)).isOne();
   }
 }

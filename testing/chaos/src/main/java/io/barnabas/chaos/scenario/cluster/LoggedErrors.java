@@ -1,6 +1,8 @@
 package io.barnabas.chaos.scenario.cluster;
 
+import io.barnabas.chaos.scenario.Report;
 import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.ClusterProcess;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +21,13 @@ public final class LoggedErrors {
   private static final Pattern KNOWN_ERROR = Pattern.compile("\\S+ ERROR .*Failed appendEntries.*");
 
   private LoggedErrors() {}
+
+  /** Complains of each error since the nodes' last starts. */
+  public static void check(ClusterProcess cluster, Report report) throws IOException {
+    for (int id : cluster.ids()) {
+      of(cluster.node(id)).forEach(line -> report.complain("node " + id + ": " + line));
+    }
+  }
 
   /** The lines of errors since the node's last start. */
   public static List<String> of(BrokerProcess node) throws IOException {

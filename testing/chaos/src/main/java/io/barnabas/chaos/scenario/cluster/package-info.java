@@ -1,8 +1,8 @@
 /**
- * The clients of scenarios, and the checks of what was acknowledged to them: records, commits and
- * changes of topics. Also reads a node's metadata, files, log and memory.
+ * Changes topics and checks them at every node. Also reads a node's metadata, files, log and
+ * memory.
  *
- * <p>Start reading at Ledger, Traffic and TopicChanges.
+ * <p>Start reading at TopicChanges and ClusterView.
  */
 @NullMarked
 package io.barnabas.chaos.scenario.cluster;

@@ -119,7 +119,7 @@ final class HeedlessClient implements ThrottledClient {
 
   @Override
   public void finish() throws IOException, InterruptedException {
-    threads.forEach(Repeater::stop);
+    threads.forEach(Repeater::abandon);
     for (RawClient connection : connections) {
       connection.close();
     }

@@ -1,7 +1,7 @@
 package io.barnabas.chaos.scenario.limits;
 
-import io.barnabas.chaos.clients.Repeater;
 import io.barnabas.chaos.clients.Latencies;
+import io.barnabas.chaos.clients.Repeater;
 import io.barnabas.chaos.scenario.Report;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.ClientAccess;

@@ -1,7 +1,7 @@
 package io.barnabas.chaos.scenario.limits;
 
-import io.barnabas.chaos.clients.Repeater;
 import io.barnabas.chaos.clients.Latencies;
+import io.barnabas.chaos.clients.Repeater;
 import io.barnabas.harness.ClientAccess;
 import java.io.IOException;
 import java.time.Duration;
@@ -83,7 +83,7 @@ final class SteadyProducer {
 
   /** Stops, and drops the records that still wait. Fails if a record was refused before. */
   void finish() throws IOException, InterruptedException {
-    sending.stop();
+    sending.abandon();
     // The dropped records fail, too, so the refusal is read first.
     Exception refused = refusal.get();
     producer.close(Duration.ZERO);

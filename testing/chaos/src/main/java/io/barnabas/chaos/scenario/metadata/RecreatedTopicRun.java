@@ -1,10 +1,10 @@
 package io.barnabas.chaos.scenario.metadata;
 
 import io.barnabas.chaos.scenario.Report;
-import io.barnabas.chaos.scenario.metadata.SmallGroup.Offsets;
 import io.barnabas.chaos.scenario.cluster.ClusterView;
 import io.barnabas.chaos.scenario.cluster.TopicRequests;
 import io.barnabas.chaos.scenario.cluster.TopicState;
+import io.barnabas.chaos.scenario.metadata.SmallGroup.Offsets;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.RawClient;

@@ -22,7 +22,7 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
 /** A mirror between two clusters, as their operator and their clients see it. */
-final class Link implements AutoCloseable {
+public final class Link implements AutoCloseable {
   private static final String NAME = "move";
 
   private final ClientAccess source;
@@ -32,7 +32,7 @@ final class Link implements AutoCloseable {
   private final Operator operator;
   private final Report report;
 
-  Link(ClientAccess source, ClientAccess target, Testbed bed, Report report) {
+  public Link(ClientAccess source, ClientAccess target, Testbed bed, Report report) {
     this.source = source;
     this.target = target;
     this.report = report;
@@ -72,17 +72,17 @@ final class Link implements AutoCloseable {
     return atSource;
   }
 
-  Admin atTarget() {
+  public Admin atTarget() {
     return atTarget;
   }
 
-  void create() throws IOException, InterruptedException {
+  public void create() throws IOException, InterruptedException {
     show("mirror", "check", "--from", source.bootstrapServers());
     command("create", "--from", source.bootstrapServers());
   }
 
   /** Runs a command on the mirror, which must succeed. */
-  void command(String verb, String... options) throws IOException, InterruptedException {
+  public void command(String verb, String... options) throws IOException, InterruptedException {
     show(Stream.concat(Stream.of("mirror", verb, NAME), Stream.of(options)).toArray(String[]::new));
   }
 
@@ -102,7 +102,7 @@ final class Link implements AutoCloseable {
   }
 
   /** Waits until the target has all that the source has now. */
-  void awaitCopy() throws IOException, InterruptedException, ExecutionException {
+  public void awaitCopy() throws IOException, InterruptedException, ExecutionException {
     Set<String> topics = atSource.listTopics().names().get();
     Map<TopicPartition, Long> ends = Offsets.of(atSource, topics, OffsetSpec.latest());
     try {
@@ -120,7 +120,7 @@ final class Link implements AutoCloseable {
   }
 
   /** Compares all topics of both sides, with Kafka's consumer alone. */
-  void compare() throws IOException, InterruptedException, ExecutionException {
+  public void compare() throws IOException, InterruptedException, ExecutionException {
     Set<String> topics = new TreeSet<>(atSource.listTopics().names().get());
     for (OffsetSpec kind : List.of(OffsetSpec.earliest(), OffsetSpec.latest())) {
       Map<TopicPartition, Long> copied = Offsets.of(atTarget, topics, kind);

@@ -187,9 +187,7 @@ final class Move implements AutoCloseable {
         report.complain("a group has read records twice");
       }
     }
-    for (int id : nodes.ids()) {
-      LoggedErrors.of(nodes.node(id)).forEach(report::complain);
-    }
+    LoggedErrors.check(nodes, report);
   }
 
   private void step(String what) {

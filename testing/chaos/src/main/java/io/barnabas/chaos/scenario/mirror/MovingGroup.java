@@ -2,6 +2,7 @@ package io.barnabas.chaos.scenario.mirror;
 
 import io.barnabas.chaos.scenario.Report;
 import io.barnabas.harness.ClientAccess;
+import io.barnabas.harness.Offsets;
 import io.barnabas.harness.Until;
 import java.io.IOException;
 import java.time.Duration;
@@ -37,16 +38,12 @@ final class MovingGroup {
 
   private KafkaConsumer<byte[], byte[]> join(ClientAccess cluster, String reset) {
     var consumer =
-        cluster.consumer(
+        cluster.member(
+            name,
+            protocol,
             Map.of(
-                "group.id",
-                name,
-                "group.protocol",
-                protocol.name(),
                 "auto.offset.reset",
                 reset,
-                "enable.auto.commit",
-                "false",
                 "max.poll.records",
                 "100000",
                 "default.api.timeout.ms",
@@ -75,9 +72,7 @@ final class MovingGroup {
   void awaitOffsets(Admin admin) throws IOException, InterruptedException {
     Until.holds(
         name + " has offsets",
-        () ->
-            admin.listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata().get().size()
-                == Application.PARTITIONS);
+        () -> Offsets.committed(admin, name).size() == Application.PARTITIONS);
   }
 
   void stop() throws InterruptedException, ExecutionException {

@@ -1,10 +1,9 @@
 package io.barnabas.chaos.scenario.mirror;
 
-import io.barnabas.chaos.scenario.Report;
 import io.barnabas.chaos.clients.Ledger;
 import io.barnabas.chaos.clients.NumberedProducer;
+import io.barnabas.chaos.scenario.Report;
 import io.barnabas.harness.ClientAccess;
-import io.barnabas.harness.Until;
 import java.io.IOException;
 import java.util.List;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -42,8 +41,7 @@ final class Orders implements Application {
   @Override
   public void stop() throws IOException, InterruptedException {
     for (NumberedProducer producer : producers) {
-      long before = producer.acknowledgedCount();
-      Until.holds("a producer goes on", () -> producer.acknowledgedCount() > before);
+      producer.awaitProgress();
       producer.finish();
     }
   }

@@ -3,9 +3,8 @@ package io.barnabas.chaos.scenario.mirror;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.barnabas.harness.ClientAccess;
-import io.barnabas.harness.Until;
+import io.barnabas.harness.Reads;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -18,7 +17,6 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.IsolationLevel;
-import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /** Writes and reads records whose keys and values are text, one character for each byte. */
@@ -79,18 +77,7 @@ final class Records {
                 "100000",
                 "fetch.max.wait.ms",
                 "20"))) {
-      consumer.assign(
-          consumer.partitionsFor(topic).stream()
-              .map(each -> new TopicPartition(topic, each.partition()))
-              .toList());
-      Map<TopicPartition, Long> ends = consumer.endOffsets(consumer.assignment());
-      Until.holds(
-          topic + " is read to its end",
-          () -> {
-            consumer.poll(Duration.ofMillis(100)).forEach(record -> seen.add(Seen.of(record)));
-            return ends.entrySet().stream()
-                .allMatch(end -> consumer.position(end.getKey()) >= end.getValue());
-          });
+      Reads.topic(consumer, topic, record -> seen.add(Seen.of(record)));
     }
     return seen;
   }

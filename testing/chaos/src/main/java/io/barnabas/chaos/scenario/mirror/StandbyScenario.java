@@ -81,8 +81,6 @@ public final class StandbyScenario extends Scenario {
     for (MovingGroup group : groups) {
       group.finish(target, report);
     }
-    for (int id : nodes.ids()) {
-      LoggedErrors.of(nodes.node(id)).forEach(report::complain);
-    }
+    LoggedErrors.check(nodes, report);
   }
 }

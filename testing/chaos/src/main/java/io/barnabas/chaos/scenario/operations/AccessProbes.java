@@ -1,7 +1,7 @@
 package io.barnabas.chaos.scenario.operations;
 
-import io.barnabas.chaos.scenario.Report;
 import io.barnabas.chaos.clients.Traffic;
+import io.barnabas.chaos.scenario.Report;
 import io.barnabas.harness.ClientAccess;
 import io.barnabas.harness.RawClient;
 import io.barnabas.harness.TlsStores;

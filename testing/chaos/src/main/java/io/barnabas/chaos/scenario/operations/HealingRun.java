@@ -1,8 +1,8 @@
 package io.barnabas.chaos.scenario.operations;
 
-import io.barnabas.chaos.scenario.Report;
+import io.barnabas.chaos.clients.Latencies;
 import io.barnabas.chaos.clients.Ledger;
-import io.barnabas.chaos.clients.WaitHistogram;
+import io.barnabas.chaos.scenario.Report;
 import io.barnabas.harness.ClientAccess;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.Until;
@@ -115,8 +115,14 @@ final class HealingRun {
   }
 
   private void row(String name, long tookMs) {
-    WaitHistogram waits = ledger.takeWaits();
-    report.row(name, tookMs / 1_000.0, waits.count(), waits.ms(0.5), waits.ms(0.99), waits.ms(1));
+    Latencies.Summary waits = ledger.takeWaits();
+    report.row(
+        name,
+        tookMs / 1_000.0,
+        waits.count(),
+        waits.medianMs(),
+        waits.percentile99Ms(),
+        waits.longestMs());
   }
 
   private static boolean isMoving(Admin admin) throws InterruptedException, ExecutionException {

@@ -1,11 +1,11 @@
 package io.barnabas.chaos.scenario.operations;
 
-import io.barnabas.chaos.scenario.Report;
-import io.barnabas.chaos.scenario.Testbed;
-import io.barnabas.chaos.scenario.cluster.ClusterView;
 import io.barnabas.chaos.clients.Ledger;
 import io.barnabas.chaos.clients.NumberedProducer;
 import io.barnabas.chaos.clients.RestingGroup;
+import io.barnabas.chaos.scenario.Report;
+import io.barnabas.chaos.scenario.Testbed;
+import io.barnabas.chaos.scenario.cluster.ClusterView;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.Commands;

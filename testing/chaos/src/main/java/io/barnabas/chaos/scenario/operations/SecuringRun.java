@@ -1,7 +1,7 @@
 package io.barnabas.chaos.scenario.operations;
 
-import io.barnabas.chaos.scenario.Report;
 import io.barnabas.chaos.clients.Traffic;
+import io.barnabas.chaos.scenario.Report;
 import java.io.IOException;
 import java.util.concurrent.ExecutionException;
 import java.util.function.ToLongFunction;

@@ -1,9 +1,9 @@
 package io.barnabas.chaos.scenario.operations;
 
+import io.barnabas.chaos.clients.Traffic;
 import io.barnabas.chaos.scenario.Report;
 import io.barnabas.chaos.scenario.Scenario;
 import io.barnabas.chaos.scenario.Testbed;
-import io.barnabas.chaos.clients.Traffic;
 import org.apache.kafka.clients.admin.NewTopic;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -1,22 +1,26 @@
 package io.barnabas.chaos.scenario.operations;
 
+import io.barnabas.chaos.clients.RestingGroup;
+import io.barnabas.chaos.clients.Traffic;
 import io.barnabas.chaos.scenario.Report;
 import io.barnabas.chaos.scenario.Testbed;
 import io.barnabas.chaos.scenario.cluster.ChangeClock;
+import io.barnabas.chaos.scenario.cluster.ClusterView;
 import io.barnabas.chaos.scenario.cluster.LoggedErrors;
 import io.barnabas.chaos.scenario.cluster.QuorumFiles;
-import io.barnabas.chaos.clients.RestingGroup;
 import io.barnabas.chaos.scenario.cluster.TopicChanges;
 import io.barnabas.chaos.scenario.cluster.TopicState;
-import io.barnabas.chaos.clients.Traffic;
 import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.ClientAccess;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.Until;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -44,6 +48,7 @@ final class UpgradeRun implements AutoCloseable {
 
   private final ClusterProcess cluster;
   private final Traffic traffic;
+  private final Optional<FeatureLoad> features;
   private final Report report;
   private final long longestWaitMs;
   private final TopicChanges changes;
@@ -51,30 +56,38 @@ final class UpgradeRun implements AutoCloseable {
       Stream.generate(() -> ChangeClock.ofOneClient(CHANGE_PAUSE_MS)).limit(NODES).toList();
   private final List<RestingGroup> resting = new ArrayList<>();
 
+  /** The topics that no client creates or deletes. */
+  private final List<String> topics = new ArrayList<>(List.of(Traffic.TOPIC, OFFSETS));
+
   /** The level that the release began with; 0 for the first release, which has none. */
   private short releasedLevel;
 
+  /** How long a client may wait, and the seed of the changes. */
+  record Plan(long longestWaitMs, long seed) {}
+
   UpgradeRun(
-      ClusterProcess cluster, Traffic traffic, Report report, long longestWaitMs, long seed) {
+      ClusterProcess cluster,
+      Traffic traffic,
+      Optional<FeatureLoad> features,
+      Report report,
+      Plan plan) {
+    this.features = features;
     this.cluster = cluster;
     this.traffic = traffic;
     this.report = report;
-    this.longestWaitMs = longestWaitMs;
-    changes = new TopicChanges(cluster, seed);
+    longestWaitMs = plan.longestWaitMs();
+    changes = new TopicChanges(cluster, plan.seed());
   }
 
   /** Starts the released nodes, and creates the topic of the {@link Traffic}. */
-  static ClusterProcess startCluster(Testbed released) throws IOException, InterruptedException {
-    ClusterProcess cluster =
-        released.startCluster(
-            NODES,
-            Map.of(
-                "group.initial.rebalance.delay.ms",
-                "0",
-                "metadata.log.max.record.bytes.between.snapshots",
-                Integer.toString(SNAPSHOT_AFTER_BYTES),
-                "offsets.topic.num.partitions",
-                Integer.toString(OFFSETS_STATE.partitions())));
+  static ClusterProcess startCluster(Testbed released, Map<String, String> more)
+      throws IOException, InterruptedException {
+    Map<String, String> settings = new HashMap<>(more);
+    settings.put("group.initial.rebalance.delay.ms", "0");
+    settings.put(
+        "metadata.log.max.record.bytes.between.snapshots", Integer.toString(SNAPSHOT_AFTER_BYTES));
+    settings.put("offsets.topic.num.partitions", Integer.toString(OFFSETS_STATE.partitions()));
+    ClusterProcess cluster = released.startCluster(NODES, settings);
     Map<String, String> retention = Map.of("retention.ms", Long.toString(STATE.retentionMs()));
     cluster
         .clients()
@@ -87,11 +100,16 @@ final class UpgradeRun implements AutoCloseable {
   void begin() throws IOException, InterruptedException, ExecutionException {
     changes.expect(Traffic.TOPIC, STATE);
     changes.expect(OFFSETS, OFFSETS_STATE);
+    if (features.isPresent()) {
+      features.get().begin();
+      keepAsTheyAre(FeatureLoad.TOPICS);
+    }
     clocks.forEach(clock -> changes.start(clock, NODES - 1));
     traffic.awaitSteady();
-    releasedLevel = finalizedLevel();
+    releasedLevel = finalizedLevel(cluster.clients());
     addRestingGroups();
     var _ = traffic.takeWaits();
+    var _ = takeFeaturesWaitMs();
     clocks.forEach(ChangeClock::gapsBegin);
     report.table(
         "step",
@@ -100,6 +118,19 @@ final class UpgradeRun implements AutoCloseable {
         "readers",
         "changes",
         "a thread");
+  }
+
+  private void keepAsTheyAre(List<String> names) throws IOException {
+    ClusterView view = ClusterView.at(cluster.node(1).address());
+    for (String name : names) {
+      ClusterView.Topic topic = Objects.requireNonNull(view.topics().get(name), name);
+      changes.expect(name, new TopicState(topic.partitions().size(), topic.retentionMs()));
+    }
+    topics.addAll(names);
+  }
+
+  private long takeFeaturesWaitMs() {
+    return features.map(FeatureLoad::takeLongestWaitMs).orElse(0L);
   }
 
   /** Has each node run the current build. */
@@ -130,10 +161,11 @@ final class UpgradeRun implements AutoCloseable {
       cluster.relaunch(id, launcher);
       node.awaitReady();
       long readyMs = node.uptimeMs();
-      Until.holds(
-          "all replicas are in sync",
-          () -> cluster.clients().areInSync(List.of(Traffic.TOPIC, OFFSETS)));
+      Until.holds("all replicas are in sync", () -> cluster.clients().areInSync(topics));
       endStep(step, readyMs);
+    }
+    if (features.isPresent()) {
+      features.get().readAll(build);
     }
   }
 
@@ -141,13 +173,17 @@ final class UpgradeRun implements AutoCloseable {
       throws IOException, InterruptedException, ExecutionException {
     checkOffsets(step);
     traffic.awaitProgress();
+    if (features.isPresent()) {
+      features.get().awaitProgress(step);
+    }
     addRestingGroups();
     Traffic.Waits waits = traffic.takeWaits();
+    long ackMs = Math.max(waits.ackMs(), takeFeaturesWaitMs());
     long changesMs =
         clocks.stream().mapToLong(ChangeClock::longestGapNanos).max().orElseThrow() / 1_000_000;
     clocks.forEach(ChangeClock::gapsBegin);
-    report.row(step, readyMs, waits.ackMs(), waits.readMs(), changesMs, waits.threadMs());
-    long waitedMs = Math.max(changesMs, Math.max(waits.ackMs(), waits.readMs()));
+    report.row(step, readyMs, ackMs, waits.readMs(), changesMs, waits.threadMs());
+    long waitedMs = Math.max(changesMs, Math.max(ackMs, waits.readMs()));
     if (waitedMs > longestWaitMs) {
       report.complain(step + ": a client waited for " + waitedMs + " ms");
     }
@@ -173,8 +209,9 @@ final class UpgradeRun implements AutoCloseable {
     }
   }
 
-  private short finalizedLevel() throws InterruptedException, ExecutionException {
-    try (Admin admin = cluster.clients().admin()) {
+  /** 0 for the first release, which has none. */
+  static short finalizedLevel(ClientAccess access) throws InterruptedException, ExecutionException {
+    try (Admin admin = access.admin()) {
       FinalizedVersionRange range =
           admin.describeFeatures().featureMetadata().get().finalizedFeatures().get(LEVEL);
       return range == null ? 0 : range.maxVersionLevel();
@@ -183,7 +220,7 @@ final class UpgradeRun implements AutoCloseable {
 
   /** Has the cluster use the newest level of the current build. There is no way back then. */
   void finalizeLevel() throws IOException, InterruptedException, ExecutionException {
-    short before = finalizedLevel();
+    short before = finalizedLevel(cluster.clients());
     if (before != releasedLevel) {
       report.complain(LEVEL + " went from " + releasedLevel + " to " + before + " by itself");
     }
@@ -203,18 +240,19 @@ final class UpgradeRun implements AutoCloseable {
     }
     clocks.forEach(ChangeClock::stop);
     traffic.conclude(cluster.clients(), report);
+    if (features.isPresent()) {
+      features.get().conclude();
+    }
     changes.join(report);
     checkOffsets("at the end");
     changes.check(report);
     cluster.close();
-    for (int id : cluster.ids()) {
-      LoggedErrors.of(cluster.node(id))
-          .forEach(line -> report.complain("node " + id + " at the end: " + line));
-    }
+    LoggedErrors.check(cluster, report);
   }
 
   @Override
   public void close() {
+    features.ifPresent(FeatureLoad::close);
     clocks.forEach(ChangeClock::stop);
   }
 }

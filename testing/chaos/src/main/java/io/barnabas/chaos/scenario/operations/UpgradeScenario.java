@@ -1,12 +1,17 @@
 package io.barnabas.chaos.scenario.operations;
 
+import io.barnabas.chaos.clients.Traffic;
 import io.barnabas.chaos.scenario.Report;
 import io.barnabas.chaos.scenario.Scenario;
 import io.barnabas.chaos.scenario.Testbed;
-import io.barnabas.chaos.clients.Traffic;
+import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.ClientAccess;
 import io.barnabas.harness.ClusterProcess;
+import io.barnabas.harness.SeaweedFs;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -16,10 +21,12 @@ import picocli.CommandLine.Option;
     name = "upgrade",
     header = "Rolling upgrades from the releases and back, under load.",
     description = {
-      "Upgrades three nodes of a release one at a time while clients write, read and change"
-          + " topics, goes back the same way, upgrades again, and finalizes barnabas.version."
-          + " Checks that no acknowledged record, commit or change is lost, that groups go on,"
-          + " that no client waits for long, and that no node logs an error."
+      "Upgrades three nodes of a release one at a time while clients write, read and change topics,"
+          + " goes back the same way, upgrades again, and finalizes barnabas.version. Checks that"
+          + " no acknowledged record, commit or change is lost, that groups go on, that no client"
+          + " waits for long, and that no node logs an error. From a release of level 2 on, a"
+          + " mirror, a tiered topic and a share group must also make progress after each step, and"
+          + " lose nothing. That needs SeaweedFS's weed on the PATH."
     })
 public final class UpgradeScenario extends Scenario {
 
@@ -59,24 +66,54 @@ public final class UpgradeScenario extends Scenario {
       throws IOException, InterruptedException, ExecutionException {
     for (String release : releases) {
       report.tell("%n## From %s", release);
-      Testbed old = bed.in("from-" + (releases.indexOf(release) + 1)).with(launcherOf(release));
-      try (ClusterProcess cluster = UpgradeRun.startCluster(old);
-          Traffic traffic =
-              new Traffic(cluster.clients(), new Traffic.Plan(PER_SECOND, PAUSE_MS, false, seed));
-          UpgradeRun run = new UpgradeRun(cluster, traffic, report, longestWaitMs, seed)) {
-        run.begin();
-        for (int i = 0; i < rounds; i++) {
-          run.upgrade(bed.launcher());
-          run.goBack(old.launcher());
+      Testbed old =
+          bed.in("from-" + (releases.indexOf(release) + 1))
+              .with(SeaweedFs.withCredentials(launcherOf(release)));
+      List<String> current = SeaweedFs.withCredentials(bed.launcher());
+      // The mirror's source also tells which features the release has.
+      try (BrokerProcess source = old.in("source").startNode()) {
+        if (UpgradeRun.finalizedLevel(source.clients()) < FeatureLoad.LEVEL) {
+          source.stop();
+          upgrade(old, current, Map.of(), Optional.empty(), report);
+        } else {
+          try (SeaweedFs store = SeaweedFs.start(old.directory().resolve("store"))) {
+            upgrade(
+                old, current, FeatureLoad.settings(store), Optional.of(source.clients()), report);
+          }
         }
-        run.upgrade(bed.launcher());
-        run.finalizeLevel();
-        run.conclude();
       }
     }
     return "Every acknowledged record, commit and change is there, groups went on, no client waited"
         + " for more than "
         + longestWaitMs
         + " ms, and no node logged an error, except the first release's at a stop.";
+  }
+
+  private void upgrade(
+      Testbed old,
+      List<String> current,
+      Map<String, String> settings,
+      Optional<ClientAccess> source,
+      Report report)
+      throws IOException, InterruptedException, ExecutionException {
+    try (ClusterProcess cluster = UpgradeRun.startCluster(old, settings);
+        Traffic traffic =
+            new Traffic(cluster.clients(), new Traffic.Plan(PER_SECOND, PAUSE_MS, false, seed));
+        UpgradeRun run =
+            new UpgradeRun(
+                cluster,
+                traffic,
+                source.map(from -> new FeatureLoad(from, cluster.clients(), old, report, seed)),
+                report,
+                new UpgradeRun.Plan(longestWaitMs, seed))) {
+      run.begin();
+      for (int i = 0; i < rounds; i++) {
+        run.upgrade(current);
+        run.goBack(old.launcher());
+      }
+      run.upgrade(current);
+      run.finalizeLevel();
+      run.conclude();
+    }
   }
 }

@@ -1,9 +1,9 @@
 package io.barnabas.chaos.scenario.quorum;
 
+import io.barnabas.chaos.clients.Ledger;
 import io.barnabas.chaos.scenario.Report;
 import io.barnabas.chaos.scenario.cluster.ClusterView;
 import io.barnabas.chaos.scenario.cluster.ClusterView.Partition;
-import io.barnabas.chaos.clients.Ledger;
 import io.barnabas.chaos.scenario.cluster.TopicState;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.ClusterProcess;

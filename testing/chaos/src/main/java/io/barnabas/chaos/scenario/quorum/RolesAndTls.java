@@ -1,8 +1,8 @@
 package io.barnabas.chaos.scenario.quorum;
 
+import io.barnabas.chaos.clients.Ledger;
 import io.barnabas.chaos.scenario.Report;
 import io.barnabas.chaos.scenario.cluster.ClusterView;
-import io.barnabas.chaos.clients.Ledger;
 import io.barnabas.chaos.scenario.cluster.TopicRequests;
 import io.barnabas.chaos.scenario.cluster.TopicState;
 import io.barnabas.harness.BrokerProcess;

@@ -2,14 +2,12 @@ package io.barnabas.chaos.scenario.quorum;
 
 import io.barnabas.chaos.scenario.cluster.ClusterView;
 import io.barnabas.harness.ClusterProcess;
+import io.barnabas.harness.Configs;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
@@ -44,15 +42,7 @@ final class StaleWatch {
   /** Counts on; returns when that is acknowledged. */
   long countOn(Admin admin) throws ExecutionException, InterruptedException {
     count++;
-    admin
-        .incrementalAlterConfigs(
-            Map.of(
-                new ConfigResource(ConfigResource.Type.TOPIC, topic),
-                List.of(
-                    new AlterConfigOp(
-                        new ConfigEntry(SETTING, Long.toString(count)), AlterConfigOp.OpType.SET))))
-        .all()
-        .get();
+    Configs.set(admin, ConfigResource.Type.TOPIC, topic, Map.of(SETTING, Long.toString(count)));
     return count;
   }
 

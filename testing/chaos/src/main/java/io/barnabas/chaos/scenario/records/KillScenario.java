@@ -1,9 +1,9 @@
 package io.barnabas.chaos.scenario.records;
 
+import io.barnabas.chaos.clients.Ledger;
 import io.barnabas.chaos.scenario.Report;
 import io.barnabas.chaos.scenario.Scenario;
 import io.barnabas.chaos.scenario.Testbed;
-import io.barnabas.chaos.clients.Ledger;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.Until;
 import java.io.IOException;

@@ -14,10 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /** The clients that lines go in and out through; all of them by partition 0 of a topic. */
@@ -65,11 +63,8 @@ final class TextClient {
   /** Sends every line with the Java client. */
   void produceWithJava(String topic, String compression, Path text) throws IOException {
     AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
-    Map<String, Object> config =
-        Map.of(
-            "bootstrap.servers", bootstrapServers, "acks", "all", "compression.type", compression);
-    try (KafkaProducer<byte[], byte[]> producer =
-            new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
+    Map<String, String> config = Map.of("acks", "all", "compression.type", compression);
+    try (var producer = ClientAccess.open(bootstrapServers).producer(config);
         InputStream in = new BufferedInputStream(Files.newInputStream(text), 1 << 20)) {
       ByteArrayOutputStream line = new ByteArrayOutputStream();
       for (int b = in.read(); b >= 0; b = in.read()) {

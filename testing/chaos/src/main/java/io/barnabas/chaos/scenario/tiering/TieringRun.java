@@ -5,6 +5,7 @@ import io.barnabas.chaos.scenario.Testbed;
 import io.barnabas.chaos.scenario.cluster.LoggedErrors;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.ClusterProcess;
+import io.barnabas.harness.Configs;
 import io.barnabas.harness.Directories;
 import io.barnabas.harness.Offsets;
 import io.barnabas.harness.Operator;
@@ -25,9 +26,7 @@ import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -105,7 +104,7 @@ final class TieringRun {
       compareRates(readBack(cluster, digests));
       addBroker(cluster, admin);
       uploadTheRest(admin);
-      checkLogs(cluster);
+      LoggedErrors.check(cluster, report);
       cluster.killAll();
     }
     Directories.delete(bed.in("first").directory());
@@ -239,9 +238,7 @@ final class TieringRun {
 
   /** Only closed segments are uploaded, so the idle partitions must roll. */
   private void uploadTheRest(Admin admin) throws Exception {
-    AlterConfigOp roll =
-        new AlterConfigOp(new ConfigEntry("segment.ms", "1000"), AlterConfigOp.OpType.SET);
-    admin.incrementalAlterConfigs(Map.of(CONFIG, List.of(roll))).all().get();
+    Configs.set(admin, ConfigResource.Type.TOPIC, TOPIC, Map.of("segment.ms", "1000"));
     await("all records are uploaded", () -> uploaded(admin) == archive.records());
   }
 
@@ -269,19 +266,13 @@ final class TieringRun {
             archive.records() / Archive.PARTITIONS,
             producer.send(new ProducerRecord<>(TOPIC, 0, null, new byte[1])).get().offset());
       }
-      checkLogs(cluster);
+      LoggedErrors.check(cluster, report);
     }
   }
 
   private <T> void expect(String what, T expected, T restored) {
     if (!expected.equals(restored)) {
       report.complain("%s is %s in place of %s".formatted(what, restored, expected));
-    }
-  }
-
-  private void checkLogs(ClusterProcess cluster) throws IOException {
-    for (int id : cluster.ids()) {
-      LoggedErrors.of(cluster.node(id)).forEach(report::complain);
     }
   }
 
