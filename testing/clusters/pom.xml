@@ -82,6 +82,11 @@
     </dependency>
     <dependency>
       <groupId>io.barnabas</groupId>
+      <artifactId>barnabas-groups</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.barnabas</groupId>
       <artifactId>barnabas-transactions</artifactId>
       <scope>test</scope>
     </dependency>
