@@ -10,6 +10,7 @@ import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.metadata.settings.ShareGroupSettings;
 import io.barnabas.queues.settings.ShareSettings;
 import io.barnabas.queues.state.DeadLetterCause;
+import io.barnabas.settings.SettingCatalog;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
 import io.barnabas.world.heap.HeapAllowance;
@@ -213,6 +214,7 @@ class DeadLetterWriterTest {
   @Test
   void aHangingTopicLeavesProducersToTheOthers() {
     ControlNode.run(
+        SettingCatalog.of(ShareSettings.ALL),
         control -> {
           World world = control.world();
           BufferLimit limit = BufferLimit.initial(0);
@@ -232,6 +234,7 @@ class DeadLetterWriterTest {
   @Test
   void aFullHeapRefusesLargeWritesAndLetsSmallOnesPass() {
     ControlNode.run(
+        SettingCatalog.of(ShareSettings.ALL),
         control -> {
           World world = control.world();
           Heaps.exhaust(world.heap());

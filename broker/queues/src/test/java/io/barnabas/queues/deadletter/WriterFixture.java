@@ -12,6 +12,7 @@ import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.settings.ShareGroupSettings;
 import io.barnabas.net.Call;
 import io.barnabas.queues.settings.ShareGroupConfig;
+import io.barnabas.queues.settings.ShareSettings;
 import io.barnabas.queues.state.DeadLetterCause;
 import io.barnabas.queues.state.DeliveryState;
 import io.barnabas.queues.state.SharePartitionKey;
@@ -19,6 +20,7 @@ import io.barnabas.queues.state.StateRange;
 import io.barnabas.replica.Acks;
 import io.barnabas.replica.Replica;
 import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingCatalog;
 import io.barnabas.world.simulated.SimulatedDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -83,6 +85,7 @@ final class WriterFixture {
 
   static void run(Body body) {
     ControlNode.run(
+        SettingCatalog.of(ShareSettings.ALL),
         control ->
             DataNode.with(control.world(), node -> body.run(new WriterFixture(control, node))));
   }

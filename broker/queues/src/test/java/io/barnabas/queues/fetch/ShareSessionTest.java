@@ -10,8 +10,10 @@ import io.barnabas.queues.partition.QueueCounters;
 import io.barnabas.queues.partition.QueueMemory;
 import io.barnabas.queues.partition.SharePartitions;
 import io.barnabas.queues.settings.ShareGroupConfig;
+import io.barnabas.queues.settings.ShareSettings;
 import io.barnabas.queues.state.SharePartitionKey;
 import io.barnabas.queues.state.ShareStateClient;
+import io.barnabas.settings.SettingCatalog;
 import io.barnabas.world.Memo;
 import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.fixtures.Heaps;
@@ -25,6 +27,7 @@ class ShareSessionTest {
   @Test
   void unreadablePartitionsLeaveMostOfTheHeapToOthers() {
     ControlNode.run(
+        SettingCatalog.of(ShareSettings.ALL),
         control ->
             DataNode.with(
                 control.world(),
@@ -56,6 +59,7 @@ class ShareSessionTest {
   @Test
   void theSessionsOfOneGroupLeaveRoomForOthers() {
     ControlNode.run(
+        SettingCatalog.of(ShareSettings.ALL),
         control ->
             DataNode.with(
                 control.world(),

@@ -10,6 +10,8 @@ import io.barnabas.metadata.Features;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.ShareStateTopic;
+import io.barnabas.queues.settings.ShareSettings;
+import io.barnabas.settings.SettingCatalog;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -133,6 +135,7 @@ class ShareStateClientTest {
 
   private static void run(BiConsumer<ControlNode, ShareStateClient> body) {
     ControlNode.run(
+        SettingCatalog.of(ShareSettings.ALL),
         node -> {
           var feature =
               new ShareStateFeature(
