@@ -16,7 +16,7 @@ import io.barnabas.world.Signal;
 /** The cluster as this node reaches it while it is the active controller. For one thread. */
 final class ControllerTerm implements ManagedCluster, AutoCloseable {
   private final BalancerFeature node;
-  private final CommandSubmitter decisions;
+  private final CommandSubmitter submitter;
   private final LoadReports reports;
   private final VoterReplacement replacement;
   private final VoterSpread spread;
@@ -28,9 +28,9 @@ final class ControllerTerm implements ManagedCluster, AutoCloseable {
    */
   ControllerTerm(BalancerFeature node, Signal signal) {
     this.node = node;
-    decisions = new CommandSubmitter(node.world(), node.controller(), signal);
+    submitter = new CommandSubmitter(node.world(), node.controller(), signal);
     reports = new LoadReports(node.client(), signal, node.world().tasks());
-    VoterChanges changes = new VoterChanges(node.controller(), decisions);
+    VoterChanges changes = new VoterChanges(node.controller(), submitter);
     replacement = new VoterReplacement(node.world().clock(), changes);
     spread = new VoterSpread(node.world().clock(), changes);
   }
@@ -75,7 +75,7 @@ final class ControllerTerm implements ManagedCluster, AutoCloseable {
 
   @Override
   public boolean decide(String what, Command<?> command) {
-    return decisions.make(what, command);
+    return submitter.make(what, command);
   }
 
   @Override

@@ -114,9 +114,9 @@ public final class Balancer {
     boolean isBusy =
         image.balancer().stall().isEmpty()
             && has(image.balancer().queued().values(), move -> !move.isRequested());
-    PlanningConditions situation = situation(image, settings, settled);
-    cluster.checkVoters(settings, situation.isStill());
-    if (hasNewOverfull || !planned.equals(Optional.of(situation)) || (isDue && !isBusy)) {
+    PlanningConditions conditions = conditions(image, settings, settled);
+    cluster.checkVoters(settings, conditions.isStill());
+    if (hasNewOverfull || !planned.equals(Optional.of(conditions)) || (isDue && !isBusy)) {
       plan(settings, settled);
     }
   }
@@ -126,22 +126,22 @@ public final class Balancer {
     responding = loads.byBroker().keySet();
     ClusterImage image = cluster.image();
     absences.noteReturns(image);
-    PlanningConditions situation = situation(image, settings, settled);
+    PlanningConditions conditions = conditions(image, settings, settled);
     boolean mayDrain =
         checksSinceDrain >= CHECKS_AFTER_DRAIN
             || has(image.balancer().queued().values(), Balancer::isDraining);
     PlanSelector.Verdict verdict =
         new PlanSelector(
-                image, situation, loads, topic -> cluster.leastReplicas(topic, image), mayDrain)
+                image, conditions, loads, topic -> cluster.leastReplicas(topic, image), mayDrain)
             .verdict();
     boolean isQueued = cluster.decide("queue its plan", verdict.plan());
-    planned = Optional.of(situation).filter(_ -> isQueued);
+    planned = Optional.of(conditions).filter(_ -> isQueued);
     obstacle = verdict.obstacle();
     checksSincePlan = 0;
     hasMovedSincePlan = !verdict.plan().moves().isEmpty();
   }
 
-  private PlanningConditions situation(
+  private PlanningConditions conditions(
       ClusterImage image, BalancerSettings settings, Set<Integer> settled) {
     return PlanningConditions.of(
         image,

@@ -41,7 +41,7 @@ import org.apache.kafka.common.Uuid;
  */
 public record PlanSelector(
     ClusterImage image,
-    PlanningConditions situation,
+    PlanningConditions conditions,
     BrokerLoads loads,
     ToIntFunction<String> leastReplicas,
     boolean mayDrain) {
@@ -68,9 +68,9 @@ public record PlanSelector(
     boolean isUnplaced = false;
     for (Set<Goal> goals : stages) {
       BalancePlan plan = plan(image.topics().values(), brokers(goals, Set.of()), sizes, goals);
-      if (goals.contains(Goal.REPLACE) && plan.moves().isEmpty() && !situation.silent().isEmpty()) {
+      if (goals.contains(Goal.REPLACE) && plan.moves().isEmpty() && !conditions.silent().isEmpty()) {
         // A replica on a disk of unknown size is better than none.
-        plan = plan(image.topics().values(), brokers(goals, situation.silent()), sizes, goals);
+        plan = plan(image.topics().values(), brokers(goals, conditions.silent()), sizes, goals);
       }
       if (!plan.moves().isEmpty()) {
         return carryOut(plan);
@@ -110,11 +110,11 @@ public record PlanSelector(
   /** The goals that may be pursued now. Each stage begins when those before have nothing to do. */
   private List<Set<Goal>> stages() {
     List<Set<Goal>> stages = new ArrayList<>();
-    boolean isCalm = situation.awaited().isEmpty();
-    if (!with(Status.LEAVING).isEmpty() || !situation.lostDirectories().isEmpty()) {
+    boolean isCalm = conditions.awaited().isEmpty();
+    if (!with(Status.LEAVING).isEmpty() || !conditions.lostDirectories().isEmpty()) {
       stages.add(Set.of(Goal.REPLACE));
     }
-    boolean isStill = isCalm && situation.isStill();
+    boolean isStill = isCalm && conditions.isStill();
     if (isCalm) {
       stages.add(
           isStill ? Set.of(Goal.REPLICATION_FACTOR, Goal.RACKS) : Set.of(Goal.REPLICATION_FACTOR));
@@ -154,11 +154,11 @@ public record PlanSelector(
   }
 
   private Verdict carryOut(BalancePlan plan) {
-    if (situation.settings().mode() != BalancerSettings.Mode.ON) {
+    if (conditions.settings().mode() != BalancerSettings.Mode.ON) {
       return new Verdict(QueuePlan.NOTHING, Optional.of(Cause.of(Cause.Type.ONLY_PROPOSED)));
     }
-    return situation.hold().isPresent()
-        ? new Verdict(QueuePlan.NOTHING, situation.hold())
+    return conditions.hold().isPresent()
+        ? new Verdict(QueuePlan.NOTHING, conditions.hold())
         : new Verdict(new QueuePlan(managed(plan), List.of()), Optional.empty());
   }
 
@@ -169,14 +169,14 @@ public record PlanSelector(
               .findFirst()
               .or(
                   () ->
-                      situation.lostDirectories().stream()
+                      conditions.lostDirectories().stream()
                           .map(its -> its.broker())
                           .min(Integer::compare))
               .orElse(Cause.NO_NODE);
       return Optional.of(Cause.of(Cause.Type.NO_TARGET, broker));
     }
     Optional<Cause> awaited =
-        situation
+        conditions
             .awaited()
             .filter(_ -> !with(Status.NEW).isEmpty())
             .map(broker -> Cause.of(Cause.Type.BROKER_AWAITED, broker));
@@ -190,7 +190,7 @@ public record PlanSelector(
   /** Whether only the disks keep racks from being mended, or partitions from their pins. */
   private Optional<Cause> lackOfSpace(List<Set<Goal>> stages) {
     PlanSelector withSpace =
-        new PlanSelector(image, situation, new BrokerLoads(Map.of()), leastReplicas, false);
+        new PlanSelector(image, conditions, new BrokerLoads(Map.of()), leastReplicas, false);
     return stages.stream()
         .flatMap(Set::stream)
         .filter(goal -> goal == Goal.RACKS || goal == Goal.PINS)
@@ -200,8 +200,8 @@ public record PlanSelector(
   }
 
   public List<Integer> with(Status status) {
-    return situation.brokers().keySet().stream()
-        .filter(id -> situation.brokers().get(id) == status)
+    return conditions.brokers().keySet().stream()
+        .filter(id -> conditions.brokers().get(id) == status)
         .toList();
   }
 
@@ -214,7 +214,7 @@ public record PlanSelector(
     List<BalancePlan.Partition> partitions = new ArrayList<>();
     Map<TopicPartition, List<Integer>> pins = new HashMap<>();
     for (TopicImage topic : topics) {
-      boolean isExcluded = situation.settings().excludes(topic.name());
+      boolean isExcluded = conditions.settings().excludes(topic.name());
       int least = leastReplicas.applyAsInt(topic.name());
       for (int number : topic.partitions().keySet()) {
         TopicPartition name = new TopicPartition(topic.name(), number);
@@ -269,7 +269,7 @@ public record PlanSelector(
   private List<BalancePlan.Broker> brokers(Set<Goal> goals, Set<Integer> trusted) {
     Map<Integer, Set<TopicPartition>> lost = onLostDirectories();
     List<BalancePlan.Broker> brokers = new ArrayList<>();
-    situation
+    conditions
         .brokers()
         .forEach(
             (id, status) ->
@@ -303,7 +303,7 @@ public record PlanSelector(
 
   private Map<Integer, Set<TopicPartition>> onLostDirectories() {
     Map<Integer, Set<TopicPartition>> lost = new HashMap<>();
-    for (AbsenceTracker.Directory directory : situation.lostDirectories()) {
+    for (AbsenceTracker.Directory directory : conditions.lostDirectories()) {
       Set<TopicPartition> its = lost.computeIfAbsent(directory.broker(), _ -> new HashSet<>());
       for (TopicImage topic : image.topics().values()) {
         topic
@@ -320,7 +320,7 @@ public record PlanSelector(
   }
 
   private SortedMap<PartitionId, ManagedMove> managed(BalancePlan plan) {
-    ManagedMove.Pace pace = new ManagedMove.Pace(situation.settings().bytesPerSecond(), 0);
+    ManagedMove.Pace pace = new ManagedMove.Pace(conditions.settings().bytesPerSecond(), 0);
     SortedMap<PartitionId, ManagedMove> moves = new TreeMap<>();
     for (BalancePlan.Move move : plan.moves()) {
       Uuid topicId = image.topicByName(move.id().topic()).orElseThrow().id();
@@ -342,7 +342,7 @@ public record PlanSelector(
     Cause.Type type =
         switch (move.goal()) {
           case REPLACE ->
-              situation.brokers().get(move.broker()) == Status.LEAVING
+              conditions.brokers().get(move.broker()) == Status.LEAVING
                   ? Cause.Type.BROKER_LOST
                   : Cause.Type.DISK_LOST;
           case REPLICATION_FACTOR -> Cause.Type.TOO_FEW_REPLICAS;

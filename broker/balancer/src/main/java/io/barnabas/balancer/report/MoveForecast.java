@@ -38,7 +38,7 @@ record MoveForecast(BalancerDeadlines deadlines, long nowMs) {
             && !image.balancer().has(Mark.Kind.MAINTENANCE, broker)
             && (AbsenceTracker.isBeingReplaced(image, broker)
                 || (HoldReasons.of(image).isEmpty()
-                    && assessment(Set.of(broker)).wouldMove(Goal.REPLACE)));
+                    && selector(Set.of(broker)).wouldMove(Goal.REPLACE)));
     return heals ? OptionalLong.of(atCheck(deadlines.lostAtMs(broker))) : OptionalLong.empty();
   }
 
@@ -48,10 +48,10 @@ record MoveForecast(BalancerDeadlines deadlines, long nowMs) {
     if (!isOn() || image.balancer().isPaused()) {
       return Optional.empty();
     }
-    PlanSelector now = assessment(Set.of());
-    Optional<Cause> hold = now.situation().hold();
+    PlanSelector now = selector(Set.of());
+    Optional<Cause> hold = now.conditions().hold();
     if (hold.isPresent()) {
-      return hold.filter(_ -> now.situation().awaited().isPresent())
+      return hold.filter(_ -> now.conditions().awaited().isPresent())
           .filter(_ -> !image.balancer().stall().equals(hold))
           .map(
               it ->
@@ -60,7 +60,7 @@ record MoveForecast(BalancerDeadlines deadlines, long nowMs) {
                       ReportedState.reason(it),
                       OptionalLong.empty()));
     }
-    return now.situation().awaited().isPresent()
+    return now.conditions().awaited().isPresent()
         ? Optional.empty()
         : forStillness(now).or(() -> forRacks(now));
   }
@@ -140,11 +140,11 @@ record MoveForecast(BalancerDeadlines deadlines, long nowMs) {
     return dueMs + deadlines.settings().checkIntervalMs();
   }
 
-  private PlanSelector assessment(Set<Integer> lost) {
+  private PlanSelector selector(Set<Integer> lost) {
     ClusterImage image = deadlines.image();
     Set<Integer> all = image.brokers().keySet();
-    PlanningConditions situation =
+    PlanningConditions conditions =
         PlanningConditions.of(image, deadlines.settings(), lost, Set.of(), all, all, true);
-    return new PlanSelector(image, situation, new BrokerLoads(Map.of()), _ -> 0, false);
+    return new PlanSelector(image, conditions, new BrokerLoads(Map.of()), _ -> 0, false);
   }
 }

@@ -19,21 +19,21 @@ import java.util.stream.Stream;
  */
 public final class VoterChanges {
   private final Controller controller;
-  private final CommandSubmitter decisions;
+  private final CommandSubmitter submitter;
   private final Set<Mark> unstored = new HashSet<>();
 
-  public VoterChanges(Controller controller, CommandSubmitter decisions) {
+  public VoterChanges(Controller controller, CommandSubmitter submitter) {
     this.controller = controller;
-    this.decisions = decisions;
+    this.submitter = submitter;
   }
 
   /** Returns false if it may not have been done, as the other changes do. */
   boolean add(QuorumMember member) {
-    return decisions.await("add a voter", controller.addVoter(member));
+    return submitter.await("add a voter", controller.addVoter(member));
   }
 
   boolean remove(QuorumMember member) {
-    return decisions.await(
+    return submitter.await(
         "remove a voter", controller.removeVoter(member.nodeId(), member.directoryId()));
   }
 
@@ -59,7 +59,7 @@ public final class VoterChanges {
             .filter(change -> hasMemory || !change.needsMemory())
             .map(BalancerChange::record)
             .toList();
-    if (!decisions.make(
+    if (!submitter.make(
         "note a change of the voters", (_, _) -> new Decision<>(records, records.size()))) {
       return false;
     }
