@@ -2,8 +2,8 @@ package io.barnabas.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.metadata.mirror.MirrorStop;
-import io.barnabas.metadata.mirror.MirrorTopic;
+import io.barnabas.metadata.MirrorStop;
+import io.barnabas.metadata.MirrorTopic;
 import io.barnabas.mirror.commands.StopPartitions;
 import io.barnabas.world.simulated.fixtures.Certificates;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import io.barnabas.api.audit.Auditor;
 import io.barnabas.api.audit.Change;
 import io.barnabas.api.audit.Change.Deed;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.mirror.Mirror;
+import io.barnabas.metadata.Mirror;
 import io.barnabas.mirror.commands.MirrorRequest;
 import io.barnabas.net.Call;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.barnabas.mirror;
 
 import io.barnabas.api.AccessChecks;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Mirror;
+import io.barnabas.metadata.MirrorStatus;
+import io.barnabas.metadata.MirrorTopic;
 import io.barnabas.metadata.TopicImage;
-import io.barnabas.metadata.mirror.Mirror;
-import io.barnabas.metadata.mirror.MirrorStatus;
-import io.barnabas.metadata.mirror.MirrorTopic;
 import io.barnabas.net.Access;
 import io.barnabas.reports.Query;
 import io.barnabas.reports.json.Json;

@@ -3,9 +3,9 @@ package io.barnabas.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Mirror;
 import io.barnabas.metadata.MirrorChange;
-import io.barnabas.metadata.mirror.Mirror;
-import io.barnabas.metadata.mirror.MirrorSource;
+import io.barnabas.metadata.MirrorSource;
 import io.barnabas.mirror.commands.MirrorRequest;
 import java.util.Map;
 import java.util.Optional;

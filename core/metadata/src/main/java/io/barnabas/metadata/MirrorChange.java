@@ -1,10 +1,5 @@
 package io.barnabas.metadata;
 
-import io.barnabas.metadata.mirror.Mirror;
-import io.barnabas.metadata.mirror.MirrorSource;
-import io.barnabas.metadata.mirror.MirrorStatus;
-import io.barnabas.metadata.mirror.MirrorStop;
-import io.barnabas.metadata.mirror.MirrorTopic;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;

@@ -1,8 +1,5 @@
 package io.barnabas.metadata;
 
-import io.barnabas.metadata.mirror.Mirror;
-import io.barnabas.metadata.mirror.MirrorStatus;
-import io.barnabas.metadata.mirror.MirrorTopic;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

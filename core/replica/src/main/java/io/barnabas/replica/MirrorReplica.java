@@ -10,7 +10,7 @@ import io.barnabas.log.partition.Appended;
 import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.log.producer.ActiveProducer;
 import io.barnabas.log.segment.LeaderEpoch;
-import io.barnabas.metadata.mirror.MirrorTopic.Phase;
+import io.barnabas.metadata.MirrorTopic.Phase;
 import io.barnabas.replica.isr.Role;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -2,7 +2,7 @@ package io.barnabas.admin.mirror;
 
 import io.barnabas.admin.client.ControllerRequests;
 import io.barnabas.admin.client.Reports;
-import io.barnabas.metadata.mirror.Mirror;
+import io.barnabas.metadata.Mirror;
 import io.barnabas.mirror.commands.MirrorRequest;
 import io.barnabas.reports.mirror.MirrorsReport;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.barnabas.admin.mirror;
 
 import io.barnabas.admin.units.Amounts;
-import io.barnabas.metadata.mirror.MirrorStatus;
+import io.barnabas.metadata.MirrorStatus;
 import io.barnabas.reports.json.Json;
 import io.barnabas.reports.mirror.MirrorsReport;
 import io.barnabas.reports.mirror.MirrorsReport.Kind;

@@ -6,7 +6,7 @@ import io.barnabas.admin.client.ControllerRequests;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.admin.units.Times;
-import io.barnabas.metadata.mirror.MirrorStop;
+import io.barnabas.metadata.MirrorStop;
 import io.barnabas.mirror.commands.MirrorRequest;
 import io.barnabas.reports.json.Json;
 import io.barnabas.reports.mirror.MirrorPartition;

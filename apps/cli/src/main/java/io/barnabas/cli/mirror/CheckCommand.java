@@ -7,7 +7,7 @@ import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.client.ClientCommand;
 import io.barnabas.cli.client.ClientFactory;
 import io.barnabas.cli.text.Output;
-import io.barnabas.metadata.mirror.Mirror;
+import io.barnabas.metadata.Mirror;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;

@@ -12,7 +12,7 @@ import io.barnabas.admin.units.Times;
 import io.barnabas.cli.client.ClientFactory;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
-import io.barnabas.metadata.mirror.Mirror;
+import io.barnabas.metadata.Mirror;
 import java.time.Duration;
 import java.time.Instant;
 import picocli.CommandLine.Command;

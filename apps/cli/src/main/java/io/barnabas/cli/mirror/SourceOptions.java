@@ -6,7 +6,7 @@ import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.cli.client.ClientFactory;
 import io.barnabas.cli.text.Output;
-import io.barnabas.metadata.mirror.MirrorSource;
+import io.barnabas.metadata.MirrorSource;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;

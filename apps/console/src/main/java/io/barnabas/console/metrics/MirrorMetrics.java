@@ -1,6 +1,6 @@
 package io.barnabas.console.metrics;
 
-import io.barnabas.metadata.mirror.MirrorStatus;
+import io.barnabas.metadata.MirrorStatus;
 import io.barnabas.reports.mirror.MirrorsReport;
 import io.barnabas.reports.mirror.MirrorsReport.Kind;
 import io.barnabas.reports.mirror.MirrorsReport.Led;

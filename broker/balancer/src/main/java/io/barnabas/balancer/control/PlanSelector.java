@@ -68,7 +68,9 @@ public record PlanSelector(
     boolean isUnplaced = false;
     for (Set<Goal> goals : stages) {
       BalancePlan plan = plan(image.topics().values(), brokers(goals, Set.of()), sizes, goals);
-      if (goals.contains(Goal.REPLACE) && plan.moves().isEmpty() && !conditions.silent().isEmpty()) {
+      if (goals.contains(Goal.REPLACE)
+          && plan.moves().isEmpty()
+          && !conditions.silent().isEmpty()) {
         // A replica on a disk of unknown size is better than none.
         plan = plan(image.topics().values(), brokers(goals, conditions.silent()), sizes, goals);
       }

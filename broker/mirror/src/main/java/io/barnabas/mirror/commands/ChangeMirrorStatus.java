@@ -4,7 +4,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.MirrorChange;
-import io.barnabas.metadata.mirror.MirrorStatus;
+import io.barnabas.metadata.MirrorStatus;
 import java.util.List;
 import java.util.function.UnaryOperator;
 

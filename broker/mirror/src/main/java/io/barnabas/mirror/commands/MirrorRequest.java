@@ -1,10 +1,10 @@
 package io.barnabas.mirror.commands;
 
+import io.barnabas.metadata.Mirror;
 import io.barnabas.metadata.MirrorChange;
 import io.barnabas.metadata.RecordInput;
 import io.barnabas.metadata.RecordOutput;
 import io.barnabas.metadata.UnreadableMetadataException;
-import io.barnabas.metadata.mirror.Mirror;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -2,9 +2,9 @@ package io.barnabas.mirror.control;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
-import io.barnabas.metadata.mirror.MirrorStatus.Kind;
-import io.barnabas.metadata.mirror.MirrorStatus.Note;
-import io.barnabas.metadata.mirror.MirrorTopic;
+import io.barnabas.metadata.MirrorStatus.Kind;
+import io.barnabas.metadata.MirrorStatus.Note;
+import io.barnabas.metadata.MirrorTopic;
 import io.barnabas.mirror.commands.FollowAcls;
 import io.barnabas.mirror.commands.FollowQuotas;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.barnabas.mirror.control;
 
-import io.barnabas.metadata.mirror.MirrorStatus;
-import io.barnabas.metadata.mirror.MirrorStatus.Kind;
-import io.barnabas.metadata.mirror.MirrorStatus.Note;
+import io.barnabas.metadata.MirrorStatus;
+import io.barnabas.metadata.MirrorStatus.Kind;
+import io.barnabas.metadata.MirrorStatus.Note;
 import io.barnabas.mirror.commands.MarkEmptyAtSource;
 import io.barnabas.reports.mirror.MirrorPartition;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.barnabas.mirror.control;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.mirror.MirrorStatus.Kind;
-import io.barnabas.metadata.mirror.MirrorStatus.Note;
+import io.barnabas.metadata.MirrorStatus.Kind;
+import io.barnabas.metadata.MirrorStatus.Note;
 import io.barnabas.mirror.source.SourceMetadata;
 import io.barnabas.reports.mirror.MirrorPartition;
 import io.barnabas.world.heap.HeapShare;

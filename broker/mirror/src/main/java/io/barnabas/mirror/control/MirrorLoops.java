@@ -1,8 +1,8 @@
 package io.barnabas.mirror.control;
 
+import io.barnabas.metadata.Mirror;
+import io.barnabas.metadata.MirrorTopic;
 import io.barnabas.metadata.MirrorsImage;
-import io.barnabas.metadata.mirror.Mirror;
-import io.barnabas.metadata.mirror.MirrorTopic;
 import io.barnabas.world.WorldThread;
 import io.barnabas.world.heap.HeapShare;
 import java.util.List;

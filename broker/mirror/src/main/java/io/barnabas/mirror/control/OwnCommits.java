@@ -1,7 +1,7 @@
 package io.barnabas.mirror.control;
 
-import io.barnabas.metadata.mirror.MirrorStatus.Kind;
-import io.barnabas.metadata.mirror.MirrorStatus.Note;
+import io.barnabas.metadata.MirrorStatus.Kind;
+import io.barnabas.metadata.MirrorStatus.Note;
 import io.barnabas.world.Printable;
 import io.barnabas.world.heap.HeapAllowance;
 import io.barnabas.world.heap.HeapShare;

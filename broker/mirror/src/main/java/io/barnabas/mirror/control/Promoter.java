@@ -1,11 +1,11 @@
 package io.barnabas.mirror.control;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.mirror.MirrorStatus.Kind;
-import io.barnabas.metadata.mirror.MirrorStatus.Note;
-import io.barnabas.metadata.mirror.MirrorTopic;
-import io.barnabas.metadata.mirror.MirrorTopic.Phase;
-import io.barnabas.metadata.mirror.MirrorTopic.Promotion;
+import io.barnabas.metadata.MirrorStatus.Kind;
+import io.barnabas.metadata.MirrorStatus.Note;
+import io.barnabas.metadata.MirrorTopic;
+import io.barnabas.metadata.MirrorTopic.Phase;
+import io.barnabas.metadata.MirrorTopic.Promotion;
 import io.barnabas.mirror.commands.AdvancePromotion;
 import io.barnabas.mirror.source.SourceMetadata;
 import io.barnabas.reports.mirror.MirrorPartition;

@@ -1,9 +1,9 @@
 package io.barnabas.mirror.control;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.mirror.MirrorStatus;
-import io.barnabas.metadata.mirror.MirrorStatus.Kind;
-import io.barnabas.metadata.mirror.MirrorStatus.Note;
+import io.barnabas.metadata.MirrorStatus;
+import io.barnabas.metadata.MirrorStatus.Kind;
+import io.barnabas.metadata.MirrorStatus.Note;
 import io.barnabas.metadata.settings.TopicSettings;
 import io.barnabas.mirror.commands.MirrorRules;
 import java.util.Comparator;

@@ -1,8 +1,8 @@
 package io.barnabas.mirror.control;
 
 import io.barnabas.coordinator.ClientRegex;
-import io.barnabas.metadata.mirror.MirrorSource;
-import io.barnabas.metadata.mirror.MirrorTopic;
+import io.barnabas.metadata.MirrorSource;
+import io.barnabas.metadata.MirrorTopic;
 import io.barnabas.mirror.commands.ChangeMirrorStatus;
 import io.barnabas.mirror.commands.MirrorRules;
 import io.barnabas.mirror.source.SourceClient;

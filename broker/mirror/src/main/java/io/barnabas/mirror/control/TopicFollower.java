@@ -1,11 +1,11 @@
 package io.barnabas.mirror.control;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.mirror.MirrorStatus;
-import io.barnabas.metadata.mirror.MirrorStatus.Kind;
-import io.barnabas.metadata.mirror.MirrorStatus.Note;
-import io.barnabas.metadata.mirror.MirrorStop;
-import io.barnabas.metadata.mirror.MirrorTopic;
+import io.barnabas.metadata.MirrorStatus;
+import io.barnabas.metadata.MirrorStatus.Kind;
+import io.barnabas.metadata.MirrorStatus.Note;
+import io.barnabas.metadata.MirrorStop;
+import io.barnabas.metadata.MirrorTopic;
 import io.barnabas.metadata.settings.TopicSettings;
 import io.barnabas.metadata.topic.TopicDefaults;
 import io.barnabas.mirror.commands.FollowTopics;

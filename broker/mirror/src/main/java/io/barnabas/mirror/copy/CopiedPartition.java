@@ -1,7 +1,7 @@
 package io.barnabas.mirror.copy;
 
 import io.barnabas.log.LogView;
-import io.barnabas.metadata.mirror.MirrorStop;
+import io.barnabas.metadata.MirrorStop;
 import io.barnabas.replica.AppendTicket;
 import io.barnabas.replica.Replica;
 import io.barnabas.reports.mirror.MirrorPartition;

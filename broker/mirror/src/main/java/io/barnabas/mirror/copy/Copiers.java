@@ -2,11 +2,11 @@ package io.barnabas.mirror.copy;
 
 import io.barnabas.log.producer.ActiveProducer;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Mirror;
+import io.barnabas.metadata.MirrorSource;
+import io.barnabas.metadata.MirrorTopic;
 import io.barnabas.metadata.MirrorsImage;
 import io.barnabas.metadata.TopicImage;
-import io.barnabas.metadata.mirror.Mirror;
-import io.barnabas.metadata.mirror.MirrorSource;
-import io.barnabas.metadata.mirror.MirrorTopic;
 import io.barnabas.mirror.source.SourceResources;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.manager.Replicas;

@@ -1,6 +1,6 @@
 package io.barnabas.mirror.copy;
 
-import io.barnabas.metadata.mirror.MirrorStop;
+import io.barnabas.metadata.MirrorStop;
 import io.barnabas.mirror.source.SourceBroker;
 import io.barnabas.replica.Replica;
 import io.barnabas.reports.mirror.MirrorPartition;

@@ -1,6 +1,6 @@
 package io.barnabas.mirror.source;
 
-import io.barnabas.metadata.mirror.MirrorSource;
+import io.barnabas.metadata.MirrorSource;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingsException;
 import io.barnabas.world.World;

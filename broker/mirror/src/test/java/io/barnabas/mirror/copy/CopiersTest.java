@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.log.LogView;
 import io.barnabas.log.batch.BatchFormat;
 import io.barnabas.metadata.MirrorChange;
-import io.barnabas.metadata.mirror.MirrorStatus;
+import io.barnabas.metadata.MirrorStatus;
 import io.barnabas.reports.mirror.MirrorPartition.Stop;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,9 +1,9 @@
 package io.barnabas.replica.isr;
 
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MirrorTopic;
 import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.TopicImage;
-import io.barnabas.metadata.mirror.MirrorTopic;
 import java.util.Optional;
 import java.util.OptionalInt;
 

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.clusters.fixtures.MirroredPair;
-import io.barnabas.metadata.mirror.MirrorSource;
-import io.barnabas.metadata.mirror.MirrorStatus.Kind;
-import io.barnabas.metadata.mirror.MirrorTopic.Phase;
+import io.barnabas.metadata.MirrorSource;
+import io.barnabas.metadata.MirrorStatus.Kind;
+import io.barnabas.metadata.MirrorTopic.Phase;
 import io.barnabas.mirror.source.SourceResources;
 import io.barnabas.server.NodeCatalog;
 import io.barnabas.world.simulated.SimulatedWorld;

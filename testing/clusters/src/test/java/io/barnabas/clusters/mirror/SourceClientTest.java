@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.clusters.fixtures.SimulatedCluster;
-import io.barnabas.metadata.mirror.MirrorSource;
+import io.barnabas.metadata.MirrorSource;
 import io.barnabas.mirror.source.SourceClient;
 import io.barnabas.mirror.source.SourceConnector;
 import io.barnabas.mirror.source.SourceResources;

@@ -8,7 +8,7 @@ import io.barnabas.admin.mirror.Mirrors;
 import io.barnabas.admin.topics.TopicConfigs;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.admin.units.Times;
-import io.barnabas.metadata.mirror.MirrorStatus;
+import io.barnabas.metadata.MirrorStatus;
 import io.barnabas.reports.mirror.MirrorPartition;
 import io.barnabas.reports.mirror.MirrorPartitionsQuery;
 import io.barnabas.reports.mirror.MirrorsQuery;

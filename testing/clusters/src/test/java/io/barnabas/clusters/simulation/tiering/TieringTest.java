@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.clusters.simulation.Nodes;
 import io.barnabas.clusters.simulation.mirror.MirrorProducer;
+import io.barnabas.metadata.Mirror;
+import io.barnabas.metadata.MirrorSource;
 import io.barnabas.metadata.RemoteSegmentsTopic;
-import io.barnabas.metadata.mirror.Mirror;
-import io.barnabas.metadata.mirror.MirrorSource;
 import io.barnabas.mirror.commands.MirrorRequest;
 import io.barnabas.reports.tiering.TieredPartition;
 import io.barnabas.reports.tiering.TieringQuery;

@@ -1,4 +1,4 @@
-package io.barnabas.metadata.mirror;
+package io.barnabas.metadata;
 
 /**
  * A mirror as an operator has defined it.

@@ -1,4 +1,4 @@
-package io.barnabas.metadata.mirror;
+package io.barnabas.metadata;
 
 /**
  * Why a partition is no longer copied.

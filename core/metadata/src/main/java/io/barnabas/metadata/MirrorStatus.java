@@ -1,4 +1,4 @@
-package io.barnabas.metadata.mirror;
+package io.barnabas.metadata;
 
 import java.util.List;
 import java.util.Optional;
