@@ -4,7 +4,7 @@ import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.clients.ClientView;
-import io.barnabas.security.acl.Authorizer.Subject;
+import io.barnabas.security.authorizer.Authorizer.Subject;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import io.barnabas.admin.Blocking;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.SecurityImage;
-import io.barnabas.security.acl.Authorizer;
+import io.barnabas.security.authorizer.Authorizer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.admin.InvalidArgumentException;
-import io.barnabas.security.acl.Authorizer;
-import io.barnabas.security.acl.Authorizer.Subject;
+import io.barnabas.security.authorizer.Authorizer;
+import io.barnabas.security.authorizer.Authorizer.Subject;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;

@@ -9,7 +9,7 @@ import io.barnabas.cli.client.ClientFactory;
 import io.barnabas.cli.options.CommandGroup;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
-import io.barnabas.security.acl.Authorizer.Subject;
+import io.barnabas.security.authorizer.Authorizer.Subject;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;

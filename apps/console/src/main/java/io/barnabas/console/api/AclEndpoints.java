@@ -13,7 +13,7 @@ import io.barnabas.console.endpoint.Endpoint;
 import io.barnabas.reports.Query;
 import io.barnabas.reports.clients.ClientsQuery;
 import io.barnabas.reports.json.Json;
-import io.barnabas.security.acl.Authorizer.Subject;
+import io.barnabas.security.authorizer.Authorizer.Subject;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.resource.ResourcePatternFilter;

@@ -5,7 +5,7 @@ import io.barnabas.reports.clients.Refusal.Denial;
 import io.barnabas.reports.clients.Refusal.DenyingAcl;
 import io.barnabas.reports.clients.Refusal.Reason;
 import io.barnabas.reports.clients.Refusal.Resource;
-import io.barnabas.security.acl.Authorizer.Verdict;
+import io.barnabas.security.authorizer.Authorizer.Verdict;
 import java.util.Optional;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;

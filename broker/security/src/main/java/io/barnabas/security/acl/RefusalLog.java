@@ -1,8 +1,8 @@
 package io.barnabas.security.acl;
 
-import io.barnabas.security.acl.Authorizer.Reason;
-import io.barnabas.security.acl.Authorizer.Subject;
-import io.barnabas.security.acl.Authorizer.Verdict;
+import io.barnabas.security.authorizer.Authorizer.Reason;
+import io.barnabas.security.authorizer.Authorizer.Subject;
+import io.barnabas.security.authorizer.Authorizer.Verdict;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Printable;
 import io.barnabas.world.RareLog;

@@ -4,7 +4,7 @@ import static io.barnabas.settings.Declarations.like;
 import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
 
 import io.barnabas.net.sasl.SaslUser;
-import io.barnabas.security.acl.Authorizer;
+import io.barnabas.security.authorizer.Authorizer;
 import io.barnabas.settings.ClusterSettings;
 import io.barnabas.settings.Declarations;
 import io.barnabas.settings.ListenerSettings;

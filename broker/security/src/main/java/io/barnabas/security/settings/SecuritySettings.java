@@ -3,7 +3,7 @@ package io.barnabas.security.settings;
 import io.barnabas.net.sasl.SaslSettings;
 import io.barnabas.net.sasl.SaslUser;
 import io.barnabas.net.tls.TlsSettings;
-import io.barnabas.security.acl.Authorizer;
+import io.barnabas.security.authorizer.Authorizer;
 import io.barnabas.settings.Declarations;
 import io.barnabas.settings.ListenerAddress;
 import io.barnabas.settings.ListenerSettings;

@@ -3,8 +3,9 @@ package io.barnabas.security.acl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.SecurityImage;
-import io.barnabas.security.acl.Authorizer.Subject;
-import io.barnabas.security.acl.Authorizer.Verdict;
+import io.barnabas.security.authorizer.Authorizer;
+import io.barnabas.security.authorizer.Authorizer.Subject;
+import io.barnabas.security.authorizer.Authorizer.Verdict;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.util.Optional;

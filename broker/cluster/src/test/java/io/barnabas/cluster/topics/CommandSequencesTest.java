@@ -1,4 +1,4 @@
-package io.barnabas.cluster;
+package io.barnabas.cluster.topics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

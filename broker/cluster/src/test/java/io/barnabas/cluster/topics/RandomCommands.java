@@ -1,4 +1,4 @@
-package io.barnabas.cluster;
+package io.barnabas.cluster.topics;
 
 import io.barnabas.cluster.configs.alteration.IncrementalAlterConfigs;
 import io.barnabas.cluster.configs.alteration.IncrementalAlterConfigs.Change;

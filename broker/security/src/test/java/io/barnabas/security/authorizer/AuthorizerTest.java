@@ -1,4 +1,4 @@
-package io.barnabas.security.acl;
+package io.barnabas.security.authorizer;
 
 import static org.apache.kafka.common.acl.AclOperation.ALL;
 import static org.apache.kafka.common.acl.AclOperation.ALTER_CONFIGS;
@@ -18,9 +18,9 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.SecurityImage;
 import io.barnabas.metadata.security.HostPatterns;
-import io.barnabas.security.acl.Authorizer.Reason;
-import io.barnabas.security.acl.Authorizer.Subject;
-import io.barnabas.security.acl.Authorizer.Verdict;
+import io.barnabas.security.authorizer.Authorizer.Reason;
+import io.barnabas.security.authorizer.Authorizer.Subject;
+import io.barnabas.security.authorizer.Authorizer.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

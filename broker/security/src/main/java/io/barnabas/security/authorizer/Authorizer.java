@@ -1,4 +1,4 @@
-package io.barnabas.security.acl;
+package io.barnabas.security.authorizer;
 
 import static org.apache.kafka.common.acl.AclPermissionType.ALLOW;
 import static org.apache.kafka.common.acl.AclPermissionType.DENY;
