@@ -11,6 +11,10 @@
   <name>Barnabas: metadata</name>
   <dependencies>
     <dependency>
+      <groupId>io.barnabas</groupId>
+      <artifactId>barnabas-reports</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
     </dependency>

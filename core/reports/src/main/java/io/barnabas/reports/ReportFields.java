@@ -1,5 +1,6 @@
 package io.barnabas.reports;
 
+import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.reports.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -14,28 +15,11 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
  * releases ignore them, and respond without a report.
  */
 public final class ReportFields {
-  /** In a request, the query's name. In a response, the report's JSON. */
-  private static final int FIRST_TAG = 10_000;
-
-  private static final int QUERY_TAG = 10_001;
-
-  /** A node that is only a controller serves no queries, but it describes the quorum. */
-  private static final int QUORUM_TAG = 10_030;
-
   private ReportFields() {}
 
-  /** Adds a report that was not asked for. Must follow the fields with lower tags. */
-  public static void addUnasked(DescribeQuorumResponseData response, Record report) {
-    add(response, QUORUM_TAG, Json.bytesOf(report));
-  }
-
-  public static <R> Optional<R> unasked(DescribeQuorumResponseData response, Class<R> type) {
-    return find(response, QUORUM_TAG).map(json -> Json.read(json, type));
-  }
-
   public static void addQuery(DescribeClusterRequestData request, Query<?> query) {
-    add(request, FIRST_TAG, nameOf(query.getClass()).getBytes(StandardCharsets.UTF_8));
-    add(request, QUERY_TAG, Json.bytesOf(query));
+    TaggedField.OPERATION_NAME.put(request, nameOf(query.getClass()).getBytes(StandardCharsets.UTF_8));
+    TaggedField.OPERATION_REQUEST.put(request, Json.bytesOf(query));
   }
 
   public static String nameOf(Class<?> queryType) {
@@ -43,30 +27,19 @@ public final class ReportFields {
   }
 
   public static Optional<String> queryName(DescribeClusterRequestData request) {
-    return find(request, FIRST_TAG).map(name -> new String(name, StandardCharsets.UTF_8));
+    return TaggedField.OPERATION_NAME.find(request).map(name -> new String(name, StandardCharsets.UTF_8));
   }
 
   public static Optional<byte[]> queryJson(DescribeClusterRequestData request) {
-    return find(request, QUERY_TAG);
+    return TaggedField.OPERATION_REQUEST.find(request);
   }
 
   public static void addReport(DescribeClusterResponseData response, byte[] json) {
-    add(response, FIRST_TAG, json);
+    TaggedField.OPERATION_RESPONSE.put(response, json);
   }
 
   /** Empty if the node is too old for the query, or has refused it. */
   public static <R> Optional<R> report(DescribeClusterResponseData response, Query<R> query) {
-    return find(response, FIRST_TAG).map(json -> Json.read(json, query.reportType()));
-  }
-
-  private static void add(ApiMessage message, int tag, byte[] data) {
-    message.unknownTaggedFields().add(new RawTaggedField(tag, data));
-  }
-
-  private static Optional<byte[]> find(ApiMessage message, int tag) {
-    return message.unknownTaggedFields().stream()
-        .filter(field -> field.tag() == tag)
-        .map(RawTaggedField::data)
-        .findFirst();
+    return TaggedField.OPERATION_RESPONSE.find(response).map(json -> Json.read(json, query.reportType()));
   }
 }

@@ -58,13 +58,13 @@ class ArchitectureTest {
           entry("world", Set.of()),
           entry(SIMULATED_WORLD, Set.of("world")),
           entry("log", Set.of("world", "reports")),
-          entry("metadata", Set.of()),
+          entry("metadata", Set.of("reports")),
           entry("quorum", Set.of("world")),
           entry(SIMULATED_QUORUM, Set.of("world", SIMULATED_WORLD, "quorum")),
-          entry("replica", Set.of("world", "log", "metadata")),
+          entry("replica", Set.of("world", "log", "metadata", "reports")),
           entry("coordinator", Set.of("world", "log", "metadata", "replica")),
           entry("net", Set.of("world", "reports")),
-          entry("control", Set.of("world", "log", "metadata", "quorum", "net")),
+          entry("control", Set.of("world", "log", "metadata", "quorum", "net", "reports")),
           entry("reports", Set.of()),
           entry("settings", CORE),
           entry("api", union(CORE, Set.of("settings"))),
@@ -280,6 +280,19 @@ class ArchitectureTest {
                         && !packageOf(to).equals("log.inspect")
                         && !LOG_TYPES.contains(topLevelName(to))))
         .isEmpty();
+  }
+
+  @Test
+  void onePackageKnowsAboutTaggedFields() {
+    assertThat(CLASSES.stream().filter(ArchitectureTest::usesRawTags).map(Compiled::packageOf))
+        .containsOnly("reports.tags");
+  }
+
+  private static boolean usesRawTags(JavaClass type) {
+    return type.getDirectDependenciesFromSelf().stream()
+            .anyMatch(use -> use.getTargetClass().getSimpleName().equals("RawTaggedField"))
+        || type.getAccessesFromSelf().stream()
+            .anyMatch(access -> access.getName().equals("unknownTaggedFields"));
   }
 
   @Test

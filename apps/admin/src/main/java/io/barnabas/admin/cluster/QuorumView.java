@@ -1,5 +1,7 @@
 package io.barnabas.admin.cluster;
 
+import io.barnabas.reports.json.Json;
+import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.admin.AdminException;
 import io.barnabas.metadata.cluster.IntendedVoters;
 import io.barnabas.metadata.cluster.UpgradeProgress;
@@ -128,7 +130,7 @@ public record QuorumView(
         controllers(partition.observers(), addresses, isLed),
         UpgradeProgress.in(answer),
         IntendedVoters.in(answer),
-        ReportFields.unasked(answer, TasksReport.class));
+        TaggedField.CONTROLLER_TASKS.find(answer).map(json -> Json.read(json, TasksReport.class)));
   }
 
   private static State state(Errors error, PartitionData partition) {

@@ -1,5 +1,6 @@
 package io.barnabas.api.forwarding;
 
+import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.net.server.EnclosedRequest;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -19,11 +20,6 @@ import org.apache.kafka.common.requests.ResponseHeader;
 
 /** Translates answers to and from the bytes in an Envelope. */
 final class EnvelopeResponses {
-  /**
-   * A tag that only Barnabas uses, for the version of the image that the response was made from.
-   */
-  private static final int VERSION_TAG = 10_000;
-
   private EnvelopeResponses() {}
 
   /** Puts a response into an Envelope. */
@@ -39,8 +35,7 @@ final class EnvelopeResponses {
     header.data().write(out, cache, header.headerVersion());
     answer.write(out, cache, version);
     EnvelopeResponseData envelope = new EnvelopeResponseData().setResponseData(bytes.flip());
-    byte[] tagged = ByteBuffer.allocate(Long.BYTES).putLong(imageVersion).array();
-    envelope.unknownTaggedFields().add(new RawTaggedField(VERSION_TAG, tagged));
+    TaggedField.IMAGE_VERSION.putLong(envelope, imageVersion);
     return envelope;
   }
 
@@ -59,11 +54,7 @@ final class EnvelopeResponses {
 
   /** The version of the image that the response was made from; empty if another program sent it. */
   static OptionalLong imageVersion(EnvelopeResponseData envelope) {
-    List<RawTaggedField> fields = envelope.unknownTaggedFields();
-    return fields.stream()
-        .filter(field -> field.tag() == VERSION_TAG && field.size() == Long.BYTES)
-        .mapToLong(field -> ByteBuffer.wrap(field.data()).getLong())
-        .findFirst();
+    return TaggedField.IMAGE_VERSION.findLong(envelope);
   }
 
   /** Whether a response contains NOT_CONTROLLER. The node that gave it has changed nothing then. */

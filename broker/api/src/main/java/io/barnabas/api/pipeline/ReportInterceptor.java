@@ -1,5 +1,6 @@
 package io.barnabas.api.pipeline;
 
+import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.api.Feature;
 import io.barnabas.api.Handler;
 import io.barnabas.api.InterceptedCall;
@@ -43,7 +44,7 @@ final class ReportInterceptor extends Handler<DescribeClusterRequestData> {
 
   @Override
   public void handle(DescribeClusterRequestData request, Call call) {
-    if (request.unknownTaggedFields().isEmpty() || ReportFields.queryName(request).isEmpty()) {
+    if (!TaggedField.OPERATION_NAME.isIn(request)) {
       next.handle(request, call);
       return;
     }

@@ -1,5 +1,7 @@
 package io.barnabas.cluster.quorum;
 
+import io.barnabas.reports.json.Json;
+import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.api.Handler;
 import io.barnabas.api.TaskReports;
 import io.barnabas.control.Controller;
@@ -69,7 +71,8 @@ final class DescribeQuorumHandler extends Handler<DescribeQuorumRequestData> {
     List<Integer> named = cluster.voters().stream().map(Voter::nodeId).toList();
     IntendedVoters.of(controller.image(), named, cluster.bootstrapServers().size()).addTo(answer);
     if (tasks.outcomes().stream().anyMatch(TaskStatus.Outcomes::isFailing)) {
-      ReportFields.addUnasked(answer, TaskReports.of(tasks));
+      // A node that is only a controller serves no queries.
+TaggedField.CONTROLLER_TASKS.put(answer, Json.bytesOf(TaskReports.of(tasks)));
     }
     call.answer(answer);
   }

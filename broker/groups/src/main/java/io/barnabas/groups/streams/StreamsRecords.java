@@ -8,6 +8,7 @@ import io.barnabas.groups.epoch.EpochRecords;
 import io.barnabas.groups.state.GroupCommand;
 import io.barnabas.groups.topology.Task;
 import io.barnabas.groups.topology.Topology;
+import io.barnabas.reports.tags.TaggedField;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +31,7 @@ final class StreamsRecords extends EpochRecords<StreamsGroup, StreamsMember, Tas
   private static final KeyTypes KEYS = new KeyTypes(17, 19, 20, 21, 22, 23);
   private static final int PRESENT = 1;
   private static final int ABSENT = -1;
-  private static final int DESCRIPTION_TAG = 10_000;
+  
 
   static final StreamsRecords FORMAT = new StreamsRecords();
 
@@ -162,8 +163,7 @@ final class StreamsRecords extends EpochRecords<StreamsGroup, StreamsMember, Tas
     Bytes value = serialized;
     if (description.isPresent()) {
       var sent = parse(ByteBuffer.wrap(value.array()).position(Short.BYTES));
-      sent.unknownTaggedFields()
-          .add(new RawTaggedField(DESCRIPTION_TAG, description.get().array()));
+      TaggedField.TOPOLOGY_DESCRIPTION.put(sent, description.get().array());
       value = Bytes.of(MessageUtil.toVersionPrefixedBytes(VERSION, sent));
     }
     return new CoordinatorRecord(key(KEYS.own(), group), Optional.of(value));
@@ -182,10 +182,7 @@ final class StreamsRecords extends EpochRecords<StreamsGroup, StreamsMember, Tas
   private static Optional<StreamsGroup.Application> application(ByteBuffer value) {
     var sent = parse(value);
     Optional<Bytes> description =
-        sent.unknownTaggedFields().stream()
-            .filter(field -> field.tag() == DESCRIPTION_TAG)
-            .map(field -> Bytes.of(field.data()))
-            .findFirst();
+        TaggedField.TOPOLOGY_DESCRIPTION.find(sent).map(Bytes::of);
     try {
       return Optional.of(
           new StreamsGroup.Application(Topology.of(sent), serialize(sent), description));

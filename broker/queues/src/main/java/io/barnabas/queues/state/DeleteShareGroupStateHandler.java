@@ -2,6 +2,7 @@ package io.barnabas.queues.state;
 
 import io.barnabas.api.Handler;
 import io.barnabas.net.Call;
+import io.barnabas.reports.tags.TaggedField;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
  * highest state epoch to remove in a tagged field. Without it, any state is removed.
  */
 final class DeleteShareGroupStateHandler extends Handler<DeleteShareGroupStateRequestData> {
-  private static final int STATE_EPOCH_TAG = 10_000;
+  
 
   private final ShareCoordinator coordinator;
 
@@ -38,24 +39,12 @@ final class DeleteShareGroupStateHandler extends Handler<DeleteShareGroupStateRe
         var key = new SharePartitionKey(request.groupId(), topic.topicId(), asked.partition());
         var partition = new PartitionResult().setPartition(asked.partition());
         ofTopic.partitions().add(partition);
-        var command = new ShareStateCommand.Delete(key, stateEpoch(asked.unknownTaggedFields()));
+        int stateEpoch = TaggedField.STATE_EPOCH.findInt(asked).orElse(Integer.MAX_VALUE);
+var command = new ShareStateCommand.Delete(key, stateEpoch);
         results.add(coordinator.submit(command, result -> fill(partition, result)));
       }
     }
     ShareCoordinator.answer(call, results, response);
-  }
-
-  static RawTaggedField stateEpochTag(int stateEpoch) {
-    return new RawTaggedField(
-        STATE_EPOCH_TAG, ByteBuffer.allocate(Integer.BYTES).putInt(stateEpoch).array());
-  }
-
-  private static int stateEpoch(List<RawTaggedField> tags) {
-    return tags.stream()
-        .filter(field -> field.tag() == STATE_EPOCH_TAG && field.size() == Integer.BYTES)
-        .mapToInt(field -> ByteBuffer.wrap(field.data()).getInt())
-        .findFirst()
-        .orElse(Integer.MAX_VALUE);
   }
 
   private static void fill(PartitionResult partition, ShareStateResult result) {

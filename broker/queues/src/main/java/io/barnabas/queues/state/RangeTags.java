@@ -1,28 +1,27 @@
 package io.barnabas.queues.state;
 
+import io.barnabas.reports.tags.TaggedField;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /** The fields that Barnabas adds to Kafka's state batches, both in requests and in records. */
 public final class RangeTags {
-  // Far above the tags that Kafka may assign.
-  private static final int NOT_BEFORE = 10_000;
-  private static final int CAUSE = 10_001;
-
   private RangeTags() {}
 
   /** The tagged fields of a range, in ascending order. Most ranges have none. */
-  public static List<RawTaggedField> of(StateRange range) {
-    List<RawTaggedField> tags = new ArrayList<>();
+  public static Map<TaggedField, byte[]> of(StateRange range) {
+    Map<TaggedField, byte[]> tags = new TreeMap<>();
     if (range.notBeforeMs() != 0) {
-      tags.add(
-          new RawTaggedField(
-              NOT_BEFORE, ByteBuffer.allocate(Long.BYTES).putLong(range.notBeforeMs()).array()));
+      tags.put(TaggedField.RANGE_NOT_BEFORE, ByteBuffer.allocate(Long.BYTES).putLong(range.notBeforeMs()).array());
     }
     if (range.cause() != DeadLetterCause.NONE) {
-      tags.add(new RawTaggedField(CAUSE, new byte[] {range.cause().id()}));
+      tags.put(TaggedField.RANGE_CAUSE, new byte[] {range.cause().id()});
     }
     return tags;
   }
@@ -37,16 +36,9 @@ public final class RangeTags {
       long lastOffset,
       byte state,
       short deliveryCount,
-      List<RawTaggedField> tags) {
-    long notBeforeMs = 0;
-    DeadLetterCause cause = DeadLetterCause.NONE;
-    for (RawTaggedField field : tags) {
-      if (field.tag() == NOT_BEFORE && field.size() == Long.BYTES) {
-        notBeforeMs = ByteBuffer.wrap(field.data()).getLong();
-      } else if (field.tag() == CAUSE && field.size() == 1) {
-        cause = DeadLetterCause.of(field.data()[0]);
-      }
-    }
+      Function<TaggedField, Optional<byte[]>> tags) {
+    long notBeforeMs = tags.apply(TaggedField.RANGE_NOT_BEFORE).filter(bytes -> bytes.length == Long.BYTES).map(bytes -> ByteBuffer.wrap(bytes).getLong()).orElse(0L);
+    DeadLetterCause cause = tags.apply(TaggedField.RANGE_CAUSE).filter(bytes -> bytes.length == 1).map(bytes -> DeadLetterCause.of(bytes[0])).orElse(DeadLetterCause.NONE);
     return new StateRange(
         firstOffset, lastOffset, DeliveryState.of(state), deliveryCount, notBeforeMs, cause);
   }

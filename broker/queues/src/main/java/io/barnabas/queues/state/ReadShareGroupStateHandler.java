@@ -53,7 +53,7 @@ final class ReadShareGroupStateHandler extends Handler<ReadShareGroupStateReques
               .setLastOffset(range.lastOffset())
               .setDeliveryState(range.state().id())
               .setDeliveryCount((short) range.deliveryCount());
-      batch.unknownTaggedFields().addAll(RangeTags.of(range));
+      RangeTags.of(range).forEach((tag, bytes) -> tag.put(batch, bytes));
       partition.stateBatches().add(batch);
     }
   }

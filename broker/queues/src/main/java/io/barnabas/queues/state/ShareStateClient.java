@@ -11,6 +11,7 @@ import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.peers.PeerLimits;
 import io.barnabas.queues.state.CoordinatorQueue.Batch;
 import io.barnabas.queues.state.StateMessages.Result;
+import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.world.Clock;
 import io.barnabas.world.World;
 import io.barnabas.world.heap.HeapAllowance;
@@ -89,7 +90,7 @@ public final class ShareStateClient implements ShareStateStore, AutoCloseable {
   @Override
   public CompletableFuture<OptionalInt> write(SharePartitionKey key, StateWrite write) {
     return call(key, StateMessages.write(key, write))
-        .thenApply(result -> StateHeapBudget.in(result.unknownTaggedFields()));
+        .thenApply(TaggedField.DELIVERY_LIMIT::findInt);
   }
 
   @Override

@@ -4,10 +4,14 @@ import io.barnabas.coordinator.Bytes;
 import io.barnabas.coordinator.CoordinatorRecord;
 import io.barnabas.coordinator.FieldReader;
 import io.barnabas.coordinator.FieldWriter;
+import io.barnabas.reports.tags.TaggedField;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.utils.Utils;
 
@@ -63,10 +67,10 @@ final class ShareStateRecords {
       FieldWriter value, SharePartitionState state, List<StateRange> ranges) {
     value.compactCount(ranges.size());
     for (StateRange range : ranges) {
-      List<RawTaggedField> tags = RangeTags.of(range);
+      Map<TaggedField, byte[]> tags = RangeTags.of(range);
       value.int64(range.firstOffset()).int64(range.lastOffset());
       value.int8(range.state().id()).int16(range.deliveryCount()).varint(tags.size());
-      tags.forEach(field -> value.tagged(field.tag(), Bytes.of(field.data())));
+      tags.forEach((tag, bytes) -> value.tagged(tag.number(), Bytes.of(bytes)));
     }
     int count = state.deliveryCompleteCount();
     return count < 0
@@ -123,9 +127,9 @@ final class ShareStateRecords {
     return ranges;
   }
 
-  private static List<RawTaggedField> readTags(FieldReader value) {
-    List<RawTaggedField> tags = new ArrayList<>();
-    value.tagged((tag, bytes) -> tags.add(new RawTaggedField(tag, Utils.toArray(bytes))));
-    return tags;
+  private static Function<TaggedField, Optional<byte[]>> readTags(FieldReader value) {
+    Map<Integer, byte[]> fields = new HashMap<>();
+    value.tagged((number, bytes) -> fields.put(number, Utils.toArray(bytes)));
+    return tag -> Optional.ofNullable(fields.get(tag.number()));
   }
 }

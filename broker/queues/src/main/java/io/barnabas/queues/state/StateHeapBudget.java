@@ -23,9 +23,6 @@ public final class StateHeapBudget {
   /** No leader has more unfinished records. */
   private static final int ENOUGH_RECORDS = ShareStateMachine.MAX_RANGES / 2;
 
-  /** Far above the tags that Kafka may assign. */
-  private static final int TAG = 10_000;
-
   private StateHeapBudget() {}
 
   /**
@@ -58,18 +55,5 @@ public final class StateHeapBudget {
 
   private static long freeRecords(long limitBytes, long usedBytes, long groupBytes) {
     return Math.max(0, limitBytes / 5 * 3 - usedBytes - groupBytes) / 2 / RECORD_BYTES;
-  }
-
-  /** The limit in a partition's result. Leaders of earlier releases ignore it. */
-  public static RawTaggedField tag(int records) {
-    return new RawTaggedField(TAG, ByteBuffer.allocate(Integer.BYTES).putInt(records).array());
-  }
-
-  /** The limit that {@link #tag} has put among these. */
-  public static OptionalInt in(List<RawTaggedField> tags) {
-    return tags.stream()
-        .filter(field -> field.tag() == TAG && field.size() == Integer.BYTES)
-        .mapToInt(field -> ByteBuffer.wrap(field.data()).getInt())
-        .findAny();
   }
 }

@@ -1,5 +1,6 @@
 package io.barnabas.queues.state;
 
+import io.barnabas.reports.tags.TaggedField;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -76,7 +77,7 @@ final class StateMessages {
               .setLastOffset(range.lastOffset())
               .setDeliveryState(range.state().id())
               .setDeliveryCount((short) range.deliveryCount());
-      batch.unknownTaggedFields().addAll(RangeTags.of(range));
+      RangeTags.of(range).forEach((tag, bytes) -> tag.put(batch, bytes));
       partition.stateBatches().add(batch);
     }
     var topic = new WriteStateData().setTopicId(key.topicId()).setPartitions(List.of(partition));
@@ -86,7 +87,7 @@ final class StateMessages {
   static ApiMessage delete(SharePartitionKey key, int stateEpoch) {
     var partition =
         new DeleteShareGroupStateRequestData.PartitionData().setPartition(key.partition());
-    partition.unknownTaggedFields().add(DeleteShareGroupStateHandler.stateEpochTag(stateEpoch));
+    TaggedField.STATE_EPOCH.putInt(partition, stateEpoch);
     var topic = new DeleteStateData().setTopicId(key.topicId()).setPartitions(List.of(partition));
     return new DeleteShareGroupStateRequestData().setGroupId(key.group()).setTopics(List.of(topic));
   }
@@ -183,7 +184,7 @@ final class StateMessages {
               batch.lastOffset(),
               batch.deliveryState(),
               batch.deliveryCount(),
-              batch.unknownTaggedFields()));
+              tag -> tag.find(batch)));
     }
     return new StoredState(partition.stateEpoch(), partition.startOffset(), ranges);
   }

@@ -2,6 +2,7 @@ package io.barnabas.queues.state;
 
 import io.barnabas.api.Handler;
 import io.barnabas.net.Call;
+import io.barnabas.reports.tags.TaggedField;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -40,7 +41,7 @@ final class WriteShareGroupStateHandler extends Handler<WriteShareGroupStateRequ
           var command = new ShareStateCommand.Write(key, parse(asked));
           coordinator
               .room(key)
-              .ifPresent(room -> partition.unknownTaggedFields().add(StateHeapBudget.tag(room)));
+              .ifPresent(room -> TaggedField.DELIVERY_LIMIT.putInt(partition, room));
           results.add(coordinator.submit(command, result -> fill(partition, result)));
         } catch (IllegalArgumentException e) {
           partition.setErrorCode(Errors.INVALID_REQUEST.code()).setErrorMessage(e.getMessage());
@@ -59,7 +60,7 @@ final class WriteShareGroupStateHandler extends Handler<WriteShareGroupStateRequ
               batch.lastOffset(),
               batch.deliveryState(),
               batch.deliveryCount(),
-              batch.unknownTaggedFields()));
+              tag -> tag.find(batch)));
     }
     return new StateWrite(
         asked.stateEpoch(),

@@ -1,5 +1,6 @@
 package io.barnabas.security.credentials;
 
+import io.barnabas.reports.tags.TaggedField;
 import java.util.EnumSet;
 import java.util.Set;
 import org.apache.kafka.common.protocol.Message;
@@ -11,27 +12,27 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
  */
 public enum UserRole {
   /** The node authenticates as this user at other nodes. */
-  NODE(10_030),
+  NODE(TaggedField.NODE_USER),
   /** The node's {@code super.users} has this user. */
-  SUPER_USER(10_031),
+  SUPER_USER(TaggedField.SUPER_USER),
   /** The client that asks is authenticated as this user. */
-  CALLER(10_032);
+  CALLER(TaggedField.CALLING_USER);
 
-  private final int tag;
+  private final TaggedField tag;
 
-  UserRole(int tag) {
+  UserRole(TaggedField tag) {
     this.tag = tag;
   }
 
-  /** Adds the role to a description. Roles must be added in their order. */
+  
   public void addTo(Message description) {
-    description.unknownTaggedFields().add(new RawTaggedField(tag, new byte[0]));
+    tag.mark(description);
   }
 
   public static Set<UserRole> in(Message description) {
     Set<UserRole> roles = EnumSet.allOf(UserRole.class);
     roles.removeIf(
-        role -> description.unknownTaggedFields().stream().noneMatch(f -> f.tag() == role.tag));
+        role -> !role.tag.isIn(description));
     return roles;
   }
 }

@@ -1,5 +1,6 @@
 package io.barnabas.control.membership;
 
+import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.control.ActiveController;
 import io.barnabas.control.Controller;
 import io.barnabas.metadata.ClusterImage;
@@ -311,7 +312,7 @@ public final class BrokerLifecycle implements AutoCloseable {
     files.unforcedTopics().ifPresent(topics -> TaggedFields.addUnflushedTopics(request, topics));
     StaleDirectories.in(request, files.usedEarlier());
     if (files.restored().isAny()) {
-      TaggedFields.addRestored(request);
+      TaggedField.RESTORED.mark(request);
     }
     return request;
   }
@@ -335,7 +336,7 @@ public final class BrokerLifecycle implements AutoCloseable {
       files.restored().see(controller.image(), self.id());
     }
     if (files.restored().isAny()) {
-      TaggedFields.addRestored(report);
+      TaggedField.RESTORED.mark(report);
     }
     Optional<BrokerHeartbeatResponseData> answer = ask(report, BrokerHeartbeatResponseData.class);
     Errors error = answer.map(a -> Errors.forCode(a.errorCode())).orElse(Errors.NOT_CONTROLLER);

@@ -11,6 +11,7 @@ import io.barnabas.metadata.cluster.ClusterDefaults;
 import io.barnabas.metadata.cluster.RebootstrappedBrokers;
 import io.barnabas.metadata.cluster.RegisterBroker;
 import io.barnabas.metadata.cluster.RegisterController;
+import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.world.World;
 import java.util.HashMap;
 import java.util.List;
@@ -202,7 +203,7 @@ public final class MembershipRequests {
    */
   static boolean isSuccessor(
       BrokerRegistrationRequestData request, MetadataRecord.BrokerImage before) {
-    return (TaggedFields.hasFilesOf(request, before) || TaggedFields.isRestored(request))
+    return (TaggedFields.hasFilesOf(request, before) || TaggedField.RESTORED.isIn(request))
         && !before.directories().isEmpty()
         && before.directories().equals(request.logDirs())
         && before.endpoints().equals(endpoints(request));
@@ -216,7 +217,7 @@ public final class MembershipRequests {
     if (command.files() != RegisterBroker.Files.OLD) {
       return;
     }
-    if (TaggedFields.isRestored(request)) {
+    if (TaggedField.RESTORED.isIn(request)) {
       LOG.info(
           "Broker {} starts with files that were restored from a backup. They are compared with"
               + " the files of the other brokers before the broker leads with them",
@@ -337,7 +338,7 @@ public final class MembershipRequests {
   }
 
   private void noteRestored(BrokerHeartbeatRequestData request) {
-    if (!TaggedFields.isRestored(request)) {
+    if (!TaggedField.RESTORED.isIn(request)) {
       restored.remove(request.brokerId());
     } else if (!Objects.equals(
         restored.put(request.brokerId(), request.brokerEpoch()), request.brokerEpoch())) {

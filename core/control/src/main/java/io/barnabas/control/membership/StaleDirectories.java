@@ -1,5 +1,6 @@
 package io.barnabas.control.membership;
 
+import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -35,9 +36,7 @@ final class StaleDirectories {
             put(bytes, directory).putLong(use.epoch()).putInt(use.begun().size());
             use.begun().forEach(each -> put(bytes, each));
           });
-      request
-          .unknownTaggedFields()
-          .add(new RawTaggedField(TaggedFields.STALE_DIRECTORIES, bytes.array()));
+      TaggedField.STALE_DIRECTORIES.put(request, bytes.array());
     }
     return request;
   }
@@ -66,16 +65,11 @@ final class StaleDirectories {
 
   private static Map<Uuid, DirectoryUse> all(BrokerRegistrationRequestData request) {
     Map<Uuid, DirectoryUse> uses = new HashMap<>();
-    for (RawTaggedField field : request.unknownTaggedFields()) {
-      if (field.tag() == TaggedFields.STALE_DIRECTORIES) {
-        try {
-          read(ByteBuffer.wrap(field.data()), uses);
-        } catch (BufferUnderflowException e) {
-          throw new InvalidRequestException(
-              "The registration's list of stale directories is malformed", e);
-        }
-      }
-    }
+try {
+ TaggedField.STALE_DIRECTORIES.find(request).ifPresent(bytes -> read(ByteBuffer.wrap(bytes), uses));
+} catch (BufferUnderflowException e) {
+ throw new InvalidRequestException("The registration's list of stale directories is malformed", e);
+}
     return uses;
   }
 

@@ -1,5 +1,6 @@
 package io.barnabas.control.membership;
 
+import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -17,16 +18,6 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /** The tagged fields that Barnabas adds to the registrations and heartbeats of brokers. */
 final class TaggedFields {
-  private static final int USED_EPOCH = 10_000;
-  private static final int UNFLUSHED_TOPICS = 10_001;
-  private static final int BEGUN_REGISTRATIONS = 10_002;
-
-  /** {@link StaleDirectories} has its format. */
-  static final int STALE_DIRECTORIES = 10_003;
-
-  private static final int FULL_DIRECTORIES = 10_004;
-  private static final int RESTORED = 10_005;
-
   private static final int ID_BYTES = 2 * Long.BYTES;
 
   private TaggedFields() {}
@@ -38,18 +29,14 @@ final class TaggedFields {
    */
   static BrokerRegistrationRequestData addUsedEpoch(
       BrokerRegistrationRequestData request, long epoch, Set<Uuid> begun) {
-    byte[] bytes = ByteBuffer.allocate(Long.BYTES).putLong(epoch).array();
-    request.unknownTaggedFields().add(new RawTaggedField(USED_EPOCH, bytes));
-    addIds(request, BEGUN_REGISTRATIONS, begun);
+    TaggedField.USED_EPOCH.putLong(request, epoch);
+    addIds(request, TaggedField.BEGUN_REGISTRATIONS, begun);
     return request;
   }
 
   /** The epoch of the last use; empty if the registration lacks it. */
   static OptionalLong usedEpoch(BrokerRegistrationRequestData request) {
-    return request.unknownTaggedFields().stream()
-        .filter(field -> field.tag() == USED_EPOCH && field.size() == Long.BYTES)
-        .mapToLong(field -> ByteBuffer.wrap(field.data()).getLong())
-        .findFirst();
+    return TaggedField.USED_EPOCH.findLong(request);
   }
 
   /**
@@ -58,7 +45,7 @@ final class TaggedFields {
    */
   static boolean hasFilesOf(BrokerRegistrationRequestData request, BrokerImage broker) {
     return usedEpoch(request).equals(OptionalLong.of(broker.epoch()))
-        || ids(request, BEGUN_REGISTRATIONS).orElse(Set.of()).contains(broker.incarnation());
+        || ids(request, TaggedField.BEGUN_REGISTRATIONS).orElse(Set.of()).contains(broker.incarnation());
   }
 
   /**
@@ -66,51 +53,37 @@ final class TaggedFields {
    * by a file of its own, and because settings may have changed since.
    */
   static void addUnflushedTopics(BrokerRegistrationRequestData request, Set<Uuid> topics) {
-    addIds(request, UNFLUSHED_TOPICS, topics);
+    addIds(request, TaggedField.UNFLUSHED_TOPICS, topics);
   }
 
   /** Empty if any topic may be concerned. */
   static Optional<Set<Uuid>> unflushedTopics(BrokerRegistrationRequestData request) {
-    return ids(request, UNFLUSHED_TOPICS);
+    return ids(request, TaggedField.UNFLUSHED_TOPICS);
   }
 
   /** Lists the data directories without free space. Kafka's brokers fail when a disk is full. */
   static void addFullDirectories(BrokerHeartbeatRequestData request, List<Uuid> directories) {
     if (!directories.isEmpty()) {
-      addIds(request, FULL_DIRECTORIES, directories);
+      addIds(request, TaggedField.FULL_DIRECTORIES, directories);
     }
   }
 
   static List<Uuid> fullDirectories(BrokerHeartbeatRequestData request) {
-    return ids(request, FULL_DIRECTORIES).map(List::copyOf).orElse(List.of());
+    return ids(request, TaggedField.FULL_DIRECTORIES).map(List::copyOf).orElse(List.of());
   }
 
-  /** States that the broker's files were restored from a backup, and that no newer ones exist. */
-  static void addRestored(ApiMessage message) {
-    message.unknownTaggedFields().add(new RawTaggedField(RESTORED, new byte[0]));
-  }
-
-  static boolean isRestored(ApiMessage message) {
-    return message.unknownTaggedFields().stream().anyMatch(field -> field.tag() == RESTORED);
-  }
-
-  private static void addIds(ApiMessage message, int tag, Collection<Uuid> ids) {
+  private static void addIds(ApiMessage message, TaggedField tag, Collection<Uuid> ids) {
     ByteBuffer bytes = ByteBuffer.allocate(ids.size() * ID_BYTES);
     ids.stream()
         .sorted()
         .forEach(
             id -> bytes.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits()));
-    message.unknownTaggedFields().add(new RawTaggedField(tag, bytes.array()));
-    // The protocol wants tagged fields in the order of their tags.
-    message.unknownTaggedFields().sort(Comparator.comparingInt(RawTaggedField::tag));
+    tag.put(message, bytes.array());
   }
 
   /** The ids in the field; empty if the message has no such field. */
-  private static Optional<Set<Uuid>> ids(ApiMessage message, int tag) {
-    return message.unknownTaggedFields().stream()
-        .filter(field -> field.tag() == tag && field.size() % ID_BYTES == 0)
-        .findFirst()
-        .map(field -> ids(ByteBuffer.wrap(field.data())));
+  private static Optional<Set<Uuid>> ids(ApiMessage message, TaggedField tag) {
+    return tag.find(message).filter(bytes -> bytes.length % ID_BYTES == 0).map(bytes -> ids(ByteBuffer.wrap(bytes)));
   }
 
   private static Set<Uuid> ids(ByteBuffer bytes) {

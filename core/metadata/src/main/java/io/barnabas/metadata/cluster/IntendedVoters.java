@@ -1,5 +1,7 @@
 package io.barnabas.metadata.cluster;
 
+import java.nio.IntBuffer;
+import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import java.nio.ByteBuffer;
@@ -19,10 +21,6 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 public record IntendedVoters(List<Integer> controllers, List<Integer> named, int bootstrapServers) {
   /** What a node reports that does not have these fields. */
   public static final IntendedVoters UNKNOWN = new IntendedVoters(List.of(), List.of(), 0);
-
-  private static final int CONTROLLERS_TAG = 10_020;
-  private static final int NAMED_TAG = 10_021;
-  private static final int BOOTSTRAP_SERVERS_TAG = 10_022;
 
   /** Sorts the lists. */
   public IntendedVoters {
@@ -54,31 +52,27 @@ public record IntendedVoters(List<Integer> controllers, List<Integer> named, int
         .orElse(true);
   }
 
-  /** Adds the fields to a response, after those with lower tags. */
   public void addTo(ApiMessage response) {
-    response.unknownTaggedFields().add(field(CONTROLLERS_TAG, controllers));
-    response.unknownTaggedFields().add(field(NAMED_TAG, named));
-    response.unknownTaggedFields().add(field(BOOTSTRAP_SERVERS_TAG, List.of(bootstrapServers)));
+    TaggedField.CONTROLLERS.put(response, bytes(controllers));
+    TaggedField.NAMED_VOTERS.put(response, bytes(named));
+    TaggedField.BOOTSTRAP_SERVERS.putInt(response, bootstrapServers);
   }
 
-  private static RawTaggedField field(int tag, List<Integer> numbers) {
+  private static byte[] bytes(List<Integer> numbers) {
     ByteBuffer bytes = ByteBuffer.allocate(numbers.size() * Integer.BYTES);
     numbers.forEach(bytes::putInt);
-    return new RawTaggedField(tag, bytes.array());
+    return bytes.array();
   }
 
   public static IntendedVoters in(ApiMessage response) {
     return new IntendedVoters(
-        numbers(response, CONTROLLERS_TAG),
-        numbers(response, NAMED_TAG),
-        numbers(response, BOOTSTRAP_SERVERS_TAG).stream().findFirst().orElse(0));
+        numbers(response, TaggedField.CONTROLLERS),
+        numbers(response, TaggedField.NAMED_VOTERS),
+        TaggedField.BOOTSTRAP_SERVERS.findInt(response).orElse(0));
   }
 
-  private static List<Integer> numbers(ApiMessage response, int tag) {
-    return response.unknownTaggedFields().stream()
-        .filter(field -> field.tag() == tag)
-        .map(field -> ByteBuffer.wrap(field.data()).asIntBuffer())
-        .flatMap(numbers -> IntStream.range(0, numbers.limit()).mapToObj(numbers::get))
-        .toList();
+  private static List<Integer> numbers(ApiMessage response, TaggedField tag) {
+    IntBuffer numbers = ByteBuffer.wrap(tag.find(response).orElse(new byte[0])).asIntBuffer();
+    return IntStream.range(0, numbers.limit()).mapToObj(numbers::get).toList();
   }
 }

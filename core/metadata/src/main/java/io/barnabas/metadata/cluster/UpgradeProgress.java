@@ -1,5 +1,6 @@
 package io.barnabas.metadata.cluster;
 
+import io.barnabas.reports.tags.TaggedField;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -18,7 +19,7 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
  * @param obstacle why it does not, as a sentence; may be empty
  */
 public record UpgradeProgress(short level, short newest, OptionalLong leftMs, String obstacle) {
-  private static final int TAG = 10_000;
+  
   private static final int BYTES = 2 * Short.BYTES + Long.BYTES;
   private static final long NONE = -1;
 
@@ -31,15 +32,12 @@ public record UpgradeProgress(short level, short newest, OptionalLong leftMs, St
             .putLong(leftMs.orElse(NONE))
             .put(sentence)
             .array();
-    answer.unknownTaggedFields().add(new RawTaggedField(TAG, bytes));
+    TaggedField.UPGRADE_PROGRESS.put(answer, bytes);
   }
 
   /** The progress in a response; empty if the response is from the first release. */
   public static Optional<UpgradeProgress> in(ApiMessage answer) {
-    return answer.unknownTaggedFields().stream()
-        .filter(field -> field.tag() == TAG && field.size() >= BYTES)
-        .findFirst()
-        .map(field -> read(ByteBuffer.wrap(field.data())));
+    return TaggedField.UPGRADE_PROGRESS.find(answer).filter(bytes -> bytes.length >= BYTES).map(bytes -> read(ByteBuffer.wrap(bytes)));
   }
 
   private static UpgradeProgress read(ByteBuffer bytes) {

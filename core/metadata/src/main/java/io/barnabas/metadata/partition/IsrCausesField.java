@@ -4,6 +4,7 @@ import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.RecordInput;
 import io.barnabas.metadata.RecordOutput;
 import io.barnabas.metadata.UnreadableMetadataException;
+import io.barnabas.reports.tags.TaggedField;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.message.AlterPartitionRequestData.PartitionData;
@@ -14,7 +15,7 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
  * no such field, and controllers of earlier releases ignore it.
  */
 public final class IsrCausesField {
-  private static final int TAG = 10_000;
+  
 
   /** Enough for the causes of a thousand followers. */
   private static final int MAX_BYTES = 16 << 10;
@@ -28,16 +29,15 @@ public final class IsrCausesField {
     if (!causes.isEmpty()) {
       RecordOutput out = new RecordOutput();
       out.list(causes, (each, cause) -> cause.write(each));
-      partition.unknownTaggedFields().add(new RawTaggedField(TAG, out.toByteArray()));
+      TaggedField.ISR_CAUSES.put(partition, out.toByteArray());
     }
     return partition;
   }
 
   /** The causes in a proposal; none if the field is missing or cannot be read. */
   public static List<Cause> in(PartitionData partition) {
-    return partition.unknownTaggedFields().stream()
-        .filter(field -> field.tag() == TAG && field.size() <= MAX_BYTES)
-        .flatMap(field -> read(field.data()).stream())
+    return TaggedField.ISR_CAUSES.find(partition).filter(bytes -> bytes.length <= MAX_BYTES).stream()
+.flatMap(bytes -> read(bytes).stream())
         .filter(cause -> KNOWN_TO_LEADERS.contains(cause.type()))
         .toList();
   }

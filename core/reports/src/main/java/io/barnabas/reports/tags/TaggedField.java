@@ -1,0 +1,127 @@
+package io.barnabas.reports.tags;
+
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import org.apache.kafka.common.protocol.Message;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+
+/**
+ * Every tagged field that Barnabas adds to Kafka's messages. The numbers are far above those that
+ * Kafka may assign. A reader that does not know a tag skips it, so a released tag keeps its number
+ * and its bytes.
+ */
+public enum TaggedField {
+  OPERATION_NAME("DescribeClusterRequest", 10_000, "the name of an operation"),
+  OPERATION_REQUEST("DescribeClusterRequest", 10_001, "its request, as JSON"),
+  OPERATION_RESPONSE("DescribeClusterResponse", 10_000, "its response, as JSON"),
+  BALANCER_REQUEST("AlterPartitionReassignmentsRequest", 10_000, "a command for the balancer"),
+  MIRROR_REQUEST("AlterPartitionReassignmentsRequest", 10_001, "a command for a mirror"),
+  UPGRADE_PROGRESS("DescribeQuorumResponse", 10_000, "the progress of an upgrade"),
+  CONTROLLERS("DescribeQuorumResponse", 10_020, "the nodes with the controller role"),
+  NAMED_VOTERS("DescribeQuorumResponse", 10_021, "the configured voters"),
+  BOOTSTRAP_SERVERS("DescribeQuorumResponse", 10_022, "the number of bootstrap servers"),
+  CONTROLLER_TASKS("DescribeQuorumResponse", 10_030, "the controller's tasks, if one fails"),
+  NODE_USER("DescribeUserScramCredentialsResponse", 10_030, "nodes authenticate as this user"),
+  SUPER_USER("DescribeUserScramCredentialsResponse", 10_031, "this user is a super user"),
+  CALLING_USER("DescribeUserScramCredentialsResponse", 10_032, "this user sent the request"),
+  IMAGE_VERSION("EnvelopeResponse", 10_000, "the version of the controller's metadata image"),
+  USED_EPOCH("BrokerRegistrationRequest", 10_000, "the broker epoch of the files' last use"),
+  UNFLUSHED_TOPICS("BrokerRegistrationRequest", 10_001, "topics that may have lost records"),
+  BEGUN_REGISTRATIONS("BrokerRegistrationRequest", 10_002, "incarnations since that use"),
+  STALE_DIRECTORIES("BrokerRegistrationRequest", 10_003, "directories with an older last use"),
+  FULL_DIRECTORIES("BrokerHeartbeatRequest", 10_004, "directories without free space"),
+  RESTORED(
+      "BrokerRegistrationRequest, BrokerHeartbeatRequest",
+      10_005,
+      "the files were restored from a backup, and no newer ones exist"),
+  ISR_CAUSES("AlterPartitionRequest", 10_000, "why followers leave a partition's ISR"),
+  COMPACTED_END("FetchRequest, FetchResponse", 10_000, "how far replicas have compacted"),
+  RANGE_NOT_BEFORE(
+      "WriteShareGroupStateRequest, ReadShareGroupStateResponse",
+      10_000,
+      "the end of a state batch's back-off; also stored"),
+  RANGE_CAUSE(
+      "WriteShareGroupStateRequest, ReadShareGroupStateResponse",
+      10_001,
+      "why a state batch becomes dead letters; also stored"),
+  DELIVERY_LIMIT("WriteShareGroupStateResponse", 10_000, "how many records a leader may deliver"),
+  STATE_EPOCH("DeleteShareGroupStateRequest", 10_000, "the highest state epoch to delete"),
+  TOPOLOGY_DESCRIPTION(
+      "StreamsGroupHeartbeatRequest", 10_000, "a topology's description; only stored, never sent");
+
+  private final String messages;
+  private final int number;
+  private final String meaning;
+
+  TaggedField(String messages, int number, String meaning) {
+    this.messages = messages;
+    this.number = number;
+    this.meaning = meaning;
+  }
+
+  /** The messages that have the field, at their top or in an entry; separated by commas. */
+  public String messages() {
+    return messages;
+  }
+
+  public int number() {
+    return number;
+  }
+
+  public String meaning() {
+    return meaning;
+  }
+
+  /** Adds the field. The protocol wants a message's fields in the order of their tags. */
+  public void put(Message message, byte[] bytes) {
+    message.unknownTaggedFields().add(new RawTaggedField(number, bytes));
+    if (message.unknownTaggedFields().size() > 1) {
+      message.unknownTaggedFields().sort(Comparator.comparingInt(RawTaggedField::tag));
+    }
+  }
+
+  /** Adds the field without content. */
+  public void mark(Message message) {
+    put(message, new byte[0]);
+  }
+
+  public void putInt(Message message, int value) {
+    put(message, ByteBuffer.allocate(Integer.BYTES).putInt(value).array());
+  }
+
+  public void putLong(Message message, long value) {
+    put(message, ByteBuffer.allocate(Long.BYTES).putLong(value).array());
+  }
+
+  public Optional<byte[]> find(Message message) {
+    for (RawTaggedField field : message.unknownTaggedFields()) {
+      if (field.tag() == number) {
+        return Optional.of(field.data());
+      }
+    }
+    return Optional.empty();
+  }
+
+  public boolean isIn(Message message) {
+    return find(message).isPresent();
+  }
+
+  /** Empty also if the field has another size. */
+  public OptionalInt findInt(Message message) {
+    byte[] bytes = find(message).orElse(null);
+    return bytes != null && bytes.length == Integer.BYTES
+        ? OptionalInt.of(ByteBuffer.wrap(bytes).getInt())
+        : OptionalInt.empty();
+  }
+
+  /** Empty also if the field has another size. */
+  public OptionalLong findLong(Message message) {
+    byte[] bytes = find(message).orElse(null);
+    return bytes != null && bytes.length == Long.BYTES
+        ? OptionalLong.of(ByteBuffer.wrap(bytes).getLong())
+        : OptionalLong.empty();
+  }
+}
