@@ -9,15 +9,15 @@ import java.util.List;
  */
 public interface Feature {
   /** The APIs that this feature serves. Called once, before {@link #start}. */
-  List<Route<?>> routes();
-
-  /** Wraps another feature's route, if this feature's requests are tagged fields of that API. */
-  default Route<?> extend(Route<?> route) {
-    return route;
+  default List<Route<?>> routes() {
+    return List.of();
   }
 
-  /** The queries that this feature answers. Called at the node's first query, not at its start. */
-  default List<Reporter<?, ?>> reporters() {
+  /**
+   * The requests that this feature serves beyond Kafka's protocol. Called when the node gets its
+   * first one, so that their classes cost nothing at its start.
+   */
+  default List<Operation> operations() {
     return List.of();
   }
 

@@ -3,12 +3,15 @@ package io.barnabas.balancer;
 import io.barnabas.api.Feature;
 import io.barnabas.api.InternalTopic;
 import io.barnabas.api.Lifecycle;
+import io.barnabas.api.Operation;
 import io.barnabas.api.Route;
 import io.barnabas.api.pipeline.InternalClient;
 import io.barnabas.balancer.handlers.AlterPartitionReassignmentsHandler;
 import io.barnabas.balancer.handlers.ListPartitionReassignmentsHandler;
 import io.barnabas.balancer.handlers.ReassignmentChanges;
+import io.barnabas.balancer.moves.BalancerRequest;
 import io.barnabas.control.Controller;
+import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.settings.LiveSettings;
 import io.barnabas.world.World;
 import java.util.List;
@@ -34,6 +37,15 @@ public record BalancerFeature(
         Route.forwarded(new AlterPartitionReassignmentsHandler(world, controller))
             .audited(new ReassignmentChanges()),
         Route.local(new ListPartitionReassignmentsHandler(controller::image)));
+  }
+
+  @Override
+  public List<Operation> operations() {
+    var handler = AlterPartitionReassignmentsHandler.ofBalancer(world, controller);
+    return List.of(
+        Operation.inReassignments(BalancerRequest.class, TaggedField.BALANCER_REQUEST, handler)
+            .forwarded()
+            .audited(new ReassignmentChanges()));
   }
 
   @Override

@@ -6,7 +6,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.net.peers.PeerLimits;
-import io.barnabas.reports.ReportFields;
+import io.barnabas.reports.tags.OperationFields;
 import io.barnabas.reports.tiering.TieredPartition;
 import io.barnabas.reports.tiering.TieringQuery;
 import io.barnabas.world.Signal;
@@ -86,7 +86,7 @@ final class LoadReports implements AutoCloseable {
   private Map<TopicPartition, Long> copyBytes(Set<Integer> responding) {
     TieringQuery query = new TieringQuery(Optional.empty());
     DescribeClusterRequestData request = new DescribeClusterRequestData();
-    ReportFields.addQuery(request, query);
+    OperationFields.addRequest(request, query);
     List<CompletableFuture<ApiMessage>> asked =
         responding.stream()
             .sorted()
@@ -96,7 +96,8 @@ final class LoadReports implements AutoCloseable {
             .toList();
     return asked.stream()
         .flatMap(answer -> signal.await(answer, WAIT_NANOS).stream())
-        .flatMap(reply -> ReportFields.report((DescribeClusterResponseData) reply, query).stream())
+        .flatMap(
+            reply -> OperationFields.response((DescribeClusterResponseData) reply, query).stream())
         .flatMap(report -> report.partitions().stream())
         .collect(
             Collectors.toMap(

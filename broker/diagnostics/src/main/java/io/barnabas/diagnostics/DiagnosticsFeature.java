@@ -1,8 +1,8 @@
 package io.barnabas.diagnostics;
 
 import io.barnabas.api.Feature;
-import io.barnabas.api.Reporter;
-import io.barnabas.api.Route;
+import io.barnabas.api.Operation;
+import io.barnabas.api.OperationAcl;
 import io.barnabas.api.TaskReports;
 import io.barnabas.control.Controller;
 import io.barnabas.log.directory.DamagedFolders.Damaged;
@@ -19,9 +19,7 @@ import io.barnabas.reports.node.NodeReport.TopicRates;
 import io.barnabas.reports.node.PartitionCounts;
 import io.barnabas.reports.node.Rates;
 import io.barnabas.reports.node.SamplesQuery;
-import io.barnabas.reports.node.SamplesReport;
 import io.barnabas.reports.node.TasksQuery;
-import io.barnabas.reports.node.TasksReport;
 import io.barnabas.reports.replicas.PartitionsQuery;
 import io.barnabas.reports.replicas.RetentionQuery;
 import io.barnabas.reports.replicas.SetAsideQuery;
@@ -74,23 +72,25 @@ public final class DiagnosticsFeature implements Feature {
   }
 
   @Override
-  public List<Route<?>> routes() {
-    return List.of();
-  }
-
-  @Override
-  public List<Reporter<?, ?>> reporters() {
+  public List<Operation> operations() {
     TopicReports topics =
         new TopicReports(world.clock(), settings, controller::image, storage, traffic);
     return List.of(
-        Reporter.of(TopicsQuery.class, topics::topics),
-        Reporter.of(PartitionsQuery.class, topics::partitions),
-        Reporter.of(RetentionQuery.class, topics::retention),
-        Reporter.of(SetAsideQuery.class, this::setAside),
-        Reporter.of(NodeQuery.class, (_, call) -> node(call.access())),
-        Reporter.of(TasksQuery.class, (_, call) -> tasks(call.access())),
-        Reporter.of(SamplesQuery.class, this::samples),
-        latency.reporter());
+        Operation.of(TopicsQuery.class, OperationAcl.BY_RESOURCE, topics::topics),
+        Operation.of(PartitionsQuery.class, OperationAcl.BY_RESOURCE, topics::partitions),
+        Operation.of(RetentionQuery.class, OperationAcl.BY_RESOURCE, topics::retention),
+        Operation.of(SetAsideQuery.class, OperationAcl.BY_RESOURCE, this::setAside),
+        Operation.of(
+            NodeQuery.class, OperationAcl.DESCRIBE_CLUSTER, (_, call) -> node(call.access())),
+        Operation.of(
+            TasksQuery.class,
+            OperationAcl.DESCRIBE_CLUSTER,
+            (_, _) -> TaskReports.of(world.tasks())),
+        Operation.of(
+            SamplesQuery.class,
+            OperationAcl.DESCRIBE_CLUSTER,
+            (query, _) -> lastHour.report(query)),
+        latency.operation());
   }
 
   /**
@@ -133,18 +133,7 @@ public final class DiagnosticsFeature implements Feature {
     return new SetAsideReports(controller.image(), all).report(query, call.access());
   }
 
-  private TasksReport tasks(Access access) {
-    Permissions.requireCluster(access);
-    return TaskReports.of(world.tasks());
-  }
-
-  private SamplesReport samples(SamplesQuery query, Call call) {
-    Permissions.requireCluster(call.access());
-    return lastHour.report(query);
-  }
-
   private NodeReport node(Access access) {
-    Permissions.requireCluster(access);
     ClusterImage image = controller.image();
     Predicate<String> shows = topic -> Permissions.showsTopic(access, topic);
     Map<String, Rates> rates = traffic.byTopic();

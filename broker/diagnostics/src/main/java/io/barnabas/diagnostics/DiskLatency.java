@@ -1,6 +1,7 @@
 package io.barnabas.diagnostics;
 
-import io.barnabas.api.Reporter;
+import io.barnabas.api.Operation;
+import io.barnabas.api.OperationAcl;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.reports.node.DiskLatencyQuery;
@@ -42,16 +43,9 @@ final class DiskLatency {
     this.directories = directories;
   }
 
-  Reporter<?, ?> reporter() {
-    return Reporter.async(
-            DiskLatencyQuery.class,
-            (_, call) -> {
-              if (!call.access().allowsAsNode()) {
-                throw Errors.CLUSTER_AUTHORIZATION_FAILED.exception();
-              }
-              return probe().thenApply(this::report);
-            })
-        .forNodes();
+  Operation operation() {
+    return Operation.async(
+        DiskLatencyQuery.class, OperationAcl.NODES, (_, _) -> probe().thenApply(this::report));
   }
 
   /** Completes with whether any directory could be written. */

@@ -2,7 +2,6 @@ package io.barnabas.diagnostics;
 
 import io.barnabas.net.Access;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
@@ -10,12 +9,6 @@ import org.apache.kafka.common.resource.ResourceType;
 /** The ACL checks of the reports. */
 final class Permissions {
   private Permissions() {}
-
-  static void requireCluster(Access access) {
-    if (!access.allowsOnCluster(AclOperation.DESCRIBE)) {
-      throw new ClusterAuthorizationException("This needs DESCRIBE on the cluster.");
-    }
-  }
 
   static void requireTopic(Access access, AclOperation operation, String topic) {
     if (!access.allows(operation, ResourceType.TOPIC, topic)) {

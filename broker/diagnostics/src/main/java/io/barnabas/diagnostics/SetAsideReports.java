@@ -1,5 +1,6 @@
 package io.barnabas.diagnostics;
 
+import io.barnabas.api.OperationAcl;
 import io.barnabas.log.directory.DamagedFolders.Damaged;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.net.Access;
@@ -25,7 +26,7 @@ record SetAsideReports(ClusterImage image, List<Damaged> folders) {
         .topic()
         .ifPresentOrElse(
             topic -> Permissions.requireTopic(access, AclOperation.DESCRIBE, topic),
-            () -> Permissions.requireCluster(access));
+            () -> OperationAcl.DESCRIBE_CLUSTER.check(access));
     List<Damaged> selected =
         folders.stream()
             .filter(each -> isSelected(each, query, access))

@@ -4,7 +4,7 @@ import io.barnabas.api.Feature;
 import io.barnabas.api.InternalTopic;
 import io.barnabas.api.Lifecycle;
 import io.barnabas.api.OffsetsSnapshot;
-import io.barnabas.api.Reporter;
+import io.barnabas.api.Operation;
 import io.barnabas.api.Route;
 import io.barnabas.api.audit.Auditor;
 import io.barnabas.api.pipeline.InternalClient;
@@ -108,7 +108,7 @@ public final class GroupsFeature implements Feature {
   }
 
   @Override
-  public List<Reporter<?, ?>> reporters() {
+  public List<Operation> operations() {
     return GroupReporters.of(world, coordinator(), replicas, lags);
   }
 

@@ -3,7 +3,7 @@ package io.barnabas.groups;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.api.Reporter;
+import io.barnabas.api.Operation;
 import io.barnabas.api.simulated.DataNode;
 import io.barnabas.api.simulated.FakeCall;
 import io.barnabas.coordinator.runtime.Coordinator;
@@ -35,7 +35,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -60,19 +59,13 @@ class GroupReportsTest {
   private static final SuspectsQuery WITH_UNUSED =
       new SuspectsQuery(Optional.empty(), Optional.empty(), true);
 
-  private record Fixture(
-      DataNode node, Groups groups, LagSampler lags, List<Reporter<?, ?>> reporters) {
+  private record Fixture(DataNode node, Groups groups, LagSampler lags, List<Operation> operations) {
     <R> R ask(Query<R> query, Access access) {
-      Reporter<?, ?> reporter =
-          reporters.stream().filter(it -> it.queryType().isInstance(query)).findAny().orElseThrow();
-      return query.reportType().cast(answer(reporter, query, access).join());
-    }
-
-    private static <Q extends Query<R>, R> CompletableFuture<R> answer(
-        Reporter<Q, R> reporter, Query<?> query, Access access) {
-      return reporter
-          .answer()
-          .apply(reporter.queryType().cast(query), new FakeCall(0, "c", access));
+      Operation operation =
+          operations.stream().filter(it -> it.request().isInstance(query)).findAny().orElseThrow();
+      operation.acl().check(access);
+      var handler = ((Operation.InDescribeCluster) operation.carrier()).handler();
+      return query.responseType().cast(handler.apply(query, new FakeCall(0, "c", access)).join());
     }
 
     void reset(String group, String topic, long offset) {

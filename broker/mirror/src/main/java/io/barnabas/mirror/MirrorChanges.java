@@ -6,7 +6,6 @@ import io.barnabas.api.audit.Change.Deed;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Mirror;
 import io.barnabas.mirror.commands.MirrorRequest;
-import io.barnabas.net.Call;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -16,24 +15,14 @@ import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/**
- * Lists requests to mirrors for the audit, without their client settings.
- *
- * @param others audits the requests that are not for a mirror
- */
-record MirrorChanges(Auditor others) implements Auditor {
-  @Override
-  public boolean covers(ApiMessage request, Call call) {
-    return others.covers(request, call);
-  }
-
+/** Lists requests to mirrors for the audit, without their client settings. */
+final class MirrorChanges implements Auditor {
   @Override
   public Stream<Change> changes(ApiMessage request, ApiMessage answer, ClusterImage before) {
     Errors error = Errors.forCode(((AlterPartitionReassignmentsResponseData) answer).errorCode());
     try {
-      return MirrorRequest.in((AlterPartitionReassignmentsRequestData) request)
-          .map(asked -> changes(asked, error))
-          .orElseGet(() -> others.changes(request, answer, before));
+      var carrier = (AlterPartitionReassignmentsRequestData) request;
+      return changes(MirrorRequest.in(carrier).orElseThrow(), error);
     } catch (InvalidRequestException e) {
       return Stream.of(new Change(Deed.CONFIGURE, "mirrors", ": an unreadable request", error));
     }

@@ -2,10 +2,11 @@ package io.barnabas.mirror;
 
 import io.barnabas.api.Feature;
 import io.barnabas.api.Lifecycle;
-import io.barnabas.api.Reporter;
-import io.barnabas.api.Route;
+import io.barnabas.api.Operation;
+import io.barnabas.api.OperationAcl;
 import io.barnabas.api.pipeline.InternalClient;
 import io.barnabas.control.Controller;
+import io.barnabas.mirror.commands.MirrorRequest;
 import io.barnabas.mirror.control.MirrorLoopContext;
 import io.barnabas.mirror.control.MirrorLoops;
 import io.barnabas.mirror.source.SourceResources;
@@ -14,11 +15,11 @@ import io.barnabas.replica.manager.Replicas;
 import io.barnabas.reports.mirror.MirrorPartitionsQuery;
 import io.barnabas.reports.mirror.MirrorsQuery;
 import io.barnabas.reports.mirror.MirrorsReport;
+import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.settings.LiveSettings;
 import io.barnabas.world.World;
 import java.util.List;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
-import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.acl.AclOperation;
 
 /**
  * Copies topics from other clusters, with the same offsets. It serves no API of its own. Until the
@@ -58,30 +59,19 @@ public final class MirrorFeature implements Feature {
   }
 
   @Override
-  public List<Route<?>> routes() {
-    return List.of();
-  }
-
-  @Override
-  @SuppressWarnings("unchecked") // The API determines the type of the request.
-  public Route<?> extend(Route<?> route) {
-    if (route.handler().api() != ApiKeys.ALTER_PARTITION_REASSIGNMENTS) {
-      return route;
-    }
-    var carrier = (Route<AlterPartitionReassignmentsRequestData>) route;
-    return new Route<>(
-        new MirrorRequestHandler(world, controller, node.sources(), carrier.handler()),
-        carrier.scope(),
-        carrier.auditor().map(MirrorChanges::new),
-        carrier.arrival());
-  }
-
-  @Override
-  public List<Reporter<?, ?>> reporters() {
+  public List<Operation> operations() {
+    var commands = new MirrorRequestHandler(world, controller, node.sources());
     return List.of(
-        Reporter.of(MirrorsQuery.class, (query, call) -> reports.mirrors(query, call.access())),
-        Reporter.of(
+        Operation.inReassignments(MirrorRequest.class, TaggedField.MIRROR_REQUEST, commands)
+            .forwarded()
+            .audited(new MirrorChanges()),
+        Operation.of(
+            MirrorsQuery.class,
+            OperationAcl.onCluster(AclOperation.DESCRIBE),
+            (query, call) -> reports.mirrors(query, call.access())),
+        Operation.of(
             MirrorPartitionsQuery.class,
+            OperationAcl.onCluster(AclOperation.DESCRIBE),
             (query, call) -> reports.partitions(query, call.access())));
   }
 

@@ -24,7 +24,6 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -47,7 +46,6 @@ record MirrorReports(Supplier<ClusterImage> images, LedPartitions led) {
   }
 
   MirrorsReport mirrors(MirrorsQuery query, Access access) {
-    requireDescribe(access);
     ClusterImage image = images.get();
     List<TopicImage> topics =
         topics(image, query.mirror(), query.topic(), access)
@@ -61,7 +59,6 @@ record MirrorReports(Supplier<ClusterImage> images, LedPartitions led) {
   }
 
   MirrorPartitionsQuery.Page partitions(MirrorPartitionsQuery query, Access access) {
-    requireDescribe(access);
     List<MirrorPartition> all = new ArrayList<>();
     topics(images.get(), query.mirror(), query.topic(), access)
         .forEach(topic -> all.addAll(led.of(topic, /* withSealedEnd= */ true)));
@@ -74,12 +71,6 @@ record MirrorReports(Supplier<ClusterImage> images, LedPartitions led) {
     }
     List<MirrorPartition> page = all.stream().skip(query.from()).limit(query.limit()).toList();
     return new MirrorPartitionsQuery.Page(Json.fitting(page, PAGE_BYTES), all.size());
-  }
-
-  private static void requireDescribe(Access access) {
-    if (!access.allowsOnCluster(AclOperation.DESCRIBE)) {
-      throw Errors.CLUSTER_AUTHORIZATION_FAILED.exception();
-    }
   }
 
   private static Stream<TopicImage> topics(

@@ -10,7 +10,6 @@ import io.barnabas.metadata.MirrorSource;
 import io.barnabas.mirror.commands.ApplyMirrorRequest;
 import io.barnabas.mirror.commands.MirrorRequest;
 import io.barnabas.mirror.source.SourceResources;
-import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Call;
 import io.barnabas.world.World;
 import java.util.Map;
@@ -18,46 +17,37 @@ import java.util.Optional;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
-/** Carries out a {@link MirrorRequest}. Passes on every other AlterPartitionReassignments. */
+/** Carries out a {@link MirrorRequest}. */
 final class MirrorRequestHandler extends Handler<AlterPartitionReassignmentsRequestData> {
   private final World world;
   private final Controller controller;
   private final SourceResources sources;
-  private final ApiHandler<AlterPartitionReassignmentsRequestData> next;
 
-  MirrorRequestHandler(
-      World world,
-      Controller controller,
-      SourceResources sources,
-      ApiHandler<AlterPartitionReassignmentsRequestData> next) {
-    super(next);
+  MirrorRequestHandler(World world, Controller controller, SourceResources sources) {
+    super(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, 0, 1);
     this.world = world;
     this.controller = controller;
     this.sources = sources;
-    this.next = next;
   }
 
   @Override
   public void handle(AlterPartitionReassignmentsRequestData request, Call call) {
-    Optional<MirrorRequest> asked;
+    MirrorRequest asked;
     try {
-      asked = MirrorRequest.in(request);
-      asked.ifPresent(this::check);
+      asked = MirrorRequest.in(request).orElseThrow();
+      check(asked);
     } catch (ApiException e) {
       call.answer(response(e));
-      return;
-    }
-    if (asked.isEmpty()) {
-      next.handle(request, call);
       return;
     }
     int timeoutMs = request.timeoutMs();
     Futures.answer(
         call,
         Futures.within(
-                world, timeoutMs, controller.submit(new ApplyMirrorRequest(asked.get()), timeoutMs))
+                world, timeoutMs, controller.submit(new ApplyMirrorRequest(asked), timeoutMs))
             .handle((_, failure) -> response(failure)));
   }
 

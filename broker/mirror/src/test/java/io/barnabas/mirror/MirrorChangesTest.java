@@ -31,7 +31,7 @@ class MirrorChangesTest {
   }
 
   private static Stream<String> audited(MirrorRequest request) {
-    return new MirrorChanges((_, _, _) -> Stream.empty())
+    return new MirrorChanges()
         .changes(
             request.addTo(new AlterPartitionReassignmentsRequestData()),
             new AlterPartitionReassignmentsResponseData(),

@@ -2,7 +2,8 @@ package io.barnabas.queues;
 
 import io.barnabas.api.Feature;
 import io.barnabas.api.Lifecycle;
-import io.barnabas.api.Reporter;
+import io.barnabas.api.Operation;
+import io.barnabas.api.OperationAcl;
 import io.barnabas.api.Route;
 import io.barnabas.api.pipeline.InternalClient;
 import io.barnabas.api.quotas.Quotas;
@@ -93,10 +94,12 @@ public final class QueuesFeature implements Feature {
   }
 
   @Override
-  public List<Reporter<?, ?>> reporters() {
+  public List<Operation> operations() {
     return List.of(
-        Reporter.async(
-            QueuesQuery.class, (query, call) -> reports.report(world, query, call.access())));
+        Operation.async(
+            QueuesQuery.class,
+            OperationAcl.BY_RESOURCE,
+            (query, call) -> reports.report(world, query, call.access())));
   }
 
   @Override

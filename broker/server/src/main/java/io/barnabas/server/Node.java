@@ -1,6 +1,7 @@
 package io.barnabas.server;
 
 import io.barnabas.api.Lifecycle;
+import io.barnabas.api.Operation;
 import io.barnabas.api.StartupException;
 import io.barnabas.api.audit.AuditLog;
 import io.barnabas.api.audit.AuditTrail;
@@ -389,6 +390,10 @@ public final class Node implements AutoCloseable {
     if (ended.complete(Optional.of(reason))) {
       LOG.error("{}; the node must stop", reason);
     }
+  }
+
+  List<Operation> operations() {
+    return pipeline.operations();
   }
 
   public int nodeId() {

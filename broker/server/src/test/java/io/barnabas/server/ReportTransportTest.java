@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.api.Feature;
 import io.barnabas.api.Handler;
-import io.barnabas.api.Reporter;
+import io.barnabas.api.Operation;
+import io.barnabas.api.OperationAcl;
 import io.barnabas.api.Route;
 import io.barnabas.api.audit.AuditLog;
 import io.barnabas.api.audit.AuditTrail;
@@ -15,9 +16,10 @@ import io.barnabas.metadata.security.AlterClientQuotas;
 import io.barnabas.net.Admission;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Call;
+import io.barnabas.reports.OperationRequest;
 import io.barnabas.reports.Query;
-import io.barnabas.reports.ReportFields;
 import io.barnabas.reports.json.Json;
+import io.barnabas.reports.tags.OperationFields;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -37,16 +39,11 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.junit.jupiter.api.Test;
 
-/** The way of a query through the pipeline, with reporters that the test controls. */
+/** The way of a query through the pipeline, with operations that the test controls. */
 class ReportTransportTest {
   private record Text(String text) {}
 
-  private record Repeat(int times) implements Query<Text> {
-    @Override
-    public Class<Text> reportType() {
-      return Text.class;
-    }
-  }
+  private record Repeat(int times) implements Query<Text> {}
 
   private static final class EmptyCluster extends Handler<DescribeClusterRequestData> {
     EmptyCluster() {
@@ -61,7 +58,7 @@ class ReportTransportTest {
 
   private record Fixture(ApiHandler<DescribeClusterRequestData> handler) {
     @SuppressWarnings("unchecked")
-    static Fixture of(ControlNode node, Supplier<List<Reporter<?, ?>>> reporters) {
+    static Fixture of(ControlNode node, Supplier<List<Operation>> operations) {
       AuditLog audit = new AuditLog(node.world().clock(), new AuditTrail(node.world(), 1, false));
       RequestPipeline pipeline =
           new RequestPipeline(
@@ -80,8 +77,8 @@ class ReportTransportTest {
                 }
 
                 @Override
-                public List<Reporter<?, ?>> reporters() {
-                  return reporters.get();
+                public List<Operation> operations() {
+                  return operations.get();
                 }
               }));
       return new Fixture(
@@ -101,7 +98,7 @@ class ReportTransportTest {
 
     FakeCall send(Query<?> query) {
       DescribeClusterRequestData request = new DescribeClusterRequestData();
-      ReportFields.addQuery(request, query);
+      OperationFields.addRequest(request, query);
       return send(request);
     }
 
@@ -117,8 +114,12 @@ class ReportTransportTest {
     }
   }
 
-  private static List<Reporter<?, ?>> repeating() {
-    return List.of(Reporter.of(Repeat.class, (query, _) -> new Text("x".repeat(query.times()))));
+  private static List<Operation> repeating() {
+    return List.of(
+        Operation.of(
+            Repeat.class,
+            OperationAcl.BY_RESOURCE,
+            (query, _) -> new Text("x".repeat(query.times()))));
   }
 
   private static Errors error(FakeCall call) {
@@ -133,7 +134,7 @@ class ReportTransportTest {
               Fixture.of(
                   node,
                   () -> {
-                    throw new AssertionError("asked for the reporters");
+                    throw new AssertionError("asked for the operations");
                   });
           assertThat(
                   fixture
@@ -152,11 +153,14 @@ class ReportTransportTest {
           DescribeClusterResponseData response =
               fixture.send("Repeat", "{\"times\":2}").await(DescribeClusterResponseData.class);
           assertThat(response.clusterId()).isEqualTo("cluster");
-          assertThat(ReportFields.report(response, new Repeat(2))).contains(new Text("xx"));
+          assertThat(OperationFields.response(response, new Repeat(2))).contains(new Text("xx"));
 
           assertThat(error(fixture.send("Newer", "{}"))).isEqualTo(Errors.UNSUPPORTED_VERSION);
           assertThat(error(fixture.send("Repeat", "{"))).isEqualTo(Errors.INVALID_REQUEST);
-          assertThat(error(fixture.send("Repeat", "{\"times\":2}" + " ".repeat(Query.MAX_BYTES))))
+          assertThat(
+                  error(
+                      fixture.send(
+                          "Repeat", "{\"times\":2}" + " ".repeat(OperationRequest.MAX_BYTES))))
               .isEqualTo(Errors.INVALID_REQUEST);
           assertThat(error(fixture.send(new Repeat(Query.MAX_REPORT_BYTES))))
               .isEqualTo(Errors.MESSAGE_TOO_LARGE);
@@ -176,8 +180,9 @@ class ReportTransportTest {
                   node,
                   () ->
                       List.of(
-                          Reporter.of(
+                          Operation.of(
                               Repeat.class,
+                              OperationAcl.BY_RESOURCE,
                               (_, _) -> {
                                 begun.incrementAndGet();
                                 return gate.join();
@@ -210,12 +215,7 @@ class ReportTransportTest {
     }
   }
 
-  private record LargeQuery() implements Query<Large> {
-    @Override
-    public Class<Large> reportType() {
-      return Large.class;
-    }
-  }
+  private record LargeQuery() implements Query<Large> {}
 
   @Test
   void reportsDoNotPileUpInTheHeapBehindOtherQueries() {
@@ -223,15 +223,16 @@ class ReportTransportTest {
         node -> {
           AtomicInteger inHeap = new AtomicInteger();
           AtomicInteger most = new AtomicInteger();
-          Reporter<?, ?> reporter =
-              Reporter.of(
+          Operation operation =
+              Operation.of(
                   LargeQuery.class,
+                  OperationAcl.BY_RESOURCE,
                   (_, _) -> {
                     most.accumulateAndGet(inHeap.incrementAndGet(), Math::max);
                     node.world().threads().sleep(TimeUnit.MILLISECONDS.toNanos(50));
                     return new Large("", inHeap::decrementAndGet);
                   });
-          Fixture fixture = Fixture.of(node, () -> List.of(reporter));
+          Fixture fixture = Fixture.of(node, () -> List.of(operation));
           List<FakeCall> open =
               Stream.generate(() -> fixture.send(new LargeQuery())).limit(64).toList();
           assertThat(open).allMatch(call -> error(call) == Errors.NONE);
@@ -259,8 +260,9 @@ class ReportTransportTest {
                   node,
                   () ->
                       List.of(
-                          Reporter.of(
+                          Operation.of(
                               Repeat.class,
+                              OperationAcl.BY_RESOURCE,
                               (_, _) -> {
                                 node.world().threads().sleep(TimeUnit.SECONDS.toNanos(1));
                                 return new Text("");

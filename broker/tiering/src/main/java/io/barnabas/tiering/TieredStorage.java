@@ -7,7 +7,7 @@ import static io.barnabas.world.tasks.BackgroundTask.RESTORE;
 import static io.barnabas.world.tasks.BackgroundTask.STORE_CHECK;
 import static io.barnabas.world.tasks.BackgroundTask.SWEEP;
 
-import io.barnabas.api.Reporter;
+import io.barnabas.api.Operation;
 import io.barnabas.reports.tiering.RestoreReport;
 import io.barnabas.reports.tiering.TieredPartition;
 import io.barnabas.reports.tiering.TieringStats;
@@ -147,8 +147,8 @@ final class TieredStorage implements TieringStats, AutoCloseable {
   }
 
   /** What serves the other nodes. */
-  List<Reporter<?, ?>> reporters() {
-    return List.of(coordinator.reporter(), shared.reporter());
+  List<Operation> operations() {
+    return List.of(coordinator.operation(), shared.operation());
   }
 
   CompletableFuture<RestoreReport> restoreReport() {

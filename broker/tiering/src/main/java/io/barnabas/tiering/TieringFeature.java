@@ -5,8 +5,8 @@ import io.barnabas.api.Feature;
 import io.barnabas.api.InternalTopic;
 import io.barnabas.api.Lifecycle;
 import io.barnabas.api.OffsetsSnapshot;
-import io.barnabas.api.Reporter;
-import io.barnabas.api.Route;
+import io.barnabas.api.Operation;
+import io.barnabas.api.OperationAcl;
 import io.barnabas.api.pipeline.InternalClient;
 import io.barnabas.control.Controller;
 import io.barnabas.net.Call;
@@ -35,7 +35,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidRequestException;
-import org.apache.kafka.common.protocol.Errors;
 
 /** Keeps old segments in an object store. While that is off, it only says so in its reports. */
 public final class TieringFeature implements Feature {
@@ -71,21 +70,20 @@ public final class TieringFeature implements Feature {
   }
 
   @Override
-  public List<Route<?>> routes() {
-    return List.of();
-  }
-
-  @Override
   public List<InternalTopic> topics() {
     return storage.isEmpty() ? List.of() : List.of(SegmentCoordinator.topic(settings));
   }
 
   @Override
-  public List<Reporter<?, ?>> reporters() {
-    List<Reporter<?, ?>> all = new ArrayList<>();
-    all.add(Reporter.of(TieringQuery.class, this::report));
-    all.add(Reporter.async(RestoreQuery.class, (_, call) -> restoreReport(call)));
-    storage.ifPresent(each -> all.addAll(each.reporters()));
+  public List<Operation> operations() {
+    List<Operation> all = new ArrayList<>();
+    all.add(Operation.of(TieringQuery.class, OperationAcl.BY_RESOURCE, this::report));
+    all.add(
+        Operation.async(
+            RestoreQuery.class,
+            OperationAcl.onCluster(AclOperation.ALTER_CONFIGS),
+            (_, _) -> restoreReport()));
+    storage.ifPresent(each -> all.addAll(each.operations()));
     return all;
   }
 
@@ -101,10 +99,7 @@ public final class TieringFeature implements Feature {
     return new TieringReport(storage.isPresent(), fitting, fitting.size() < all.size());
   }
 
-  private CompletableFuture<RestoreReport> restoreReport(Call call) {
-    if (!call.access().allowsOnCluster(AclOperation.ALTER_CONFIGS)) {
-      throw Errors.CLUSTER_AUTHORIZATION_FAILED.exception();
-    }
+  private CompletableFuture<RestoreReport> restoreReport() {
     if (storage.isEmpty()) {
       throw new InvalidRequestException(
           "Tiered storage is disabled: start all nodes with %s=true."

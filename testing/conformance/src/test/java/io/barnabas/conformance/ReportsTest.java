@@ -57,12 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ReportsTest {
   private static final int RECORDS = 5;
 
-  private record NewerQuery() implements Query<NodeReport> {
-    @Override
-    public Class<NodeReport> reportType() {
-      return NodeReport.class;
-    }
-  }
+  private record NewerQuery() implements Query<NodeReport> {}
 
   @TempDir private Path directory;
 

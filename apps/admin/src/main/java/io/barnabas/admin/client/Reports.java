@@ -4,8 +4,8 @@ import io.barnabas.admin.AdminException;
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.client.MissingNode.Reason;
 import io.barnabas.reports.Query;
-import io.barnabas.reports.ReportFields;
 import io.barnabas.reports.json.InvalidJsonException;
+import io.barnabas.reports.tags.OperationFields;
 import io.barnabas.world.Printable;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -186,7 +186,7 @@ public final class Reports implements AutoCloseable {
       if (error != Errors.NONE) {
         throw error.exception(response.get().errorMessage());
       }
-      return ReportFields.report(response.get(), query)
+      return OperationFields.response(response.get(), query)
           .map(report -> Answers.of(id, report))
           .orElseGet(() -> tooOld(id, link));
     } catch (UnsupportedVersionException e) {
@@ -331,7 +331,7 @@ public final class Reports implements AutoCloseable {
       DescribeClusterRequestData request =
           new DescribeClusterRequestData()
               .setIncludeFencedBrokers(version >= FIRST_VERSION_WITH_FENCED);
-      query.ifPresent(each -> ReportFields.addQuery(request, each));
+      query.ifPresent(each -> OperationFields.addRequest(request, each));
       return new DescribeClusterRequest(request, version);
     }
   }

@@ -9,10 +9,10 @@ import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.client.PortProtocol;
 import io.barnabas.admin.topics.TieringView;
 import io.barnabas.reports.Query;
-import io.barnabas.reports.ReportFields;
 import io.barnabas.reports.balancer.BalancerQuery;
 import io.barnabas.reports.node.TasksQuery;
 import io.barnabas.reports.node.TasksReport;
+import io.barnabas.reports.tags.OperationFields;
 import io.barnabas.reports.tiering.TieringReport;
 import java.io.Closeable;
 import java.io.IOException;
@@ -255,14 +255,15 @@ public final class NodeProbe implements Closeable {
   /** Leaves out the nodes that are silent until the deadline. */
   private <R> Map<Integer, Optional<R>> responses(Collection<Node> nodes, Query<R> query) {
     DescribeClusterRequestData request = new DescribeClusterRequestData();
-    ReportFields.addQuery(request, query);
+    OperationFields.addRequest(request, query);
     Map<Integer, Optional<R>> responses = new HashMap<>();
     client
         .askAll(nodes, () -> new DescribeClusterRequest.Builder(request), deadline.beginWait())
         .forEach(
             (id, response) ->
                 responses.put(
-                    id, ReportFields.report(((DescribeClusterResponse) response).data(), query)));
+                    id,
+                    OperationFields.response(((DescribeClusterResponse) response).data(), query)));
     return responses;
   }
 

@@ -1,12 +1,11 @@
 package io.barnabas.admin.cluster;
 
-import io.barnabas.reports.json.Json;
-import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.admin.AdminException;
 import io.barnabas.metadata.cluster.IntendedVoters;
 import io.barnabas.metadata.cluster.UpgradeProgress;
-import io.barnabas.reports.ReportFields;
+import io.barnabas.reports.json.Json;
 import io.barnabas.reports.node.TasksReport;
+import io.barnabas.reports.tags.TaggedField;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

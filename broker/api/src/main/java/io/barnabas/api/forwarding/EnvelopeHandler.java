@@ -9,11 +9,10 @@ import io.barnabas.net.Call;
 import io.barnabas.net.Client;
 import io.barnabas.net.server.EnclosedRequest;
 import java.net.UnknownHostException;
-import java.util.Collection;
-import java.util.EnumMap;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.message.EnvelopeRequestData;
@@ -37,21 +36,21 @@ public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
 
   private final Controller controller;
   private final Admission admission;
-  private final Map<ApiKeys, ApiHandler<?>> handlers = new EnumMap<>(ApiKeys.class);
+  private final Function<EnclosedRequest, Optional<ApiHandler<?>>> handlers;
 
   /**
-   * Serves the APIs of these handlers.
+   * Serves the requests for which there is a handler.
    *
    * @param admission the permissions of the clients whose requests are forwarded
    */
   public EnvelopeHandler(
-      Controller controller, Admission admission, Collection<? extends ApiHandler<?>> handlers) {
+      Controller controller,
+      Admission admission,
+      Function<EnclosedRequest, Optional<ApiHandler<?>>> handlers) {
     super(ApiKeys.ENVELOPE, 0, 0);
     this.controller = controller;
     this.admission = admission;
-    for (ApiHandler<?> handler : handlers) {
-      this.handlers.put(handler.api(), handler);
-    }
+    this.handlers = handlers;
   }
 
   @Override
@@ -69,7 +68,7 @@ public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
       refuse(call, Errors.INVALID_REQUEST);
       return;
     }
-    ApiHandler<?> handler = handlers.get(request.api());
+    ApiHandler<?> handler = handlers.apply(request).orElse(null);
     if (handler == null) {
       refuse(call, Errors.INVALID_REQUEST);
     } else if (request.version() < handler.oldestVersion()

@@ -1,9 +1,8 @@
 package io.barnabas.api.forwarding;
 
-import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.net.server.EnclosedRequest;
+import io.barnabas.reports.tags.TaggedField;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.common.message.EnvelopeResponseData;
@@ -13,7 +12,6 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ResponseHeader;

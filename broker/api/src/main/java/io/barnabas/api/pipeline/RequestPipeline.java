@@ -2,6 +2,7 @@ package io.barnabas.api.pipeline;
 
 import io.barnabas.api.Feature;
 import io.barnabas.api.InternalTopic;
+import io.barnabas.api.Operation;
 import io.barnabas.api.Route;
 import io.barnabas.api.Route.Scope;
 import io.barnabas.api.audit.AuditLog;
@@ -19,6 +20,7 @@ import io.barnabas.net.Admission;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Client;
 import io.barnabas.net.server.EnclosedRequest;
+import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.world.World;
 import io.barnabas.world.heap.HeapShare;
 import java.util.ArrayList;
@@ -30,11 +32,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.apache.kafka.common.message.ApiMessageType.ListenerType;
-import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes each request to its feature's handler, through one chain: authorize, quota, audit, forward.
@@ -45,12 +48,17 @@ public final class RequestPipeline {
   private static final Set<ApiKeys> OF_LONE_CONTROLLER =
       Set.of(ApiKeys.DESCRIBE_QUORUM, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
 
+  private static final Set<ApiKeys> CARRIERS =
+      Set.of(ApiKeys.DESCRIBE_CLUSTER, ApiKeys.ALTER_PARTITION_REASSIGNMENTS);
+
   private final World world;
   private final Controller controller;
   private final Admission admission;
   private final Quotas quotas;
   private final AuditLog audit;
   private final Optional<Forwarder> forwarder;
+  private final AtomicReference<@Nullable OperationTable> operations = new AtomicReference<>();
+  private volatile List<Feature> features = List.of();
   private volatile List<Route<?>> routes = List.of();
   private volatile Map<ApiKeys, Route<?>> routesByApi = Map.of();
   private volatile Map<String, InternalTopic> topics = Map.of();
@@ -84,10 +92,10 @@ public final class RequestPipeline {
     List<Route<?>> all = new ArrayList<>();
     Map<String, InternalTopic> byName = new HashMap<>();
     for (Feature feature : features) {
-      feature.routes().forEach(route -> all.add(withReports(route, features)));
+      all.addAll(feature.routes());
       feature.topics().forEach(topic -> byName.put(topic.name(), topic));
     }
-    features.forEach(feature -> all.replaceAll(feature::extend));
+
     Map<ApiKeys, Route<?>> byApi = new EnumMap<>(ApiKeys.class);
     for (Route<?> route : all) {
       ApiKeys api = route.handler().api();
@@ -95,19 +103,36 @@ public final class RequestPipeline {
         throw new IllegalArgumentException("Two features serve " + api);
       }
     }
+    this.features = features;
     routes = all;
     routesByApi = byApi;
     topics = byName;
   }
 
-  /** Queries for reports travel in DescribeCluster requests. */
-  @SuppressWarnings("unchecked") // The API determines the type of the request.
-  private Route<?> withReports(Route<?> route, List<Feature> features) {
-    if (route.handler().api() != ApiKeys.DESCRIBE_CLUSTER || route.scope() != Scope.LOCAL) {
-      return route;
-    }
-    return ((Route<DescribeClusterRequestData>) route)
-        .onArrival(next -> new ReportInterceptor(world, quotas, features, next));
+  /** The operations of all features. */
+  public List<Operation> operations() {
+    return table().all();
+  }
+
+  private OperationTable table() {
+    return Objects.requireNonNull(
+        operations.updateAndGet(
+            known -> known != null ? known : new OperationTable(world, quotas, features)));
+  }
+
+  /** The route of the operation in a request; empty if it carries none. */
+  private Optional<Route<?>> ofOperation(Route<?> carrier, ApiMessage request) {
+    return TaggedField.anyIn(request)
+        ? table().route(carrier.handler(), request)
+        : Optional.empty();
+  }
+
+  /** The handler of a request that another node has forwarded; empty if that is not allowed. */
+  private Optional<ApiHandler<?>> ofForwarded(EnclosedRequest request) {
+    return Optional.ofNullable(routesByApi.get(request.api()))
+        .<Route<?>>map(route -> ofOperation(route, request.message()).orElse(route))
+        .filter(route -> route.scope() == Scope.FORWARDED)
+        .map(Route::handler);
   }
 
   /**
@@ -122,7 +147,7 @@ public final class RequestPipeline {
     List<ApiHandler<?>> forNodes = new ArrayList<>(forClients);
     if (forwarder.isPresent()) {
       forNodes.addAll(handlers(Scope.BETWEEN_NODES));
-      forNodes.add(new EnvelopeHandler(controller, admission, handlers(Scope.FORWARDED)));
+      forNodes.add(new EnvelopeHandler(controller, admission, this::ofForwarded));
     }
     Map<String, Map<ApiKeys, ApiHandler<?>>> byName = new HashMap<>();
     Map<ApiKeys, ApiHandler<?>> ofNodes = byApi(forNodes, metered(versions(forNodes, nodeId)));
@@ -134,8 +159,18 @@ public final class RequestPipeline {
     return listener -> byName.getOrDefault(listener, others);
   }
 
-  /** Wraps a handler from the inside out. */
   private <Q extends ApiMessage> ApiHandler<Q> chain(Route<Q> route) {
+    ApiHandler<Q> next = afterQuota(route);
+    if (CARRIERS.contains(next.api()) && route.scope() != Scope.CONTROLLER_LISTENER) {
+      next =
+          new OperationInterceptor<>(
+              request -> ofOperation(route, request).map(this::afterQuota), next);
+    }
+    return metered(next);
+  }
+
+  /** Wraps a handler from the inside out. */
+  private <Q extends ApiMessage> ApiHandler<Q> afterQuota(Route<Q> route) {
     ApiHandler<Q> next = route.handler();
     if (route.scope() == Scope.FORWARDED && forwarder.isPresent()) {
       next = new ForwardInterceptor<>(forwarder.get(), next);
@@ -147,7 +182,7 @@ public final class RequestPipeline {
     if (route.auditor().isPresent()) {
       next = new AuditInterceptor<>(route.auditor().get(), audit, controller::image, next);
     }
-    return metered(next);
+    return next;
   }
 
   private <Q extends ApiMessage> ApiHandler<Q> metered(ApiHandler<Q> next) {

@@ -6,12 +6,12 @@ import io.barnabas.metadata.RecordInput;
 import io.barnabas.metadata.RecordOutput;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.UnreadableMetadataException;
+import io.barnabas.reports.tags.TaggedField;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * What an operator asks of the balancer. It travels in a tagged field of
@@ -20,7 +20,6 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
  * cluster's level first.
  */
 public sealed interface BalancerRequest {
-  int TAG = 10_000;
 
   /**
    * The request's reassignments are queued, not begun at once.
@@ -96,7 +95,7 @@ public sealed interface BalancerRequest {
         out.bool(isOn);
       }
     }
-    request.unknownTaggedFields().add(new RawTaggedField(TAG, out.toByteArray()));
+    TaggedField.BALANCER_REQUEST.put(request, out.toByteArray());
     return request;
   }
 
@@ -107,10 +106,9 @@ public sealed interface BalancerRequest {
    */
   static Optional<BalancerRequest> in(AlterPartitionReassignmentsRequestData request) {
     try {
-      return request.unknownTaggedFields().stream()
-          .filter(field -> field.tag() == TAG)
-          .findFirst()
-          .map(field -> RecordInput.readAll(field.data(), "The field", BalancerRequest::read));
+      return TaggedField.BALANCER_REQUEST
+          .find(request)
+          .map(field -> RecordInput.readAll(field, "The field", BalancerRequest::read));
     } catch (UnreadableMetadataException e) {
       throw new InvalidRequestException("The request to the balancer cannot be read.", e);
     }

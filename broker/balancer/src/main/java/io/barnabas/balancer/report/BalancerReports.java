@@ -1,8 +1,8 @@
 package io.barnabas.balancer.report;
 
 import io.barnabas.api.Feature;
-import io.barnabas.api.Reporter;
-import io.barnabas.api.Route;
+import io.barnabas.api.Operation;
+import io.barnabas.api.OperationAcl;
 import io.barnabas.balancer.control.BalancerSettings;
 import io.barnabas.balancer.moves.CopyProgress;
 import io.barnabas.control.Controller;
@@ -36,7 +36,6 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
@@ -69,24 +68,20 @@ public record BalancerReports(
   private record Named(TopicIdPartition id, ManagedMove move) {}
 
   @Override
-  public List<Route<?>> routes() {
-    return List.of();
-  }
-
-  @Override
-  public List<Reporter<?, ?>> reporters() {
+  public List<Operation> operations() {
     return List.of(
-        Reporter.of(BalancerQuery.class, (query, call) -> report(query, shownTo(call.access()))),
-        Reporter.of(
+        Operation.of(
+            BalancerQuery.class,
+            OperationAcl.DESCRIBE_CLUSTER,
+            (query, call) -> report(query, shownTo(call.access()))),
+        Operation.of(
             PinsQuery.class,
+            OperationAcl.DESCRIBE_CLUSTER,
             (query, call) -> PinList.of(controller.image(), query, shownTo(call.access()))));
   }
 
   /** The topics that a caller may see in these reports. */
   private static Predicate<String> shownTo(Access access) {
-    if (!access.allowsOnCluster(AclOperation.DESCRIBE)) {
-      throw new ClusterAuthorizationException("This needs DESCRIBE on the cluster.");
-    }
     return name -> access.shows(AclOperation.DESCRIBE, ResourceType.TOPIC, name);
   }
 

@@ -1,7 +1,5 @@
 package io.barnabas.cluster.quorum;
 
-import io.barnabas.reports.json.Json;
-import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.api.Handler;
 import io.barnabas.api.TaskReports;
 import io.barnabas.control.Controller;
@@ -9,7 +7,8 @@ import io.barnabas.metadata.cluster.IntendedVoters;
 import io.barnabas.net.Call;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.QuorumStatus;
-import io.barnabas.reports.ReportFields;
+import io.barnabas.reports.json.Json;
+import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.settings.ClusterSettings;
 import io.barnabas.settings.ClusterSettings.Voter;
 import io.barnabas.settings.NodeSettings;
@@ -72,7 +71,7 @@ final class DescribeQuorumHandler extends Handler<DescribeQuorumRequestData> {
     IntendedVoters.of(controller.image(), named, cluster.bootstrapServers().size()).addTo(answer);
     if (tasks.outcomes().stream().anyMatch(TaskStatus.Outcomes::isFailing)) {
       // A node that is only a controller serves no queries.
-TaggedField.CONTROLLER_TASKS.put(answer, Json.bytesOf(TaskReports.of(tasks)));
+      TaggedField.CONTROLLER_TASKS.put(answer, Json.bytesOf(TaskReports.of(tasks)));
     }
     call.answer(answer);
   }

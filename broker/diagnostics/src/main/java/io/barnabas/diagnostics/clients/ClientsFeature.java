@@ -1,8 +1,8 @@
 package io.barnabas.diagnostics.clients;
 
 import io.barnabas.api.Feature;
-import io.barnabas.api.Reporter;
-import io.barnabas.api.Route;
+import io.barnabas.api.Operation;
+import io.barnabas.api.OperationAcl;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.net.Call;
@@ -29,13 +29,8 @@ public record ClientsFeature(
   private static final int MAX_CLIENTS_BYTES = Query.MAX_REPORT_BYTES - 2 * MAX_FAILURES_BYTES;
 
   @Override
-  public List<Route<?>> routes() {
-    return List.of();
-  }
-
-  @Override
-  public List<Reporter<?, ?>> reporters() {
-    return List.of(Reporter.of(ClientsQuery.class, this::report));
+  public List<Operation> operations() {
+    return List.of(Operation.of(ClientsQuery.class, OperationAcl.BY_RESOURCE, this::report));
   }
 
   ClientsReport report(ClientsQuery query, Call call) {

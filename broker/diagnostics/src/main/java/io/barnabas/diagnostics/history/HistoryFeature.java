@@ -1,8 +1,8 @@
 package io.barnabas.diagnostics.history;
 
 import io.barnabas.api.Feature;
-import io.barnabas.api.Reporter;
-import io.barnabas.api.Route;
+import io.barnabas.api.Operation;
+import io.barnabas.api.OperationAcl;
 import io.barnabas.metadata.history.ClusterHistory;
 import io.barnabas.metadata.history.StoredEvent;
 import io.barnabas.net.Access;
@@ -20,17 +20,16 @@ import org.apache.kafka.common.resource.ResourceType;
 /** Reports the cluster's history. It serves no API of its own. */
 public record HistoryFeature(Supplier<ClusterHistory> history) implements Feature {
   @Override
-  public List<Route<?>> routes() {
-    return List.of();
-  }
-
-  @Override
-  public List<Reporter<?, ?>> reporters() {
+  public List<Operation> operations() {
     return List.of(
-        Reporter.of(
+        Operation.of(
             EventsQuery.class,
+            OperationAcl.BY_RESOURCE,
             (query, call) -> new EventSelection(history.get(), query, call.access()).report()),
-        Reporter.of(CausesQuery.class, (query, call) -> causes(query, call.access())));
+        Operation.of(
+            CausesQuery.class,
+            OperationAcl.BY_RESOURCE,
+            (query, call) -> causes(query, call.access())));
   }
 
   private CausesReport causes(CausesQuery query, Access access) {

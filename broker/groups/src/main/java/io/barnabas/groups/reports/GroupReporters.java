@@ -1,6 +1,7 @@
 package io.barnabas.groups.reports;
 
-import io.barnabas.api.Reporter;
+import io.barnabas.api.Operation;
+import io.barnabas.api.OperationAcl;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.groups.machine.GroupProgress;
 import io.barnabas.groups.state.CommittedOffset;
@@ -64,17 +65,30 @@ public final class GroupReporters {
     this.lags = lags;
   }
 
-  public static List<Reporter<?, ?>> of(
+  public static List<Operation> of(
       World world, Coordinator<GroupsState, ?> coordinator, Replicas replicas, LagSampler lags) {
     GroupReporters reports = new GroupReporters(world, coordinator, lags);
     RecordTimes times = new RecordTimes(world, replicas);
     return List.of(
-        Reporter.of(GroupQuery.class, (query, call) -> reports.group(query.group(), call.access())),
-        Reporter.of(GroupsQuery.class, (query, call) -> reports.groups(query, call.access())),
-        Reporter.of(SuspectsQuery.class, (query, call) -> reports.suspects(query, call.access())),
-        Reporter.of(GroupEventsQuery.class, (query, call) -> reports.events(query, call.access())),
-        Reporter.async(
+        Operation.of(
+            GroupQuery.class,
+            OperationAcl.BY_RESOURCE,
+            (query, call) -> reports.group(query.group(), call.access())),
+        Operation.of(
+            GroupsQuery.class,
+            OperationAcl.BY_RESOURCE,
+            (query, call) -> reports.groups(query, call.access())),
+        Operation.of(
+            SuspectsQuery.class,
+            OperationAcl.BY_RESOURCE,
+            (query, call) -> reports.suspects(query, call.access())),
+        Operation.of(
+            GroupEventsQuery.class,
+            OperationAcl.BY_RESOURCE,
+            (query, call) -> reports.events(query, call.access())),
+        Operation.async(
             RecordTimesQuery.class,
+            OperationAcl.BY_RESOURCE,
             (query, call) -> times.report(query, coordinator.image(), call.access())));
   }
 

@@ -20,7 +20,6 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageUtil;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * Streams groups as records, in Kafka's formats StreamsGroupMetadata, StreamsGroupTopology,
@@ -31,7 +30,6 @@ final class StreamsRecords extends EpochRecords<StreamsGroup, StreamsMember, Tas
   private static final KeyTypes KEYS = new KeyTypes(17, 19, 20, 21, 22, 23);
   private static final int PRESENT = 1;
   private static final int ABSENT = -1;
-  
 
   static final StreamsRecords FORMAT = new StreamsRecords();
 
@@ -181,8 +179,7 @@ final class StreamsRecords extends EpochRecords<StreamsGroup, StreamsMember, Tas
    */
   private static Optional<StreamsGroup.Application> application(ByteBuffer value) {
     var sent = parse(value);
-    Optional<Bytes> description =
-        TaggedField.TOPOLOGY_DESCRIPTION.find(sent).map(Bytes::of);
+    Optional<Bytes> description = TaggedField.TOPOLOGY_DESCRIPTION.find(sent).map(Bytes::of);
     try {
       return Optional.of(
           new StreamsGroup.Application(Topology.of(sent), serialize(sent), description));

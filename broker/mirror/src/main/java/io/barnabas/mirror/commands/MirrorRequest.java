@@ -5,12 +5,12 @@ import io.barnabas.metadata.MirrorChange;
 import io.barnabas.metadata.RecordInput;
 import io.barnabas.metadata.RecordOutput;
 import io.barnabas.metadata.UnreadableMetadataException;
+import io.barnabas.reports.tags.TaggedField;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * What an operator asks of a mirror. It travels in a tagged field of an AlterPartitionReassignments
@@ -19,7 +19,6 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
  * the field, so a client checks the cluster's level first.
  */
 public sealed interface MirrorRequest {
-  int TAG = 10_001;
 
   /** The limit for the field. It has room for the names of 4,000 topics at least. */
   int MAX_BYTES = 1 << 20;
@@ -109,7 +108,7 @@ public sealed interface MirrorRequest {
       }
       case CancelPromotion _ -> out.count(6);
     }
-    request.unknownTaggedFields().add(new RawTaggedField(TAG, out.toByteArray()));
+    TaggedField.MIRROR_REQUEST.put(request, out.toByteArray());
     return request;
   }
 
@@ -119,19 +118,16 @@ public sealed interface MirrorRequest {
    * @throws InvalidRequestException if this release cannot read the field
    */
   static Optional<MirrorRequest> in(AlterPartitionReassignmentsRequestData request) {
-    return request.unknownTaggedFields().stream()
-        .filter(field -> field.tag() == TAG)
-        .findFirst()
-        .map(MirrorRequest::parse);
+    return TaggedField.MIRROR_REQUEST.find(request).map(MirrorRequest::parse);
   }
 
-  private static MirrorRequest parse(RawTaggedField field) {
-    if (field.size() > MAX_BYTES) {
+  private static MirrorRequest parse(byte[] field) {
+    if (field.length > MAX_BYTES) {
       throw new InvalidRequestException(
           "A request to a mirror may have at most %s bytes.".formatted(MAX_BYTES));
     }
     try {
-      return RecordInput.readAll(field.data(), "The field", MirrorRequest::read);
+      return RecordInput.readAll(field, "The field", MirrorRequest::read);
     } catch (UnreadableMetadataException e) {
       throw new InvalidRequestException("The request to a mirror cannot be read.", e);
     }

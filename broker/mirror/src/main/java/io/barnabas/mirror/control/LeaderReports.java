@@ -3,9 +3,9 @@ package io.barnabas.mirror.control;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
-import io.barnabas.reports.ReportFields;
 import io.barnabas.reports.mirror.MirrorPartition;
 import io.barnabas.reports.mirror.MirrorPartitionsQuery;
+import io.barnabas.reports.tags.OperationFields;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -90,12 +90,12 @@ record LeaderReports(
       return target.node().led().apply(query);
     }
     DescribeClusterRequestData request = new DescribeClusterRequestData();
-    ReportFields.addQuery(request, query);
+    OperationFields.addRequest(request, query);
     var response = target.call(broker, DescribeClusterResponseData.class, VERSION, request);
     if (response.errorCode() == Errors.CLUSTER_AUTHORIZATION_FAILED.code()) {
       refusing.add(broker);
     }
-    return ReportFields.report(response, query)
+    return OperationFields.response(response, query)
         .orElseThrow(() -> new IOException(response.errorMessage()));
   }
 

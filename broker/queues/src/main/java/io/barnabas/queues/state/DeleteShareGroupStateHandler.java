@@ -3,7 +3,6 @@ package io.barnabas.queues.state;
 import io.barnabas.api.Handler;
 import io.barnabas.net.Call;
 import io.barnabas.reports.tags.TaggedField;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -12,14 +11,12 @@ import org.apache.kafka.common.message.DeleteShareGroupStateResponseData;
 import org.apache.kafka.common.message.DeleteShareGroupStateResponseData.DeleteStateResult;
 import org.apache.kafka.common.message.DeleteShareGroupStateResponseData.PartitionResult;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * DeleteShareGroupState, version 0: a group coordinator removes share partitions. Nodes add the
  * highest state epoch to remove in a tagged field. Without it, any state is removed.
  */
 final class DeleteShareGroupStateHandler extends Handler<DeleteShareGroupStateRequestData> {
-  
 
   private final ShareCoordinator coordinator;
 
@@ -40,7 +37,7 @@ final class DeleteShareGroupStateHandler extends Handler<DeleteShareGroupStateRe
         var partition = new PartitionResult().setPartition(asked.partition());
         ofTopic.partitions().add(partition);
         int stateEpoch = TaggedField.STATE_EPOCH.findInt(asked).orElse(Integer.MAX_VALUE);
-var command = new ShareStateCommand.Delete(key, stateEpoch);
+        var command = new ShareStateCommand.Delete(key, stateEpoch);
         results.add(coordinator.submit(command, result -> fill(partition, result)));
       }
     }

@@ -2,13 +2,10 @@ package io.barnabas.queues.state;
 
 import io.barnabas.reports.tags.TaggedField;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /** The fields that Barnabas adds to Kafka's state batches, both in requests and in records. */
 public final class RangeTags {
@@ -18,7 +15,9 @@ public final class RangeTags {
   public static Map<TaggedField, byte[]> of(StateRange range) {
     Map<TaggedField, byte[]> tags = new TreeMap<>();
     if (range.notBeforeMs() != 0) {
-      tags.put(TaggedField.RANGE_NOT_BEFORE, ByteBuffer.allocate(Long.BYTES).putLong(range.notBeforeMs()).array());
+      tags.put(
+          TaggedField.RANGE_NOT_BEFORE,
+          ByteBuffer.allocate(Long.BYTES).putLong(range.notBeforeMs()).array());
     }
     if (range.cause() != DeadLetterCause.NONE) {
       tags.put(TaggedField.RANGE_CAUSE, new byte[] {range.cause().id()});
@@ -37,8 +36,16 @@ public final class RangeTags {
       byte state,
       short deliveryCount,
       Function<TaggedField, Optional<byte[]>> tags) {
-    long notBeforeMs = tags.apply(TaggedField.RANGE_NOT_BEFORE).filter(bytes -> bytes.length == Long.BYTES).map(bytes -> ByteBuffer.wrap(bytes).getLong()).orElse(0L);
-    DeadLetterCause cause = tags.apply(TaggedField.RANGE_CAUSE).filter(bytes -> bytes.length == 1).map(bytes -> DeadLetterCause.of(bytes[0])).orElse(DeadLetterCause.NONE);
+    long notBeforeMs =
+        tags.apply(TaggedField.RANGE_NOT_BEFORE)
+            .filter(bytes -> bytes.length == Long.BYTES)
+            .map(bytes -> ByteBuffer.wrap(bytes).getLong())
+            .orElse(0L);
+    DeadLetterCause cause =
+        tags.apply(TaggedField.RANGE_CAUSE)
+            .filter(bytes -> bytes.length == 1)
+            .map(bytes -> DeadLetterCause.of(bytes[0]))
+            .orElse(DeadLetterCause.NONE);
     return new StateRange(
         firstOffset, lastOffset, DeliveryState.of(state), deliveryCount, notBeforeMs, cause);
   }

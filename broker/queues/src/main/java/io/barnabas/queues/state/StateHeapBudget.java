@@ -1,12 +1,9 @@
 package io.barnabas.queues.state;
 
 import io.barnabas.world.heap.HeapAllowance;
-import java.nio.ByteBuffer;
 import java.util.Collection;
-import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * Keeps the stored ranges within the share coordinator's heap. The response to a write tells the

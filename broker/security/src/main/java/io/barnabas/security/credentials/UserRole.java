@@ -4,7 +4,6 @@ import io.barnabas.reports.tags.TaggedField;
 import java.util.EnumSet;
 import java.util.Set;
 import org.apache.kafka.common.protocol.Message;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * What a SCRAM user is needed for. A node adds it to its description of the user, for {@code
@@ -24,15 +23,13 @@ public enum UserRole {
     this.tag = tag;
   }
 
-  
   public void addTo(Message description) {
     tag.mark(description);
   }
 
   public static Set<UserRole> in(Message description) {
     Set<UserRole> roles = EnumSet.allOf(UserRole.class);
-    roles.removeIf(
-        role -> !role.tag.isIn(description));
+    roles.removeIf(role -> !role.tag.isIn(description));
     return roles;
   }
 }

@@ -6,7 +6,6 @@ import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
 import io.barnabas.api.Feature;
 import io.barnabas.api.InternalTopic;
 import io.barnabas.api.Lifecycle;
-import io.barnabas.api.Route;
 import io.barnabas.api.audit.AuditTrail;
 import io.barnabas.api.pipeline.InternalClient;
 import io.barnabas.metadata.ClusterImage;
@@ -62,11 +61,6 @@ public record AuditFeature(
   /** Takes records from the node's first connection on, long before the feature is built. */
   public static AuditTrail newTrail(World world, NodeSettings settings) {
     return new AuditTrail(world, settings.nodeId(), settings.values().text(TOPIC).isPresent());
-  }
-
-  @Override
-  public List<Route<?>> routes() {
-    return List.of();
   }
 
   /** One partition, so that the records are in order. */

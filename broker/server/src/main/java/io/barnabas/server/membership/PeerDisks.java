@@ -4,9 +4,9 @@ import io.barnabas.control.membership.NodeIdentity;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.net.peers.Peers;
-import io.barnabas.reports.ReportFields;
 import io.barnabas.reports.node.DiskLatencyQuery;
 import io.barnabas.reports.node.DiskLatencyReport;
+import io.barnabas.reports.tags.OperationFields;
 import io.barnabas.world.Clock;
 import java.util.HashMap;
 import java.util.List;
@@ -102,7 +102,7 @@ final class PeerDisks {
 
   private CompletableFuture<OptionalLong> ask(ClusterImage image, int peer) {
     DescribeClusterRequestData request = new DescribeClusterRequestData();
-    ReportFields.addQuery(request, new DiskLatencyQuery());
+    OperationFields.addRequest(request, new DiskLatencyQuery());
     return self.brokerAddress(image, peer)
         .map(
             address ->
@@ -120,7 +120,7 @@ final class PeerDisks {
       return OptionalLong.empty();
     }
     long slowestMs =
-        ReportFields.report(response, new DiskLatencyQuery())
+        OperationFields.response(response, new DiskLatencyQuery())
             .map(DiskLatencyReport::slowestMs)
             .orElse(0L);
     return OptionalLong.of(TimeUnit.MILLISECONDS.toNanos(slowestMs));

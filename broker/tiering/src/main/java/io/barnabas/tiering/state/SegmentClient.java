@@ -8,12 +8,12 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.net.peers.PeerLimits;
-import io.barnabas.reports.Query;
-import io.barnabas.reports.ReportFields;
+import io.barnabas.reports.OperationRequest;
 import io.barnabas.reports.json.Json;
+import io.barnabas.reports.tags.OperationFields;
 import io.barnabas.settings.NodeSettings;
-import io.barnabas.tiering.state.SegmentsQuery.Request;
-import io.barnabas.tiering.state.SegmentsQuery.Response;
+import io.barnabas.tiering.state.SegmentRequests.Request;
+import io.barnabas.tiering.state.SegmentRequests.Response;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Sends requests to the coordinators of remote segments, each at most once. Requests gather while
- * one query to their node is under way, so that a failover takes few round trips. Thread-safe;
+ * one batch to their node is under way, so that a failover takes few round trips. Thread-safe;
  * never waits.
  */
 public final class SegmentClient implements AutoCloseable {
@@ -47,7 +47,7 @@ public final class SegmentClient implements AutoCloseable {
   private final int timeoutMs;
   private final Monitor lock;
 
-  /** Has an entry for each node with a query under way. Guarded by the lock. */
+  /** Has an entry for each node with a batch under way. Guarded by the lock. */
   private final Map<Integer, List<Waiting>> queues = new HashMap<>();
 
   public SegmentClient(
@@ -107,13 +107,13 @@ public final class SegmentClient implements AutoCloseable {
     if (batch.isEmpty()) {
       return;
     }
-    SegmentsQuery query = new SegmentsQuery(batch.stream().map(Waiting::request).toList());
+    SegmentRequests sent = new SegmentRequests(batch.stream().map(Waiting::request).toList());
     DescribeClusterRequestData message = new DescribeClusterRequestData();
-    ReportFields.addQuery(message, query);
+    OperationFields.addRequest(message, sent);
     var _ =
         brokers
             .send(node, ApiKeys.DESCRIBE_CLUSTER, VERSION, message, timeoutMs)
-            .thenAccept(reply -> complete(batch, query, (DescribeClusterResponseData) reply))
+            .thenAccept(reply -> complete(batch, sent, (DescribeClusterResponseData) reply))
             .whenComplete(
                 (_, failure) -> {
                   if (failure == null) {
@@ -130,16 +130,17 @@ public final class SegmentClient implements AutoCloseable {
       queues.remove(node);
     }
     List<Request> requests = queue.stream().map(Waiting::request).toList();
-    List<Waiting> first = queue.subList(0, Json.fitting(requests, Query.MAX_BYTES / 2).size());
+    List<Waiting> first =
+        queue.subList(0, Json.fitting(requests, OperationRequest.MAX_BYTES / 2).size());
     List<Waiting> batch = List.copyOf(first);
     first.clear();
     return batch;
   }
 
   private static void complete(
-      List<Waiting> batch, SegmentsQuery query, DescribeClusterResponseData reply) {
+      List<Waiting> batch, SegmentRequests sent, DescribeClusterResponseData reply) {
     List<Response> responses =
-        ReportFields.report(reply, query)
+        OperationFields.response(reply, sent)
             .orElseThrow(
                 () ->
                     new ApiException(

@@ -1,7 +1,8 @@
 package io.barnabas.tiering.state;
 
 import io.barnabas.api.InternalTopic;
-import io.barnabas.api.Reporter;
+import io.barnabas.api.Operation;
+import io.barnabas.api.OperationAcl;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.coordinator.runtime.CoordinatorOptions;
 import io.barnabas.coordinator.runtime.StateMemory;
@@ -9,16 +10,15 @@ import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.settings.NewTopicSettings;
 import io.barnabas.settings.NodeSettings;
-import io.barnabas.tiering.state.SegmentsQuery.Request;
-import io.barnabas.tiering.state.SegmentsQuery.Response;
-import io.barnabas.tiering.state.SegmentsQuery.Responses;
+import io.barnabas.tiering.state.SegmentRequests.Request;
+import io.barnabas.tiering.state.SegmentRequests.Response;
+import io.barnabas.tiering.state.SegmentRequests.Responses;
 import io.barnabas.world.World;
 import io.barnabas.world.heap.HeapShare;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.ApiException;
-import org.apache.kafka.common.protocol.Errors;
 
 /** This node's coordinator for the partitions of {@code __remote_segments} that it leads. */
 public record SegmentCoordinator(Coordinator<TieredLogs, SegmentCommand> runtime) {
@@ -73,20 +73,16 @@ public record SegmentCoordinator(Coordinator<TieredLogs, SegmentCommand> runtime
   }
 
   /** Serves the other nodes. */
-  public Reporter<?, ?> reporter() {
-    return Reporter.async(
-            SegmentsQuery.class,
-            (query, call) -> {
-              if (!call.access().allowsAsNode()) {
-                throw Errors.CLUSTER_AUTHORIZATION_FAILED.exception();
-              }
-              List<CompletableFuture<Response>> all =
-                  query.requests().stream().map(this::serve).toList();
-              return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
-                  .thenApply(
-                      _ -> new Responses(all.stream().map(CompletableFuture::join).toList()));
-            })
-        .forNodes();
+  public Operation operation() {
+    return Operation.async(
+        SegmentRequests.class,
+        OperationAcl.NODES,
+        (batch, _) -> {
+          List<CompletableFuture<Response>> all =
+              batch.requests().stream().map(this::serve).toList();
+          return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
+              .thenApply(_ -> new Responses(all.stream().map(CompletableFuture::join).toList()));
+        });
   }
 
   /** Never fails: the response has the error. */

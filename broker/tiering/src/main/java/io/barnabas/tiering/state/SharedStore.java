@@ -1,13 +1,14 @@
 package io.barnabas.tiering.state;
 
-import io.barnabas.api.Reporter;
+import io.barnabas.api.Operation;
+import io.barnabas.api.OperationAcl;
 import io.barnabas.api.pipeline.InternalClient;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.net.peers.PeerLimits;
 import io.barnabas.reports.Query;
-import io.barnabas.reports.ReportFields;
+import io.barnabas.reports.tags.OperationFields;
 import io.barnabas.reports.tiering.TieredPartition;
 import io.barnabas.tiering.s3.StoreSettings;
 import io.barnabas.tiering.state.StoreVotes.Vote;
@@ -41,11 +42,6 @@ public final class SharedStore implements AutoCloseable {
   record StoreProbeQuery(String namespace, long probe) implements Query<Sighting> {
     String key() {
       return namespace + "/_meta/probe-" + HexFormat.of().toHexDigits(probe);
-    }
-
-    @Override
-    public Class<Sighting> reportType() {
-      return Sighting.class;
     }
   }
 
@@ -167,7 +163,7 @@ public final class SharedStore implements AutoCloseable {
 
   private CompletableFuture<Vote> ask(int broker, StoreProbeQuery query) {
     DescribeClusterRequestData request = new DescribeClusterRequestData();
-    ReportFields.addQuery(request, query);
+    OperationFields.addRequest(request, query);
     return brokers
         .send(broker, ApiKeys.DESCRIBE_CLUSTER, VERSION, request, TIMEOUT_MS)
         .thenApply(reply -> vote((DescribeClusterResponseData) reply, query));
@@ -178,30 +174,27 @@ public final class SharedStore implements AutoCloseable {
     if (error != Errors.NONE && error != Errors.UNSUPPORTED_VERSION) {
       throw error.exception(response.errorMessage());
     }
-    return ReportFields.report(response, query)
+    return OperationFields.response(response, query)
         .map(sighting -> sighting.isFound() ? Vote.SAME : Vote.OTHER)
         .orElse(Vote.ABSTAINS);
   }
 
   /** Serves the other nodes. */
-  public Reporter<?, ?> reporter() {
-    return Reporter.async(
-            StoreProbeQuery.class,
-            (query, call) -> {
-              if (!call.access().allowsAsNode()) {
-                throw Errors.CLUSTER_AUTHORIZATION_FAILED.exception();
-              }
-              if (!Namespaces.isValid(query.namespace())) {
-                throw new InvalidRequestException("The namespace is invalid.");
-              }
-              CompletableFuture<Void> started = new CompletableFuture<>();
-              CompletableFuture<Sighting> sighting = started.thenApply(_ -> look(query));
-              node.world()
-                  .threads()
-                  .startPlatform("barnabas-tiering-probe", () -> started.complete(null));
-              return sighting;
-            })
-        .forNodes();
+  public Operation operation() {
+    return Operation.async(
+        StoreProbeQuery.class,
+        OperationAcl.NODES,
+        (query, _) -> {
+          if (!Namespaces.isValid(query.namespace())) {
+            throw new InvalidRequestException("The namespace is invalid.");
+          }
+          CompletableFuture<Void> started = new CompletableFuture<>();
+          CompletableFuture<Sighting> sighting = started.thenApply(_ -> look(query));
+          node.world()
+              .threads()
+              .startPlatform("barnabas-tiering-probe", () -> started.complete(null));
+          return sighting;
+        });
   }
 
   private Sighting look(StoreProbeQuery query) {

@@ -1,11 +1,11 @@
 package io.barnabas.control.membership;
 
-import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.control.ActiveController;
 import io.barnabas.control.Controller;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
+import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
@@ -308,8 +308,10 @@ public final class BrokerLifecycle implements AutoCloseable {
             .setRack(self.rack().orElse(null))
             .setLogDirs(self.directories())
             .setPreviousBrokerEpoch(previousEpoch);
-    TaggedFields.addUsedEpoch(request, files.usedWithEpoch(), files.begunRegistrations());
-    files.unforcedTopics().ifPresent(topics -> TaggedFields.addUnflushedTopics(request, topics));
+    MembershipFields.addUsedEpoch(request, files.usedWithEpoch(), files.begunRegistrations());
+    files
+        .unforcedTopics()
+        .ifPresent(topics -> MembershipFields.addUnflushedTopics(request, topics));
     StaleDirectories.in(request, files.usedEarlier());
     if (files.restored().isAny()) {
       TaggedField.RESTORED.mark(request);
@@ -331,7 +333,7 @@ public final class BrokerLifecycle implements AutoCloseable {
             .setWantShutDown(wantShutDown)
             .setOfflineLogDirs(now.offlineDirectories())
             .setCordonedLogDirs(cordoned);
-    TaggedFields.addFullDirectories(report, now.fullDirectories());
+    MembershipFields.addFullDirectories(report, now.fullDirectories());
     if (knowsOfRegistration()) {
       files.restored().see(controller.image(), self.id());
     }

@@ -168,7 +168,7 @@ public final class MembershipRequests {
             .toList(),
         files,
         old(request, before, files),
-        TaggedFields.unflushedTopics(request),
+        MembershipFields.unflushedTopics(request),
         before
             .filter(known -> sessions.isAlive(known.id(), known.epoch()))
             .filter(
@@ -189,7 +189,7 @@ public final class MembershipRequests {
     if (files == RegisterBroker.Files.OLD) {
       request
           .logDirs()
-          .forEach(each -> old.put(each, TaggedFields.usedEpoch(request).orElse(UNUSED)));
+          .forEach(each -> old.put(each, MembershipFields.usedEpoch(request).orElse(UNUSED)));
     }
     before.ifPresent(known -> old.putAll(StaleDirectories.before(request, known)));
     return old;
@@ -203,7 +203,7 @@ public final class MembershipRequests {
    */
   static boolean isSuccessor(
       BrokerRegistrationRequestData request, MetadataRecord.BrokerImage before) {
-    return (TaggedFields.hasFilesOf(request, before) || TaggedField.RESTORED.isIn(request))
+    return (MembershipFields.hasFilesOf(request, before) || TaggedField.RESTORED.isIn(request))
         && !before.directories().isEmpty()
         && before.directories().equals(request.logDirs())
         && before.endpoints().equals(endpoints(request));
@@ -230,7 +230,7 @@ public final class MembershipRequests {
             + " leader until an unclean election. If newer files do not exist any more, stop it,"
             + " run \"barnabas restore\" with its data directories, and start it",
         command.id(),
-        TaggedFields.usedEpoch(request).orElse(UNUSED),
+        MembershipFields.usedEpoch(request).orElse(UNUSED),
         before
             .map(known -> "the broker had epoch %s since".formatted(known.epoch()))
             .orElse("the broker was unregistered, so that they cannot be told from old ones"));
@@ -247,11 +247,11 @@ public final class MembershipRequests {
     // A cluster that was re-bootstrapped from one node's metadata may lack the last registrations.
     boolean newer =
         RebootstrappedBrokers.isGivenUp(before)
-            && TaggedFields.usedEpoch(request).orElse(UNUSED) > before.epoch();
+            && MembershipFields.usedEpoch(request).orElse(UNUSED) > before.epoch();
     return again
             || newer
-            || TaggedFields.usedEpoch(request).isEmpty()
-            || TaggedFields.hasFilesOf(request, before)
+            || MembershipFields.usedEpoch(request).isEmpty()
+            || MembershipFields.hasFilesOf(request, before)
         ? RegisterBroker.Files.CRASHED
         : RegisterBroker.Files.OLD;
   }
@@ -261,7 +261,7 @@ public final class MembershipRequests {
    * may rely on its records, and these files may be older than those.
    */
   private static RegisterBroker.Files unknownFiles(BrokerRegistrationRequestData request) {
-    return TaggedFields.usedEpoch(request).orElse(UNUSED) == UNUSED
+    return MembershipFields.usedEpoch(request).orElse(UNUSED) == UNUSED
         ? RegisterBroker.Files.CRASHED
         : RegisterBroker.Files.OLD;
   }
@@ -333,7 +333,7 @@ public final class MembershipRequests {
             request.wantShutDown(),
             request.offlineLogDirs(),
             Optional.ofNullable(request.cordonedLogDirs()),
-            TaggedFields.fullDirectories(request));
+            MembershipFields.fullDirectories(request));
     return responses.to(command, image);
   }
 

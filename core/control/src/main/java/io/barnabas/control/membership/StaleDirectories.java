@@ -1,7 +1,7 @@
 package io.barnabas.control.membership;
 
-import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
+import io.barnabas.reports.tags.TaggedField;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -11,7 +11,6 @@ import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * Lists, in a broker's registration, the data directories that it used less recently than its
@@ -65,11 +64,14 @@ final class StaleDirectories {
 
   private static Map<Uuid, DirectoryUse> all(BrokerRegistrationRequestData request) {
     Map<Uuid, DirectoryUse> uses = new HashMap<>();
-try {
- TaggedField.STALE_DIRECTORIES.find(request).ifPresent(bytes -> read(ByteBuffer.wrap(bytes), uses));
-} catch (BufferUnderflowException e) {
- throw new InvalidRequestException("The registration's list of stale directories is malformed", e);
-}
+    try {
+      TaggedField.STALE_DIRECTORIES
+          .find(request)
+          .ifPresent(bytes -> read(ByteBuffer.wrap(bytes), uses));
+    } catch (BufferUnderflowException e) {
+      throw new InvalidRequestException(
+          "The registration's list of stale directories is malformed", e);
+    }
     return uses;
   }
 

@@ -23,7 +23,7 @@ class MembershipRequestsTest {
 
   private static BrokerRegistrationRequestData request(
       Uuid incarnation, long previous, long used, Set<Uuid> begun) {
-    return TaggedFields.addUsedEpoch(
+    return MembershipFields.addUsedEpoch(
         new BrokerRegistrationRequestData()
             .setIncarnationId(incarnation)
             .setPreviousBrokerEpoch(previous),

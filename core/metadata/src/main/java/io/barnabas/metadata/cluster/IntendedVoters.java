@@ -1,14 +1,13 @@
 package io.barnabas.metadata.cluster;
 
-import java.nio.IntBuffer;
-import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.reports.tags.TaggedField;
 import java.nio.ByteBuffer;
+import java.nio.IntBuffer;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * The voters that the nodes' files ask for. The active controller adds them to its description of

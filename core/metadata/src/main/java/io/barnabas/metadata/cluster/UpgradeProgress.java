@@ -6,7 +6,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * How far a cluster is on its way to a newer release. The active controller adds it to its
@@ -19,7 +18,7 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
  * @param obstacle why it does not, as a sentence; may be empty
  */
 public record UpgradeProgress(short level, short newest, OptionalLong leftMs, String obstacle) {
-  
+
   private static final int BYTES = 2 * Short.BYTES + Long.BYTES;
   private static final long NONE = -1;
 
@@ -37,7 +36,10 @@ public record UpgradeProgress(short level, short newest, OptionalLong leftMs, St
 
   /** The progress in a response; empty if the response is from the first release. */
   public static Optional<UpgradeProgress> in(ApiMessage answer) {
-    return TaggedField.UPGRADE_PROGRESS.find(answer).filter(bytes -> bytes.length >= BYTES).map(bytes -> read(ByteBuffer.wrap(bytes)));
+    return TaggedField.UPGRADE_PROGRESS
+        .find(answer)
+        .filter(bytes -> bytes.length >= BYTES)
+        .map(bytes -> read(ByteBuffer.wrap(bytes)));
   }
 
   private static UpgradeProgress read(ByteBuffer bytes) {

@@ -8,14 +8,12 @@ import io.barnabas.reports.tags.TaggedField;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.message.AlterPartitionRequestData.PartitionData;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * The tagged field of AlterPartition in which a leader says why followers leave the ISR. Kafka has
  * no such field, and controllers of earlier releases ignore it.
  */
 public final class IsrCausesField {
-  
 
   /** Enough for the causes of a thousand followers. */
   private static final int MAX_BYTES = 16 << 10;
@@ -36,8 +34,11 @@ public final class IsrCausesField {
 
   /** The causes in a proposal; none if the field is missing or cannot be read. */
   public static List<Cause> in(PartitionData partition) {
-    return TaggedField.ISR_CAUSES.find(partition).filter(bytes -> bytes.length <= MAX_BYTES).stream()
-.flatMap(bytes -> read(bytes).stream())
+    return TaggedField.ISR_CAUSES
+        .find(partition)
+        .filter(bytes -> bytes.length <= MAX_BYTES)
+        .stream()
+        .flatMap(bytes -> read(bytes).stream())
         .filter(cause -> KNOWN_TO_LEADERS.contains(cause.type()))
         .toList();
   }

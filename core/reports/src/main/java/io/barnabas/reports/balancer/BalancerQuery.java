@@ -40,9 +40,4 @@ public record BalancerQuery(
   public static BalancerQuery watching(List<Name> watched) {
     return new BalancerQuery(Optional.empty(), OptionalInt.empty(), 0, 0, watched);
   }
-
-  @Override
-  public Class<BalancerReport> reportType() {
-    return BalancerReport.class;
-  }
 }

@@ -16,9 +16,4 @@ public record PinsQuery(Optional<String> topic, int from) implements Query<PinsR
       throw new IllegalArgumentException("A page begins at 0 or later.");
     }
   }
-
-  @Override
-  public Class<PinsReport> reportType() {
-    return PinsReport.class;
-  }
 }

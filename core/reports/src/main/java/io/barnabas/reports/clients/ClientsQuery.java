@@ -61,9 +61,4 @@ public record ClientsQuery(
   public ClientsQuery includingPartitions() {
     return new ClientsQuery(clientIds, hosts, topics, refusedOnly, true, limit);
   }
-
-  @Override
-  public Class<ClientsReport> reportType() {
-    return ClientsReport.class;
-  }
 }

@@ -16,9 +16,4 @@ public record CausesQuery(List<TopicPartition> partitions) implements Query<Caus
           "Name at most %s partitions.".formatted(PartitionsQuery.MAX_LIMIT));
     }
   }
-
-  @Override
-  public Class<CausesReport> reportType() {
-    return CausesReport.class;
-  }
 }

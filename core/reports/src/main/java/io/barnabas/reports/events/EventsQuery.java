@@ -83,9 +83,4 @@ public record EventsQuery(
   public EventsQuery current() {
     return new EventsQuery(kinds, topic, partition, node, sinceMs, untilMs, after, true, limit);
   }
-
-  @Override
-  public Class<EventsReport> reportType() {
-    return EventsReport.class;
-  }
 }

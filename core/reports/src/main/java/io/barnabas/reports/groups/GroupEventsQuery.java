@@ -36,9 +36,4 @@ public record GroupEventsQuery(
   public GroupEventsQuery following(Map<Integer, Long> cursor) {
     return new GroupEventsQuery(group, sinceMs, untilMs, Optional.of(Map.copyOf(cursor)), limit);
   }
-
-  @Override
-  public Class<GroupEventsReport> reportType() {
-    return GroupEventsReport.class;
-  }
 }

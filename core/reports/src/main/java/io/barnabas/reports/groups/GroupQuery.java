@@ -3,9 +3,4 @@ package io.barnabas.reports.groups;
 import io.barnabas.reports.Query;
 
 /** Asks a group's coordinator; other nodes refuse. Needs Describe on the group. */
-public record GroupQuery(String group) implements Query<GroupReport> {
-  @Override
-  public Class<GroupReport> reportType() {
-    return GroupReport.class;
-  }
-}
+public record GroupQuery(String group) implements Query<GroupReport> {}

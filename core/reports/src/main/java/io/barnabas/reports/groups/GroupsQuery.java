@@ -15,9 +15,4 @@ public record GroupsQuery(Optional<String> search, Optional<String> topic, int m
   public GroupsQuery(Optional<String> search, Optional<String> topic) {
     this(search, topic, 0);
   }
-
-  @Override
-  public Class<GroupsReport> reportType() {
-    return GroupsReport.class;
-  }
 }

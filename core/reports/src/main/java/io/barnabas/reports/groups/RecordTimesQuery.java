@@ -19,9 +19,4 @@ public record RecordTimesQuery(Map<String, Map<Integer, Long>> offsets)
    * @param timeMs the leader's clock
    */
   public record Report(long timeMs, Map<String, Map<Integer, Long>> timestampsMs) {}
-
-  @Override
-  public Class<Report> reportType() {
-    return Report.class;
-  }
 }

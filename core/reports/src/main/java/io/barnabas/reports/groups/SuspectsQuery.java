@@ -15,9 +15,4 @@ public record SuspectsQuery(Optional<String> search, Optional<String> topic, boo
     implements Query<SuspectsReport> {
   public static final SuspectsQuery ALL =
       new SuspectsQuery(Optional.empty(), Optional.empty(), false);
-
-  @Override
-  public Class<SuspectsReport> reportType() {
-    return SuspectsReport.class;
-  }
 }

@@ -30,9 +30,4 @@ public record MirrorPartitionsQuery(
       throw new IllegalArgumentException("A page's start and limit are 0 or more.");
     }
   }
-
-  @Override
-  public Class<Page> reportType() {
-    return Page.class;
-  }
 }

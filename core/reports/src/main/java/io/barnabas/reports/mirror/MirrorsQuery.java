@@ -13,9 +13,4 @@ import java.util.Optional;
 public record MirrorsQuery(Optional<String> mirror, Optional<String> topic, String afterTopic)
     implements Query<MirrorsReport> {
   public static final MirrorsQuery ALL = new MirrorsQuery(Optional.empty(), Optional.empty(), "");
-
-  @Override
-  public Class<MirrorsReport> reportType() {
-    return MirrorsReport.class;
-  }
 }

@@ -5,9 +5,4 @@ import io.barnabas.reports.Query;
 /**
  * Asks a broker to fsync a file in each log directory, and how slow its disks are. Only for nodes.
  */
-public record DiskLatencyQuery() implements Query<DiskLatencyReport> {
-  @Override
-  public Class<DiskLatencyReport> reportType() {
-    return DiskLatencyReport.class;
-  }
-}
+public record DiskLatencyQuery() implements Query<DiskLatencyReport> {}

@@ -3,10 +3,4 @@ package io.barnabas.reports.node;
 import io.barnabas.reports.Query;
 
 /** Asks for the state of a node. Needs Describe on the cluster. */
-public record NodeQuery() implements Query<NodeReport> {
-
-  @Override
-  public Class<NodeReport> reportType() {
-    return NodeReport.class;
-  }
-}
+public record NodeQuery() implements Query<NodeReport> {}

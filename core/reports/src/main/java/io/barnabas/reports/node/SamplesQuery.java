@@ -8,10 +8,4 @@ import io.barnabas.reports.Query;
  * @param afterMs leaves out the samples up to this time
  * @param limit asks for only so many of the newest
  */
-public record SamplesQuery(long afterMs, int limit) implements Query<SamplesReport> {
-
-  @Override
-  public Class<SamplesReport> reportType() {
-    return SamplesReport.class;
-  }
-}
+public record SamplesQuery(long afterMs, int limit) implements Query<SamplesReport> {}

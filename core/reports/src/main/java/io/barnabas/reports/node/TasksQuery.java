@@ -3,9 +3,4 @@ package io.barnabas.reports.node;
 import io.barnabas.reports.Query;
 
 /** Asks a node for the outcomes of its background tasks. Needs Describe on the cluster. */
-public record TasksQuery() implements Query<TasksReport> {
-  @Override
-  public Class<TasksReport> reportType() {
-    return TasksReport.class;
-  }
-}
+public record TasksQuery() implements Query<TasksReport> {}

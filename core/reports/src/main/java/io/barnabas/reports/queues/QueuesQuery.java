@@ -11,9 +11,4 @@ import java.util.Optional;
  * @param suspectsOnly selects by {@link QueuePartition#needsLook}. An older release ignores it
  */
 public record QueuesQuery(Optional<String> group, boolean suspectsOnly)
-    implements Query<QueuesReport> {
-  @Override
-  public Class<QueuesReport> reportType() {
-    return QueuesReport.class;
-  }
-}
+    implements Query<QueuesReport> {}

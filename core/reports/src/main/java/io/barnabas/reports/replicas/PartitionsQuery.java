@@ -25,9 +25,4 @@ public record PartitionsQuery(Optional<String> topic, boolean problemsOnly, int 
   public static PartitionsQuery of(String topic, int partition) {
     return new PartitionsQuery(Optional.of(topic), false, partition, 1);
   }
-
-  @Override
-  public Class<PartitionsReport> reportType() {
-    return PartitionsReport.class;
-  }
 }

@@ -8,10 +8,4 @@ import java.util.OptionalInt;
  * Describe and DescribeConfigs on the topic.
  */
 public record RetentionQuery(String topic, OptionalInt partition)
-    implements Query<RetentionReport> {
-
-  @Override
-  public Class<RetentionReport> reportType() {
-    return RetentionReport.class;
-  }
-}
+    implements Query<RetentionReport> {}

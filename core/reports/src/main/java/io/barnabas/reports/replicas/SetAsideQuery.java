@@ -12,9 +12,4 @@ import java.util.OptionalInt;
 public record SetAsideQuery(Optional<String> topic, OptionalInt partition)
     implements Query<SetAsideReport> {
   public static final SetAsideQuery ALL = new SetAsideQuery(Optional.empty(), OptionalInt.empty());
-
-  @Override
-  public Class<SetAsideReport> reportType() {
-    return SetAsideReport.class;
-  }
 }

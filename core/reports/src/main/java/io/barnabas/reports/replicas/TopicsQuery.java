@@ -8,10 +8,4 @@ import io.barnabas.reports.Query;
  * @param contains a part of the name, in any case; may be empty
  * @param after the last name of the previous report; empty for the first
  */
-public record TopicsQuery(String contains, String after) implements Query<TopicsReport> {
-
-  @Override
-  public Class<TopicsReport> reportType() {
-    return TopicsReport.class;
-  }
-}
+public record TopicsQuery(String contains, String after) implements Query<TopicsReport> {}

@@ -75,6 +75,11 @@ public enum TaggedField {
     return meaning;
   }
 
+  /** Whether a message has any field that Kafka's library does not know. */
+  public static boolean anyIn(Message message) {
+    return !message.unknownTaggedFields().isEmpty();
+  }
+
   /** Adds the field. The protocol wants a message's fields in the order of their tags. */
   public void put(Message message, byte[] bytes) {
     message.unknownTaggedFields().add(new RawTaggedField(number, bytes));

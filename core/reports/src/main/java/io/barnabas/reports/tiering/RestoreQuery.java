@@ -9,9 +9,4 @@ public record RestoreQuery() implements Query<RestoreReport> {
 
   /** The cluster-wide setting that lets the restored cluster delete the source's objects. */
   public static final String ADOPT = "remote.storage.restore.adopt";
-
-  @Override
-  public Class<RestoreReport> reportType() {
-    return RestoreReport.class;
-  }
 }

@@ -9,9 +9,4 @@ import java.util.Optional;
  *
  * @param topic empty for all topics
  */
-public record TieringQuery(Optional<String> topic) implements Query<TieringReport> {
-  @Override
-  public Class<TieringReport> reportType() {
-    return TieringReport.class;
-  }
-}
+public record TieringQuery(Optional<String> topic) implements Query<TieringReport> {}

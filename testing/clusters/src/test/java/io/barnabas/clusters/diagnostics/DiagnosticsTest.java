@@ -10,7 +10,6 @@ import io.barnabas.clusters.fixtures.SimulatedCluster;
 import io.barnabas.clusters.fixtures.TransactionalClient;
 import io.barnabas.replica.Replica;
 import io.barnabas.reports.Query;
-import io.barnabas.reports.ReportFields;
 import io.barnabas.reports.node.DiskReport;
 import io.barnabas.reports.node.DiskState;
 import io.barnabas.reports.node.NodeQuery;
@@ -25,6 +24,7 @@ import io.barnabas.reports.replicas.PartitionsQuery;
 import io.barnabas.reports.replicas.ReplicaReport;
 import io.barnabas.reports.replicas.RetentionQuery;
 import io.barnabas.reports.replicas.TopicsQuery;
+import io.barnabas.reports.tags.OperationFields;
 import io.barnabas.server.Node;
 import io.barnabas.server.NodeCatalog;
 import io.barnabas.server.NodeWatch;
@@ -57,11 +57,11 @@ class DiagnosticsTest {
 
   private static <R> R ask(TestClient client, Query<R> query) throws IOException {
     DescribeClusterRequestData request = new DescribeClusterRequestData();
-    ReportFields.addQuery(request, query);
+    OperationFields.addRequest(request, query);
     DescribeClusterResponseData response =
         client.call(ApiKeys.DESCRIBE_CLUSTER, 2, request, DescribeClusterResponseData.class);
     assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.NONE);
-    return ReportFields.report(response, query).orElseThrow();
+    return OperationFields.response(response, query).orElseThrow();
   }
 
   private record Lone(SimulatedWorld world, TestClient client) {

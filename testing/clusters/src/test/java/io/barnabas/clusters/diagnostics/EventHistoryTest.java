@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.api.simulated.Requests;
 import io.barnabas.api.simulated.TestClient;
 import io.barnabas.clusters.fixtures.SimulatedCluster;
-import io.barnabas.reports.ReportFields;
 import io.barnabas.reports.events.Event;
 import io.barnabas.reports.events.EventKind;
 import io.barnabas.reports.events.EventsQuery;
 import io.barnabas.reports.events.EventsReport;
+import io.barnabas.reports.tags.OperationFields;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.SimulatedDisk;
 import java.io.IOException;
@@ -102,11 +102,11 @@ class EventHistoryTest {
 
   private static EventsReport ask(SimulatedCluster cluster, int node, EventsQuery query) {
     DescribeClusterRequestData request = new DescribeClusterRequestData();
-    ReportFields.addQuery(request, query);
+    OperationFields.addRequest(request, query);
     try (TestClient client = cluster.client(node)) {
       DescribeClusterResponseData response =
           client.call(ApiKeys.DESCRIBE_CLUSTER, 2, request, DescribeClusterResponseData.class);
-      return ReportFields.report(response, query).orElseThrow();
+      return OperationFields.response(response, query).orElseThrow();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -33,6 +33,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
@@ -152,7 +153,12 @@ class SharedConnectionTest {
           ServedVersions.with(
               List.of(
                   new EnvelopeHandler(
-                      controller, Admission.UNLIMITED, List.of(topics, removal, broken, older)),
+                      controller,
+                      Admission.UNLIMITED,
+                      request ->
+                          Stream.<ApiHandler<?>>of(topics, removal, broken, older)
+                              .filter(each -> each.api() == request.api())
+                              .findAny()),
                   topics,
                   removal,
                   broken,

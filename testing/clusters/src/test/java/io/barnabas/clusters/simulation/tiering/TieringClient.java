@@ -9,7 +9,7 @@ import io.barnabas.clusters.simulation.Operator;
 import io.barnabas.clusters.simulation.causes.InjectedFaults;
 import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.reports.Query;
-import io.barnabas.reports.ReportFields;
+import io.barnabas.reports.tags.OperationFields;
 import io.barnabas.reports.tiering.RestoreQuery;
 import io.barnabas.reports.tiering.RestoreReport;
 import io.barnabas.tiering.state.SegmentSettings;
@@ -86,12 +86,12 @@ final class TieringClient {
 
   <R> R query(int node, Query<R> query) {
     DescribeClusterRequestData request = new DescribeClusterRequestData();
-    ReportFields.addQuery(request, query);
+    OperationFields.addRequest(request, query);
     return run.awaitResult(
         "a report",
         () ->
             ask(node, request, DescribeClusterResponseData.class)
-                .flatMap(response -> ReportFields.report(response, query)));
+                .flatMap(response -> OperationFields.response(response, query)));
   }
 
   void create(String name, List<Integer> replicas, Map<String, String> settings) {

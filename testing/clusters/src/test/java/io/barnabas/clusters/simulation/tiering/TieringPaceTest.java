@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.clusters.simulation.Client;
 import io.barnabas.metadata.RemoteSegmentsTopic;
-import io.barnabas.reports.ReportFields;
+import io.barnabas.reports.tags.OperationFields;
 import io.barnabas.reports.tiering.RestoreQuery;
 import io.barnabas.reports.tiering.TieringStats;
 import io.barnabas.tiering.state.SegmentSettings;
@@ -133,7 +133,7 @@ class TieringPaceTest {
           }
           cluster.bucket().hold((method, prefix) -> method.equals("list") && prefix.isEmpty());
           var slow = new DescribeClusterRequestData();
-          ReportFields.addQuery(slow, new RestoreQuery());
+          OperationFields.addRequest(slow, new RestoreQuery());
           for (int i = 0; i < REPORT_PLACES; i++) {
             new Client(cluster, "watcher").tell(coordinator, ApiKeys.DESCRIBE_CLUSTER, 2, slow);
           }

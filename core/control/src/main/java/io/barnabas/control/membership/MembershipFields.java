@@ -1,10 +1,9 @@
 package io.barnabas.control.membership;
 
-import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
+import io.barnabas.reports.tags.TaggedField;
 import java.nio.ByteBuffer;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -14,13 +13,12 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /** The tagged fields that Barnabas adds to the registrations and heartbeats of brokers. */
-final class TaggedFields {
+final class MembershipFields {
   private static final int ID_BYTES = 2 * Long.BYTES;
 
-  private TaggedFields() {}
+  private MembershipFields() {}
 
   /**
    * States how old a broker's files are: the epoch of their last use, and the incarnations that
@@ -45,7 +43,9 @@ final class TaggedFields {
    */
   static boolean hasFilesOf(BrokerRegistrationRequestData request, BrokerImage broker) {
     return usedEpoch(request).equals(OptionalLong.of(broker.epoch()))
-        || ids(request, TaggedField.BEGUN_REGISTRATIONS).orElse(Set.of()).contains(broker.incarnation());
+        || ids(request, TaggedField.BEGUN_REGISTRATIONS)
+            .orElse(Set.of())
+            .contains(broker.incarnation());
   }
 
   /**
@@ -83,7 +83,9 @@ final class TaggedFields {
 
   /** The ids in the field; empty if the message has no such field. */
   private static Optional<Set<Uuid>> ids(ApiMessage message, TaggedField tag) {
-    return tag.find(message).filter(bytes -> bytes.length % ID_BYTES == 0).map(bytes -> ids(ByteBuffer.wrap(bytes)));
+    return tag.find(message)
+        .filter(bytes -> bytes.length % ID_BYTES == 0)
+        .map(bytes -> ids(ByteBuffer.wrap(bytes)));
   }
 
   private static Set<Uuid> ids(ByteBuffer bytes) {

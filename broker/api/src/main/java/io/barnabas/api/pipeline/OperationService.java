@@ -1,53 +1,52 @@
 package io.barnabas.api.pipeline;
 
-import io.barnabas.api.Feature;
 import io.barnabas.api.Futures;
-import io.barnabas.api.Reporter;
+import io.barnabas.api.Operation;
+import io.barnabas.api.Operation.InDescribeCluster;
 import io.barnabas.api.quotas.QuotaKind;
 import io.barnabas.api.quotas.Quotas;
 import io.barnabas.control.FutureFailures;
 import io.barnabas.net.Call;
+import io.barnabas.reports.OperationRequest;
 import io.barnabas.reports.Query;
-import io.barnabas.reports.ReportFields;
 import io.barnabas.reports.json.InvalidJsonException;
 import io.barnabas.reports.json.Json;
+import io.barnabas.reports.tags.OperationFields;
+import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.Printable;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Answers queries with the features' {@link Reporter}s. A report may take long to compute, so it
- * runs on a platform thread, where it cannot keep connections from their carrier threads. These
- * threads exist only while there is work. Thread-safe.
+ * Serves the operations that travel as JSON. A report may take long to compute, so handlers run on
+ * platform threads, where they cannot keep connections from their carrier threads. These threads
+ * exist only while there is work. Thread-safe.
  */
-final class ReportService {
+final class OperationService {
   static final int MAX_THREADS = 2;
 
-  /** The queries that have no response yet. A connection has at most one. */
-  static final int MAX_OPEN_QUERIES = 64;
+  /** The requests that have no response yet. A connection has at most one. */
+  static final int MAX_OPEN_REQUESTS = 64;
 
   private static final int LIMIT_MS = 4_000;
   private static final int MAX_NAME_LENGTH = 100;
 
   private final World world;
   private final Quotas quotas;
-  private final Map<String, Reporter<?, ?>> reporters;
-  private final AtomicInteger openQueries = new AtomicInteger();
+
+  private final AtomicInteger openRequests = new AtomicInteger();
   private final Monitor lock;
 
   /** Guarded by {@link #lock}, as is {@link #threads}. */
@@ -55,35 +54,30 @@ final class ReportService {
 
   private int threads;
 
-  ReportService(World world, Quotas quotas, List<Feature> features) {
+  OperationService(World world, Quotas quotas) {
     this.world = world;
     this.quotas = quotas;
     lock = world.threads().newMonitor();
-    reporters =
-        features.stream()
-            .flatMap(feature -> feature.reporters().stream())
-            .collect(
-                Collectors.toUnmodifiableMap(
-                    each -> ReportFields.nameOf(each.queryType()), each -> each));
   }
 
-  boolean isForNodes(DescribeClusterRequestData request) {
-    return ReportFields.queryName(request)
-        .map(reporters::get)
-        .filter(Reporter::isForNodes)
-        .isPresent();
-  }
-
-  /** Answers the call with the response, and with the report or an error in it. */
-  void answer(DescribeClusterRequestData request, DescribeClusterResponseData response, Call call) {
-    CompletableFuture<byte[]> report = admit(request, call);
-    call.holdUntil(report.exceptionally(_ -> new byte[0]));
+  /** Responds with the carrier's response, and the operation's response or an error in it. */
+  void answer(
+      Optional<Operation> known,
+      DescribeClusterRequestData request,
+      DescribeClusterResponseData response,
+      Call call) {
+    CompletableFuture<byte[]> result =
+        known.map(each -> admit(each, request, call)).orElseGet(() -> unknown(request));
+    if (known.filter(Operation::isForwarded).isEmpty()) {
+      // The connection of a forwarded request carries those of other clients too.
+      call.holdUntil(result.exceptionally(_ -> new byte[0]));
+    }
     Futures.answer(
         call,
-        report.handle(
+        result.handle(
             (json, failure) -> {
               if (failure == null) {
-                ReportFields.addReport(response, json);
+                TaggedField.OPERATION_RESPONSE.put(response, json);
                 return response;
               }
               return response
@@ -92,21 +86,22 @@ final class ReportService {
             }));
   }
 
-  private CompletableFuture<byte[]> admit(DescribeClusterRequestData request, Call call) {
-    String name = ReportFields.queryName(request).orElseThrow();
-    byte[] json = ReportFields.queryJson(request).orElseGet(() -> new byte[0]);
-    Reporter<?, ?> reporter = reporters.get(name);
-    if (reporter == null) {
+  private static CompletableFuture<byte[]> unknown(DescribeClusterRequestData request) {
+    String name = Printable.line(OperationFields.name(request).orElseThrow(), MAX_NAME_LENGTH);
+    return refusal(
+        Errors.UNSUPPORTED_VERSION, "This node does not know the query %s.".formatted(name));
+  }
+
+  private CompletableFuture<byte[]> admit(
+      Operation operation, DescribeClusterRequestData request, Call call) {
+    byte[] json = TaggedField.OPERATION_REQUEST.find(request).orElseGet(() -> new byte[0]);
+    if (json.length > OperationRequest.MAX_BYTES) {
       return refusal(
-          Errors.UNSUPPORTED_VERSION,
-          "This node does not know the query %s.".formatted(Printable.line(name, MAX_NAME_LENGTH)));
+          Errors.INVALID_REQUEST,
+          "A query may have at most %s bytes.".formatted(OperationRequest.MAX_BYTES));
     }
-    if (json.length > Query.MAX_BYTES) {
-      return refusal(
-          Errors.INVALID_REQUEST, "A query may have at most %s bytes.".formatted(Query.MAX_BYTES));
-    }
-    if (openQueries.incrementAndGet() > MAX_OPEN_QUERIES) {
-      openQueries.decrementAndGet();
+    if (openRequests.incrementAndGet() > MAX_OPEN_REQUESTS) {
+      openRequests.decrementAndGet();
       return refusal(
           Errors.THROTTLING_QUOTA_EXCEEDED, "This node is busy with other queries. Try again.");
     }
@@ -114,30 +109,31 @@ final class ReportService {
     return Futures.within(
         world,
         LIMIT_MS,
-        report(reporter, json, call).whenComplete((_, _) -> openQueries.decrementAndGet()));
+        serve(operation, json, call).whenComplete((_, _) -> openRequests.decrementAndGet()));
   }
 
   private static CompletableFuture<byte[]> refusal(Errors error, String sentence) {
     return CompletableFuture.failedFuture(error.exception(sentence));
   }
 
-  private <Q extends Query<R>, R> CompletableFuture<byte[]> report(
-      Reporter<Q, R> reporter, byte[] json, Call call) {
+  private CompletableFuture<byte[]> serve(Operation operation, byte[] json, Call call) {
     Executor worker = task -> execute(() -> runCharged(task, call));
     long deadlineNanos = world.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(LIMIT_MS);
     return CompletableFuture.completedFuture(json)
         .thenComposeAsync(
-            query -> {
+            bytes -> {
               if (world.clock().nanoTime() - deadlineNanos >= 0) {
                 return refusal(Errors.REQUEST_TIMED_OUT, "Other queries took too long. Try again.");
               }
-              CompletableFuture<R> report =
-                  reporter.answer().apply(decode(query, reporter.queryType()), call);
+              Object request = decode(bytes, operation.request());
+              operation.acl().check(call.access());
+              CompletableFuture<?> response =
+                  ((InDescribeCluster) operation.carrier()).handler().apply(request, call);
               // Behind the other queries, the reports of all of them would be in the heap at once.
-              return report.isDone()
-                  ? report.thenApply(ReportService::encode)
-                  : Futures.within(world, LIMIT_MS, report)
-                      .thenApplyAsync(ReportService::encode, worker);
+              return response.isDone()
+                  ? response.thenApply(OperationService::encode)
+                  : Futures.within(world, LIMIT_MS, response)
+                      .thenApplyAsync(OperationService::encode, worker);
             },
             worker);
   }
@@ -150,8 +146,8 @@ final class ReportService {
     }
   }
 
-  private static byte[] encode(Object report) {
-    byte[] json = Json.bytesOf(report);
+  private static byte[] encode(Object response) {
+    byte[] json = Json.bytesOf(response);
     if (json.length > Query.MAX_REPORT_BYTES) {
       throw Errors.MESSAGE_TOO_LARGE.exception(
           "The report has more than %s bytes. Ask for less.".formatted(Query.MAX_REPORT_BYTES));

@@ -1,7 +1,7 @@
 package io.barnabas.tiering.state;
 
 import io.barnabas.control.FutureFailures;
-import io.barnabas.reports.Query;
+import io.barnabas.reports.OperationRequest;
 import io.barnabas.tiering.state.SegmentCommand.Append;
 import io.barnabas.tiering.state.SegmentCommand.Claim;
 import io.barnabas.tiering.state.SegmentCommand.RaiseStart;
@@ -10,8 +10,10 @@ import java.util.Optional;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.Errors;
 
-/** A node's requests to a coordinator. Kafka has no API for them, so they travel as a query. */
-record SegmentsQuery(List<Request> requests) implements Query<SegmentsQuery.Responses> {
+/** A node's requests to a coordinator, which commit and search remote segments. */
+@OperationRequest.Named("SegmentsQuery")
+record SegmentRequests(List<Request> requests)
+    implements OperationRequest<SegmentRequests.Responses> {
   /** One of the components is present. */
   record Request(
       Optional<Claim> claim,
@@ -59,9 +61,4 @@ record SegmentsQuery(List<Request> requests) implements Query<SegmentsQuery.Resp
 
   /** In the order of the requests. */
   record Responses(List<Response> responses) {}
-
-  @Override
-  public Class<Responses> reportType() {
-    return Responses.class;
-  }
 }
