@@ -41,7 +41,7 @@ public record BalancerFeature(
 
   @Override
   public List<Operation> operations() {
-    var handler = AlterPartitionReassignmentsHandler.ofBalancer(world, controller);
+    var handler = new AlterPartitionReassignmentsHandler(world, controller);
     return List.of(
         Operation.inReassignments(BalancerRequest.class, TaggedField.BALANCER_REQUEST, handler)
             .forwarded()

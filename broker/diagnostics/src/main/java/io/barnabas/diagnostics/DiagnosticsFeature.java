@@ -1,8 +1,10 @@
 package io.barnabas.diagnostics;
 
+import static io.barnabas.api.OperationAcl.BY_RESOURCE;
+import static io.barnabas.api.OperationAcl.DESCRIBE_CLUSTER;
+
 import io.barnabas.api.Feature;
 import io.barnabas.api.Operation;
-import io.barnabas.api.OperationAcl;
 import io.barnabas.api.TaskReports;
 import io.barnabas.control.Controller;
 import io.barnabas.log.directory.DamagedFolders.Damaged;
@@ -76,20 +78,13 @@ public final class DiagnosticsFeature implements Feature {
     TopicReports topics =
         new TopicReports(world.clock(), settings, controller::image, storage, traffic);
     return List.of(
-        Operation.of(TopicsQuery.class, OperationAcl.BY_RESOURCE, topics::topics),
-        Operation.of(PartitionsQuery.class, OperationAcl.BY_RESOURCE, topics::partitions),
-        Operation.of(RetentionQuery.class, OperationAcl.BY_RESOURCE, topics::retention),
-        Operation.of(SetAsideQuery.class, OperationAcl.BY_RESOURCE, this::setAside),
-        Operation.of(
-            NodeQuery.class, OperationAcl.DESCRIBE_CLUSTER, (_, call) -> node(call.access())),
-        Operation.of(
-            TasksQuery.class,
-            OperationAcl.DESCRIBE_CLUSTER,
-            (_, _) -> TaskReports.of(world.tasks())),
-        Operation.of(
-            SamplesQuery.class,
-            OperationAcl.DESCRIBE_CLUSTER,
-            (query, _) -> lastHour.report(query)),
+        Operation.of(TopicsQuery.class, BY_RESOURCE, topics::topics),
+        Operation.of(PartitionsQuery.class, BY_RESOURCE, topics::partitions),
+        Operation.of(RetentionQuery.class, BY_RESOURCE, topics::retention),
+        Operation.of(SetAsideQuery.class, BY_RESOURCE, this::setAside),
+        Operation.of(NodeQuery.class, DESCRIBE_CLUSTER, (_, call) -> node(call.access())),
+        Operation.of(TasksQuery.class, DESCRIBE_CLUSTER, (_, _) -> TaskReports.of(world.tasks())),
+        Operation.of(SamplesQuery.class, DESCRIBE_CLUSTER, (query, _) -> lastHour.report(query)),
         latency.operation());
   }
 

@@ -59,7 +59,8 @@ class GroupReportsTest {
   private static final SuspectsQuery WITH_UNUSED =
       new SuspectsQuery(Optional.empty(), Optional.empty(), true);
 
-  private record Fixture(DataNode node, Groups groups, LagSampler lags, List<Operation> operations) {
+  private record Fixture(
+      DataNode node, Groups groups, LagSampler lags, List<Operation> operations) {
     <R> R ask(Query<R> query, Access access) {
       Operation operation =
           operations.stream().filter(it -> it.request().isInstance(query)).findAny().orElseThrow();

@@ -170,6 +170,29 @@ class ReportTransportTest {
   }
 
   @Test
+  void theDeclaredAclIsCheckedBeforeTheHandlerRuns() {
+    ControlNode.run(
+        node -> {
+          AtomicInteger served = new AtomicInteger();
+          Operation guarded =
+              Operation.of(
+                  Repeat.class,
+                  OperationAcl.DESCRIBE_CLUSTER,
+                  (_, _) -> new Text("x".repeat(served.incrementAndGet())));
+          Fixture fixture = Fixture.of(node, () -> List.of(guarded));
+          DescribeClusterRequestData request = new DescribeClusterRequestData();
+          OperationFields.addRequest(request, new Repeat(1));
+          FakeCall denied = new FakeCall(2, "c", (_, _, _) -> false);
+
+          fixture.handler().handle(request, denied);
+
+          assertThat(error(denied)).isEqualTo(Errors.CLUSTER_AUTHORIZATION_FAILED);
+          assertThat(served).hasValue(0);
+          assertThat(error(fixture.send(request))).isEqualTo(Errors.NONE);
+        });
+  }
+
+  @Test
   void slowReportsRunTwoAtATimeAndTooManyAreRefused() {
     ControlNode.run(
         node -> {

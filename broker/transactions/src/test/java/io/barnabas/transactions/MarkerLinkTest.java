@@ -8,7 +8,6 @@ import io.barnabas.api.Route;
 import io.barnabas.api.simulated.ControlNode;
 import io.barnabas.net.Call;
 import io.barnabas.net.peers.PeerLimits;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -31,7 +30,7 @@ class MarkerLinkTest {
                   call.answer(new WriteTxnMarkersResponseData());
                 }
               };
-          node.install(() -> List.of(Route.local(hung)));
+          node.install(Route.local(hung));
           CompletableFuture<WriteTxnMarkersResponseData> answer =
               new MarkerLink(
                       node.world(), 1, node.client().toBrokers("markers", PeerLimits.forClients()))

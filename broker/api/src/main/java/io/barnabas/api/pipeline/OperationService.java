@@ -45,7 +45,6 @@ final class OperationService {
 
   private final World world;
   private final Quotas quotas;
-
   private final AtomicInteger openRequests = new AtomicInteger();
   private final Monitor lock;
 

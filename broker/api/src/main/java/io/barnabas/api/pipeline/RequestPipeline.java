@@ -95,7 +95,6 @@ public final class RequestPipeline {
       all.addAll(feature.routes());
       feature.topics().forEach(topic -> byName.put(topic.name(), topic));
     }
-
     Map<ApiKeys, Route<?>> byApi = new EnumMap<>(ApiKeys.class);
     for (Route<?> route : all) {
       ApiKeys api = route.handler().api();

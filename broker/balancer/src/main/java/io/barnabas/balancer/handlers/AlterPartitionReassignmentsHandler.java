@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
@@ -25,7 +24,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Moves partitions to other brokers, or cancels such moves. Answers when the controller has
- * decided. The brokers copy the data afterwards.
+ * decided. The brokers copy the data afterwards. A tagged field makes it a {@link BalancerRequest}.
  *
  * <p>Versions 0 and 1. Version 1 can forbid to change how many replicas a partition has.
  *
@@ -37,44 +36,28 @@ public final class AlterPartitionReassignmentsHandler
     extends Handler<AlterPartitionReassignmentsRequestData> {
   private final World world;
   private final Controller controller;
-  private final Function<AlterPartitionReassignmentsRequestData, Command<List<Result>>> commands;
 
   public AlterPartitionReassignmentsHandler(World world, Controller controller) {
-    this(
-        world,
-        controller,
-        request ->
-            new AlterPartitionReassignments(
-                targets(request), request.allowReplicationFactorChange()));
-  }
-
-  private AlterPartitionReassignmentsHandler(
-      World world,
-      Controller controller,
-      Function<AlterPartitionReassignmentsRequestData, Command<List<Result>>> commands) {
     super(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, 0, 1);
     this.world = world;
     this.controller = controller;
-    this.commands = commands;
-  }
-
-  /** Carries out the {@link BalancerRequest} that a request carries. */
-  public static AlterPartitionReassignmentsHandler ofBalancer(World world, Controller controller) {
-    return new AlterPartitionReassignmentsHandler(
-        world,
-        controller,
-        request ->
-            new ApplyBalancerRequest(BalancerRequest.in(request).orElseThrow(), targets(request)));
   }
 
   @Override
   public void handle(AlterPartitionReassignmentsRequestData request, Call call) {
-    Command<List<Result>> command = (image, nowMs) -> commands.apply(request).decide(image, nowMs);
+    Command<List<Result>> command = (image, nowMs) -> command(request).decide(image, nowMs);
     Futures.answerWithReason(
         call,
         Futures.within(world, request.timeoutMs(), controller.submit(command, request.timeoutMs())),
         results -> answer(request, results),
         (error, reason) -> refusal(request, error, reason));
+  }
+
+  private static Command<List<Result>> command(AlterPartitionReassignmentsRequestData request) {
+    Optional<BalancerRequest> toBalancer = BalancerRequest.in(request);
+    return toBalancer.isPresent()
+        ? new ApplyBalancerRequest(toBalancer.get(), targets(request))
+        : new AlterPartitionReassignments(targets(request), request.allowReplicationFactorChange());
   }
 
   /**

@@ -1,7 +1,8 @@
 package io.barnabas.groups.reports;
 
+import static io.barnabas.api.OperationAcl.BY_RESOURCE;
+
 import io.barnabas.api.Operation;
-import io.barnabas.api.OperationAcl;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.groups.machine.GroupProgress;
 import io.barnabas.groups.state.CommittedOffset;
@@ -72,23 +73,21 @@ public final class GroupReporters {
     return List.of(
         Operation.of(
             GroupQuery.class,
-            OperationAcl.BY_RESOURCE,
+            BY_RESOURCE,
             (query, call) -> reports.group(query.group(), call.access())),
         Operation.of(
-            GroupsQuery.class,
-            OperationAcl.BY_RESOURCE,
-            (query, call) -> reports.groups(query, call.access())),
+            GroupsQuery.class, BY_RESOURCE, (query, call) -> reports.groups(query, call.access())),
         Operation.of(
             SuspectsQuery.class,
-            OperationAcl.BY_RESOURCE,
+            BY_RESOURCE,
             (query, call) -> reports.suspects(query, call.access())),
         Operation.of(
             GroupEventsQuery.class,
-            OperationAcl.BY_RESOURCE,
+            BY_RESOURCE,
             (query, call) -> reports.events(query, call.access())),
         Operation.async(
             RecordTimesQuery.class,
-            OperationAcl.BY_RESOURCE,
+            BY_RESOURCE,
             (query, call) -> times.report(query, coordinator.image(), call.access())));
   }
 

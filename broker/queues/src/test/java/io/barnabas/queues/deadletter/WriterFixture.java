@@ -74,7 +74,7 @@ final class WriterFixture {
     disk = (SimulatedDisk) control.world().disk();
     source =
         node.replicas.require(node.topic("jobs", 4, Map.of("max.message.bytes", "9000000")), 3);
-    control.install(() -> List.of(Route.local(new Produce())));
+    control.install(Route.local(new Produce()));
     writer = new DeadLetterWriter(node.world, control.settings(), node::image, control.client(), 0);
     node.topic("dlq.jobs", 2, Map.of(ShareGroupSettings.TOPIC_OPT_IN, "true"));
     node.apply(List.of(new MetadataRecord.FeatureLevelSet(Features.SHARE_VERSION, (short) 2)));

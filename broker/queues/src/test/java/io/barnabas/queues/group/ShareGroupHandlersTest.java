@@ -2,7 +2,7 @@ package io.barnabas.queues.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.api.Reporter;
+import io.barnabas.api.Operation;
 import io.barnabas.api.Route;
 import io.barnabas.api.simulated.DataNode;
 import io.barnabas.api.simulated.FakeCall;
@@ -22,7 +22,6 @@ import io.barnabas.queues.settings.ShareSettings;
 import io.barnabas.queues.state.SharePartitionKey;
 import io.barnabas.queues.state.StateSummary;
 import io.barnabas.replica.Acks;
-import io.barnabas.reports.Query;
 import io.barnabas.reports.groups.GroupQuery;
 import io.barnabas.reports.groups.GroupReport;
 import io.barnabas.reports.groups.LagSample;
@@ -101,17 +100,17 @@ class ShareGroupHandlersTest {
 
     List<LagSample> samples(LagSampler lags, Access access) {
       return GroupReporters.of(node.world, coordinator, node.replicas, lags).stream()
-          .filter(reporter -> reporter.queryType() == GroupQuery.class)
-          .map(reporter -> (GroupReport) ask(reporter, access))
+          .filter(operation -> operation.request() == GroupQuery.class)
+          .map(operation -> (GroupReport) ask(operation, access))
           .findAny()
           .orElseThrow()
           .samples();
     }
 
-    private static <Q extends Query<R>, R> R ask(Reporter<Q, R> reporter, Access access) {
-      return reporter
-          .answer()
-          .apply(reporter.queryType().cast(new GroupQuery(GROUP)), new FakeCall(0, "c", access))
+    private static Object ask(Operation operation, Access access) {
+      return ((Operation.InDescribeCluster) operation.carrier())
+          .handler()
+          .apply(new GroupQuery(GROUP), new FakeCall(0, "c", access))
           .join();
     }
 

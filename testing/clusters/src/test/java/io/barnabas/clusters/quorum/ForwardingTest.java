@@ -2,7 +2,10 @@ package io.barnabas.clusters.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.api.Feature;
 import io.barnabas.api.MetadataWriter;
+import io.barnabas.api.Operation;
+import io.barnabas.api.OperationAcl;
 import io.barnabas.api.audit.AuditLog;
 import io.barnabas.api.audit.AuditTrail;
 import io.barnabas.api.forwarding.Forwarder;
@@ -33,6 +36,8 @@ import io.barnabas.quorum.simulated.SimulatedQuorum;
 import io.barnabas.quorum.simulated.SimulatedQuorumOptions;
 import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.replica.manager.Replicas;
+import io.barnabas.reports.OperationRequest;
+import io.barnabas.reports.tags.OperationFields;
 import io.barnabas.server.NodeCatalog;
 import io.barnabas.settings.LiveSettings;
 import io.barnabas.settings.NodeSettings;
@@ -56,10 +61,13 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.DescribeClusterRequestData;
+import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
@@ -83,6 +91,25 @@ class ForwardingTest {
   private static final long MILLISECOND_NANOS = 1_000_000;
   private static final String LISTENER = "PLAINTEXT";
 
+  private record Stamp() implements OperationRequest<Stamped> {}
+
+  private record Stamped(int node) {}
+
+  /** Declares a forwarded and audited operation. */
+  private record Stamping(int node, List<Integer> auditedAt) implements Feature {
+    @Override
+    public List<Operation> operations() {
+      return List.of(
+          Operation.of(Stamp.class, OperationAcl.BY_RESOURCE, (_, _) -> new Stamped(node))
+              .forwarded()
+              .audited(
+                  (_, _, _) -> {
+                    auditedAt.add(node);
+                    return Stream.empty();
+                  }));
+    }
+  }
+
   private static final class Cluster {
     final SimulatedWorld world;
     final SimulatedQuorum quorum;
@@ -94,6 +121,7 @@ class ForwardingTest {
     final Peers clients;
     final Set<String> acknowledged = new TreeSet<>();
     final List<String> violations = new ArrayList<>();
+    final List<Integer> auditedAt = new ArrayList<>();
     int unknown;
 
     Cluster(SimulatedWorld world) throws Exception {
@@ -154,6 +182,7 @@ class ForwardingTest {
               new PartitionsFeature(machine, atStart, controller, writer, Optional.empty()),
               new ConfigsFeature(settings, controller::image, writer, (_, _) -> false),
               new QuorumFeature(machine, atStart, controller, Optional.empty()),
+              new Stamping(id, auditedAt),
               new TransactionsFeature(
                   machine,
                   atStart,
@@ -387,6 +416,27 @@ class ForwardingTest {
           assertThat(cluster.create(node, "t")).isEqualTo(Errors.NONE);
           assertThat(cluster.create(node, "t")).isEqualTo(Errors.TOPIC_ALREADY_EXISTS);
           assertThat(cluster.create(node, "no/name")).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
+        });
+  }
+
+  @Test
+  void anOperationIsForwardedAndAuditedAsItIsDeclared() {
+    simulate(
+        1,
+        cluster -> {
+          int leader = cluster.quorum.leader().orElseThrow();
+          DescribeClusterRequestData request = new DescribeClusterRequestData();
+          OperationFields.addRequest(request, new Stamp());
+
+          for (int node : List.of(cluster.other(), leader)) {
+            DescribeClusterResponseData response =
+                cluster.ask(
+                    node, ApiKeys.DESCRIBE_CLUSTER, 2, request, DescribeClusterResponseData.class);
+            assertThat(OperationFields.response(response, new Stamp()))
+                .contains(new Stamped(leader));
+          }
+
+          assertThat(cluster.auditedAt).containsExactly(cluster.other(), leader);
         });
   }
 

@@ -158,6 +158,17 @@ public final class ControlNode {
     pipeline.install(List.of(features));
   }
 
+  /** Serves one API, also to the internal client. */
+  public void install(Route<?> only) {
+    install(
+        new Feature() {
+          @Override
+          public List<Route<?>> routes() {
+            return List.of(only);
+          }
+        });
+  }
+
   /** The first route of an API among the installed features. No feature is started. */
   public Route<?> route(ApiKeys api) {
     return routes.stream().filter(route -> route.handler().api() == api).findFirst().orElseThrow();
