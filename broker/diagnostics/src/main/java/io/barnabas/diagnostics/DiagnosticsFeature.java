@@ -3,6 +3,7 @@ package io.barnabas.diagnostics;
 import static io.barnabas.api.OperationAcl.BY_RESOURCE;
 import static io.barnabas.api.OperationAcl.DESCRIBE_CLUSTER;
 
+import io.barnabas.api.AccessChecks;
 import io.barnabas.api.Feature;
 import io.barnabas.api.Operation;
 import io.barnabas.api.TaskReports;
@@ -130,7 +131,7 @@ public final class DiagnosticsFeature implements Feature {
 
   private NodeReport node(Access access) {
     ClusterImage image = controller.image();
-    Predicate<String> shows = topic -> Permissions.showsTopic(access, topic);
+    Predicate<String> shows = topic -> AccessChecks.showsTopic(access, topic);
     Map<String, Rates> rates = traffic.byTopic();
     Comparator<TopicRates> byBytes =
         Comparator.comparingDouble(

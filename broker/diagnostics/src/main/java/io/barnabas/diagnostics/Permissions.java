@@ -16,10 +16,6 @@ final class Permissions {
     }
   }
 
-  static boolean showsTopic(Access access, String topic) {
-    return access.shows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
-  }
-
   static boolean showsCluster(Access access) {
     return access.shows(AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
   }

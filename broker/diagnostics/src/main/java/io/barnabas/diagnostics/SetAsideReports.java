@@ -1,5 +1,6 @@
 package io.barnabas.diagnostics;
 
+import io.barnabas.api.AccessChecks;
 import io.barnabas.api.OperationAcl;
 import io.barnabas.log.directory.DamagedFolders.Damaged;
 import io.barnabas.metadata.ClusterImage;
@@ -50,7 +51,7 @@ record SetAsideReports(ClusterImage image, List<Damaged> folders) {
     List<String> topics = possibleTopics(folder, partition.topic());
     return query.topic().stream().allMatch(topics::contains)
         && query.partition().stream().allMatch(number -> number == partition.partition())
-        && topics.stream().allMatch(topic -> Permissions.showsTopic(access, topic));
+        && topics.stream().allMatch(topic -> AccessChecks.showsTopic(access, topic));
   }
 
   /** A folder's name has no space for the end of a very long topic's name. */

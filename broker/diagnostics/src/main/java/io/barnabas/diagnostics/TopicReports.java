@@ -1,5 +1,6 @@
 package io.barnabas.diagnostics;
 
+import io.barnabas.api.AccessChecks;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.LogView;
 import io.barnabas.metadata.ClusterImage;
@@ -83,7 +84,7 @@ record TopicReports(
 
   private static Stream<TopicImage> visible(ClusterImage image, Access access) {
     return image.topics().values().stream()
-        .filter(topic -> Permissions.showsTopic(access, topic.name()))
+        .filter(topic -> AccessChecks.showsTopic(access, topic.name()))
         .sorted(Comparator.comparing(TopicImage::name));
   }
 

@@ -6,8 +6,8 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.manager.Replicas;
-import io.barnabas.world.Clock;
 import io.barnabas.world.World;
+import io.barnabas.world.tasks.Alarm;
 import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.util.HashMap;
@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -55,11 +54,7 @@ public final class HangingTransactions implements AutoCloseable {
   private final KnownTransactions known;
   private final BiFunction<Replica, TransactionEnd, CompletableFuture<?>> ender;
   private final long maxTimeoutMs;
-  private final ReentrantLock lock = new ReentrantLock();
-
-  // Under the lock.
-  private Clock.@Nullable Timer timer;
-  private boolean closed;
+  private final Alarm alarm;
 
   // Only the checking thread uses these.
   private Set<Suspect> unknown = Set.of();
@@ -68,6 +63,7 @@ public final class HangingTransactions implements AutoCloseable {
   private HangingTransactions(
       World world, Replicas replicas, Supplier<ClusterImage> images, Coordinators coordinators) {
     this.world = world;
+    alarm = new Alarm(world.clock());
     this.replicas = replicas;
     this.images = images;
     known = coordinators.known();
@@ -96,19 +92,8 @@ public final class HangingTransactions implements AutoCloseable {
   }
 
   private void schedule() {
-    lock.lock();
-    try {
-      if (!closed) {
-        timer =
-            world
-                .clock()
-                .schedule(
-                    INTERVAL_NANOS,
-                    () -> world.threads().startVirtual("hanging-transactions", this::run));
-      }
-    } finally {
-      lock.unlock();
-    }
+    alarm.schedule(
+        INTERVAL_NANOS, () -> world.threads().startVirtual("hanging-transactions", this::run));
   }
 
   private void run() {
@@ -247,14 +232,6 @@ public final class HangingTransactions implements AutoCloseable {
 
   @Override
   public void close() {
-    lock.lock();
-    try {
-      closed = true;
-      if (timer != null) {
-        timer.cancel();
-      }
-    } finally {
-      lock.unlock();
-    }
+    alarm.close();
   }
 }

@@ -6,8 +6,8 @@ import io.barnabas.metadata.cluster.UpdateFeatures;
 import io.barnabas.metadata.cluster.UpdateFeatures.Update;
 import io.barnabas.metadata.cluster.UpgradeObstacle;
 import io.barnabas.metadata.cluster.UpgradeProgress;
-import io.barnabas.world.Clock;
 import io.barnabas.world.World;
+import io.barnabas.world.tasks.Alarm;
 import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.time.Duration;
@@ -16,10 +16,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
 import org.apache.kafka.common.protocol.Errors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,11 +33,7 @@ public final class UpgradeClock {
 
   private final World world;
   private final Controller controller;
-  private final ReentrantLock lock = new ReentrantLock();
-
-  // Under the lock.
-  private Clock.@Nullable Timer timer;
-  private boolean closed;
+  private final Alarm alarm;
 
   private volatile Optional<Duration> delay = Optional.empty();
 
@@ -54,6 +48,7 @@ public final class UpgradeClock {
 
   UpgradeClock(World world, Controller controller) {
     this.world = world;
+    alarm = new Alarm(world.clock());
     this.controller = controller;
   }
 
@@ -62,18 +57,7 @@ public final class UpgradeClock {
     delay = Optional.of(after);
     controller.onImage(
         image -> highestLevel = (short) Math.max(highestLevel, Features.release(image)));
-    schedule(0);
-  }
-
-  private void schedule(long nanos) {
-    lock.lock();
-    try {
-      if (!closed) {
-        timer = world.clock().schedule(nanos, this::look);
-      }
-    } finally {
-      lock.unlock();
-    }
+    alarm.schedule(0, this::look);
   }
 
   private void look() {
@@ -94,7 +78,7 @@ public final class UpgradeClock {
     if (!raising && sinceNanos.isPresent() && nowNanos - sinceNanos.getAsLong() >= delayNanos) {
       raise();
     }
-    schedule(LOOK_NANOS);
+    alarm.schedule(LOOK_NANOS, this::look);
   }
 
   private static boolean isDone(ClusterImage image) {
@@ -158,14 +142,6 @@ public final class UpgradeClock {
   }
 
   void close() {
-    lock.lock();
-    try {
-      closed = true;
-      if (timer != null) {
-        timer.cancel();
-      }
-    } finally {
-      lock.unlock();
-    }
+    alarm.close();
   }
 }

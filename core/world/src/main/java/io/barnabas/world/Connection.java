@@ -1,6 +1,7 @@
 package io.barnabas.world;
 
 import java.io.Closeable;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -41,4 +42,18 @@ public interface Connection extends Closeable {
    */
   @Override
   void close();
+
+  /**
+   * Reads until the buffer is full, and flips it.
+   *
+   * @throws EOFException if the peer closes the connection before that
+   */
+  static ByteBuffer fill(Connection open, ByteBuffer target) throws IOException {
+    while (target.hasRemaining()) {
+      if (open.read(target) < 0) {
+        throw new EOFException("the peer has closed the connection");
+      }
+    }
+    return target.flip();
+  }
 }

@@ -2,12 +2,11 @@ package io.barnabas.security.commands;
 
 import io.barnabas.control.Controller;
 import io.barnabas.control.FutureFailures;
-import io.barnabas.world.Clock;
 import io.barnabas.world.World;
+import io.barnabas.world.tasks.Alarm;
 import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.time.Duration;
-import java.util.concurrent.locks.ReentrantLock;
 import org.apache.kafka.common.errors.NotControllerException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,27 +19,19 @@ public final class TokenExpiry implements AutoCloseable {
   private final World world;
   private final Controller controller;
   private final Duration interval;
-  private final ReentrantLock lock = new ReentrantLock();
-  private Clock.@Nullable Timer timer;
-  private boolean closed;
+  private final Alarm alarm;
 
   /** Begins after one interval. */
   public TokenExpiry(World world, Controller controller, Duration interval) {
     this.world = world;
+    alarm = new Alarm(world.clock());
     this.controller = controller;
     this.interval = interval;
     schedule();
   }
 
   private void schedule() {
-    lock.lock();
-    try {
-      if (!closed) {
-        timer = world.clock().schedule(interval.toNanos(), this::submit);
-      }
-    } finally {
-      lock.unlock();
-    }
+    alarm.schedule(interval.toNanos(), this::submit);
   }
 
   private void submit() {
@@ -68,14 +59,6 @@ public final class TokenExpiry implements AutoCloseable {
   /** Stops. A change that was submitted before still happens. */
   @Override
   public void close() {
-    lock.lock();
-    try {
-      closed = true;
-      if (timer != null) {
-        timer.cancel();
-      }
-    } finally {
-      lock.unlock();
-    }
+    alarm.close();
   }
 }

@@ -53,14 +53,14 @@ public record ConnectionHandOver(boolean isReverse, int nodeId, UUID directoryId
             .putLong(directoryId.getMostSignificantBits())
             .putLong(directoryId.getLeastSignificantBits())
             .flip());
-    ByteBuffer head = SniffedConnection.fill(open, ByteBuffer.allocate(1 + Short.BYTES));
+    ByteBuffer head = Connection.fill(open, ByteBuffer.allocate(1 + Short.BYTES));
     byte verdict = head.get();
     if (verdict != YES && verdict != NO) {
       throw new ProtocolException(
           "the peer is no controller, or has an older release or another security protocol");
     }
     ByteBuffer bytes = ByteBuffer.allocate(Short.toUnsignedInt(head.getShort()));
-    String text = StandardCharsets.UTF_8.decode(SniffedConnection.fill(open, bytes)).toString();
+    String text = StandardCharsets.UTF_8.decode(Connection.fill(open, bytes)).toString();
     if (verdict == NO) {
       throw new ProtocolException(text);
     }

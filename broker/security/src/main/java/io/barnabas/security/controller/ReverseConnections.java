@@ -117,7 +117,7 @@ public final class ReverseConnections implements AutoCloseable {
           clock.schedule(Math.max(0, deadlineNanos - clock.nanoTime()), connection::close);
       try {
         connection.write(ByteBuffer.allocate(1));
-        SniffedConnection.fill(connection, ByteBuffer.allocate(1));
+        Connection.fill(connection, ByteBuffer.allocate(1));
         return connection;
       } catch (IOException e) {
         LOG.debug("An idle connection of {} has ended", broker, e);

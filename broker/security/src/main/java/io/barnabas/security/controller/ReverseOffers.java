@@ -110,7 +110,7 @@ final class ReverseOffers implements AutoCloseable {
       Clock.Timer timer =
           world.clock().schedule(end.isClosed() ? 0 : IDLE_NANOS, connection::close);
       try {
-        connection.write(SniffedConnection.fill(connection, ByteBuffer.allocate(1)));
+        connection.write(Connection.fill(connection, ByteBuffer.allocate(1)));
       } catch (IOException e) {
         LOG.debug("An idle connection to {} has ended", controller, e);
         connection.close();

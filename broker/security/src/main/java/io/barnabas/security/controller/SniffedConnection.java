@@ -2,7 +2,6 @@ package io.barnabas.security.controller;
 
 import io.barnabas.world.Connection;
 import io.barnabas.world.ForwardingConnection;
-import java.io.EOFException;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -42,25 +41,16 @@ final class SniffedConnection extends ForwardingConnection {
 
   /** Waits for the first bytes. */
   static SniffedConnection of(Connection stream) throws IOException {
-    ByteBuffer head = fill(stream, ByteBuffer.allocate(TLS_HEADER_BYTES));
+    ByteBuffer head = Connection.fill(stream, ByteBuffer.allocate(TLS_HEADER_BYTES));
     if (head.getShort(0) != TLS_HANDSHAKE) {
       return new SniffedConnection(
           stream, head.getInt(0) == HTTP2_PREFACE ? Protocol.HTTP2 : Protocol.KAFKA, head);
     }
     int bytes = Math.min(Short.toUnsignedInt(head.getShort(3)), MAX_RECORD_BYTES);
-    ByteBuffer record = fill(stream, ByteBuffer.allocate(TLS_HEADER_BYTES + bytes).put(head));
+    ByteBuffer record =
+        Connection.fill(stream, ByteBuffer.allocate(TLS_HEADER_BYTES + bytes).put(head));
     boolean isGrpc = offersHttp2(record.slice(TLS_HEADER_BYTES, bytes));
     return new SniffedConnection(stream, isGrpc ? Protocol.HTTP2_IN_TLS : Protocol.TLS, record);
-  }
-
-  /** Reads until the buffer is full, and flips it. */
-  static ByteBuffer fill(Connection stream, ByteBuffer target) throws IOException {
-    while (target.hasRemaining()) {
-      if (stream.read(target) < 0) {
-        throw new EOFException("the peer has closed the connection");
-      }
-    }
-    return target.flip();
   }
 
   /** Whether a ClientHello names HTTP/2 among its application protocols (RFC 7301). */

@@ -1,7 +1,6 @@
 package io.barnabas.net.peers;
 
 import io.barnabas.world.Connection;
-import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -40,12 +39,6 @@ final class FirstRequests {
   }
 
   private static ByteBuffer read(Connection open, int bytes) throws IOException {
-    ByteBuffer target = ByteBuffer.allocate(bytes);
-    while (target.hasRemaining()) {
-      if (open.read(target) < 0) {
-        throw new EOFException("the peer has closed the connection");
-      }
-    }
-    return target.flip();
+    return Connection.fill(open, ByteBuffer.allocate(bytes));
   }
 }

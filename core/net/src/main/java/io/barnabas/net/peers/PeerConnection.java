@@ -5,7 +5,6 @@ import io.barnabas.world.Connection;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
-import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -337,7 +336,7 @@ final class PeerConnection {
     try {
       ByteBuffer head = ByteBuffer.allocateDirect(REPLY_HEAD_BYTES);
       while (true) {
-        read(open, head.clear());
+        Connection.fill(open, head.clear());
         receive(open, head.getInt(), head.getInt());
       }
     } catch (IOException e) {
@@ -359,19 +358,10 @@ final class PeerConnection {
               .formatted(exchange, length, limits.maxReplyBytes()));
     }
     ByteBuffer bytes = ByteBuffer.allocate(rest);
-    read(open, bytes);
+    Connection.fill(open, bytes);
     ApiMessage message = exchange.read(bytes);
     replied(exchange);
     exchange.reply().complete(message);
-  }
-
-  private static void read(Connection open, ByteBuffer target) throws IOException {
-    while (target.hasRemaining()) {
-      if (open.read(target) < 0) {
-        throw new EOFException("the peer has closed the connection");
-      }
-    }
-    target.flip();
   }
 
   private @Nullable Exchange oldest() {
