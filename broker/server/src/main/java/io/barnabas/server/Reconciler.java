@@ -2,14 +2,14 @@ package io.barnabas.server;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.replica.manager.Replicas;
+import io.barnabas.world.Mutex;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /** Passes each newer image to the replicas once. Thread-safe. */
 final class Reconciler {
   private final Replicas replicas;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Mutex lock = new Mutex();
   private @Nullable ClusterImage newest;
   private CompletableFuture<Void> newestCarriedOut = CompletableFuture.completedFuture(null);
 
@@ -55,11 +55,6 @@ final class Reconciler {
 
   /** Completes when the replicas match the newest image so far. */
   CompletableFuture<Void> carriedOut() {
-    lock.lock();
-    try {
-      return newestCarriedOut;
-    } finally {
-      lock.unlock();
-    }
+    return lock.locked(() -> newestCarriedOut);
   }
 }

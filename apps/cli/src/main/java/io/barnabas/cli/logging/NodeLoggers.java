@@ -1,12 +1,12 @@
 package io.barnabas.cli.logging;
 
 import io.barnabas.cluster.configs.LoggerLevels;
+import io.barnabas.world.Mutex;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.Logger;
 
@@ -19,7 +19,7 @@ public final class NodeLoggers implements ILoggerFactory, LoggerLevels {
   private static final String DEFAULT_LEVEL = "INFO";
 
   private final ConcurrentMap<String, NodeLogger> loggers = new ConcurrentHashMap<>();
-  private final ReentrantLock changing = new ReentrantLock();
+  private final Mutex changing = new Mutex();
 
   /** The levels of the loggers that have their own. Under the lock. */
   private final Map<String, String> own = new TreeMap<>();
@@ -40,13 +40,10 @@ public final class NodeLoggers implements ILoggerFactory, LoggerLevels {
     if (known != null) {
       return known;
     }
-    changing.lock();
-    try {
-      return loggers.computeIfAbsent(
-          name, each -> new NodeLogger(each, Threshold.of(inEffect(each))));
-    } finally {
-      changing.unlock();
-    }
+    return changing.locked(
+        () ->
+            loggers.computeIfAbsent(
+                name, each -> new NodeLogger(each, Threshold.of(inEffect(each)))));
   }
 
   private String inEffect(String name) {

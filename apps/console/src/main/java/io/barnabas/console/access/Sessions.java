@@ -1,5 +1,6 @@
 package io.barnabas.console.access;
 
+import io.barnabas.world.Mutex;
 import io.barnabas.world.World;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -8,8 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Supplier;
 
 /**
  * The browsers that have signed in, in this node's memory only. A session holds credentials, whose
@@ -33,7 +32,7 @@ final class Sessions {
   }
 
   private final World world;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Mutex lock = new Mutex();
 
   /** The least recently used one first. */
   private final SequencedMap<String, Session> byId = new LinkedHashMap<>();
@@ -48,7 +47,7 @@ final class Sessions {
     world.randomness().nextBytes(random);
     String id = Base64.getUrlEncoder().withoutPadding().encodeToString(random);
     long nowNanos = world.clock().nanoTime();
-    return locked(
+    return lock.locked(
         () -> {
           List<String> own =
               byId.entrySet().stream()
@@ -68,7 +67,7 @@ final class Sessions {
   /** The login of a session, which counts as used; empty if there is no such session any more. */
   Optional<Login> use(String id) {
     long nowNanos = world.clock().nanoTime();
-    return locked(
+    return lock.locked(
         () -> {
           Session found = byId.remove(id);
           if (found == null || found.hasExpired(nowNanos)) {
@@ -82,14 +81,14 @@ final class Sessions {
   /** As {@link #use}, but the session stays idle. */
   Optional<Login> find(String id) {
     long nowNanos = world.clock().nanoTime();
-    return locked(() -> Optional.ofNullable(byId.get(id)))
+    return lock.locked(() -> Optional.ofNullable(byId.get(id)))
         .filter(found -> !found.hasExpired(nowNanos))
         .map(Session::login);
   }
 
   /** Notes that the session's credentials were checked again. */
   void renew(String id, Login login) {
-    locked(
+    lock.locked(
         () ->
             byId.computeIfPresent(
                     id, (_, old) -> new Session(login, old.beganNanos(), old.usedNanos()))
@@ -97,21 +96,12 @@ final class Sessions {
   }
 
   void end(String id) {
-    locked(() -> byId.remove(id) != null);
+    lock.locked(() -> byId.remove(id) != null);
   }
 
   /** Forgets the credentials of expired sessions. */
   void sweep() {
     long nowNanos = world.clock().nanoTime();
-    locked(() -> byId.values().removeIf(each -> each.hasExpired(nowNanos)));
-  }
-
-  private <T> T locked(Supplier<T> action) {
-    lock.lock();
-    try {
-      return action.get();
-    } finally {
-      lock.unlock();
-    }
+    lock.locked(() -> byId.values().removeIf(each -> each.hasExpired(nowNanos)));
   }
 }

@@ -2,6 +2,7 @@ package io.barnabas.console.http;
 
 import io.barnabas.world.Clock;
 import io.barnabas.world.Connection;
+import io.barnabas.world.Mutex;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -13,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SequencedSet;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +25,7 @@ final class OpenConnections {
   static final int MAX_CONNECTIONS = 128;
 
   private final Clock clock;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Mutex lock = new Mutex();
 
   /** Oldest first. */
   private final SequencedSet<Slot> open = new LinkedHashSet<>();
@@ -100,12 +100,7 @@ final class OpenConnections {
     void close() {
       cancelLimit();
       connection.close();
-      lock.lock();
-      try {
-        open.remove(this);
-      } finally {
-        lock.unlock();
-      }
+      lock.runLocked(() -> open.remove(this));
     }
   }
 
@@ -138,13 +133,7 @@ final class OpenConnections {
   }
 
   void closeAll() {
-    List<Slot> all;
-    lock.lock();
-    try {
-      all = new ArrayList<>(open);
-    } finally {
-      lock.unlock();
-    }
+    List<Slot> all = lock.locked(() -> new ArrayList<>(open));
     all.forEach(Slot::close);
   }
 }

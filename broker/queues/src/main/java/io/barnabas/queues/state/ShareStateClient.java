@@ -13,6 +13,7 @@ import io.barnabas.queues.state.CoordinatorQueue.Batch;
 import io.barnabas.queues.state.StateMessages.Result;
 import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.world.Clock;
+import io.barnabas.world.Mutex;
 import io.barnabas.world.World;
 import io.barnabas.world.heap.HeapAllowance;
 import io.barnabas.world.heap.HeapShare;
@@ -26,7 +27,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -59,7 +59,7 @@ public final class ShareStateClient implements ShareStateStore, AutoCloseable {
   private final InternalClient.Brokers brokers;
   private final TopicCreator creator;
   private final HeapAllowance summaries;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Mutex lock = new Mutex();
 
   // Under the lock.
   private final Set<StateCall> calls = new LinkedHashSet<>();
@@ -163,7 +163,7 @@ public final class ShareStateClient implements ShareStateStore, AutoCloseable {
 
   private void send(int broker) {
     while (true) {
-      Optional<Batch> next = locked(() -> queue(broker).next(clock.nanoTime()));
+      Optional<Batch> next = lock.locked(() -> queue(broker).next(clock.nanoTime()));
       if (next.isEmpty()) {
         return;
       }
@@ -284,22 +284,13 @@ public final class ShareStateClient implements ShareStateStore, AutoCloseable {
     if (needsTopic) {
       creator.begin(ShareStateTopic.NAME);
     }
-    locked(() -> List.copyOf(queues.keySet())).forEach(this::send);
+    lock.locked(() -> List.copyOf(queues.keySet())).forEach(this::send);
     late.forEach(call -> call.result.completeExceptionally(unavailable(call.problem())));
   }
 
   private static ApiException unavailable(String reason) {
     return Errors.COORDINATOR_NOT_AVAILABLE.exception(
         "The share coordinator is not available. " + reason);
-  }
-
-  private <T> T locked(Supplier<T> action) {
-    lock.lock();
-    try {
-      return action.get();
-    } finally {
-      lock.unlock();
-    }
   }
 
   /** Fails the pending calls, and all later ones. */

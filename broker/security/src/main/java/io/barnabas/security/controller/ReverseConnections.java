@@ -98,13 +98,7 @@ public final class ReverseConnections implements AutoCloseable {
   }
 
   private void forget(Idle former) {
-    monitor.lock();
-    try {
-      beingReplaced.remove(former);
-      monitor.signalAll();
-    } finally {
-      monitor.unlock();
-    }
+    monitor.update(() -> beingReplaced.remove(former));
   }
 
   /** A connection to a broker. Fails at once if the broker has not been here lately. */

@@ -8,6 +8,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.world.Clock;
+import io.barnabas.world.Mutex;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.World;
 import io.barnabas.world.tasks.BackgroundTask;
@@ -20,7 +21,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.ReentrantLock;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.slf4j.Logger;
@@ -40,7 +40,7 @@ public final class MetadataNotes implements AutoCloseable {
   private Optional<ClusterImage> previous = Optional.empty();
 
   /** A timer repeats failed writes, so the writers' turns need a lock. */
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Mutex lock = new Mutex();
 
   private boolean closed;
 
@@ -54,7 +54,7 @@ public final class MetadataNotes implements AutoCloseable {
    * image does not: it gives out no ID, and a log that takes records in its epochs shows them.
    */
   public void accept(ClusterImage image) {
-    locked(() -> writers.forEach(writer -> writer.note(image)));
+    lock.runLocked(() -> writers.forEach(writer -> writer.note(image)));
     if (previous.filter(before -> givesOutNumbers(before, image)).isPresent()) {
       awaitWrites();
     }
@@ -86,17 +86,8 @@ public final class MetadataNotes implements AutoCloseable {
   /** Must follow the close of the controller, so that no write begins later. */
   @Override
   public void close() {
-    locked(() -> closed = true);
+    lock.runLocked(() -> closed = true);
     awaitWrites();
-  }
-
-  private void locked(Runnable change) {
-    lock.lock();
-    try {
-      change.run();
-    } finally {
-      lock.unlock();
-    }
   }
 
   /** Writes one directory's notes in turn. Of the images that wait, only the newest is written. */
@@ -152,7 +143,7 @@ public final class MetadataNotes implements AutoCloseable {
               directory.path(),
               e.getMessage());
         }
-        world.clock().schedule(RETRY_NANOS, () -> locked(() -> repeat(done, image)));
+        world.clock().schedule(RETRY_NANOS, () -> lock.runLocked(() -> repeat(done, image)));
       } finally {
         done.complete(null);
       }

@@ -1,11 +1,11 @@
 package io.barnabas.coordinator.runtime;
 
 import io.barnabas.world.Clock;
+import io.barnabas.world.Mutex;
 import io.barnabas.world.World;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +24,7 @@ final class LoadThreads {
 
   private final World world;
   private final String name;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Mutex lock = new Mutex();
 
   // Under the lock.
   private final Queue<Runnable> waiting = new ArrayDeque<>();
@@ -51,12 +51,7 @@ final class LoadThreads {
   }
 
   void submit(Runnable load) {
-    lock.lock();
-    try {
-      waiting.add(load);
-    } finally {
-      lock.unlock();
-    }
+    lock.runLocked(() -> waiting.add(load));
     startIfDue();
   }
 

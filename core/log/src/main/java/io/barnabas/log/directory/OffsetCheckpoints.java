@@ -5,6 +5,7 @@ import io.barnabas.log.disk.MalformedFileException;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.recovery.Evidence;
 import io.barnabas.world.Disk;
+import io.barnabas.world.Mutex;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.ReentrantLock;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
@@ -40,7 +40,7 @@ public final class OffsetCheckpoints {
   private final Disk disk;
   private final Path directory;
   private final boolean wasCleanlyClosed;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Mutex lock = new Mutex();
 
   // Under the lock.
   private final Map<TopicPartition, Long> recoveryPoints = new HashMap<>();
@@ -169,12 +169,7 @@ public final class OffsetCheckpoints {
 
   /** Whether the files name this log by its topic's id. */
   public boolean has(TopicIdPartition id) {
-    lock.lock();
-    try {
-      return startsById.containsKey(byId(id));
-    } finally {
-      lock.unlock();
-    }
+    return lock.locked(() -> startsById.containsKey(byId(id)));
   }
 
   /**
@@ -194,12 +189,7 @@ public final class OffsetCheckpoints {
 
   /** The partitions in the files, also those without a log. */
   public Set<TopicPartition> partitions() {
-    lock.lock();
-    try {
-      return Set.copyOf(recoveryPoints.keySet());
-    } finally {
-      lock.unlock();
-    }
+    return lock.locked(() -> Set.copyOf(recoveryPoints.keySet()));
   }
 
   /** Replaces the entries of another log that had the same name. */

@@ -4,11 +4,11 @@ import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.disk.MalformedFileException;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.world.Disk;
+import io.barnabas.world.Mutex;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 abstract class PartitionOffsetsFile {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionOffsetsFile.class);
 
-  final ReentrantLock lock = new ReentrantLock();
+  final Mutex lock = new Mutex();
 
   /** Changed under the lock. Fetchers read it without, because the lock's holder may fsync. */
   final Map<TopicPartition, Long> known = new ConcurrentHashMap<>();
@@ -56,12 +56,7 @@ abstract class PartitionOffsetsFile {
   }
 
   public void forget(TopicPartition partition) {
-    lock.lock();
-    try {
-      known.remove(partition);
-    } finally {
-      lock.unlock();
-    }
+    lock.runLocked(() -> known.remove(partition));
   }
 
   /** Writes the offsets if one has changed. Under the lock. */

@@ -2,6 +2,7 @@ package io.barnabas.log.journal;
 
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.settings.JournalOptions;
+import io.barnabas.world.Mutex;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.Signal;
 import io.barnabas.world.TooManyFilesException;
@@ -13,7 +14,6 @@ import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -42,7 +42,7 @@ final class JournalSpaceManager {
   private final Signal work;
   private final Signal room;
   private final RareLog complaints;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Mutex lock = new Mutex();
 
   // Under the lock.
   private Optional<WorldThread> thread = Optional.empty();
@@ -209,12 +209,7 @@ final class JournalSpaceManager {
   }
 
   void end() {
-    lock.lock();
-    try {
-      ended = true;
-    } finally {
-      lock.unlock();
-    }
+    lock.runLocked(() -> ended = true);
     work.close();
     room.close();
   }

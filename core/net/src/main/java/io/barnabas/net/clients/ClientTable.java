@@ -6,13 +6,13 @@ import io.barnabas.reports.clients.ClientKey;
 import io.barnabas.reports.clients.ClientReport;
 import io.barnabas.reports.clients.FailedConnection;
 import io.barnabas.world.Clock;
+import io.barnabas.world.Mutex;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
 /**
@@ -39,7 +39,7 @@ public final class ClientTable {
   private final Clock clock;
   private final long maxRowsBytes;
   private final FailedConnections failures;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Mutex lock = new Mutex();
 
   /** Sorted, because clients choose their ids and so their hash codes. */
   private final Map<ClientKey, TrackedClient> rows = new TreeMap<>(KEY_ORDER);
@@ -137,13 +137,7 @@ public final class ClientTable {
    * @param withPartitions whether to list the partitions that they fetch
    */
   public List<ClientReport> clients(Predicate<ClientKey> which, boolean withPartitions) {
-    List<Usage> all;
-    lock.lock();
-    try {
-      all = expire(clock.nanoTime());
-    } finally {
-      lock.unlock();
-    }
+    List<Usage> all = lock.locked(() -> expire(clock.nanoTime()));
     return all.stream()
         .map(Usage::client)
         .filter(row -> which.test(row.key()))

@@ -2,10 +2,10 @@ package io.barnabas.net.tls;
 
 import io.barnabas.world.Clock;
 import io.barnabas.world.Connection;
+import io.barnabas.world.Mutex;
 import io.barnabas.world.World;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +17,7 @@ final class Handshakes {
 
   private final World world;
   private final int limit;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Mutex lock = new Mutex();
   private final Map<Connection, Clock.Timer> underWay = new LinkedHashMap<>();
 
   /**
@@ -40,12 +40,7 @@ final class Handshakes {
     // handshake.
     Connection oldest = add(stream);
     Clock.Timer timer = world.clock().schedule(limitNanos, () -> giveUp(stream));
-    lock.lock();
-    try {
-      underWay.replace(stream, timer);
-    } finally {
-      lock.unlock();
-    }
+    lock.runLocked(() -> underWay.replace(stream, timer));
     if (oldest != null) {
       giveUp(oldest);
     }

@@ -4,6 +4,7 @@ import io.barnabas.metadata.PartitionImage;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.isr.Role;
 import io.barnabas.replica.link.ReplicaLinks;
+import io.barnabas.world.Mutex;
 import io.barnabas.world.World;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ public final class Fetchers {
   private final ReplicaLinks links;
   private final LongSupplier brokerEpoch;
   private final LogStartCheckpointer starts;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Mutex lock = new Mutex();
   private final Map<Integer, LeaderFetchers> byLeader = new HashMap<>();
   private final Map<TopicIdPartition, Integer> leaders = new HashMap<>();
   private final Map<TopicIdPartition, Integer> nextLeaders = new HashMap<>();
@@ -106,12 +106,8 @@ public final class Fetchers {
   }
 
   private List<LeaderFetcher> running() {
-    lock.lock();
-    try {
-      return byLeader.values().stream().flatMap(each -> each.all().stream()).toList();
-    } finally {
-      lock.unlock();
-    }
+    return lock.locked(
+        () -> byLeader.values().stream().flatMap(each -> each.all().stream()).toList());
   }
 
   private LeaderFetchers start(int leader) {

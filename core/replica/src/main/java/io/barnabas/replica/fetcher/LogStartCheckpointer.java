@@ -3,12 +3,12 @@ package io.barnabas.replica.fetcher;
 import io.barnabas.log.PartitionLog;
 import io.barnabas.log.directory.DataDirectory;
 import io.barnabas.replica.Worker;
+import io.barnabas.world.Mutex;
 import io.barnabas.world.World;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.ReentrantLock;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +22,7 @@ final class LogStartCheckpointer {
   private static final Logger LOG = LoggerFactory.getLogger(LogStartCheckpointer.class);
 
   private final World world;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Mutex lock = new Mutex();
 
   /** The directories with raised logs so far. Guarded by the lock. */
   private final Map<DataDirectory, Writer> writers = new HashMap<>();
@@ -97,13 +97,7 @@ final class LogStartCheckpointer {
    * remaining starts when they are closed.
    */
   void stop() {
-    List<Writer> all;
-    lock.lock();
-    try {
-      all = List.copyOf(writers.values());
-    } finally {
-      lock.unlock();
-    }
+    List<Writer> all = lock.locked(() -> List.copyOf(writers.values()));
     all.forEach(each -> each.worker.stop());
   }
 }

@@ -7,6 +7,7 @@ import io.barnabas.log.directory.DataDirectory;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.Worker;
 import io.barnabas.replica.throttle.ReplicationQuota;
+import io.barnabas.world.Mutex;
 import io.barnabas.world.World;
 import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
@@ -23,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.protocol.Errors;
@@ -55,7 +55,7 @@ final class ReplicaMover {
   /** The moves whose copies replace their replicas now. */
   private final Map<TopicIdPartition, LogMove> ending = new ConcurrentHashMap<>();
 
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Mutex lock = new Mutex();
 
   /** By source and target. Guarded by the lock. */
   private final Map<List<DataDirectory>, Way> ways = new HashMap<>();
@@ -109,12 +109,8 @@ final class ReplicaMover {
   }
 
   private Way way(PartitionLog log, LogDirectory target) {
-    lock.lock();
-    try {
-      return ways.computeIfAbsent(List.of(log.directory(), target), _ -> new Way());
-    } finally {
-      lock.unlock();
-    }
+    return lock.locked(
+        () -> ways.computeIfAbsent(List.of(log.directory(), target), _ -> new Way()));
   }
 
   /**
@@ -175,13 +171,7 @@ final class ReplicaMover {
 
   /** Stops copying. The next restart continues the moves. */
   void stop() {
-    List<Way> all;
-    lock.lock();
-    try {
-      all = List.copyOf(ways.values());
-    } finally {
-      lock.unlock();
-    }
+    List<Way> all = lock.locked(() -> List.copyOf(ways.values()));
     all.forEach(each -> each.worker.stop());
   }
 

@@ -20,6 +20,7 @@ import io.barnabas.replica.link.LogEnds;
 import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.replica.remote.RemoteLog;
 import io.barnabas.replica.throttle.ReplicationQuotas;
+import io.barnabas.world.Mutex;
 import io.barnabas.world.World;
 import java.util.Collection;
 import java.util.HashMap;
@@ -30,7 +31,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -59,7 +59,7 @@ public final class Replicas implements AutoCloseable {
   private final ReplicaWaits waits;
 
   /** Held so that all parts get the images in the same order. */
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Mutex lock = new Mutex();
 
   /** For each directory, whether its replicas match the newest image. Guarded by the lock. */
   private final Map<LogDirectory, CompletableFuture<Void>> matching = new LinkedHashMap<>();
@@ -366,16 +366,13 @@ public final class Replicas implements AutoCloseable {
    * that have not answered for this long.
    */
   public CompletableFuture<Void> reconciled(long hungNanos) {
-    lock.lock();
-    try {
-      return CompletableFuture.allOf(
-          matching.entrySet().stream()
-              .filter(each -> each.getKey().busyNanos() < hungNanos)
-              .map(Map.Entry::getValue)
-              .toArray(CompletableFuture<?>[]::new));
-    } finally {
-      lock.unlock();
-    }
+    return lock.locked(
+        () ->
+            CompletableFuture.allOf(
+                matching.entrySet().stream()
+                    .filter(each -> each.getKey().busyNanos() < hungNanos)
+                    .map(Map.Entry::getValue)
+                    .toArray(CompletableFuture<?>[]::new)));
   }
 
   /**

@@ -3,9 +3,9 @@ package io.barnabas.quorum.ratis.group;
 import io.barnabas.quorum.CommitListener;
 import io.barnabas.quorum.Leadership;
 import io.barnabas.quorum.QuorumLogger;
+import io.barnabas.world.Mutex;
 import java.io.IOException;
 import java.util.OptionalInt;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CommitReporter {
   private final CommitListener listener;
-  private final ReentrantLock turn = new ReentrantLock();
+  private final Mutex turn = new Mutex();
 
   /** The last entry that was told. */
   private volatile long index;
@@ -142,11 +142,6 @@ public final class CommitReporter {
 
   /** Nothing is told from now on. */
   void end() {
-    turn.lock();
-    try {
-      ended = true;
-    } finally {
-      turn.unlock();
-    }
+    turn.runLocked(() -> ended = true);
   }
 }
