@@ -240,15 +240,17 @@ public final class ClusterAdvice {
     Set<Integer> ids = new TreeSet<>();
     view.partitions().forEach(each -> each.replicas().forEach(node -> ids.add(node.id())));
     view.members().stream().filter(Member::isBroker).forEach(member -> ids.remove(member.id()));
-    String step =
-        "Replace the replicas of the unregistered node %s: 'barnabas cluster remove-broker %s'.";
+
     return ids.stream()
         .map(
             id ->
                 Finding.of(
                         TopicCause.BROKER_UNREGISTERED,
                         "Node %s has replicas, but is not registered.".formatted(id))
-                    .step(step.formatted(id, id))
+                    .step(
+                        ("Replace the replicas of the unregistered node %s:"
+                                + " 'barnabas cluster remove-broker %s'.")
+                            .formatted(id, id))
                     .at(OptionalInt.of(id)))
         .toList();
   }

@@ -1,0 +1,95 @@
+package io.barnabas.admin.explain.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.barnabas.admin.cluster.BrokerDisks;
+import io.barnabas.admin.cluster.ClusterTasks;
+import io.barnabas.admin.cluster.ClusterView;
+import io.barnabas.admin.cluster.ClusterView.Member;
+import io.barnabas.admin.cluster.QuorumView;
+import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.Severity;
+import io.barnabas.admin.explain.TopicCause;
+import io.barnabas.admin.explain.topic.BrokerStates;
+import io.barnabas.metadata.cluster.IntendedVoters;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+class HealthFindingsTest {
+  private static Member member(int id, Member.State state, Optional<BrokerDisks> disks) {
+    return new Member(
+        id, "h:1", Optional.empty(), true, false, false, state, 0, 0, disks, OptionalLong.empty());
+  }
+
+  private static List<Finding> findings(
+      OptionalInt leader, List<Finding> replicas, Member... members) {
+    QuorumView quorum =
+        new QuorumView(
+            leader.isPresent() ? QuorumView.State.LED : QuorumView.State.LEADERLESS,
+            "",
+            leader,
+            1,
+            List.of(new QuorumView.Controller(1, Optional.empty(), OptionalLong.empty(), false)),
+            List.of(),
+            Optional.empty(),
+            IntendedVoters.UNKNOWN,
+            Optional.empty());
+    ClusterView view =
+        new ClusterView(
+            "id",
+            List.of(),
+            OptionalInt.of(0),
+            quorum,
+            leader,
+            List.of(members),
+            0,
+            Optional.empty(),
+            Optional.empty(),
+            ClusterTasks.NONE);
+    return new HealthFindings(view, new BrokerStates(List.of(), List.of()), Map.of(), replicas)
+        .all();
+  }
+
+  @Test
+  void eachProblemNamesItsNodeAndTakesInItsEffects() {
+    Finding effect =
+        Finding.of(TopicCause.BROKER_FENCED, "t-0 is offline.")
+            .as(Severity.ERROR)
+            .at(OptionalInt.of(2));
+    List<Finding> found =
+        findings(
+            OptionalInt.of(1),
+            List.of(effect),
+            member(
+                1, Member.State.OK, Optional.of(new BrokerDisks(0, List.of("/a"), List.of("/b")))),
+            member(2, Member.State.FENCED, Optional.empty()),
+            member(3, Member.State.SILENT, Optional.empty()));
+
+    assertThat(found)
+        .extracting(Finding::cause, it -> it.node().getAsInt(), Finding::severity, Finding::what)
+        .containsExactly(
+            tuple("BROKER_FENCED", 2, Severity.ERROR, "Node 2 is fenced."),
+            tuple(
+                "NODE_SILENT", 3, Severity.WARNING, "Node 3 does not respond, and is not fenced."),
+            tuple("DISK_FAILED", 1, Severity.ERROR, "The disk of /a on node 1 has failed."),
+            tuple("DISK_FULL", 1, Severity.ERROR, "The disk of /b on node 1 is full."));
+    assertThat(found.getFirst().details()).containsExactly("t-0 is offline.");
+    assertThat(found).allSatisfy(finding -> assertThat(finding.steps()).isNotEmpty());
+  }
+
+  @Test
+  void aMissingControllerComesFirst() {
+    assertThat(
+            findings(
+                OptionalInt.empty(), List.of(), member(3, Member.State.SILENT, Optional.empty())))
+        .extracting(Finding::cause, Finding::node)
+        .containsExactly(
+            tuple("NO_ACTIVE_CONTROLLER", OptionalInt.empty()),
+            tuple("NODE_SILENT", OptionalInt.of(3)));
+  }
+}
