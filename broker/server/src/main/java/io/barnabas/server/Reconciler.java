@@ -2,7 +2,7 @@ package io.barnabas.server;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.replica.manager.Replicas;
-import io.barnabas.world.Mutex;
+import io.barnabas.world.concurrent.Mutex;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

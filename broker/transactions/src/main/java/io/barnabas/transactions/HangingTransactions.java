@@ -7,7 +7,7 @@ import io.barnabas.metadata.PartitionImage;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.World;
-import io.barnabas.world.tasks.Alarm;
+import io.barnabas.world.concurrent.Alarm;
 import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.util.HashMap;

@@ -7,7 +7,7 @@ import io.barnabas.metadata.cluster.UpdateFeatures.Update;
 import io.barnabas.metadata.cluster.UpgradeObstacle;
 import io.barnabas.metadata.cluster.UpgradeProgress;
 import io.barnabas.world.World;
-import io.barnabas.world.tasks.Alarm;
+import io.barnabas.world.concurrent.Alarm;
 import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.barnabas.cli.logging;
 
 import io.barnabas.cluster.configs.LoggerLevels;
-import io.barnabas.world.Mutex;
+import io.barnabas.world.concurrent.Mutex;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

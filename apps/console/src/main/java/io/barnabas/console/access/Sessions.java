@@ -1,7 +1,7 @@
 package io.barnabas.console.access;
 
-import io.barnabas.world.Mutex;
 import io.barnabas.world.World;
+import io.barnabas.world.concurrent.Mutex;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;

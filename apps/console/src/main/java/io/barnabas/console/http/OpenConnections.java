@@ -2,7 +2,7 @@ package io.barnabas.console.http;
 
 import io.barnabas.world.Clock;
 import io.barnabas.world.Connection;
-import io.barnabas.world.Mutex;
+import io.barnabas.world.concurrent.Mutex;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;

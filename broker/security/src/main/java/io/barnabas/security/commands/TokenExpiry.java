@@ -3,7 +3,7 @@ package io.barnabas.security.commands;
 import io.barnabas.control.Controller;
 import io.barnabas.control.FutureFailures;
 import io.barnabas.world.World;
-import io.barnabas.world.tasks.Alarm;
+import io.barnabas.world.concurrent.Alarm;
 import io.barnabas.world.tasks.BackgroundTask;
 import io.barnabas.world.tasks.TaskStatus;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.barnabas.coordinator.runtime;
 
 import io.barnabas.world.Clock;
-import io.barnabas.world.Mutex;
 import io.barnabas.world.World;
+import io.barnabas.world.concurrent.Mutex;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;

@@ -5,7 +5,7 @@ import io.barnabas.log.disk.MalformedFileException;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.recovery.Evidence;
 import io.barnabas.world.Disk;
-import io.barnabas.world.Mutex;
+import io.barnabas.world.concurrent.Mutex;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

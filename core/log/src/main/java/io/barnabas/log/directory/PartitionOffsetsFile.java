@@ -4,7 +4,7 @@ import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.disk.MalformedFileException;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.world.Disk;
-import io.barnabas.world.Mutex;
+import io.barnabas.world.concurrent.Mutex;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

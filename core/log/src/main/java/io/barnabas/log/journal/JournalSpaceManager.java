@@ -2,12 +2,12 @@ package io.barnabas.log.journal;
 
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.settings.JournalOptions;
-import io.barnabas.world.Mutex;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.Signal;
 import io.barnabas.world.TooManyFilesException;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
+import io.barnabas.world.concurrent.Mutex;
 import io.barnabas.world.tasks.BackgroundTask;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;

@@ -6,7 +6,7 @@ import io.barnabas.reports.clients.ClientKey;
 import io.barnabas.reports.clients.ClientReport;
 import io.barnabas.reports.clients.FailedConnection;
 import io.barnabas.world.Clock;
-import io.barnabas.world.Mutex;
+import io.barnabas.world.concurrent.Mutex;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.barnabas.net.tls;
 
 import io.barnabas.world.Clock;
 import io.barnabas.world.Connection;
-import io.barnabas.world.Mutex;
 import io.barnabas.world.World;
+import io.barnabas.world.concurrent.Mutex;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

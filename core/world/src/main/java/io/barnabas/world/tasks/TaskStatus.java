@@ -1,6 +1,5 @@
 package io.barnabas.world.tasks;
 
-import io.barnabas.world.Mutex;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /**
@@ -51,7 +51,7 @@ public final class TaskStatus {
 
   private final BackgroundTask task;
   private final LongSupplier nanoTime;
-  private final Mutex lock = new Mutex();
+  private final ReentrantLock lock = new ReentrantLock();
 
   // Under the lock.
   private final Map<String, Streak> streaks = new HashMap<>();
@@ -68,7 +68,7 @@ public final class TaskStatus {
    * Notes an attempt that could hang. Without an outcome within the limit, it counts as failing.
    */
   public void began(String subject, long limitNanos) {
-    lock.runLocked(
+    locked(
         () -> {
           if (running.size() < MAX_SUBJECTS) {
             running.put(shortened(subject), new Attempt(nanoTime.getAsLong(), limitNanos));
@@ -81,7 +81,7 @@ public final class TaskStatus {
   }
 
   public void succeeded(String subject) {
-    lock.runLocked(
+    locked(
         () -> {
           succeededNanos = OptionalLong.of(nanoTime.getAsLong());
           isNotDue(subject);
@@ -90,7 +90,7 @@ public final class TaskStatus {
 
   /** Ends a subject's failures without a success, as when another node has taken the work over. */
   public void isNotDue(String subject) {
-    lock.runLocked(
+    locked(
         () -> {
           running.remove(shortened(subject));
           streaks.remove(shortened(subject));
@@ -103,7 +103,7 @@ public final class TaskStatus {
 
   public void failed(String subject, String reason) {
     String key = shortened(subject);
-    lock.runLocked(
+    locked(
         () -> {
           long now = nanoTime.getAsLong();
           forgetLapsed(now);
@@ -158,6 +158,15 @@ public final class TaskStatus {
 
   private void forgetLapsed(long now) {
     streaks.values().removeIf(streak -> now - streak.lastNanos() > task.retries().lapseNanos());
+  }
+
+  private void locked(Runnable change) {
+    lock.lock();
+    try {
+      change.run();
+    } finally {
+      lock.unlock();
+    }
   }
 
   private static long millis(long nanos) {

@@ -3,7 +3,7 @@ package io.barnabas.quorum.ratis.group;
 import io.barnabas.quorum.CommitListener;
 import io.barnabas.quorum.Leadership;
 import io.barnabas.quorum.QuorumLogger;
-import io.barnabas.world.Mutex;
+import io.barnabas.world.concurrent.Mutex;
 import java.io.IOException;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;

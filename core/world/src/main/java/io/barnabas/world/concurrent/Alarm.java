@@ -1,4 +1,4 @@
-package io.barnabas.world.tasks;
+package io.barnabas.world.concurrent;
 
 import io.barnabas.world.Clock;
 import java.util.concurrent.locks.ReentrantLock;

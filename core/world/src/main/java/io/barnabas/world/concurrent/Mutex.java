@@ -1,5 +1,6 @@
-package io.barnabas.world;
+package io.barnabas.world.concurrent;
 
+import io.barnabas.world.Monitor;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
