@@ -24,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
@@ -85,8 +84,7 @@ final class LoadReports implements AutoCloseable {
 
   private Map<TopicPartition, Long> copyBytes(Set<Integer> responding) {
     TieringQuery query = new TieringQuery(Optional.empty());
-    DescribeClusterRequestData request = new DescribeClusterRequestData();
-    OperationFields.addRequest(request, query);
+    var request = OperationFields.carrying(query);
     List<CompletableFuture<ApiMessage>> asked =
         responding.stream()
             .sorted()

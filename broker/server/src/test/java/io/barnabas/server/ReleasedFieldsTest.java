@@ -11,9 +11,9 @@ import io.barnabas.metadata.cluster.IntendedVoters;
 import io.barnabas.metadata.cluster.UpgradeProgress;
 import io.barnabas.metadata.partition.IsrCausesField;
 import io.barnabas.mirror.commands.MirrorRequest;
-import io.barnabas.replica.CompactedEndField;
 import io.barnabas.reports.node.SamplesQuery;
 import io.barnabas.reports.tags.OperationFields;
+import io.barnabas.reports.tags.TaggedField;
 import io.barnabas.security.credentials.UserRole;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -24,7 +24,6 @@ import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionRequestData;
-import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData.DescribeUserScramCredentialsResult;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -100,8 +99,7 @@ class ReleasedFieldsTest {
 
   @Test
   void aQuery() {
-    var carrier = new DescribeClusterRequestData();
-    OperationFields.addRequest(carrier, new SamplesQuery(1, 2));
+    var carrier = OperationFields.carrying(new SamplesQuery(1, 2));
 
     assertThat(fields(carrier))
         .isEqualTo(
@@ -139,12 +137,12 @@ class ReleasedFieldsTest {
   @Test
   void replication() {
     var fetched = new FetchRequestData.FetchPartition();
-    CompactedEndField.add(fetched, 9);
+    TaggedField.COMPACTED_END.putLong(fetched, 9);
     var proposed = new AlterPartitionRequestData.PartitionData();
     IsrCausesField.add(proposed, List.of(Cause.of(Cause.Type.FOLLOWER_SLOW, 1, 2, 3)));
 
     assertThat(fields(fetched)).isEqualTo("10000:0000000000000009");
-    assertThat(CompactedEndField.in(fetched)).isEqualTo(9);
+    assertThat(TaggedField.COMPACTED_END.findLong(fetched)).hasValue(9);
     assertThat(fields(proposed)).isEqualTo("10000:011c020203");
   }
 

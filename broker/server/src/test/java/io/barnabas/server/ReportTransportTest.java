@@ -97,8 +97,7 @@ class ReportTransportTest {
     }
 
     FakeCall send(Query<?> query) {
-      DescribeClusterRequestData request = new DescribeClusterRequestData();
-      OperationFields.addRequest(request, query);
+      var request = OperationFields.carrying(query);
       return send(request);
     }
 
@@ -180,8 +179,7 @@ class ReportTransportTest {
                   OperationAcl.DESCRIBE_CLUSTER,
                   (_, _) -> new Text("x".repeat(served.incrementAndGet())));
           Fixture fixture = Fixture.of(node, () -> List.of(guarded));
-          DescribeClusterRequestData request = new DescribeClusterRequestData();
-          OperationFields.addRequest(request, new Repeat(1));
+          var request = OperationFields.carrying(new Repeat(1));
           FakeCall denied = new FakeCall(2, "c", (_, _, _) -> false);
 
           fixture.handler().handle(request, denied);

@@ -329,9 +329,8 @@ public final class Reports implements AutoCloseable {
     @Override
     public DescribeClusterRequest build(short version) {
       DescribeClusterRequestData request =
-          new DescribeClusterRequestData()
-              .setIncludeFencedBrokers(version >= FIRST_VERSION_WITH_FENCED);
-      query.ifPresent(each -> OperationFields.addRequest(request, each));
+          query.map(OperationFields::carrying).orElseGet(DescribeClusterRequestData::new);
+      request.setIncludeFencedBrokers(version >= FIRST_VERSION_WITH_FENCED);
       return new DescribeClusterRequest(request, version);
     }
   }

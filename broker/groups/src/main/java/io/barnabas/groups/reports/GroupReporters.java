@@ -11,6 +11,7 @@ import io.barnabas.groups.state.GroupTimer;
 import io.barnabas.groups.state.GroupsState;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.net.Access;
+import io.barnabas.net.Call;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.reports.Query;
 import io.barnabas.reports.groups.GroupEvent;
@@ -75,16 +76,9 @@ public final class GroupReporters {
             GroupQuery.class,
             BY_RESOURCE,
             (query, call) -> reports.group(query.group(), call.access())),
-        Operation.of(
-            GroupsQuery.class, BY_RESOURCE, (query, call) -> reports.groups(query, call.access())),
-        Operation.of(
-            SuspectsQuery.class,
-            BY_RESOURCE,
-            (query, call) -> reports.suspects(query, call.access())),
-        Operation.of(
-            GroupEventsQuery.class,
-            BY_RESOURCE,
-            (query, call) -> reports.events(query, call.access())),
+        Operation.of(GroupsQuery.class, BY_RESOURCE, reports::groups),
+        Operation.of(SuspectsQuery.class, BY_RESOURCE, reports::suspects),
+        Operation.of(GroupEventsQuery.class, BY_RESOURCE, reports::events),
         Operation.async(
             RecordTimesQuery.class,
             BY_RESOURCE,
@@ -195,7 +189,8 @@ public final class GroupReporters {
 
   // --- all groups
 
-  private SuspectsReport suspects(SuspectsQuery query, Access access) {
+  private SuspectsReport suspects(SuspectsQuery query, Call call) {
+    Access access = call.access();
     Predicate<String> isVisibleGroup = visible(access, ResourceType.GROUP);
     Predicate<String> isVisibleTopic = visible(access, ResourceType.TOPIC);
     String search = query.search().orElse("").toLowerCase(Locale.ROOT);
@@ -242,7 +237,8 @@ public final class GroupReporters {
             .count();
   }
 
-  private GroupsReport groups(GroupsQuery query, Access access) {
+  private GroupsReport groups(GroupsQuery query, Call call) {
+    Access access = call.access();
     Predicate<String> isVisibleGroup = visible(access, ResourceType.GROUP);
     Predicate<String> isVisibleTopic = visible(access, ResourceType.TOPIC);
     String search = query.search().orElse("").toLowerCase(Locale.ROOT);
@@ -301,7 +297,8 @@ public final class GroupReporters {
             .count();
   }
 
-  private GroupEventsReport events(GroupEventsQuery query, Access access) {
+  private GroupEventsReport events(GroupEventsQuery query, Call call) {
+    Access access = call.access();
     query.group().ifPresent(group -> checkAccess(access, group));
     Predicate<String> isWanted =
         query.group().map(Predicate::<String>isEqual).orElse(visible(access, ResourceType.GROUP));

@@ -16,7 +16,6 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -89,8 +88,7 @@ record LeaderReports(
     if (broker == target.node().nodeId()) {
       return target.node().led().apply(query);
     }
-    DescribeClusterRequestData request = new DescribeClusterRequestData();
-    OperationFields.addRequest(request, query);
+    var request = OperationFields.carrying(query);
     var response = target.call(broker, DescribeClusterResponseData.class, VERSION, request);
     if (response.errorCode() == Errors.CLUSTER_AUTHORIZATION_FAILED.code()) {
       refusing.add(broker);

@@ -6,8 +6,9 @@ import io.barnabas.log.segment.LogSlice;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.net.Call;
 import io.barnabas.net.StoredRecords;
-import io.barnabas.replica.CompactedEndField;
+import io.barnabas.replica.CompactedEnds;
 import io.barnabas.replica.ReplicaRead;
+import io.barnabas.reports.tags.TaggedField;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -140,7 +141,10 @@ final class FetchResponseBuilder {
     } else {
       fill(data, read);
       data.setPreferredReadReplica(result.nearerReplica(place));
-      CompactedEndField.add(data, result.partition(place).compactedByOthers());
+      long compactedEnd = result.partition(place).compactedByOthers();
+      if (compactedEnd != CompactedEnds.NONE) {
+        TaggedField.COMPACTED_END.putLong(data, compactedEnd);
+      }
     }
     topic(key).partitions().add(data);
   }

@@ -1,12 +1,12 @@
 package io.barnabas.records.fetch;
 
-import io.barnabas.replica.CompactedEndField;
 import io.barnabas.replica.CompactedEnds;
 import io.barnabas.replica.FetchSpec;
 import io.barnabas.replica.ReadLimit;
 import io.barnabas.replica.Registration;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.manager.Replicas;
+import io.barnabas.reports.tags.TaggedField;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.apache.kafka.common.TopicPartition;
@@ -72,7 +72,10 @@ final class FetchedPartition {
     lastFetchedEpoch = asked.lastFetchedEpoch();
     knownHighWatermark = isFollower ? asked.highWatermark() : Long.MAX_VALUE;
     logStart = isFollower ? asked.logStartOffset() : -1;
-    compactedEnd = isFollower ? CompactedEndField.in(asked) : CompactedEnds.NONE;
+    compactedEnd =
+        isFollower
+            ? TaggedField.COMPACTED_END.findLong(asked).orElse(CompactedEnds.NONE)
+            : CompactedEnds.NONE;
   }
 
   Key key() {

@@ -1,10 +1,11 @@
 package io.barnabas.records.replication;
 
 import io.barnabas.log.segment.EpochEnd;
-import io.barnabas.replica.CompactedEndField;
+import io.barnabas.replica.CompactedEnds;
 import io.barnabas.replica.link.LeaderConnector.FetchOrder;
 import io.barnabas.replica.link.LeaderConnector.Fetched;
 import io.barnabas.replica.link.LeaderConnector.Wanted;
+import io.barnabas.reports.tags.TaggedField;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -93,7 +94,9 @@ final class FollowerSession {
             .setLogStartOffset(wanted.logStartOffset())
             .setPartitionMaxBytes(bounds.partitionMaxBytes())
             .setHighWatermark(wanted.highWatermark());
-    CompactedEndField.add(partition, wanted.compactedEnd());
+    if (wanted.compactedEnd() != CompactedEnds.NONE) {
+      TaggedField.COMPACTED_END.putLong(partition, wanted.compactedEnd());
+    }
     return partition;
   }
 
@@ -130,6 +133,6 @@ final class FollowerSession {
         end.endOffset() < 0
             ? Optional.empty()
             : Optional.of(new EpochEnd(end.epoch(), end.endOffset())),
-        CompactedEndField.in(partition));
+        TaggedField.COMPACTED_END.findLong(partition).orElse(CompactedEnds.NONE));
   }
 }

@@ -15,7 +15,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -101,8 +100,7 @@ final class PeerDisks {
   }
 
   private CompletableFuture<OptionalLong> ask(ClusterImage image, int peer) {
-    DescribeClusterRequestData request = new DescribeClusterRequestData();
-    OperationFields.addRequest(request, new DiskLatencyQuery());
+    var request = OperationFields.carrying(new DiskLatencyQuery());
     return self.brokerAddress(image, peer)
         .map(
             address ->

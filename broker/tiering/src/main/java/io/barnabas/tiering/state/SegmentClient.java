@@ -24,7 +24,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
-import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -108,8 +107,7 @@ public final class SegmentClient implements AutoCloseable {
       return;
     }
     SegmentRequests sent = new SegmentRequests(batch.stream().map(Waiting::request).toList());
-    DescribeClusterRequestData message = new DescribeClusterRequestData();
-    OperationFields.addRequest(message, sent);
+    var message = OperationFields.carrying(sent);
     var _ =
         brokers
             .send(node, ApiKeys.DESCRIBE_CLUSTER, VERSION, message, timeoutMs)

@@ -23,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.KafkaStorageException;
-import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -162,8 +161,7 @@ public final class SharedStore implements AutoCloseable {
   }
 
   private CompletableFuture<Vote> ask(int broker, StoreProbeQuery query) {
-    DescribeClusterRequestData request = new DescribeClusterRequestData();
-    OperationFields.addRequest(request, query);
+    var request = OperationFields.carrying(query);
     return brokers
         .send(broker, ApiKeys.DESCRIBE_CLUSTER, VERSION, request, TIMEOUT_MS)
         .thenApply(reply -> vote((DescribeClusterResponseData) reply, query));

@@ -14,10 +14,12 @@ import org.apache.kafka.common.message.DescribeClusterResponseData;
 public final class OperationFields {
   private OperationFields() {}
 
-  public static void addRequest(DescribeClusterRequestData carrier, OperationRequest<?> request) {
+  public static DescribeClusterRequestData carrying(OperationRequest<?> request) {
+    var carrier = new DescribeClusterRequestData();
     String name = OperationRequest.wireName(request.getClass());
     TaggedField.OPERATION_NAME.put(carrier, name.getBytes(StandardCharsets.UTF_8));
     TaggedField.OPERATION_REQUEST.put(carrier, Json.bytesOf(request));
+    return carrier;
   }
 
   public static Optional<String> name(DescribeClusterRequestData carrier) {

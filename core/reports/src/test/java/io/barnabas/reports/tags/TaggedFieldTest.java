@@ -6,7 +6,6 @@ import io.barnabas.reports.OperationRequest;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
-import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageUtil;
@@ -73,9 +72,7 @@ class TaggedFieldTest {
 
   @Test
   void aLaterVersionHasANameThatOlderNodesDoNotKnow() {
-    var carrier = new DescribeClusterRequestData();
-
-    OperationFields.addRequest(carrier, new NewerChange());
+    var carrier = OperationFields.carrying(new NewerChange());
 
     assertThat(OperationFields.name(carrier)).contains("Change/1");
   }

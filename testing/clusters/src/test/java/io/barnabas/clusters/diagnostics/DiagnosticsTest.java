@@ -42,7 +42,6 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -56,8 +55,7 @@ class DiagnosticsTest {
   private static final int SEGMENT_BYTES = 1 << 20;
 
   private static <R> R ask(TestClient client, Query<R> query) throws IOException {
-    DescribeClusterRequestData request = new DescribeClusterRequestData();
-    OperationFields.addRequest(request, query);
+    var request = OperationFields.carrying(query);
     DescribeClusterResponseData response =
         client.call(ApiKeys.DESCRIBE_CLUSTER, 2, request, DescribeClusterResponseData.class);
     assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.NONE);

@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -101,8 +100,7 @@ class EventHistoryTest {
   }
 
   private static EventsReport ask(SimulatedCluster cluster, int node, EventsQuery query) {
-    DescribeClusterRequestData request = new DescribeClusterRequestData();
-    OperationFields.addRequest(request, query);
+    var request = OperationFields.carrying(query);
     try (TestClient client = cluster.client(node)) {
       DescribeClusterResponseData response =
           client.call(ApiKeys.DESCRIBE_CLUSTER, 2, request, DescribeClusterResponseData.class);

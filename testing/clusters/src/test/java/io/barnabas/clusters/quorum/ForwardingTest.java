@@ -66,7 +66,6 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
-import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
@@ -425,8 +424,7 @@ class ForwardingTest {
         1,
         cluster -> {
           int leader = cluster.quorum.leader().orElseThrow();
-          DescribeClusterRequestData request = new DescribeClusterRequestData();
-          OperationFields.addRequest(request, new Stamp());
+          var request = OperationFields.carrying(new Stamp());
 
           for (int node : List.of(cluster.other(), leader)) {
             DescribeClusterResponseData response =

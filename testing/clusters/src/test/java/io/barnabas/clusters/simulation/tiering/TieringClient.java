@@ -35,7 +35,6 @@ import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTop
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
-import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
@@ -85,8 +84,7 @@ final class TieringClient {
   }
 
   <R> R query(int node, Query<R> query) {
-    DescribeClusterRequestData request = new DescribeClusterRequestData();
-    OperationFields.addRequest(request, query);
+    var request = OperationFields.carrying(query);
     return run.awaitResult(
         "a report",
         () ->

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -132,8 +131,7 @@ class TieringPaceTest {
             cluster.await("a write", () -> cluster.producer().write(partition));
           }
           cluster.bucket().hold((method, prefix) -> method.equals("list") && prefix.isEmpty());
-          var slow = new DescribeClusterRequestData();
-          OperationFields.addRequest(slow, new RestoreQuery());
+          var slow = OperationFields.carrying(new RestoreQuery());
           for (int i = 0; i < REPORT_PLACES; i++) {
             new Client(cluster, "watcher").tell(coordinator, ApiKeys.DESCRIBE_CLUSTER, 2, slow);
           }
