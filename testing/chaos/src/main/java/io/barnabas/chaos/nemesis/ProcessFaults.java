@@ -65,8 +65,9 @@ final class ProcessFaults {
     // Above the nodes' folders, which may be small disks of their own.
     Path folder = cluster.node(step.node()).dataDirectory().resolve("../..").normalize();
     Neighbours neighbours = new Neighbours();
-    neighbours.startLoops(loops, List.of());
     neighbours.startWriters(writers, WRITER_MIB, folder);
+    // Last, because no process starts quickly beside them.
+    neighbours.startLoops(loops, List.of());
     return new ActiveFault(
         "%s busy loops and %s writers".formatted(loops, writers), neighbours::close);
   }

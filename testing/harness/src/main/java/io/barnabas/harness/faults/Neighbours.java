@@ -7,10 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Other processes that compete for the machine. They end at the latest soon after this JVM. */
 public final class Neighbours implements Closeable {
-  private final List<Process> processes = new ArrayList<>();
+  private final List<Process> loops = new ArrayList<>();
+  private final List<Process> writers = new ArrayList<>();
   private final List<Path> files = new ArrayList<>();
 
   /**
@@ -20,8 +22,9 @@ public final class Neighbours implements Closeable {
    */
   public void startLoops(int count, List<String> runner) throws IOException {
     for (int i = 0; i < count; i++) {
-      start(runner, "i=0; while [ $((i += 1)) -lt 10000 ]; do :; done", "loop");
+      loops.add(start(runner, "i=0; while [ $((i += 1)) -lt 10000 ]; do :; done", "loop"));
     }
+    release(loops);
   }
 
   /** Starts processes that each write a file of this size in a folder and fsync it, repeatedly. */
@@ -30,19 +33,27 @@ public final class Neighbours implements Closeable {
       Path file = folder.resolve("neighbour-" + files.size());
       files.add(file);
       String write = "dd if=/dev/zero of=\"$0\" bs=1M count=%s conv=fsync".formatted(fileMiB);
-      start(List.of(), write + " || exit", file.toString());
+      writers.add(start(List.of(), write + " || exit", file.toString()));
     }
+    release(writers);
   }
 
-  private void start(List<String> runner, String step, String argument) throws IOException {
+  /** The process waits for {@link #release}, or it would slow the start of the next ones. */
+  private static Process start(List<String> runner, String step, String argument)
+      throws IOException {
     List<String> command = new ArrayList<>(runner);
     command.addAll(
-        List.of("sh", "-c", "while kill -0 $PPID; do %s; done".formatted(step), argument));
-    processes.add(
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(Redirect.DISCARD)
-            .start());
+        List.of("sh", "-c", "read go; while kill -0 $PPID; do %s; done".formatted(step), argument));
+    return new ProcessBuilder(command)
+        .redirectErrorStream(true)
+        .redirectOutput(Redirect.DISCARD)
+        .start();
+  }
+
+  private static void release(List<Process> processes) throws IOException {
+    for (Process process : processes) {
+      process.getOutputStream().close();
+    }
   }
 
   /**
@@ -52,9 +63,11 @@ public final class Neighbours implements Closeable {
    */
   @Override
   public void close() throws IOException {
-    boolean wereAlive = processes.stream().allMatch(Process::isAlive);
-    List<ProcessHandle> all = new ArrayList<>();
-    for (Process process : processes) {
+    boolean wereAlive = Stream.concat(loops.stream(), writers.stream()).allMatch(Process::isAlive);
+    List<ProcessHandle> all = new ArrayList<>(loops.stream().map(Process::toHandle).toList());
+    // First, because the search for the writers' children is slow beside the loops.
+    all.forEach(ProcessHandle::destroyForcibly);
+    for (Process process : writers) {
       all.add(process.toHandle());
       process.descendants().forEach(all::add);
     }
