@@ -97,20 +97,25 @@ class OperationsDocsTest {
     return """
     # Operations
 
-    An **operation** is a request that Kafka's protocol lacks. It travels in tagged fields of one of Kafka's requests, its **carrier**. A feature declares it in
-    `operations()`, and the request pipeline checks its ACL, audits it and forwards it as declared. [Reports](reports.md) describes the carrier of all new operations.
+    An **operation** is a request that Kafka's protocol lacks. It travels in tagged fields of \
+    one of Kafka's requests, its **carrier**. A feature declares it in
+    `operations()`, and the request pipeline checks its ACL, audits it and forwards it as \
+    declared. [Reports](reports.md) describes the carrier of all new operations.
 
     A test generates this page from a node's declarations; do not edit it.
 
-    | name | version | request | response | writes | ACL on the cluster | audited | served by | carrier |
+    | name | version | request | response | writes | ACL on the cluster | audited | served by | \
+    carrier |
     | --- | --: | --- | --- | --- | --- | --- | --- | --- |
     %s
-    Handlers also check [the topics and groups](reports.md#on-the-node) in a request. `CLUSTER_ACTION` admits only nodes. `SegmentsQuery` and `StoreProbeQuery` exist
+    Handlers also check [the topics and groups](reports.md#on-the-node) in a request. \
+    `CLUSTER_ACTION` admits only nodes. `SegmentsQuery` and `StoreProbeQuery` exist
     only while tiered storage is on.
 
     ## Tagged fields
 
-    Apache Kafka and its clients skip these fields. Those that carry no operation add facts to one of Kafka's messages, and have its ACL, audit and forwarding.
+    Apache Kafka and its clients skip these fields. Those that carry no operation add facts to \
+    one of Kafka's messages, and have its ACL, audit and forwarding.
 
     | message | tag | meaning |
     | --- | --: | --- |

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionRequestData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
-import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData.DescribeUserScramCredentialsResult;
+import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.Message;
 import org.junit.jupiter.api.Test;
@@ -127,7 +127,7 @@ class ReleasedFieldsTest {
 
   @Test
   void theRolesOfAUser() {
-    var user = new DescribeUserScramCredentialsResult();
+    var user = new DescribeUserScramCredentialsResponseData.DescribeUserScramCredentialsResult();
     List.of(UserRole.values()).forEach(role -> role.addTo(user));
 
     assertThat(fields(user)).isEqualTo("10030: 10031: 10032:");
