@@ -23,10 +23,6 @@
       <artifactId>barnabas-metadata</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.barnabas</groupId>
-      <artifactId>barnabas-reports</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
     </dependency>

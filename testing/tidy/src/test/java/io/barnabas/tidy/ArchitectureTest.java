@@ -61,7 +61,7 @@ class ArchitectureTest {
           entry("metadata", Set.of("reports")),
           entry("quorum", Set.of("world")),
           entry(SIMULATED_QUORUM, Set.of("world", SIMULATED_WORLD, "quorum")),
-          entry("replica", Set.of("world", "log", "metadata", "reports")),
+          entry("replica", Set.of("world", "log", "metadata")),
           entry("coordinator", Set.of("world", "log", "metadata", "replica")),
           entry("net", Set.of("world", "reports")),
           entry("control", Set.of("world", "log", "metadata", "quorum", "net", "reports")),

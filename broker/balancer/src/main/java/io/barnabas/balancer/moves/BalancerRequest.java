@@ -20,7 +20,6 @@ import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
  * cluster's level first.
  */
 public sealed interface BalancerRequest {
-
   /**
    * The request's reassignments are queued, not begun at once.
    *

@@ -17,7 +17,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * highest state epoch to remove in a tagged field. Without it, any state is removed.
  */
 final class DeleteShareGroupStateHandler extends Handler<DeleteShareGroupStateRequestData> {
-
   private final ShareCoordinator coordinator;
 
   DeleteShareGroupStateHandler(ShareCoordinator coordinator) {

@@ -18,7 +18,6 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * @param obstacle why it does not, as a sentence; may be empty
  */
 public record UpgradeProgress(short level, short newest, OptionalLong leftMs, String obstacle) {
-
   private static final int BYTES = 2 * Short.BYTES + Long.BYTES;
   private static final long NONE = -1;
 

@@ -14,7 +14,6 @@ import org.apache.kafka.common.message.AlterPartitionRequestData.PartitionData;
  * no such field, and controllers of earlier releases ignore it.
  */
 public final class IsrCausesField {
-
   /** Enough for the causes of a thousand followers. */
   private static final int MAX_BYTES = 16 << 10;
 

@@ -83,9 +83,7 @@ public enum TaggedField {
   /** Adds the field. The protocol wants a message's fields in the order of their tags. */
   public void put(Message message, byte[] bytes) {
     message.unknownTaggedFields().add(new RawTaggedField(number, bytes));
-    if (message.unknownTaggedFields().size() > 1) {
-      message.unknownTaggedFields().sort(Comparator.comparingInt(RawTaggedField::tag));
-    }
+    message.unknownTaggedFields().sort(Comparator.comparingInt(RawTaggedField::tag));
   }
 
   /** Adds the field without content. */
