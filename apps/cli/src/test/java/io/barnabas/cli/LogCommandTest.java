@@ -125,7 +125,7 @@ class LogCommandTest {
           || JournalContent.read(world.disk(), journalFiles().getFirst()).size() < 3) {
         log.append(
             MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1])).buffer(),
-            AppendContext.unforced(3, Origin.CLIENT));
+            AppendContext.unflushed(3, Origin.CLIENT));
         PartitionLog.makeSafe(List.of(log));
       }
       Path checkpoint = directory.resolve("write-ahead-checkpoint");

@@ -71,7 +71,7 @@ public final class Console implements AutoCloseable {
             listener ->
                 parts.add(
                     "The console's listener",
-                    new HttpServer(world, listener, withConsole(watch, Console::answerOthers))));
+                    new HttpServer(world, listener, withConsole(watch, Console::respondToOthers))));
   }
 
   /**
@@ -143,7 +143,7 @@ public final class Console implements AutoCloseable {
     return parts.add("The web console", new ConsolePages(new Factory(watch), others));
   }
 
-  private static void answerOthers(Request request, Reply reply) throws IOException {
+  private static void respondToOthers(Request request, Reply reply) throws IOException {
     reply.text(
         Reply.NOT_FOUND,
         "This address serves only the console. Metrics and health are at http.listener.\n");

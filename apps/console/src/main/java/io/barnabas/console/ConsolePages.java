@@ -31,14 +31,14 @@ public final class ConsolePages implements HttpServer.Pages, AutoCloseable {
   }
 
   @Override
-  public void answer(Request request, Reply reply) throws IOException {
+  public void respond(Request request, Reply reply) throws IOException {
     RequestHead head = request.head();
     if (head.path().startsWith("/api/")
         || head.path().startsWith("/static/")
         || (head.path().equals("/") && head.mentions("accept", "text/html"))) {
-      console().answer(request, reply);
+      console().respond(request, reply);
     } else {
-      others.answer(request, reply);
+      others.respond(request, reply);
     }
   }
 

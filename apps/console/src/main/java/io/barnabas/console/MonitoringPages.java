@@ -59,7 +59,7 @@ final class MonitoringPages implements HttpServer.Pages {
   }
 
   @Override
-  public void answer(Request request, Reply reply) throws IOException {
+  public void respond(Request request, Reply reply) throws IOException {
     RequestHead head = request.head();
     if (!head.isReading()) {
       reply.text(Reply.METHOD_NOT_ALLOWED, "Only GET and HEAD are served here.\n");
@@ -68,11 +68,11 @@ final class MonitoringPages implements HttpServer.Pages {
           Reply.MISDIRECTED,
           "This listener is on a loopback address. Use localhost or the address as the host.\n");
     } else {
-      answer(head.path(), request.peer(), reply);
+      respond(head.path(), request.peer(), reply);
     }
   }
 
-  private void answer(String path, InetAddress peer, Reply reply) throws IOException {
+  private void respond(String path, InetAddress peer, Reply reply) throws IOException {
     switch (path) {
       case "/" -> reply.text(Reply.OK, CONTENTS);
       case "/live" -> reply.text(Reply.OK, "The process works.\n");

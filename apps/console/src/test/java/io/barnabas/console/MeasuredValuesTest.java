@@ -214,7 +214,7 @@ class MeasuredValuesTest {
             write(connection, longMetadata(1_000));
             node.pass(3);
             assertThat(node.samples()).doesNotContainKey(sent + "_sum{request=\"Metadata\"}");
-            readAnswer(connection);
+            readResponse(connection);
           }
           node.send(fetch(0));
           assertThat(node.value(sent + "_sum{request=\"Metadata\"}")).isBetween(2_900.0, 3_100.0);
@@ -433,7 +433,7 @@ class MeasuredValuesTest {
     return request;
   }
 
-  private static void readAnswer(Connection connection) throws IOException {
+  private static void readResponse(Connection connection) throws IOException {
     ByteBuffer length = ByteBuffer.allocate(Integer.BYTES);
     fill(length, connection);
     fill(ByteBuffer.allocate(length.getInt(0)), connection);

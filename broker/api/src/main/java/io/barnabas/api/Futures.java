@@ -60,24 +60,24 @@ public final class Futures {
   }
 
   /** Answers a call with the future's result, or with the error for its failure. */
-  public static <A> void answer(
+  public static <A> void respond(
       Call call,
       CompletableFuture<A> future,
-      Function<A, ApiMessage> answer,
+      Function<A, ApiMessage> response,
       Function<Errors, ApiMessage> refusal) {
-    answerOrFail(call, future, answer, failure -> refusal.apply(FutureFailures.error(failure)));
+    respondOrFail(call, future, response, failure -> refusal.apply(FutureFailures.error(failure)));
   }
 
   /** The same for the controller's decisions, where a refusal by policy has its own sentence. */
-  public static <A> void answerWithReason(
+  public static <A> void respondWithReason(
       Call call,
       CompletableFuture<A> future,
-      Function<A, ApiMessage> answer,
+      Function<A, ApiMessage> response,
       BiFunction<Errors, String, ApiMessage> refusal) {
-    answerOrFail(
+    respondOrFail(
         call,
         future,
-        answer,
+        response,
         failure -> {
           Errors error = FutureFailures.error(failure);
           return refusal.apply(
@@ -88,16 +88,16 @@ public final class Futures {
         });
   }
 
-  private static <A> void answerOrFail(
+  private static <A> void respondOrFail(
       Call call,
       CompletableFuture<A> future,
-      Function<A, ApiMessage> answer,
+      Function<A, ApiMessage> response,
       Function<Throwable, ApiMessage> refusal) {
     CompletableFuture<A> _ =
         future.whenComplete(
             (result, failure) -> {
               try {
-                call.answer(failure == null ? answer.apply(result) : refusal.apply(failure));
+                call.respond(failure == null ? response.apply(result) : refusal.apply(failure));
               } catch (RuntimeException | LinkageError | StackOverflowError e) {
                 LOG.error("A defect: a response could not be built", e);
                 call.close("The response could not be built");
@@ -106,10 +106,10 @@ public final class Futures {
   }
 
   /** Answers a call with a message that is made elsewhere; a failure is a defect. */
-  public static void answer(Call call, CompletableFuture<? extends ApiMessage> message) {
+  public static void respond(Call call, CompletableFuture<? extends ApiMessage> message) {
     var _ =
         message
-            .thenAccept(call::answer)
+            .thenAccept(call::respond)
             .exceptionally(
                 failure -> {
                   LOG.error("A defect: a response could not be built", failure);

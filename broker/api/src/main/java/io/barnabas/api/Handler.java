@@ -40,7 +40,7 @@ public abstract class Handler<Q extends ApiMessage> implements ApiHandler<Q> {
     return new Handler<>(api, oldestVersion, newestVersion) {
       @Override
       public void handle(Q request, Call call) {
-        Futures.answer(call, respond.apply(request, call));
+        Futures.respond(call, respond.apply(request, call));
       }
     };
   }

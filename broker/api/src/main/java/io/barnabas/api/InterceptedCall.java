@@ -13,7 +13,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * Wraps a call. Its response goes to {@code completing}, which may change the response and must
  * send it.
  *
- * @param completingHere the same for {@link #answerHere}
+ * @param completingHere the same for {@link #respondHere}
  * @param waiting hears of the handler's waits
  */
 public record InterceptedCall(
@@ -28,11 +28,11 @@ public record InterceptedCall(
 
   /** Leaves the response alone. */
   public static InterceptedCall hearingWaits(Call call, LongConsumer waiting) {
-    return new InterceptedCall(call, call::answer, call::answerHere, waiting);
+    return new InterceptedCall(call, call::respond, call::respondHere, waiting);
   }
 
   @Override
-  public void answerHere(ApiMessage response) {
+  public void respondHere(ApiMessage response) {
     completingHere.accept(response);
   }
 
@@ -77,7 +77,7 @@ public record InterceptedCall(
   }
 
   @Override
-  public void answer(ApiMessage response) {
+  public void respond(ApiMessage response) {
     completing.accept(response);
   }
 
@@ -87,8 +87,8 @@ public record InterceptedCall(
   }
 
   @Override
-  public void answerNothing() {
-    call.answerNothing();
+  public void respondNothing() {
+    call.respondNothing();
   }
 
   @Override

@@ -70,16 +70,16 @@ final class LoadReports implements AutoCloseable {
             brokers.send(broker.id(), ApiKeys.DESCRIBE_LOG_DIRS, VERSION, request, TIMEOUT_MS));
       }
     }
-    Map<Integer, List<BrokerLoads.Directory>> answers = new HashMap<>();
+    Map<Integer, List<BrokerLoads.Directory>> responses = new HashMap<>();
     asked.forEach(
         (id, answer) ->
             signal
                 .await(answer, WAIT_NANOS)
                 .map(DescribeLogDirsResponseData.class::cast)
                 .filter(response -> isGranted(id, response))
-                .ifPresent(response -> answers.put(id, directories(response))));
+                .ifPresent(response -> responses.put(id, directories(response))));
     boolean asksTiering = withSizes && image.topicByName(RemoteSegmentsTopic.NAME).isPresent();
-    return new BrokerLoads(answers, asksTiering ? copyBytes(answers.keySet()) : Map.of());
+    return new BrokerLoads(responses, asksTiering ? copyBytes(responses.keySet()) : Map.of());
   }
 
   private Map<TopicPartition, Long> copyBytes(Set<Integer> responding) {

@@ -83,7 +83,7 @@ final class ModelCluster implements ManagedCluster {
     Decision<A> decision = command.decide(image, 1_000 * seconds);
     commit(decision.records());
     rules.disturbed();
-    return decision.answer();
+    return decision.response();
   }
 
   void apply(List<MetadataRecord> records) {

@@ -73,7 +73,7 @@ final class DiskLatency {
     try {
       try (DiskFile file = world.disk().openForAppend(path)) {
         file.append(ByteBuffer.allocate(1));
-        file.force();
+        file.fsync();
       } finally {
         world.disk().delete(path);
       }

@@ -41,7 +41,7 @@ final class ConsumerGroupDescribeHandler extends Handler<ConsumerGroupDescribeRe
 
   @Override
   public void handle(ConsumerGroupDescribeRequestData request, Call call) {
-    ConsumerGroupDescribeResponseData answer = new ConsumerGroupDescribeResponseData();
+    ConsumerGroupDescribeResponseData response = new ConsumerGroupDescribeResponseData();
     for (String group : new LinkedHashSet<>(request.groupIds())) {
       DescribedGroup described =
           AccessChecks.allowsGroup(call, AclOperation.DESCRIBE, group)
@@ -50,9 +50,9 @@ final class ConsumerGroupDescribeHandler extends Handler<ConsumerGroupDescribeRe
       if (request.includeAuthorizedOperations() && described.errorCode() == Errors.NONE.code()) {
         described.setAuthorizedOperations(AuthorizedOperations.onGroup(call.access(), group));
       }
-      answer.groups().add(described);
+      response.groups().add(described);
     }
-    call.answer(answer);
+    call.respond(response);
   }
 
   /** A group whose members read a topic that the client may not see is not described at all. */

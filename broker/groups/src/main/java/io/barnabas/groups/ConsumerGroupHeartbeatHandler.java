@@ -48,7 +48,7 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
 
   private record Member(String group, String id) {}
 
-  private record Submitted(CompletableFuture<ConsumerGroupHeartbeatResponseData> answer) {}
+  private record Submitted(CompletableFuture<ConsumerGroupHeartbeatResponseData> response) {}
 
   ConsumerGroupHeartbeatHandler(
       World world, Supplier<ClusterImage> images, NodeSettings settings, Groups groups) {
@@ -63,12 +63,12 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
   @Override
   public void handle(ConsumerGroupHeartbeatRequestData request, Call call) {
     if (!images.get().features().containsKey(Features.GROUP_VERSION)) {
-      call.answer(refusal(Errors.UNSUPPORTED_VERSION));
+      call.respond(refusal(Errors.UNSUPPORTED_VERSION));
       return;
     }
     Errors forbidden = forbidden(request, call.access());
     if (forbidden != Errors.NONE) {
-      call.answer(refusal(forbidden));
+      call.respond(refusal(forbidden));
       return;
     }
     ClusterImage image = images.get();
@@ -95,10 +95,10 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
                                 matches,
                                 isVisible),
                             call.client().user())));
-    groups.answer(
+    groups.respond(
         call,
-        submitted.thenCompose(Submitted::answer),
-        answer -> answer,
+        submitted.thenCompose(Submitted::response),
+        response -> response,
         ConsumerGroupHeartbeatHandler::refusal);
   }
 

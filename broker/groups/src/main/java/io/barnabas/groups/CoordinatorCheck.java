@@ -148,8 +148,8 @@ final class CoordinatorCheck {
   /**
    * The response; empty if it fails or is late. The client asks again then, so no log tells why.
    */
-  private <A> CompletableFuture<Optional<A>> inTime(CompletableFuture<A> answer) {
-    return Futures.within(world, WAIT_MS, answer)
+  private <A> CompletableFuture<Optional<A>> inTime(CompletableFuture<A> response) {
+    return Futures.within(world, WAIT_MS, response)
         .thenApply(Optional::of)
         .exceptionally(_ -> Optional.empty());
   }

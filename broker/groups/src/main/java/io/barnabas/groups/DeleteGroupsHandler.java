@@ -41,7 +41,7 @@ final class DeleteGroupsHandler extends Handler<DeleteGroupsRequestData> {
     }
     CompletableFuture<Void> all =
         CompletableFuture.allOf(deletions.values().toArray(CompletableFuture[]::new));
-    Futures.answer(call, all, _ -> answer(deletions), error -> answer(deletions));
+    Futures.respond(call, all, _ -> respond(deletions), error -> respond(deletions));
   }
 
   private CompletableFuture<Errors> delete(String group) {
@@ -53,16 +53,17 @@ final class DeleteGroupsHandler extends Handler<DeleteGroupsRequestData> {
             .exceptionally(FutureFailures::error);
   }
 
-  private static DeleteGroupsResponseData answer(Map<String, CompletableFuture<Errors>> deletions) {
-    DeleteGroupsResponseData answer = new DeleteGroupsResponseData();
+  private static DeleteGroupsResponseData respond(
+      Map<String, CompletableFuture<Errors>> deletions) {
+    DeleteGroupsResponseData response = new DeleteGroupsResponseData();
     deletions.forEach(
         (group, outcome) ->
-            answer
+            response
                 .results()
                 .add(
                     new DeletableGroupResult()
                         .setGroupId(group)
                         .setErrorCode(outcome.join().code())));
-    return answer;
+    return response;
   }
 }

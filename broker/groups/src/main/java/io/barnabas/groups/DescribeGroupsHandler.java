@@ -38,7 +38,7 @@ final class DescribeGroupsHandler extends Handler<DescribeGroupsRequestData> {
 
   @Override
   public void handle(DescribeGroupsRequestData request, Call call) {
-    DescribeGroupsResponseData answer = new DescribeGroupsResponseData();
+    DescribeGroupsResponseData response = new DescribeGroupsResponseData();
     for (String group : new LinkedHashSet<>(request.groups())) {
       DescribedGroup described =
           AccessChecks.allowsGroup(call, AclOperation.DESCRIBE, group)
@@ -47,9 +47,9 @@ final class DescribeGroupsHandler extends Handler<DescribeGroupsRequestData> {
       if (request.includeAuthorizedOperations() && described.errorCode() == Errors.NONE.code()) {
         described.setAuthorizedOperations(AuthorizedOperations.onGroup(call.access(), group));
       }
-      answer.groups().add(described);
+      response.groups().add(described);
     }
-    call.answer(answer);
+    call.respond(response);
   }
 
   private DescribedGroup describe(String group, short version) {

@@ -28,8 +28,8 @@ final class GroupChanges implements Auditor {
   }
 
   @Override
-  public Stream<Change> changes(ApiMessage request, ApiMessage answer, ClusterImage before) {
-    return switch (answer) {
+  public Stream<Change> changes(ApiMessage request, ApiMessage response, ClusterImage before) {
+    return switch (response) {
       case DeleteGroupsResponseData it ->
           it.results().stream()
               .map(each -> new Change(Deed.DELETE, "group " + each.groupId(), each.errorCode()));
@@ -40,12 +40,12 @@ final class GroupChanges implements Auditor {
   }
 
   private static Stream<Change> offsets(
-      OffsetDeleteRequestData request, OffsetDeleteResponseData answer) {
+      OffsetDeleteRequestData request, OffsetDeleteResponseData response) {
     String group = "group " + Change.shortened(request.groupId());
-    if (answer.errorCode() != Errors.NONE.code()) {
-      return Stream.of(new Change(Deed.DELETE_OFFSET, group, answer.errorCode()));
+    if (response.errorCode() != Errors.NONE.code()) {
+      return Stream.of(new Change(Deed.DELETE_OFFSET, group, response.errorCode()));
     }
-    return answer.topics().stream()
+    return response.topics().stream()
         .flatMap(
             topic ->
                 topic.partitions().stream()
@@ -59,7 +59,7 @@ final class GroupChanges implements Auditor {
   }
 
   private static Stream<Change> resets(
-      ClusterImage image, OffsetCommitRequestData commit, OffsetCommitResponseData answer) {
+      ClusterImage image, OffsetCommitRequestData commit, OffsetCommitResponseData response) {
     Map<String, Map<Integer, Long>> asked = new HashMap<>();
     for (var topic : commit.topics()) {
       var offsets =
@@ -69,7 +69,7 @@ final class GroupChanges implements Auditor {
           .forEach(each -> offsets.put(each.partitionIndex(), each.committedOffset()));
     }
     String group = "group " + Change.shortened(commit.groupId());
-    return answer.topics().stream().flatMap(topic -> resets(image, group, topic, asked));
+    return response.topics().stream().flatMap(topic -> resets(image, group, topic, asked));
   }
 
   private static Stream<Change> resets(

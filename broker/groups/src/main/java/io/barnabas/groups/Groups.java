@@ -26,24 +26,24 @@ public record Groups(Coordinator<GroupsState, GroupCommand> coordinator) {
       AclOperation operation,
       String group,
       GroupCommand command,
-      Function<A, ApiMessage> answer,
+      Function<A, ApiMessage> response,
       Function<Errors, ApiMessage> refusal) {
     if (AccessChecks.allowsGroup(call, operation, group)) {
-      answer(call, coordinator.submit(group, command, call.client().user()), answer, refusal);
+      respond(call, coordinator.submit(group, command, call.client().user()), response, refusal);
     } else {
-      call.answer(refusal.apply(Errors.GROUP_AUTHORIZATION_FAILED));
+      call.respond(refusal.apply(Errors.GROUP_AUTHORIZATION_FAILED));
     }
   }
 
-  <A extends ApiMessage> void answer(
+  <A extends ApiMessage> void respond(
       Call call,
       CompletableFuture<A> decided,
-      Function<A, ApiMessage> answer,
+      Function<A, ApiMessage> response,
       Function<Errors, ApiMessage> refusal) {
     // Members may wait minutes for each other, so a stopping node sends them away.
     call.onDrain(
         () -> decided.completeExceptionally(new NotCoordinatorException("The node stops")));
-    Futures.answer(call, decided, answer, refusal);
+    Futures.respond(call, decided, response, refusal);
   }
 
   public static GroupCommand.Client client(Call call) {

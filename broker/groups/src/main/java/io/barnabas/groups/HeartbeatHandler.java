@@ -33,7 +33,7 @@ final class HeartbeatHandler extends Handler<HeartbeatRequestData> {
         AclOperation.READ,
         request.groupId(),
         new GroupCommand.Heartbeat(request),
-        answer -> answer,
+        response -> response,
         error ->
             new HeartbeatResponseData()
                 .setErrorCode(

@@ -66,7 +66,7 @@ final class JoinGroupHandler extends Handler<JoinGroupRequestData> {
         AclOperation.READ,
         request.groupId(),
         join,
-        answer -> forVersion(answer, call.version()),
+        response -> forVersion(response, call.version()),
         error -> forVersion(refusal(memberId, error), call.version()));
   }
 
@@ -79,9 +79,9 @@ final class JoinGroupHandler extends Handler<JoinGroupRequestData> {
         .setLeader("");
   }
 
-  private static ApiMessage forVersion(JoinGroupResponseData answer, short version) {
-    return version < FIRST_WITHOUT_PROTOCOL_NAME && answer.protocolName() == null
-        ? answer.setProtocolName("")
-        : answer;
+  private static ApiMessage forVersion(JoinGroupResponseData response, short version) {
+    return version < FIRST_WITHOUT_PROTOCOL_NAME && response.protocolName() == null
+        ? response.setProtocolName("")
+        : response;
   }
 }

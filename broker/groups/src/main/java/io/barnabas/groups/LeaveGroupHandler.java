@@ -45,14 +45,16 @@ final class LeaveGroupHandler extends Handler<LeaveGroupRequestData> {
         AclOperation.READ,
         request.groupId(),
         new GroupCommand.Leave(asked),
-        answer -> many ? answer : ofOne(answer),
+        response -> many ? response : ofOne(response),
         error -> new LeaveGroupResponseData().setErrorCode(error.code()));
   }
 
   /** Older versions have one member, so its error becomes the error of the response. */
-  private static ApiMessage ofOne(LeaveGroupResponseData answer) {
+  private static ApiMessage ofOne(LeaveGroupResponseData response) {
     short error =
-        answer.members().isEmpty() ? answer.errorCode() : answer.members().getFirst().errorCode();
+        response.members().isEmpty()
+            ? response.errorCode()
+            : response.members().getFirst().errorCode();
     return new LeaveGroupResponseData().setErrorCode(error);
   }
 }

@@ -28,22 +28,22 @@ final class ListGroupsHandler extends Handler<ListGroupsRequestData> {
 
   @Override
   public void handle(ListGroupsRequestData request, Call call) {
-    ListGroupsResponseData answer = new ListGroupsResponseData();
+    ListGroupsResponseData response = new ListGroupsResponseData();
     try {
       groups
           .coordinator()
           .readAll(state -> GroupReads.list(state, request.statesFilter(), request.typesFilter()))
-          .forEach(answer.groups()::addAll);
+          .forEach(response.groups()::addAll);
       Access access = call.access();
       if (!access.shows(AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)) {
-        answer
+        response
             .groups()
             .removeIf(
                 group -> !access.shows(AclOperation.DESCRIBE, ResourceType.GROUP, group.groupId()));
       }
     } catch (ApiException e) {
-      answer = new ListGroupsResponseData().setErrorCode(Errors.forException(e).code());
+      response = new ListGroupsResponseData().setErrorCode(Errors.forException(e).code());
     }
-    call.answer(answer);
+    call.respond(response);
   }
 }

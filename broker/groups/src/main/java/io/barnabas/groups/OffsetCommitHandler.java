@@ -30,6 +30,6 @@ final class OffsetCommitHandler extends Handler<OffsetCommitRequestData> {
 
   @Override
   public void handle(OffsetCommitRequestData request, Call call) {
-    commits.commit(call, request, call.version(), Optional.empty(), answer -> answer);
+    commits.commit(call, request, call.version(), Optional.empty(), response -> response);
   }
 }

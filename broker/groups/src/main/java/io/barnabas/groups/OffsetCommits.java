@@ -37,16 +37,16 @@ final class OffsetCommits {
    * Commits offsets and answers the call when they are replicated.
    *
    * @param transaction empty for a commit outside a transaction
-   * @param answer makes the call's answer from that of OffsetCommit
+   * @param response makes the call's answer from that of OffsetCommit
    */
   void commit(
       Call call,
       OffsetCommitRequestData request,
       int version,
       Optional<OpenTransaction> transaction,
-      Function<OffsetCommitResponseData, ApiMessage> answer) {
+      Function<OffsetCommitResponseData, ApiMessage> response) {
     if (!AccessChecks.allowsGroup(call, AclOperation.READ, request.groupId())) {
-      call.answer(answer.apply(refusal(request, Errors.GROUP_AUTHORIZATION_FAILED)));
+      call.respond(response.apply(refusal(request, Errors.GROUP_AUTHORIZATION_FAILED)));
       return;
     }
     CommittedTopics topics =
@@ -61,7 +61,7 @@ final class OffsetCommits {
     OffsetCommitResponseData unknown = new OffsetCommitResponseData();
     request.topics().forEach(topic -> sort(topic, topics, call.access(), known, unknown));
     if (known.topics().isEmpty()) {
-      call.answer(answer.apply(unknown));
+      call.respond(response.apply(unknown));
       return;
     }
     boolean isOutsider = transaction.isEmpty() && request.memberId().isEmpty();
@@ -74,8 +74,8 @@ final class OffsetCommits {
             version,
             transaction,
             isOutsider ? Optional.of(Groups.client(call)) : Optional.empty()),
-        decided -> answer.apply(with(decided, unknown)),
-        error -> answer.apply(with(refusal(known, error), unknown)));
+        decided -> response.apply(with(decided, unknown)),
+        error -> response.apply(with(refusal(known, error), unknown)));
   }
 
   /**
@@ -94,19 +94,19 @@ final class OffsetCommits {
         new OffsetCommitRequestTopic()
             .setName(found.map(TopicImage::name).orElse(topic.name()))
             .setTopicId(found.map(TopicImage::id).orElse(topic.topicId()));
-    OffsetCommitResponseTopic refused = answerFor(topic);
+    OffsetCommitResponseTopic refused = responseFor(topic);
     // An unknown topic id has no name to check the rules against.
     boolean isAllowed =
         (topics.byId() && found.isEmpty())
             || access.allows(AclOperation.READ, ResourceType.TOPIC, of.name());
     for (OffsetCommitRequestPartition partition : topic.partitions()) {
       if (!isAllowed) {
-        refused.partitions().add(answerFor(partition, Errors.TOPIC_AUTHORIZATION_FAILED));
+        refused.partitions().add(responseFor(partition, Errors.TOPIC_AUTHORIZATION_FAILED));
       } else if (found.isPresent() && exists.test(partition.partitionIndex())) {
         of.partitions().add(partition);
       } else {
         Errors error = found.isPresent() ? Errors.UNKNOWN_TOPIC_OR_PARTITION : topics.unknown();
-        refused.partitions().add(answerFor(partition, error));
+        refused.partitions().add(responseFor(partition, error));
       }
     }
     if (!of.partitions().isEmpty()) {
@@ -119,23 +119,23 @@ final class OffsetCommits {
 
   /** Joins two answers about different partitions, perhaps of the same topics. */
   static OffsetCommitResponseData with(
-      OffsetCommitResponseData answer, OffsetCommitResponseData unknown) {
-    Map<TopicKey, OffsetCommitResponseTopic> answered = new HashMap<>();
-    answer.topics().forEach(topic -> answered.putIfAbsent(TopicKey.of(topic), topic));
+      OffsetCommitResponseData response, OffsetCommitResponseData unknown) {
+    Map<TopicKey, OffsetCommitResponseTopic> responded = new HashMap<>();
+    response.topics().forEach(topic -> responded.putIfAbsent(TopicKey.of(topic), topic));
     for (OffsetCommitResponseTopic refused : unknown.topics()) {
-      OffsetCommitResponseTopic same = answered.putIfAbsent(TopicKey.of(refused), refused);
+      OffsetCommitResponseTopic same = responded.putIfAbsent(TopicKey.of(refused), refused);
       if (same == null) {
-        answer.topics().add(refused);
+        response.topics().add(refused);
       } else {
         same.partitions().addAll(refused.partitions());
       }
     }
-    return answer;
+    return response;
   }
 
   private record TopicKey(String name, Uuid id) {
-    static TopicKey of(OffsetCommitResponseTopic answer) {
-      return new TopicKey(answer.name(), answer.topicId());
+    static TopicKey of(OffsetCommitResponseTopic response) {
+      return new TopicKey(response.name(), response.topicId());
     }
   }
 
@@ -146,20 +146,20 @@ final class OffsetCommits {
         error == Errors.MESSAGE_TOO_LARGE || error == Errors.RECORD_LIST_TOO_LARGE
             ? Errors.INVALID_COMMIT_OFFSET_SIZE
             : error;
-    OffsetCommitResponseData answer = new OffsetCommitResponseData();
+    OffsetCommitResponseData response = new OffsetCommitResponseData();
     for (OffsetCommitRequestTopic topic : request.topics()) {
-      OffsetCommitResponseTopic answered = answerFor(topic);
-      topic.partitions().forEach(each -> answered.partitions().add(answerFor(each, told)));
-      answer.topics().add(answered);
+      OffsetCommitResponseTopic responded = responseFor(topic);
+      topic.partitions().forEach(each -> responded.partitions().add(responseFor(each, told)));
+      response.topics().add(responded);
     }
-    return answer;
+    return response;
   }
 
-  private static OffsetCommitResponseTopic answerFor(OffsetCommitRequestTopic topic) {
+  private static OffsetCommitResponseTopic responseFor(OffsetCommitRequestTopic topic) {
     return new OffsetCommitResponseTopic().setName(topic.name()).setTopicId(topic.topicId());
   }
 
-  private static OffsetCommitResponsePartition answerFor(
+  private static OffsetCommitResponsePartition responseFor(
       OffsetCommitRequestPartition partition, Errors error) {
     return new OffsetCommitResponsePartition()
         .setPartitionIndex(partition.partitionIndex())

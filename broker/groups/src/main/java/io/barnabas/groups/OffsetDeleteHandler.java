@@ -50,27 +50,27 @@ final class OffsetDeleteHandler extends Handler<OffsetDeleteRequestData> {
         new GroupCommand.DeleteOffsets(
             new OffsetDeleteRequestData().setGroupId(request.groupId()).setTopics(known),
             Groups.client(call)),
-        answer -> {
-          if (answer.errorCode() == Errors.NONE.code()) {
-            unknown.topics().forEach(topic -> answer.topics().add(topic.duplicate()));
+        response -> {
+          if (response.errorCode() == Errors.NONE.code()) {
+            unknown.topics().forEach(topic -> response.topics().add(topic.duplicate()));
           }
-          return answer;
+          return response;
         },
         error -> new OffsetDeleteResponseData().setErrorCode(error.code()));
   }
 
   private static OffsetDeleteResponseTopic refused(OffsetDeleteRequestTopic topic, Errors error) {
-    OffsetDeleteResponseTopic answer = new OffsetDeleteResponseTopic().setName(topic.name());
+    OffsetDeleteResponseTopic response = new OffsetDeleteResponseTopic().setName(topic.name());
     topic
         .partitions()
         .forEach(
             partition ->
-                answer
+                response
                     .partitions()
                     .add(
                         new OffsetDeleteResponsePartition()
                             .setPartitionIndex(partition.partitionIndex())
                             .setErrorCode(error.code())));
-    return answer;
+    return response;
   }
 }

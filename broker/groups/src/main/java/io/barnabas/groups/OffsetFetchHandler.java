@@ -86,7 +86,7 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
         request.requireStable()
             ? leadership.confirm(call, groups.coordinator().image(), allowed)
             : _ -> true;
-    List<OffsetFetchResponseGroup> answers = new ArrayList<>();
+    List<OffsetFetchResponseGroup> responses = new ArrayList<>();
     Set<String> askedWhole = new HashSet<>();
     for (OffsetFetchRequestGroup group : asked) {
       if (group.topics() == null && !askedWhole.add(group.groupId())) {
@@ -94,21 +94,22 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
         continue;
       }
       if (!allowed.contains(group.groupId())) {
-        answers.add(
+        responses.add(
             OffsetFetchResponse.groupError(
                 group, Errors.GROUP_AUTHORIZATION_FAILED, call.version()));
       } else if (!isCurrent.test(group.groupId())) {
-        answers.add(OffsetFetchResponse.groupError(group, Errors.NOT_COORDINATOR, call.version()));
+        responses.add(
+            OffsetFetchResponse.groupError(group, Errors.NOT_COORDINATOR, call.version()));
       } else {
         try {
-          answers.add(read(group, call, request.requireStable()));
+          responses.add(read(group, call, request.requireStable()));
         } catch (ApiException e) {
-          answers.add(
+          responses.add(
               OffsetFetchResponse.groupError(group, Errors.forException(e), call.version()));
         }
       }
     }
-    call.answer(new OffsetFetchResponse.Builder(answers).build(call.version()).data());
+    call.respond(new OffsetFetchResponse.Builder(responses).build(call.version()).data());
   }
 
   /**
@@ -120,7 +121,7 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
       OffsetFetchRequestGroup group, Call call, boolean requireStable) {
     String id = group.groupId();
     if (!requireStable) {
-      return groups.read(id, state -> answer(state, group, call, Set.of()));
+      return groups.read(id, state -> respond(state, group, call, Set.of()));
     }
     Set<TopicPartition> newest =
         groups.coordinator().readNewest(id, state -> GroupReads.unstable(state, id));
@@ -129,11 +130,11 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
         state -> {
           Set<TopicPartition> unstable = new HashSet<>(GroupReads.unstable(state, id));
           unstable.addAll(newest);
-          return answer(state, group, call, unstable);
+          return respond(state, group, call, unstable);
         });
   }
 
-  private OffsetFetchResponseGroup answer(
+  private OffsetFetchResponseGroup respond(
       GroupsState state, OffsetFetchRequestGroup group, Call call, Set<TopicPartition> unstable) {
     Errors refusal =
         GroupReads.mayFetch(
@@ -185,14 +186,14 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
 
   private static OffsetFetchResponseGroup some(
       Committed committed, OffsetFetchRequestGroup group, CommittedTopics topics, Access access) {
-    OffsetFetchResponseGroup answer = new OffsetFetchResponseGroup().setGroupId(group.groupId());
+    OffsetFetchResponseGroup response = new OffsetFetchResponseGroup().setGroupId(group.groupId());
     for (OffsetFetchRequestTopics asked : group.topics()) {
       Optional<TopicImage> topic = topics.find(asked.name(), asked.topicId());
-      OffsetFetchResponseTopics answered =
+      OffsetFetchResponseTopics responded =
           new OffsetFetchResponseTopics().setName(asked.name()).setTopicId(asked.topicId());
       Errors refusal = refusal(topic, asked, topics, access);
       for (int number : asked.partitionIndexes()) {
-        answered
+        responded
             .partitions()
             .add(
                 refusal != Errors.NONE
@@ -202,9 +203,9 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
                         .map(committed::at)
                         .orElseGet(() -> none(number)));
       }
-      answer.topics().add(answered);
+      response.topics().add(responded);
     }
-    return answer;
+    return response;
   }
 
   private static Errors refusal(
@@ -227,14 +228,14 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
     GroupReads.offsets(committed.state(), committed.group(), topics.image())
         .forEach(
             (topic, offsets) -> {
-              OffsetFetchResponseTopics answered =
+              OffsetFetchResponseTopics responded =
                   new OffsetFetchResponseTopics().setName(topic.name()).setTopicId(topic.id());
               for (int number : offsets.keySet()) {
                 TopicIdPartition id = new TopicIdPartition(topic.id(), number, topic.name());
-                answered.partitions().add(committed.at(id));
+                responded.partitions().add(committed.at(id));
               }
               if (AccessChecks.showsTopic(access, topic.name())) {
-                byName.put(topic.name(), answered);
+                byName.put(topic.name(), responded);
               }
             });
     return new OffsetFetchResponseGroup()

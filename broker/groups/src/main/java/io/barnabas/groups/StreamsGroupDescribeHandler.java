@@ -58,7 +58,7 @@ final class StreamsGroupDescribeHandler extends Handler<StreamsGroupDescribeRequ
 
   @Override
   public void handle(StreamsGroupDescribeRequestData request, Call call) {
-    StreamsGroupDescribeResponseData answer = new StreamsGroupDescribeResponseData();
+    StreamsGroupDescribeResponseData response = new StreamsGroupDescribeResponseData();
     long descriptionsBytes = 0;
     for (String group : new LinkedHashSet<>(request.groupIds())) {
       Found found = find(group, call);
@@ -75,9 +75,9 @@ final class StreamsGroupDescribeHandler extends Handler<StreamsGroupDescribeRequ
           described.setAssignorName("sticky");
         }
       }
-      answer.groups().add(described);
+      response.groups().add(described);
     }
-    call.answer(answer);
+    call.respond(response);
   }
 
   private static void addDescription(Found found, boolean fits, Access access) {

@@ -52,7 +52,7 @@ final class StreamsGroupHeartbeatHandler extends Handler<StreamsGroupHeartbeatRe
     try {
       command = command(request, call);
     } catch (ApiException e) {
-      call.answer(
+      call.respond(
           StreamsResult.refusal(Errors.forException(e), ErrorMessages.messageOf(e)).response());
       return;
     }
@@ -60,7 +60,7 @@ final class StreamsGroupHeartbeatHandler extends Handler<StreamsGroupHeartbeatRe
         call.version() >= FIRST_WITH_DESCRIPTION
             && request.topology() != null
             && TopologyDescriptions.areStored(images.get());
-    groups.<StreamsGroupHeartbeatResponseData>answer(
+    groups.<StreamsGroupHeartbeatResponseData>respond(
         call,
         groups
             .coordinator()

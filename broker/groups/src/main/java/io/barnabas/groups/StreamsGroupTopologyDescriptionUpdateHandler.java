@@ -39,10 +39,10 @@ final class StreamsGroupTopologyDescriptionUpdateHandler
     try {
       command = command(request, call);
     } catch (ApiException e) {
-      call.answer(response(ApiError.fromThrowable(e)));
+      call.respond(response(ApiError.fromThrowable(e)));
       return;
     }
-    groups.<ApiMessage>answer(
+    groups.<ApiMessage>respond(
         call,
         groups
             .coordinator()

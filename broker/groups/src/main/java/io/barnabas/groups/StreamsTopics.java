@@ -50,22 +50,22 @@ final class StreamsTopics {
   }
 
   /** Begins to create the topics that a group waits for, and returns the member's response. */
-  StreamsGroupHeartbeatResponseData create(String group, StreamsResult answer, Call call) {
-    if (answer.toCreate().isEmpty()) {
-      return answer.response();
+  StreamsGroupHeartbeatResponseData create(String group, StreamsResult response, Call call) {
+    if (response.toCreate().isEmpty()) {
+      return response.response();
     }
-    List<InternalTopic> topics = answer.toCreate().stream().limit(MOST).toList();
+    List<InternalTopic> topics = response.toCreate().stream().limit(MOST).toList();
     List<String> forbidden = forbidden(topics, call.access());
     Optional<String> failure =
         forbidden.isEmpty()
             ? begin(group, topics, call)
             : Optional.of("No ACL allows the client CREATE on " + TopicPlan.named(forbidden));
-    for (StreamsGroupHeartbeatResponseData.Status status : answer.response().status()) {
+    for (StreamsGroupHeartbeatResponseData.Status status : response.response().status()) {
       if (status.statusCode() == Status.MISSING_INTERNAL_TOPICS.code()) {
         failure.ifPresent(why -> status.setStatusDetail(status.statusDetail() + ". " + why));
       }
     }
-    return answer.response();
+    return response.response();
   }
 
   private static List<String> forbidden(List<InternalTopic> topics, Access access) {
@@ -118,8 +118,8 @@ final class StreamsTopics {
   }
 
   /** A topic may exist already, because this node hears of new ones a moment late. */
-  private static Optional<String> failureIn(ApiMessage answer) {
-    return ((CreateTopicsResponseData) answer)
+  private static Optional<String> failureIn(ApiMessage response) {
+    return ((CreateTopicsResponseData) response)
         .topics().stream()
             .filter(topic -> topic.errorCode() != Errors.NONE.code())
             .filter(topic -> topic.errorCode() != Errors.TOPIC_ALREADY_EXISTS.code())

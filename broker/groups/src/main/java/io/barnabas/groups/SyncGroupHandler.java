@@ -39,7 +39,7 @@ final class SyncGroupHandler extends Handler<SyncGroupRequestData> {
   public void handle(SyncGroupRequestData request, Call call) {
     if (call.version() >= FIRST_WITH_PROTOCOL
         && (request.protocolType() == null || request.protocolName() == null)) {
-      call.answer(
+      call.respond(
           new SyncGroupResponseData().setErrorCode(Errors.INCONSISTENT_GROUP_PROTOCOL.code()));
       return;
     }
@@ -48,7 +48,7 @@ final class SyncGroupHandler extends Handler<SyncGroupRequestData> {
         AclOperation.READ,
         request.groupId(),
         new GroupCommand.Sync(request, images.get()),
-        answer -> answer,
+        response -> response,
         error -> new SyncGroupResponseData().setErrorCode(error.code()));
   }
 }

@@ -159,11 +159,11 @@ final class TxnOffsetCommitHandler extends Handler<TxnOffsetCommitRequestData> {
         plain(request),
         call.version() >= FIRST_WITH_TOPIC_IDS ? OffsetCommits.FIRST_WITH_TOPIC_IDS : OLD_ERRORS,
         Optional.of(new OpenTransaction(producer, Optional.of(guard))),
-        TxnOffsetCommitHandler::answer);
+        TxnOffsetCommitHandler::respond);
   }
 
   private static void refuse(Call call, TxnOffsetCommitRequestData request, Errors error) {
-    call.answer(answer(OffsetCommits.refusal(plain(request), error)));
+    call.respond(respond(OffsetCommits.refusal(plain(request), error)));
   }
 
   /** The same offsets as a commit without a transaction. */
@@ -193,8 +193,8 @@ final class TxnOffsetCommitHandler extends Handler<TxnOffsetCommitRequestData> {
     return plain;
   }
 
-  private static TxnOffsetCommitResponseData answer(OffsetCommitResponseData plain) {
-    TxnOffsetCommitResponseData answer = new TxnOffsetCommitResponseData();
+  private static TxnOffsetCommitResponseData respond(OffsetCommitResponseData plain) {
+    TxnOffsetCommitResponseData response = new TxnOffsetCommitResponseData();
     plain
         .topics()
         .forEach(
@@ -212,8 +212,8 @@ final class TxnOffsetCommitHandler extends Handler<TxnOffsetCommitRequestData> {
                                   new TxnOffsetCommitResponsePartition()
                                       .setPartitionIndex(each.partitionIndex())
                                       .setErrorCode(each.errorCode())));
-              answer.topics().add(same);
+              response.topics().add(same);
             });
-    return answer;
+    return response;
   }
 }

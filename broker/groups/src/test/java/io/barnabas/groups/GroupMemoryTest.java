@@ -102,9 +102,9 @@ class GroupMemoryTest {
   private static void joinTogether(DataNode node, Groups groups) {
     for (String member : List.of("1", "2", "3")) {
       GroupCommand.Join join = joinCommand(node, "a", member, MEMBER_BYTES / 2);
-      CompletableFuture<Object> answer = groups.coordinator().submit("a", join);
+      CompletableFuture<Object> response = groups.coordinator().submit("a", join);
       node.world.threads().sleep(SECOND_NANOS / 10);
-      assertThat(answer).isNotDone();
+      assertThat(response).isNotDone();
     }
   }
 

@@ -153,10 +153,10 @@ class TxnOffsetCommitTest {
     "NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS",
     "COORDINATOR_NOT_AVAILABLE, COORDINATOR_LOAD_IN_PROGRESS"
   })
-  void offsetsOutsideOfTheTransactionAreRefused(Errors answered, Errors told) {
+  void offsetsOutsideOfTheTransactionAreRefused(Errors responded, Errors told) {
     run(
         (node, groups) -> {
-          node.coordinator.decides = _ -> answered;
+          node.coordinator.decides = _ -> responded;
           assertThat(commit(node, groups, 5, 5, 10)).isEqualTo(told);
           assertThat(isUnstable(groups)).isFalse();
         });

@@ -18,8 +18,8 @@ import org.apache.kafka.common.protocol.Errors;
 /** Lists requests to mirrors for the audit, without their client settings. */
 final class MirrorChanges implements Auditor {
   @Override
-  public Stream<Change> changes(ApiMessage request, ApiMessage answer, ClusterImage before) {
-    Errors error = Errors.forCode(((AlterPartitionReassignmentsResponseData) answer).errorCode());
+  public Stream<Change> changes(ApiMessage request, ApiMessage response, ClusterImage before) {
+    Errors error = Errors.forCode(((AlterPartitionReassignmentsResponseData) response).errorCode());
     try {
       var carrier = (AlterPartitionReassignmentsRequestData) request;
       return changes(MirrorRequest.in(carrier).orElseThrow(), error);

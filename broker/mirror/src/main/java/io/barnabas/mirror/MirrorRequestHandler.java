@@ -40,11 +40,11 @@ final class MirrorRequestHandler extends Handler<AlterPartitionReassignmentsRequ
       asked = MirrorRequest.in(request).orElseThrow();
       check(asked);
     } catch (ApiException e) {
-      call.answer(response(e));
+      call.respond(response(e));
       return;
     }
     int timeoutMs = request.timeoutMs();
-    Futures.answer(
+    Futures.respond(
         call,
         Futures.within(
                 world, timeoutMs, controller.submit(new ApplyMirrorRequest(asked), timeoutMs))

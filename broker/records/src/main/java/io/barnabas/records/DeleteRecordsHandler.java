@@ -63,21 +63,21 @@ final class DeleteRecordsHandler extends Handler<DeleteRecordsRequestData> {
             () -> {
               deleting.forEach(Deleting::settle);
               translateErrors(response, call.version());
-              call.answer(response);
+              call.respond(response);
             });
     lastMentions(request)
         .forEach(
             (topic, partitions) -> {
               boolean mayDelete =
                   call.access().allows(AclOperation.DELETE, ResourceType.TOPIC, topic);
-              DeleteRecordsTopicResult answered = new DeleteRecordsTopicResult().setName(topic);
-              response.topics().add(answered);
+              DeleteRecordsTopicResult responded = new DeleteRecordsTopicResult().setName(topic);
+              response.topics().add(responded);
               for (DeleteRecordsPartition partition : partitions.values()) {
                 DeleteRecordsPartitionResult result =
                     new DeleteRecordsPartitionResult()
                         .setPartitionIndex(partition.partitionIndex())
                         .setLowWatermark(UNKNOWN);
-                answered.partitions().add(result);
+                responded.partitions().add(result);
                 if (mayDelete) {
                   delete(lookup, topic, partition, result, countdown).ifPresent(deleting::add);
                 } else {

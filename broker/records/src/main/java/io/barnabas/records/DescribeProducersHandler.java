@@ -51,7 +51,7 @@ final class DescribeProducersHandler extends Handler<DescribeProducersRequestDat
       }
       response.topics().add(new TopicResponse().setName(topic.name()).setPartitions(partitions));
     }
-    call.answer(response);
+    call.respond(response);
   }
 
   private static PartitionResponse describe(

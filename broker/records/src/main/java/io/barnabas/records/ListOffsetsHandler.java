@@ -106,7 +106,7 @@ final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
       }
       topics.add(new ListOffsetsTopicResponse().setName(topic.name()).setPartitions(found));
     }
-    Futures.answer(
+    Futures.respond(
         call,
         CompletableFuture.allOf(searches.toArray(CompletableFuture<?>[]::new))
             .thenApply(_ -> new ListOffsetsResponseData().setTopics(topics)));

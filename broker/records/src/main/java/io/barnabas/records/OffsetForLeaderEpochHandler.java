@@ -68,7 +68,7 @@ final class OffsetForLeaderEpochHandler extends Handler<OffsetForLeaderEpochRequ
           .topics()
           .add(new OffsetForLeaderTopicResult().setTopic(topic.topic()).setPartitions(ends));
     }
-    call.answer(response);
+    call.respond(response);
   }
 
   private static EpochEndOffset refused(OffsetForLeaderPartition asked, Errors error) {

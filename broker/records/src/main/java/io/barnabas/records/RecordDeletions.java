@@ -17,18 +17,18 @@ import org.apache.kafka.common.requests.DeleteRecordsRequest;
 /** Lists the deleted records of partitions for the audit. */
 final class RecordDeletions implements Auditor {
   @Override
-  public Stream<Change> changes(ApiMessage request, ApiMessage answer, ClusterImage before) {
-    return records((DeleteRecordsRequestData) request, (DeleteRecordsResponseData) answer);
+  public Stream<Change> changes(ApiMessage request, ApiMessage response, ClusterImage before) {
+    return records((DeleteRecordsRequestData) request, (DeleteRecordsResponseData) response);
   }
 
   private static Stream<Change> records(
-      DeleteRecordsRequestData request, DeleteRecordsResponseData answer) {
+      DeleteRecordsRequestData request, DeleteRecordsResponseData response) {
     Map<String, Map<Integer, Long>> asked = new HashMap<>();
     for (var topic : request.topics()) {
       Map<Integer, Long> offsets = asked.computeIfAbsent(topic.name(), _ -> new HashMap<>());
       topic.partitions().forEach(each -> offsets.put(each.partitionIndex(), each.offset()));
     }
-    return answer.topics().stream()
+    return response.topics().stream()
         .flatMap(
             topic -> {
               Map<Integer, Long> offsets = asked.getOrDefault(topic.name(), Map.of());

@@ -58,7 +58,7 @@ class ClientActivityTest {
         node -> {
           Uuid id = node.topic("t", 1, Map.of());
           send(node, DataNode.PRODUCE, Wire.produce(id, 0, batch("x")).setAcks((short) -1))
-              .answered(ApiKeys.PRODUCE, 0, 200_000_000, 0, 0);
+              .responded(ApiKeys.PRODUCE, 0, 200_000_000, 0, 0);
           RequestTimes times = report().produceTimes().orElseThrow();
           assertThat(times.diskMs()).isGreaterThan(199);
           assertThat(times.replicasMs()).isLessThan(1);

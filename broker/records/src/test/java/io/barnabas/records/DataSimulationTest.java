@@ -148,14 +148,14 @@ class DataSimulationTest {
     }
 
     private void settle(Sent sent) {
-      PartitionProduceResponse answer = only(sent.call().await(ProduceResponseData.class));
-      if (error(answer.errorCode()) == Errors.REQUEST_TIMED_OUT) {
+      PartitionProduceResponse response = only(sent.call().await(ProduceResponseData.class));
+      if (error(response.errorCode()) == Errors.REQUEST_TIMED_OUT) {
         return;
       }
-      assertThat(error(answer.errorCode())).isEqualTo(Errors.NONE);
+      assertThat(error(response.errorCode())).isEqualTo(Errors.NONE);
       for (int i = 0; i < sent.values().size(); i++) {
         String before =
-            acknowledged.get(sent.partition()).put(answer.baseOffset() + i, sent.values().get(i));
+            acknowledged.get(sent.partition()).put(response.baseOffset() + i, sent.values().get(i));
         assertThat(before).as("offset given twice").isNull();
       }
     }
@@ -202,7 +202,7 @@ class DataSimulationTest {
                 .setMaxBytes(1 + random(6_000));
         long before = node.world.clock().nanoTime();
         FakeCall call = node.startFetch(request);
-        counts[0] += call.isAnswered() ? 0 : 1;
+        counts[0] += call.hasResponded() ? 0 : 1;
         if (random(12) == 0) {
           pause(100);
           call.disconnect();
@@ -211,18 +211,18 @@ class DataSimulationTest {
           epoch = 0;
           return false;
         }
-        FetchResponseData answer = call.await(FetchResponseData.class);
+        FetchResponseData response = call.await(FetchResponseData.class);
         assertThat((node.world.clock().nanoTime() - before) / 1_000_000)
             .isLessThanOrEqualTo(maxWaitMs + SLACK_MS);
-        take(answer);
+        take(response);
         return true;
       }
 
-      private void take(FetchResponseData answer) {
-        assertThat(error(answer.errorCode())).isEqualTo(Errors.NONE);
-        session = answer.sessionId();
+      private void take(FetchResponseData response) {
+        assertThat(error(response.errorCode())).isEqualTo(Errors.NONE);
+        session = response.sessionId();
         epoch = session == 0 ? 0 : epoch + 1;
-        for (FetchableTopicResponse of : answer.responses()) {
+        for (FetchableTopicResponse of : response.responses()) {
           for (PartitionData partition : of.partitions()) {
             assertThat(error(partition.errorCode())).isEqualTo(Errors.NONE);
             take(partition);

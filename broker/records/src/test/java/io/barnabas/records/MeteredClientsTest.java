@@ -71,9 +71,9 @@ class MeteredClientsTest {
             MemoryRecords records = Wire.batch(value);
             bytes += records.sizeInBytes();
             produce.handle(Wire.produce(topic, 0, records), call);
-            ProduceResponseData answer = call.await(ProduceResponseData.class);
-            assertThat(Wire.only(answer).errorCode()).isZero();
-            assertThat(answer.throttleTimeMs())
+            ProduceResponseData response = call.await(ProduceResponseData.class);
+            assertThat(Wire.only(response).errorCode()).isZero();
+            assertThat(response.throttleTimeMs())
                 .isEqualTo((int) TimeUnit.NANOSECONDS.toMillis(call.heldNanos()));
             node.world.threads().sleep(call.heldNanos());
           }
@@ -94,8 +94,8 @@ class MeteredClientsTest {
           FetchRequestData request = Wire.fetch(topic, Wire.at(0, 0));
           FakeCall first = new FakeCall(DataNode.FETCH);
           fetch.handle(request.duplicate(), first);
-          FetchResponseData answer = first.await(FetchResponseData.class);
-          assertThat(Wire.only(answer).records().sizeInBytes()).isBetween(500, 1000);
+          FetchResponseData response = first.await(FetchResponseData.class);
+          assertThat(Wire.only(response).records().sizeInBytes()).isBetween(500, 1000);
           assertThat(first.heldNanos()).isZero();
           FakeCall second = new FakeCall(DataNode.FETCH);
           fetch.handle(request.duplicate(), second);
@@ -130,7 +130,7 @@ class MeteredClientsTest {
           @Override
           public void handle(MetadataRequestData request, Call call) {
             world.threads().sleep(TimeUnit.MILLISECONDS.toNanos(ms));
-            call.answer(new MetadataResponseData());
+            call.respond(new MetadataResponseData());
           }
         });
   }
@@ -151,7 +151,7 @@ class MeteredClientsTest {
           public void handle(OffsetFetchRequestData request, Call call) {
             world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
             call.waited(TimeUnit.SECONDS.toNanos(1));
-            call.answer(new OffsetFetchResponseData());
+            call.respond(new OffsetFetchResponseData());
           }
         };
     world.run(
@@ -225,7 +225,7 @@ class MeteredClientsTest {
           @Override
           public void handle(ListOffsetsRequestData request, Call call) {
             world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
-            call.answer(new ListOffsetsResponseData());
+            call.respond(new ListOffsetsResponseData());
           }
         };
     Access ofClient = (operation, _, _) -> operation == AclOperation.DESCRIBE;

@@ -343,8 +343,8 @@ class OffsetHandlersTest {
                                   .setName("t")
                                   .setPartitions(List.of(most, less)))),
                   call);
-          DeleteRecordsResponseData answer = call.await(DeleteRecordsResponseData.class);
-          assertThat(answer.topics().find("t").partitions())
+          DeleteRecordsResponseData response = call.await(DeleteRecordsResponseData.class);
+          assertThat(response.topics().find("t").partitions())
               .singleElement()
               .satisfies(only -> assertThat(only.lowWatermark()).isEqualTo(1));
           assertThat(find(node, -2)).isEqualTo(1);

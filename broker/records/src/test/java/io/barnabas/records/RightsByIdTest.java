@@ -60,9 +60,9 @@ class RightsByIdTest {
         (node, topic) -> {
           FakeCall call = new FakeCall(DataNode.FETCH, "test", NO_RIGHTS);
           node.handler(ApiKeys.FETCH).handle(Wire.fetch(topic, Wire.at(0, 0)), call);
-          FetchResponseData.PartitionData answer = Wire.only(call.await(FetchResponseData.class));
-          assertThat(Errors.forCode(answer.errorCode())).isEqualTo(Errors.UNKNOWN_TOPIC_ID);
-          assertThat(answer.records().sizeInBytes()).isZero();
+          FetchResponseData.PartitionData response = Wire.only(call.await(FetchResponseData.class));
+          assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.UNKNOWN_TOPIC_ID);
+          assertThat(response.records().sizeInBytes()).isZero();
         });
   }
 }

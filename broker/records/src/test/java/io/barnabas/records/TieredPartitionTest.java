@@ -140,7 +140,7 @@ class TieredPartitionTest {
           assertThat(error(listed(startList(node, 1)).errorCode()))
               .isEqualTo(Errors.REQUEST_TIMED_OUT);
           FakeCall search = startList(node, 1);
-          assertThat(search.isAnswered()).isFalse();
+          assertThat(search.hasResponded()).isFalse();
           remote.respond();
           assertThat(listed(search).offset()).isZero();
           assertThat(listed(startList(node, -3)).offset()).isZero();
@@ -161,10 +161,10 @@ class TieredPartitionTest {
           FakeCall waiting =
               node.startFetch(Wire.fetch(topic, at(0, 1)).setMinBytes(1).setMaxWaitMs(20_000));
           node.world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
-          assertThat(waiting.isAnswered()).isFalse();
+          assertThat(waiting.hasResponded()).isFalse();
           remote.respond();
           node.world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
-          assertThat(waiting.isAnswered()).isTrue();
+          assertThat(waiting.hasResponded()).isTrue();
           assertThat(valuesOf(only(waiting.await(FetchResponseData.class)))).hasSize(1);
         });
   }

@@ -33,10 +33,10 @@ import io.barnabas.server.audit.AuditFeature;
 import io.barnabas.server.membership.ClusterMembership;
 import io.barnabas.server.membership.DirectoryStatus;
 import io.barnabas.server.membership.DiskHealth;
-import io.barnabas.server.membership.LoneBroker;
 import io.barnabas.server.membership.MemberSessions;
 import io.barnabas.server.membership.MetadataNotes;
 import io.barnabas.server.membership.OlderMetadata;
+import io.barnabas.server.membership.StandaloneBroker;
 import io.barnabas.settings.LiveSettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingsException;
@@ -228,7 +228,7 @@ public final class Node implements AutoCloseable {
   private Optional<ClusterMembership> join() throws IOException, StartupException {
     DirectoryStatus news = DirectoryStatus.of(controller, replicas, live, directories);
     if (sessions.isEmpty()) {
-      new LoneBroker(self, controller, directories, news).join();
+      new StandaloneBroker(self, controller, directories, news).join();
       // In this order: a mark beside a new note would make a backup's folders pass for newer ones.
       OlderMetadata.removeMarks(world.disk(), settings, directories);
       controller.onImage(notes::accept);

@@ -293,10 +293,10 @@ public final class StrayRecovery implements AutoCloseable {
       for (String name : FILES) {
         disk.delete(directory.resolve(name));
       }
-      disk.forceDirectory(directory);
+      disk.fsyncDirectory(directory);
     }
     remove(metadata);
-    disk.forceDirectory(metadata.resolveSibling(""));
+    disk.fsyncDirectory(metadata.resolveSibling(""));
   }
 
   private void remove(Path path) throws IOException {

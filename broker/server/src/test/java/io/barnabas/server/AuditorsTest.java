@@ -128,20 +128,20 @@ class AuditorsTest {
   }
 
   /** The changes that the auditor of the request's route lists. */
-  private static List<Change> changes(ApiMessage request, ApiMessage answer) {
+  private static List<Change> changes(ApiMessage request, ApiMessage response) {
     List<Change> changes = new ArrayList<>();
     run(
         node -> {
           Auditor auditor = node.route(ApiKeys.forId(request.apiKey())).auditor().orElseThrow();
           if (auditor.covers(request, new FakeCall(0))) {
-            changes.addAll(auditor.list(request, answer, ClusterImage.empty("cluster")));
+            changes.addAll(auditor.list(request, response, ClusterImage.empty("cluster")));
           }
         });
     return changes;
   }
 
-  private static List<String> told(ApiMessage request, ApiMessage answer) {
-    return changes(request, answer).stream().map(Change::toString).toList();
+  private static List<String> told(ApiMessage request, ApiMessage response) {
+    return changes(request, response).stream().map(Change::toString).toList();
   }
 
   @Test
@@ -154,9 +154,9 @@ class AuditorsTest {
     }
     DeleteRecordsTopicResult known = new DeleteRecordsTopicResult().setName("orders");
     known.partitions().add(new DeleteRecordsPartitionResult().setLowWatermark(7));
-    DeleteRecordsResponseData answer = new DeleteRecordsResponseData();
-    answer.topics().addAll(List.of(unknown, known));
-    List<String> told = told(new DeleteRecordsRequestData(), answer);
+    DeleteRecordsResponseData response = new DeleteRecordsResponseData();
+    response.topics().addAll(List.of(unknown, known));
+    List<String> told = told(new DeleteRecordsRequestData(), response);
     assertThat(told.size()).isEqualTo(5_001);
     assertThat(told.getFirst().length()).isLessThan(400);
     assertThat(told.getLast())
@@ -189,16 +189,16 @@ class AuditorsTest {
 
   @Test
   void eachTopicIsNamedWithItsOutcome() {
-    CreateTopicsResponseData answer = new CreateTopicsResponseData();
-    answer.topics().add(new CreatableTopicResult().setName("a"));
-    answer.topics().add(new CreatableTopicResult().setName("b").setErrorCode((short) 36));
-    answer.topics().add(new CreatableTopicResult().setName("c").setErrorCode((short) 7));
-    assertThat(told(new CreateTopicsRequestData(), answer))
+    CreateTopicsResponseData response = new CreateTopicsResponseData();
+    response.topics().add(new CreatableTopicResult().setName("a"));
+    response.topics().add(new CreatableTopicResult().setName("b").setErrorCode((short) 36));
+    response.topics().add(new CreatableTopicResult().setName("c").setErrorCode((short) 7));
+    assertThat(told(new CreateTopicsRequestData(), response))
         .containsExactly(
             "created the topic a",
             "could not create the topic b (TOPIC_ALREADY_EXISTS)",
             "may have created the topic c (REQUEST_TIMED_OUT)");
-    assertThat(told(new CreateTopicsRequestData().setValidateOnly(true), answer)).isEmpty();
+    assertThat(told(new CreateTopicsRequestData().setValidateOnly(true), response)).isEmpty();
   }
 
   @Test
@@ -214,8 +214,9 @@ class AuditorsTest {
                         new ReassignablePartition().setPartitionIndex(0).setReplicas(List.of(1, 2)),
                         new ReassignablePartition().setPartitionIndex(1).setReplicas(List.of(9)),
                         new ReassignablePartition().setPartitionIndex(2).setReplicas(null))));
-    AlterPartitionReassignmentsResponseData answer = new AlterPartitionReassignmentsResponseData();
-    answer
+    AlterPartitionReassignmentsResponseData response =
+        new AlterPartitionReassignmentsResponseData();
+    response
         .responses()
         .add(
             new AlterPartitionReassignmentsResponseData.ReassignableTopicResponse()
@@ -229,7 +230,7 @@ class AuditorsTest {
                             .setErrorCode(REFUSED),
                         new AlterPartitionReassignmentsResponseData.ReassignablePartitionResponse()
                             .setPartitionIndex(2))));
-    assertThat(told(request, answer))
+    assertThat(told(request, response))
         .containsExactly(
             "ordered the move of the partition a-0 to the brokers [1, 2]",
             "could not order the move of the partition a-1 to the brokers [9] (INVALID_REQUEST)",
@@ -238,8 +239,8 @@ class AuditorsTest {
 
   @Test
   void electionsAreNamed() {
-    ElectLeadersResponseData answer = new ElectLeadersResponseData();
-    answer
+    ElectLeadersResponseData response = new ElectLeadersResponseData();
+    response
         .replicaElectionResults()
         .add(
             new ReplicaElectionResult()
@@ -248,7 +249,7 @@ class AuditorsTest {
                     List.of(
                         new PartitionResult().setPartitionId(0),
                         new PartitionResult().setPartitionId(1).setErrorCode(REFUSED))));
-    assertThat(told(new ElectLeadersRequestData().setElectionType((byte) 1), answer))
+    assertThat(told(new ElectLeadersRequestData().setElectionType((byte) 1), response))
         .containsExactly(
             "elected a leader of the partition a-0, in sync or not",
             "could not elect a leader of the partition a-1, in sync or not (INVALID_REQUEST)");
@@ -261,18 +262,18 @@ class AuditorsTest {
         .upsertions()
         .add(new AlterUserScramCredentialsRequestData.ScramCredentialUpsertion().setName("alice"));
     request.deletions().add(new ScramCredentialDeletion().setName("bob"));
-    AlterUserScramCredentialsResponseData answer = new AlterUserScramCredentialsResponseData();
-    answer
+    AlterUserScramCredentialsResponseData response = new AlterUserScramCredentialsResponseData();
+    response
         .results()
         .add(
             new AlterUserScramCredentialsResponseData.AlterUserScramCredentialsResult()
                 .setUser("alice"));
-    answer
+    response
         .results()
         .add(
             new AlterUserScramCredentialsResponseData.AlterUserScramCredentialsResult()
                 .setUser("bob"));
-    assertThat(told(request, answer))
+    assertThat(told(request, response))
         .containsExactly("set a password of the user alice", "deleted a password of the user bob");
   }
 
@@ -295,8 +296,8 @@ class AuditorsTest {
     resource.configs().add(new AlterableConfig().setName(name).setValue("7"));
     IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
     request.resources().add(resource);
-    IncrementalAlterConfigsResponseData answer = new IncrementalAlterConfigsResponseData();
-    answer
+    IncrementalAlterConfigsResponseData response = new IncrementalAlterConfigsResponseData();
+    response
         .responses()
         .add(
             new IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse()
@@ -304,7 +305,7 @@ class AuditorsTest {
                 .setResourceName("1")
                 .setErrorCode(error.code()));
 
-    assertThat(told(request, answer)).singleElement().asString().endsWith(" 1: " + words);
+    assertThat(told(request, response)).singleElement().asString().endsWith(" 1: " + words);
   }
 
   @Test
@@ -323,11 +324,11 @@ class AuditorsTest {
                   .setResourcePatternType(kind.code())
                   .setResourceName("a"));
     }
-    CreateAclsResponseData answer =
+    CreateAclsResponseData response =
         new CreateAclsResponseData()
             .setResults(
                 List.of(new AclCreationResult().setErrorCode(REFUSED), new AclCreationResult()));
-    assertThat(told(request, answer))
+    assertThat(told(request, response))
         .containsExactly(
             "could not create the ACL ALLOW User:bob READ TOPIC a (INVALID_REQUEST)",
             "created the ACL ALLOW User:bob READ PREFIXED TOPIC a from 10.0.0.7");
@@ -335,15 +336,15 @@ class AuditorsTest {
 
   private static List<Change> deletedRecords(Errors error, String... topics) {
     DeleteRecordsRequestData request = new DeleteRecordsRequestData();
-    DeleteRecordsResponseData answer = new DeleteRecordsResponseData();
+    DeleteRecordsResponseData response = new DeleteRecordsResponseData();
     for (String topic : topics) {
       DeleteRecordsPartition asked = new DeleteRecordsPartition().setOffset(7);
       request.topics().add(new DeleteRecordsTopic().setName(topic).setPartitions(List.of(asked)));
       DeleteRecordsTopicResult result = new DeleteRecordsTopicResult().setName(topic);
       result.partitions().add(new DeleteRecordsPartitionResult().setErrorCode(error.code()));
-      answer.topics().add(result);
+      response.topics().add(result);
     }
-    return changes(request, answer);
+    return changes(request, response);
   }
 
   /** The leader has deleted the records, also if too few replicas are in sync. */
@@ -362,9 +363,9 @@ class AuditorsTest {
   void aDeletedOffsetIsNamedWithItsGroupAndPartition() {
     OffsetDeleteResponseTopic topic = new OffsetDeleteResponseTopic().setName("a");
     topic.partitions().add(new OffsetDeleteResponsePartition().setPartitionIndex(3));
-    OffsetDeleteResponseData answer = new OffsetDeleteResponseData();
-    answer.topics().add(topic);
-    assertThat(told(new OffsetDeleteRequestData().setGroupId("g"), answer))
+    OffsetDeleteResponseData response = new OffsetDeleteResponseData();
+    response.topics().add(topic);
+    assertThat(told(new OffsetDeleteRequestData().setGroupId("g"), response))
         .containsExactly("deleted the offset of the group g for the partition a-3");
   }
 }

@@ -121,7 +121,7 @@ final class ClientLoad {
   }
 
   private void sendInFlight(TestClient client, Uuid topic, Sender sender) throws IOException {
-    var answer =
+    var response =
         Requests.produce(
             client,
             topic,
@@ -129,9 +129,10 @@ final class ClientLoad {
             sender.producerId,
             sender.nextSequence,
             sender.inFlight);
-    assertThat(Errors.forCode(answer.errorCode())).as(where).isEqualTo(Errors.NONE);
+    assertThat(Errors.forCode(response.errorCode())).as(where).isEqualTo(Errors.NONE);
     for (int i = 0; i < sender.inFlight.size(); i++) {
-      remember(acknowledged.get(sender.partition), answer.baseOffset() + i, sender.inFlight.get(i));
+      remember(
+          acknowledged.get(sender.partition), response.baseOffset() + i, sender.inFlight.get(i));
     }
     sender.nextSequence += sender.inFlight.size();
     sender.inFlight = List.of();
@@ -150,9 +151,9 @@ final class ClientLoad {
       long[] next = new long[PARTITIONS];
       for (int round = 0; round < BATCHES; round++) {
         for (int partition = 0; partition < PARTITIONS; partition++) {
-          var answer = Requests.fetch(client, topic, partition, next[partition], 5);
-          assertThat(Errors.forCode(answer.errorCode())).as(where).isEqualTo(Errors.NONE);
-          for (Fetched record : Requests.records(answer, next[partition])) {
+          var response = Requests.fetch(client, topic, partition, next[partition], 5);
+          assertThat(Errors.forCode(response.errorCode())).as(where).isEqualTo(Errors.NONE);
+          for (Fetched record : Requests.records(response, next[partition])) {
             assertThat(record.offset()).as(where).isEqualTo(next[partition]);
             remember(seen.get(partition), record.offset(), record.value());
             next[partition]++;

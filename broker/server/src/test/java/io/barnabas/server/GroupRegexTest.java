@@ -81,18 +81,18 @@ class GroupRegexTest {
       throws IOException {
     ConsumerGroupHeartbeatRequestData request = first;
     for (int i = 0; i < PAUSES; i++) {
-      ConsumerGroupHeartbeatResponseData answer =
+      ConsumerGroupHeartbeatResponseData response =
           client.call(
               ApiKeys.CONSUMER_GROUP_HEARTBEAT,
               1,
               request,
               ConsumerGroupHeartbeatResponseData.class);
-      if (answer.errorCode() == Errors.NONE.code()) {
-        epoch = answer.memberEpoch();
+      if (response.errorCode() == Errors.NONE.code()) {
+        epoch = response.memberEpoch();
         request = heartbeat();
-        if (answer.assignment() != null) {
+        if (response.assignment() != null) {
           assigned.clear();
-          answer.assignment().topicPartitions().forEach(each -> assigned.add(each.topicId()));
+          response.assignment().topicPartitions().forEach(each -> assigned.add(each.topicId()));
         }
         if (assigned.contains(topic)) {
           return;
@@ -114,14 +114,14 @@ class GroupRegexTest {
           awaitCoordinator(world, client);
           ConsumerGroupHeartbeatRequestData leave = heartbeat().setMemberEpoch(-1);
           client.send(ApiKeys.CONSUMER_GROUP_HEARTBEAT, 1, join("b-.*"), leave);
-          assertThat(answered(client)).isEqualTo(Errors.NONE);
-          assertThat(answered(client)).isEqualTo(Errors.NONE);
+          assertThat(responded(client)).isEqualTo(Errors.NONE);
+          assertThat(responded(client)).isEqualTo(Errors.NONE);
           client.send(ApiKeys.CONSUMER_GROUP_HEARTBEAT, 1, leave);
-          assertThat(answered(client)).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+          assertThat(responded(client)).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
         });
   }
 
-  private static Errors answered(TestClient client) throws IOException {
+  private static Errors responded(TestClient client) throws IOException {
     return Errors.forCode(
         client
             .receive(ApiKeys.CONSUMER_GROUP_HEARTBEAT, 1, ConsumerGroupHeartbeatResponseData.class)
@@ -144,7 +144,7 @@ class GroupRegexTest {
         FindCoordinatorResponseData.class);
     for (int i = 0; i < PAUSES; i++) {
       client.send(ApiKeys.CONSUMER_GROUP_HEARTBEAT, 1, heartbeat().setMemberEpoch(1));
-      if (answered(client) == Errors.GROUP_ID_NOT_FOUND) {
+      if (responded(client) == Errors.GROUP_ID_NOT_FOUND) {
         return;
       }
       world.threads().sleep(PAUSE_NANOS);

@@ -83,8 +83,8 @@ class NodeTest {
           cluster[0] = node.clusterId();
           topic[0] = Requests.createTopic(client, "t", 1, Map.of());
           long producer = Requests.newProducerId(client);
-          var answer = Requests.produce(client, topic[0], 0, producer, 0, List.of("a", "b"));
-          assertThat(answer.errorCode()).isZero();
+          var response = Requests.produce(client, topic[0], 0, producer, 0, List.of("a", "b"));
+          assertThat(response.errorCode()).isZero();
         });
     runWithClient(
         2,
@@ -168,9 +168,9 @@ class NodeTest {
         (node, client) -> {
           Uuid topic = Requests.createTopic(client, "t", 1, Map.of());
           long producer = Requests.newProducerId(client);
-          disk.failAlways(DiskOperation.FORCE, path -> path.toString().endsWith(".log"));
-          var answer = Requests.produce(client, topic, 0, producer, 0, List.of("a"));
-          assertThat(answer.errorCode()).isNotZero();
+          disk.failAlways(DiskOperation.FSYNC, path -> path.toString().endsWith(".log"));
+          var response = Requests.produce(client, topic, 0, producer, 0, List.of("a"));
+          assertThat(response.errorCode()).isNotZero();
           assertThat(node.awaitTermination().orElseThrow()).contains("/data has failed");
         });
   }
@@ -183,9 +183,9 @@ class NodeTest {
           Uuid topic = Requests.createTopic(client, "t", 1, Map.of());
           long producer = Requests.newProducerId(client);
           disk.failAlways(DiskOperation.APPEND, path -> path.toString().endsWith(".log"));
-          var answer = Requests.produce(client, topic, 0, producer, 0, List.of("a"));
-          assertThat(Errors.forCode(answer.errorCode())).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
-          assertThat(answer.errorMessage()).isEqualTo(Errors.KAFKA_STORAGE_ERROR.message());
+          var response = Requests.produce(client, topic, 0, producer, 0, List.of("a"));
+          assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+          assertThat(response.errorMessage()).isEqualTo(Errors.KAFKA_STORAGE_ERROR.message());
         });
   }
 
@@ -194,7 +194,7 @@ class NodeTest {
     runWithClient(
         1,
         (node, client) -> {
-          disk.failAlways(DiskOperation.FORCE, path -> path.toString().contains("quorum"));
+          disk.failAlways(DiskOperation.FSYNC, path -> path.toString().contains("quorum"));
           assertThat(Requests.tryCreateTopic(client, "t")).isEqualTo(Errors.REQUEST_TIMED_OUT);
           assertThat(node.awaitTermination().orElseThrow()).contains("metadata log has failed");
         });

@@ -52,7 +52,7 @@ class ReportTransportTest {
 
     @Override
     public void handle(DescribeClusterRequestData request, Call call) {
-      call.answer(new DescribeClusterResponseData().setClusterId("cluster"));
+      call.respond(new DescribeClusterResponseData().setClusterId("cluster"));
     }
   }
 

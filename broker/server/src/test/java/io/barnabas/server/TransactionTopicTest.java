@@ -64,7 +64,7 @@ class TransactionTopicTest {
 
   private static Errors findCoordinator(ControlNode node, ApiHandler<ApiMessage> handler) {
     node.world().threads().sleep(TimeUnit.SECONDS.toNanos(1));
-    FindCoordinatorResponseData answer =
+    FindCoordinatorResponseData response =
         ControlNode.ask(
             handler,
             4,
@@ -72,7 +72,7 @@ class TransactionTopicTest {
                 .setKeyType(CoordinatorType.TRANSACTION.id())
                 .setCoordinatorKeys(List.of("t")),
             FindCoordinatorResponseData.class);
-    return Errors.forCode(answer.coordinators().getFirst().errorCode());
+    return Errors.forCode(response.coordinators().getFirst().errorCode());
   }
 
   private static void decide(ControlNode node, MetadataRecord... facts) {

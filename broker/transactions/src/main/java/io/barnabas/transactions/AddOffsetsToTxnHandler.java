@@ -8,7 +8,7 @@ import io.barnabas.coordinator.Producer;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.Call;
-import io.barnabas.transactions.state.PartitionsAnswer;
+import io.barnabas.transactions.state.PartitionsResult;
 import io.barnabas.transactions.state.TransactionCommand;
 import io.barnabas.transactions.state.TransactionPartitions;
 import io.barnabas.world.World;
@@ -59,13 +59,13 @@ final class AddOffsetsToTxnHandler extends Handler<AddOffsetsToTxnRequestData> {
     String id = request.transactionalId();
     String group = request.groupId();
     if (!call.access().allows(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, id)) {
-      call.answer(answer(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, call));
+      call.respond(respond(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, call));
     } else if (!call.access().allows(AclOperation.READ, ResourceType.GROUP, group)) {
-      call.answer(answer(Errors.GROUP_AUTHORIZATION_FAILED, call));
+      call.respond(respond(Errors.GROUP_AUTHORIZATION_FAILED, call));
     } else if (id.isEmpty()) {
-      call.answer(answer(Errors.INVALID_REQUEST, call));
+      call.respond(respond(Errors.INVALID_REQUEST, call));
     } else {
-      Futures.answer(
+      Futures.respond(
           call,
           offsets()
               .thenCompose(
@@ -75,8 +75,8 @@ final class AddOffsetsToTxnHandler extends Handler<AddOffsetsToTxnRequestData> {
                           new TopicPartition(
                               topic.name(),
                               Coordinator.partitionOf(group, topic.partitions().size())))),
-          answer -> answer(answer.error(), call),
-          error -> answer(error, call));
+          response -> respond(response.error(), call),
+          error -> respond(error, call));
     }
   }
 
@@ -105,7 +105,7 @@ final class AddOffsetsToTxnHandler extends Handler<AddOffsetsToTxnRequestData> {
                                 "The topic of the groups' offsets is not there yet")));
   }
 
-  private CompletableFuture<PartitionsAnswer> add(
+  private CompletableFuture<PartitionsResult> add(
       AddOffsetsToTxnRequestData request, TopicPartition partition) {
     return transactions.submit(
         new TransactionCommand.Add(
@@ -117,7 +117,7 @@ final class AddOffsetsToTxnHandler extends Handler<AddOffsetsToTxnRequestData> {
             (short) Transactions.clientVersion(false)));
   }
 
-  private static AddOffsetsToTxnResponseData answer(Errors error, Call call) {
+  private static AddOffsetsToTxnResponseData respond(Errors error, Call call) {
     return new AddOffsetsToTxnResponseData()
         .setErrorCode(Transactions.forClient(error, call.version() >= FIRST_WITH_FENCED).code());
   }

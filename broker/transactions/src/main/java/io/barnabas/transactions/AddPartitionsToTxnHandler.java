@@ -7,7 +7,7 @@ import io.barnabas.coordinator.Producer;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.Call;
-import io.barnabas.transactions.state.PartitionsAnswer;
+import io.barnabas.transactions.state.PartitionsResult;
 import io.barnabas.transactions.state.TransactionCommand;
 import io.barnabas.transactions.state.TransactionPartitions;
 import java.util.ArrayList;
@@ -65,7 +65,7 @@ final class AddPartitionsToTxnHandler extends Handler<AddPartitionsToTxnRequestD
               .setProducerId(request.v3AndBelowProducerId())
               .setProducerEpoch(request.v3AndBelowProducerEpoch())
               .setTopics(request.v3AndBelowTopics());
-      Futures.answer(
+      Futures.respond(
           call,
           add(only, call)
               .thenApply(
@@ -73,11 +73,11 @@ final class AddPartitionsToTxnHandler extends Handler<AddPartitionsToTxnRequestD
                       new AddPartitionsToTxnResponseData()
                           .setResultsByTopicV3AndBelow(results(errors))));
     } else if (!call.access().allowsOnCluster(AclOperation.CLUSTER_ACTION)) {
-      call.answer(
+      call.respond(
           new AddPartitionsToTxnResponseData()
               .setErrorCode(Errors.CLUSTER_AUTHORIZATION_FAILED.code()));
     } else {
-      Futures.answer(call, addAll(request, call));
+      Futures.respond(call, addAll(request, call));
     }
   }
 
@@ -96,9 +96,9 @@ final class AddPartitionsToTxnHandler extends Handler<AddPartitionsToTxnRequestD
     return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
         .thenApply(
             _ -> {
-              AddPartitionsToTxnResponseData answer = new AddPartitionsToTxnResponseData();
-              results.forEach(result -> answer.resultsByTransaction().add(result.join()));
-              return answer;
+              AddPartitionsToTxnResponseData response = new AddPartitionsToTxnResponseData();
+              results.forEach(result -> response.resultsByTransaction().add(result.join()));
+              return response;
             });
   }
 
@@ -118,7 +118,7 @@ final class AddPartitionsToTxnHandler extends Handler<AddPartitionsToTxnRequestD
           (partition, error) -> error == Errors.NONE ? Errors.OPERATION_NOT_ATTEMPTED : error);
     } else {
       return transactions
-          .<PartitionsAnswer>submit(
+          .<PartitionsResult>submit(
               new TransactionCommand.Add(
                   id,
                   new Producer(asked.producerId(), asked.producerEpoch()),
@@ -128,8 +128,8 @@ final class AddPartitionsToTxnHandler extends Handler<AddPartitionsToTxnRequestD
                   (short) Transactions.clientVersion(!isOfClient)))
           .exceptionally(
               failure ->
-                  new PartitionsAnswer(FutureFailures.error(failure), TransactionPartitions.NONE))
-          .thenApply(answer -> with(errors, answer, call.version()));
+                  new PartitionsResult(FutureFailures.error(failure), TransactionPartitions.NONE))
+          .thenApply(response -> with(errors, response, call.version()));
     }
     return CompletableFuture.completedFuture(errors);
   }
@@ -164,10 +164,10 @@ final class AddPartitionsToTxnHandler extends Handler<AddPartitionsToTxnRequestD
   }
 
   private static Map<TopicPartition, Errors> with(
-      Map<TopicPartition, Errors> errors, PartitionsAnswer answer, short version) {
-    Errors ofAll = Transactions.forClient(answer.error(), version >= FIRST_WITH_FENCED);
+      Map<TopicPartition, Errors> errors, PartitionsResult response, short version) {
+    Errors ofAll = Transactions.forClient(response.error(), version >= FIRST_WITH_FENCED);
     errors.replaceAll((partition, error) -> ofAll);
-    answer
+    response
         .missing()
         .list()
         .forEach(partition -> errors.put(partition, Errors.TRANSACTION_ABORTABLE));

@@ -27,12 +27,12 @@ final class DescribeTransactionsHandler extends Handler<DescribeTransactionsRequ
 
   @Override
   public void handle(DescribeTransactionsRequestData request, Call call) {
-    DescribeTransactionsResponseData answer = new DescribeTransactionsResponseData();
+    DescribeTransactionsResponseData response = new DescribeTransactionsResponseData();
     Access access = TransactionCoordinators.isNode(call) ? Access.UNLIMITED : call.access();
     request.transactionalIds().stream()
         .distinct()
-        .forEach(id -> answer.transactionStates().add(describe(id, access)));
-    call.answer(answer);
+        .forEach(id -> response.transactionStates().add(describe(id, access)));
+    call.respond(response);
   }
 
   private TransactionState describe(String id, Access access) {

@@ -4,7 +4,7 @@ import io.barnabas.api.Futures;
 import io.barnabas.api.Handler;
 import io.barnabas.coordinator.Producer;
 import io.barnabas.net.Call;
-import io.barnabas.transactions.state.ProducerAnswer;
+import io.barnabas.transactions.state.ProducerResult;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
@@ -41,33 +41,33 @@ final class EndTxnHandler extends Handler<EndTxnRequestData> {
     String id = request.transactionalId();
     boolean hasEpoch = call.version() >= FIRST_WITH_EPOCH;
     if (!call.access().allows(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, id)) {
-      call.answer(
-          answer(
-              ProducerAnswer.refusal(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED),
+      call.respond(
+          respond(
+              ProducerResult.refusal(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED),
               call.version()));
     } else if (id.isEmpty()) {
-      call.answer(answer(ProducerAnswer.refusal(Errors.INVALID_REQUEST), call.version()));
+      call.respond(respond(ProducerResult.refusal(Errors.INVALID_REQUEST), call.version()));
     } else {
-      Futures.answer(
+      Futures.respond(
           call,
           transactions.end(
               id,
               new Producer(request.producerId(), request.producerEpoch()),
               request.committed(),
               Transactions.clientVersion(hasEpoch)),
-          decided -> answer(decided, call.version()),
-          error -> answer(ProducerAnswer.refusal(error), call.version()));
+          decided -> respond(decided, call.version()),
+          error -> respond(ProducerResult.refusal(error), call.version()));
     }
   }
 
-  private static EndTxnResponseData answer(ProducerAnswer decided, short version) {
-    EndTxnResponseData answer =
+  private static EndTxnResponseData respond(ProducerResult decided, short version) {
+    EndTxnResponseData response =
         new EndTxnResponseData()
             .setErrorCode(
                 Transactions.forClient(decided.error(), version >= FIRST_WITH_FENCED).code());
     return version < FIRST_WITH_EPOCH
-        ? answer
-        : answer
+        ? response
+        : response
             .setProducerId(decided.producer().id())
             .setProducerEpoch(decided.producer().epoch());
   }

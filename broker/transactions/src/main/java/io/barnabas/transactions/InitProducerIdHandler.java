@@ -5,7 +5,7 @@ import io.barnabas.api.Handler;
 import io.barnabas.coordinator.Producer;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
-import io.barnabas.transactions.state.ProducerAnswer;
+import io.barnabas.transactions.state.ProducerResult;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
@@ -45,7 +45,7 @@ final class InitProducerIdHandler extends Handler<InitProducerIdRequestData> {
 
   @FunctionalInterface
   interface TransactionalProducers {
-    CompletableFuture<ProducerAnswer> initialise(
+    CompletableFuture<ProducerResult> initialise(
         String id, int timeoutMs, Optional<Producer> has, String user);
   }
 
@@ -65,15 +65,15 @@ final class InitProducerIdHandler extends Handler<InitProducerIdRequestData> {
     String transactionalId = request.transactionalId();
     Errors forbidden = forbidden(call.access(), transactionalId);
     if (forbidden != Errors.NONE) {
-      call.answer(refusal(forbidden));
+      call.respond(refusal(forbidden));
     } else if (hasId != hasEpoch || (transactionalId != null && !isValid(transactionalId))) {
-      call.answer(refusal(Errors.INVALID_REQUEST));
+      call.respond(refusal(Errors.INVALID_REQUEST));
     } else if (transactionalId == null) {
       ids.next(
           id ->
-              call.answer(
+              call.respond(
                   id.isPresent()
-                      ? answer(new Producer(id.getAsLong(), FIRST_EPOCH))
+                      ? respond(new Producer(id.getAsLong(), FIRST_EPOCH))
                       : refusal(Errors.COORDINATOR_LOAD_IN_PROGRESS)));
     } else {
       Optional<Producer> has =
@@ -81,12 +81,12 @@ final class InitProducerIdHandler extends Handler<InitProducerIdRequestData> {
               ? Optional.of(new Producer(request.producerId(), request.producerEpoch()))
               : Optional.empty();
       boolean knowsFenced = call.version() >= FIRST_WITH_FENCED;
-      Futures.answer(
+      Futures.respond(
           call,
           transactional.initialise(
               transactionalId, request.transactionTimeoutMs(), has, call.client().user()),
           decided ->
-              answer(decided.producer())
+              respond(decided.producer())
                   .setErrorCode(Transactions.forClient(decided.error(), knowsFenced).code()),
           error -> refusal(Transactions.forClient(error, knowsFenced)));
     }
@@ -110,13 +110,13 @@ final class InitProducerIdHandler extends Handler<InitProducerIdRequestData> {
     return !transactionalId.isEmpty() && Utils.utf8Length(transactionalId) <= Short.MAX_VALUE;
   }
 
-  private static InitProducerIdResponseData answer(Producer producer) {
+  private static InitProducerIdResponseData respond(Producer producer) {
     return new InitProducerIdResponseData()
         .setProducerId(producer.id())
         .setProducerEpoch(producer.epoch());
   }
 
   private static InitProducerIdResponseData refusal(Errors error) {
-    return answer(ProducerAnswer.refusal(error).producer()).setErrorCode(error.code());
+    return respond(ProducerResult.refusal(error).producer()).setErrorCode(error.code());
   }
 }

@@ -36,17 +36,17 @@ final class ListTransactionsHandler extends Handler<ListTransactionsRequestData>
 
   @Override
   public void handle(ListTransactionsRequestData request, Call call) {
-    ListTransactionsResponseData answer = new ListTransactionsResponseData();
+    ListTransactionsResponseData response = new ListTransactionsResponseData();
     try {
       Filter filter = Filter.of(request);
-      answer.setUnknownStateFilters(filter.unknownStatuses());
+      response.setUnknownStateFilters(filter.unknownStatuses());
       long nowMs = clock.wallTimeMillis();
       transactions
           .readAll(state -> TransactionReads.list(state, filter, nowMs))
-          .forEach(answer.transactionStates()::addAll);
+          .forEach(response.transactionStates()::addAll);
       if (!TransactionCoordinators.isNode(call)) {
         Access access = call.access();
-        answer
+        response
             .transactionStates()
             .removeIf(
                 each ->
@@ -56,8 +56,8 @@ final class ListTransactionsHandler extends Handler<ListTransactionsRequestData>
                         each.transactionalId()));
       }
     } catch (ApiException e) {
-      answer = new ListTransactionsResponseData().setErrorCode(Errors.forException(e).code());
+      response = new ListTransactionsResponseData().setErrorCode(Errors.forException(e).code());
     }
-    call.answer(answer);
+    call.respond(response);
   }
 }

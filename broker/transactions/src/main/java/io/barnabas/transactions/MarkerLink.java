@@ -58,11 +58,11 @@ final class MarkerLink implements MarkerQueues.Brokers {
     CompletableFuture<CompletableFuture<ApiMessage>> appended = new CompletableFuture<>();
     Runnable append =
         () -> {
-          CompletableFuture<ApiMessage> answer = send(nodeId, request);
+          CompletableFuture<ApiMessage> response = send(nodeId, request);
           appenders.release();
-          appended.complete(answer);
+          appended.complete(response);
         };
     world.threads().startVirtual("markers", append);
-    return Futures.within(world, TIMEOUT_MS, appended.thenCompose(answer -> answer));
+    return Futures.within(world, TIMEOUT_MS, appended.thenCompose(response -> response));
   }
 }

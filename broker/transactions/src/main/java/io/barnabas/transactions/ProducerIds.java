@@ -122,16 +122,16 @@ final class ProducerIds {
                   new AllocateProducerIdsRequestData()
                       .setBrokerId(nodeId)
                       .setBrokerEpoch(self == null ? NOT_REGISTERED : self.epoch()))
-              .thenApply(answer -> block((AllocateProducerIdsResponseData) answer));
+              .thenApply(response -> block((AllocateProducerIdsResponseData) response));
         },
         images);
   }
 
-  private static AllocateProducerIds.Block block(AllocateProducerIdsResponseData answer) {
-    Errors error = Errors.forCode(answer.errorCode());
+  private static AllocateProducerIds.Block block(AllocateProducerIdsResponseData response) {
+    Errors error = Errors.forCode(response.errorCode());
     Optional<String> why = error == Errors.NONE ? Optional.empty() : Optional.of(error.message());
     return new AllocateProducerIds.Block(
-        error, why, answer.producerIdStart(), answer.producerIdLen());
+        error, why, response.producerIdStart(), response.producerIdLen());
   }
 
   /** Gives ids to the waiting requests in their order, until the ids run out. */

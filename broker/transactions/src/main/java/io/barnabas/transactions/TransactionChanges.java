@@ -54,8 +54,8 @@ final class TransactionChanges implements Auditor {
   }
 
   @Override
-  public Stream<Change> changes(ApiMessage request, ApiMessage answer, ClusterImage before) {
-    return switch (answer) {
+  public Stream<Change> changes(ApiMessage request, ApiMessage response, ClusterImage before) {
+    return switch (response) {
       case InitProducerIdResponseData it ->
           Stream.of(abort(((InitProducerIdRequestData) request).transactionalId(), it));
       case WriteTxnMarkersResponseData it -> markers((WriteTxnMarkersRequestData) request, it);
@@ -64,8 +64,8 @@ final class TransactionChanges implements Auditor {
   }
 
   /** CONCURRENT_TRANSACTIONS says that the markers of the abort are under way. */
-  private static Change abort(String id, InitProducerIdResponseData answer) {
-    Errors error = Errors.forCode(answer.errorCode());
+  private static Change abort(String id, InitProducerIdResponseData response) {
+    Errors error = Errors.forCode(response.errorCode());
     return new Change(
         Deed.ABORT,
         "transactional id " + Change.shortened(id),
@@ -74,13 +74,13 @@ final class TransactionChanges implements Auditor {
   }
 
   private static Stream<Change> markers(
-      WriteTxnMarkersRequestData request, WriteTxnMarkersResponseData answer) {
+      WriteTxnMarkersRequestData request, WriteTxnMarkersResponseData response) {
     Set<Long> committed =
         request.markers().stream()
             .filter(marker -> marker.transactionResult())
             .map(marker -> marker.producerId())
             .collect(Collectors.toSet());
-    return answer.markers().stream()
+    return response.markers().stream()
         .flatMap(
             marker ->
                 markers(

@@ -91,7 +91,7 @@ public final class TransactionCoordinators
     ListTransactionsRequestData request =
         new ListTransactionsRequestData().setProducerIdFilters(List.copyOf(producerIds));
     Map<Long, Set<TopicPartition>> known = new ConcurrentHashMap<>();
-    CompletableFuture<?>[] answers =
+    CompletableFuture<?>[] responses =
         nodes().stream()
             .map(
                 node ->
@@ -100,7 +100,7 @@ public final class TransactionCoordinators
                         .thenCompose(
                             listed -> describe(node, (ListTransactionsResponseData) listed, known)))
             .toArray(CompletableFuture[]::new);
-    return CompletableFuture.allOf(answers).thenApply(_ -> known);
+    return CompletableFuture.allOf(responses).thenApply(_ -> known);
   }
 
   private Set<Integer> nodes() {

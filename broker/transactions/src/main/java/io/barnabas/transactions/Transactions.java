@@ -4,7 +4,7 @@ import io.barnabas.coordinator.Producer;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.TransactionTopic;
-import io.barnabas.transactions.state.ProducerAnswer;
+import io.barnabas.transactions.state.ProducerResult;
 import io.barnabas.transactions.state.TransactionCommand;
 import io.barnabas.transactions.state.TransactionsState;
 import java.util.List;
@@ -27,7 +27,7 @@ record Transactions(
     Coordinator<TransactionsState, TransactionCommand> coordinator,
     ProducerIds producerIds) {
   /** As {@link TransactionCommand.Initialise}. */
-  CompletableFuture<ProducerAnswer> initialise(
+  CompletableFuture<ProducerResult> initialise(
       String id, int timeoutMs, Optional<Producer> has, String user) {
     return submitWithProducerId(
         newId -> {
@@ -37,7 +37,7 @@ record Transactions(
   }
 
   /** As {@link TransactionCommand.End}. */
-  CompletableFuture<ProducerAnswer> end(
+  CompletableFuture<ProducerResult> end(
       String id, Producer producer, boolean commits, int clientVersion) {
     return submitWithProducerId(
         newId ->
@@ -49,15 +49,15 @@ record Transactions(
    * Draws a new producer id only if the coordinator asks for one. Few commands need it, and an
    * unused id is lost.
    */
-  private CompletableFuture<ProducerAnswer> submitWithProducerId(
-      Function<OptionalLong, CompletableFuture<ProducerAnswer>> submit) {
+  private CompletableFuture<ProducerResult> submitWithProducerId(
+      Function<OptionalLong, CompletableFuture<ProducerResult>> submit) {
     return submit
         .apply(OptionalLong.empty())
         .thenCompose(
-            answer ->
-                answer.needsProducerId()
+            response ->
+                response.needsProducerId()
                     ? producerIds.next().thenCompose(newId -> submit.apply(OptionalLong.of(newId)))
-                    : CompletableFuture.completedFuture(answer));
+                    : CompletableFuture.completedFuture(response));
   }
 
   /**

@@ -68,7 +68,7 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
     boolean isAdministrator =
         call.access().shows(AclOperation.ALTER, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
     if (!isAdministrator && !call.access().allowsOnCluster(AclOperation.CLUSTER_ACTION)) {
-      call.answer(
+      call.respond(
           new WriteTxnMarkersRequest.Builder(request)
               .build(call.version())
               .getErrorResponse(0, Errors.CLUSTER_AUTHORIZATION_FAILED.exception())
@@ -83,16 +83,16 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
         new Countdown(
             () -> {
               all.forEach(Writing::settle);
-              call.answer(response);
+              call.respond(response);
             });
     for (WritableTxnMarker marker : request.markers()) {
-      WritableTxnMarkerResult answered =
+      WritableTxnMarkerResult responded =
           new WritableTxnMarkerResult().setProducerId(marker.producerId());
-      response.markers().add(answered);
+      response.markers().add(responded);
       for (WritableTxnMarkerTopic topic : marker.topics()) {
         WritableTxnMarkerTopicResult ofTopic =
             new WritableTxnMarkerTopicResult().setName(topic.name());
-        answered.topics().add(ofTopic);
+        responded.topics().add(ofTopic);
         for (int partition : topic.partitionIndexes()) {
           Writing writing = new Writing(partition, countdown);
           all.add(writing);

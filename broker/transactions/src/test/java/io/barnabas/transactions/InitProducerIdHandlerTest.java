@@ -55,8 +55,8 @@ class InitProducerIdHandlerTest {
     return ask(5, null, -1, -1);
   }
 
-  private static InitProducerIdResponseData answer(FakeCall call) {
-    assertThat(call.isAnswered()).isTrue();
+  private static InitProducerIdResponseData respond(FakeCall call) {
+    assertThat(call.hasResponded()).isTrue();
     return call.await(InitProducerIdResponseData.class);
   }
 
@@ -79,30 +79,30 @@ class InitProducerIdHandlerTest {
       }
     }
     for (FakeCall call : calls) {
-      InitProducerIdResponseData answer = answer(call);
-      assertThat(error(answer.errorCode())).isEqualTo(Errors.NONE);
-      assertThat(answer.producerEpoch()).isZero();
-      assertThat(answer.producerId()).isGreaterThanOrEqualTo(5_000);
-      assertThat(seen.add(answer.producerId())).isTrue();
+      InitProducerIdResponseData response = respond(call);
+      assertThat(error(response.errorCode())).isEqualTo(Errors.NONE);
+      assertThat(response.producerEpoch()).isZero();
+      assertThat(response.producerId()).isGreaterThanOrEqualTo(5_000);
+      assertThat(seen.add(response.producerId())).isTrue();
     }
   }
 
   @Test
   void theNextBlockComesBeforeTheLastIsUsedUp() {
     FakeCall first = ask();
-    assertThat(first.isAnswered()).isFalse();
+    assertThat(first.hasResponded()).isFalse();
     assertThat(allocations).hasSize(1);
     allocate(0, AllocateProducerIds.BLOCK_LENGTH);
-    assertThat(answer(first).producerId()).isZero();
+    assertThat(respond(first).producerId()).isZero();
     assertThat(allocations).isEmpty();
     for (int i = 1; i < AllocateProducerIds.BLOCK_LENGTH; i++) {
-      assertThat(answer(ask()).producerId()).isEqualTo(i);
+      assertThat(respond(ask()).producerId()).isEqualTo(i);
     }
     assertThat(allocations).as("asked for once, in time").hasSize(1);
     FakeCall waiting = ask();
-    assertThat(waiting.isAnswered()).isFalse();
+    assertThat(waiting.hasResponded()).isFalse();
     allocate(7_000, AllocateProducerIds.BLOCK_LENGTH);
-    assertThat(answer(waiting).producerId()).isEqualTo(7_000);
+    assertThat(respond(waiting).producerId()).isEqualTo(7_000);
   }
 
   @Test
@@ -113,10 +113,10 @@ class InitProducerIdHandlerTest {
     }
     allocate(10, 2);
     allocate(20, 2);
-    assertThat(calls.get(4).isAnswered()).isFalse();
+    assertThat(calls.get(4).hasResponded()).isFalse();
     allocate(30, 2);
     assertThat(calls)
-        .extracting(call -> answer(call).producerId())
+        .extracting(call -> respond(call).producerId())
         .containsExactly(10L, 11L, 20L, 21L, 30L);
   }
 
@@ -124,17 +124,17 @@ class InitProducerIdHandlerTest {
   void aControllerThatRefusesIsAskedAgain() {
     FakeCall first = ask();
     allocations.remove().completeExceptionally(new NotControllerException("stopping"));
-    assertThat(error(answer(first).errorCode())).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
-    assertThat(answer(first).producerId()).isEqualTo(-1);
+    assertThat(error(respond(first).errorCode())).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+    assertThat(respond(first).producerId()).isEqualTo(-1);
     FakeCall second = ask();
     allocations
         .remove()
         .complete(
             new AllocateProducerIds.Block(Errors.STALE_BROKER_EPOCH, Optional.of("stale"), -1, 0));
-    assertThat(error(answer(second).errorCode())).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+    assertThat(error(respond(second).errorCode())).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
     FakeCall third = ask();
     allocate(1, 1);
-    assertThat(answer(third).producerId()).isEqualTo(1);
+    assertThat(respond(third).producerId()).isEqualTo(1);
   }
 
   @Test
@@ -142,12 +142,12 @@ class InitProducerIdHandlerTest {
     List<FakeCall> calls = List.of(ask(), ask(), ask());
     allocate(10, 2);
     allocate(11, 2);
-    assertThat(calls).extracting(call -> answer(call).producerId()).containsExactly(10L, 11L, -1L);
-    assertThat(error(answer(calls.getLast()).errorCode()))
+    assertThat(calls).extracting(call -> respond(call).producerId()).containsExactly(10L, 11L, -1L);
+    assertThat(error(respond(calls.getLast()).errorCode()))
         .isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
     FakeCall again = ask();
     allocate(12, 2);
-    assertThat(answer(again).producerId()).isEqualTo(12);
+    assertThat(respond(again).producerId()).isEqualTo(12);
   }
 
   @Test
@@ -156,24 +156,24 @@ class InitProducerIdHandlerTest {
     image = image.apply(List.of(SkippedEpochsAndIds.ofProducers(1_000, 0)));
 
     allocate(0, AllocateProducerIds.BLOCK_LENGTH);
-    assertThat(call.isAnswered()).isFalse();
+    assertThat(call.hasResponded()).isFalse();
 
     allocate(image.nextProducerId(), AllocateProducerIds.BLOCK_LENGTH);
-    assertThat(answer(call).producerId()).isEqualTo(image.nextProducerId());
+    assertThat(respond(call).producerId()).isEqualTo(image.nextProducerId());
   }
 
   @Test
   void whatIsRefused() {
-    assertThat(error(answer(ask(5, "transactional", -1, -1)).errorCode()))
+    assertThat(error(respond(ask(5, "transactional", -1, -1)).errorCode()))
         .isEqualTo(Errors.NOT_COORDINATOR);
-    assertThat(error(answer(ask(5, "", -1, -1)).errorCode())).isEqualTo(Errors.INVALID_REQUEST);
-    assertThat(error(answer(ask(5, "ö".repeat(16_384), -1, -1)).errorCode()))
+    assertThat(error(respond(ask(5, "", -1, -1)).errorCode())).isEqualTo(Errors.INVALID_REQUEST);
+    assertThat(error(respond(ask(5, "ö".repeat(16_384), -1, -1)).errorCode()))
         .isEqualTo(Errors.INVALID_REQUEST);
-    assertThat(error(answer(ask(5, null, 4, -1)).errorCode())).isEqualTo(Errors.INVALID_REQUEST);
-    assertThat(error(answer(ask(5, null, -1, 4)).errorCode())).isEqualTo(Errors.INVALID_REQUEST);
+    assertThat(error(respond(ask(5, null, 4, -1)).errorCode())).isEqualTo(Errors.INVALID_REQUEST);
+    assertThat(error(respond(ask(5, null, -1, 4)).errorCode())).isEqualTo(Errors.INVALID_REQUEST);
     FakeCall renewed = ask(5, null, 4, 9);
     allocate(50, 5);
-    assertThat(answer(renewed).producerId()).isEqualTo(50);
-    assertThat(answer(renewed).producerEpoch()).isZero();
+    assertThat(respond(renewed).producerId()).isEqualTo(50);
+    assertThat(respond(renewed).producerEpoch()).isZero();
   }
 }

@@ -27,16 +27,16 @@ class MarkerLinkTest {
                 @Override
                 public void handle(WriteTxnMarkersRequestData request, Call call) {
                   node.world().threads().sleep(TimeUnit.MINUTES.toNanos(1));
-                  call.answer(new WriteTxnMarkersResponseData());
+                  call.respond(new WriteTxnMarkersResponseData());
                 }
               };
           node.install(Route.local(hung));
-          CompletableFuture<WriteTxnMarkersResponseData> answer =
+          CompletableFuture<WriteTxnMarkersResponseData> response =
               new MarkerLink(
                       node.world(), 1, node.client().toBrokers("markers", PeerLimits.forClients()))
                   .write(1, new WriteTxnMarkersRequestData());
-          assertThat(answer).isNotDone();
-          assertThatThrownBy(answer::join).hasCauseInstanceOf(TimeoutException.class);
+          assertThat(response).isNotDone();
+          assertThatThrownBy(response::join).hasCauseInstanceOf(TimeoutException.class);
         });
   }
 }

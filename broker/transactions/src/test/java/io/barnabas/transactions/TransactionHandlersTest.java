@@ -164,10 +164,10 @@ class TransactionHandlersTest {
     FakeCall call = new FakeCall(version);
     new WriteTxnMarkersHandler(node.world, node.replicas, groups::endTransaction)
         .handle(received, call);
-    WriteTxnMarkersResponseData answer = call.await(WriteTxnMarkersResponseData.class);
-    assertThat(answer.markers().getFirst().producerId()).isEqualTo(marker.producerId());
+    WriteTxnMarkersResponseData response = call.await(WriteTxnMarkersResponseData.class);
+    assertThat(response.markers().getFirst().producerId()).isEqualTo(marker.producerId());
     return Errors.forCode(
-        answer.markers().getFirst().topics().getFirst().partitions().getFirst().errorCode());
+        response.markers().getFirst().topics().getFirst().partitions().getFirst().errorCode());
   }
 
   private static long latest(DataNode node, int isolation) {

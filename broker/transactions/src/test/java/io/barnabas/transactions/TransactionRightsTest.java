@@ -12,8 +12,8 @@ import io.barnabas.coordinator.runtime.StateMemory;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.TransactionTopic;
 import io.barnabas.net.Access;
-import io.barnabas.transactions.state.PartitionsAnswer;
-import io.barnabas.transactions.state.ProducerAnswer;
+import io.barnabas.transactions.state.PartitionsResult;
+import io.barnabas.transactions.state.ProducerResult;
 import io.barnabas.transactions.state.TransactionCommand;
 import io.barnabas.transactions.state.TransactionLimits;
 import io.barnabas.transactions.state.TransactionMachine;
@@ -98,13 +98,14 @@ class TransactionRightsTest {
   }
 
   private static void open(DataNode node, Transactions transactions) {
-    while (transactions.submit(initialise()).handle((answer, failure) -> failure).join() != null) {
+    while (transactions.submit(initialise()).handle((response, failure) -> failure).join()
+        != null) {
       node.world.threads().sleep(1_000_000);
     }
-    ProducerAnswer producer = transactions.<ProducerAnswer>submit(initialise()).join();
-    PartitionsAnswer added =
+    ProducerResult producer = transactions.<ProducerResult>submit(initialise()).join();
+    PartitionsResult added =
         transactions
-            .<PartitionsAnswer>submit(
+            .<PartitionsResult>submit(
                 new TransactionCommand.Add(
                     ID,
                     producer.producer(),

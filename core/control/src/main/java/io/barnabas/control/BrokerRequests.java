@@ -26,7 +26,7 @@ public final class BrokerRequests {
   }
 
   /** The response to any of the requests below. */
-  public CompletableFuture<? extends ApiMessage> answer(ApiMessage request) {
+  public CompletableFuture<? extends ApiMessage> respond(ApiMessage request) {
     return switch (request) {
       case AlterPartitionRequestData changes -> alterPartition(changes);
       case AssignReplicasToDirsRequestData assignments -> assignReplicasToDirs(assignments);
@@ -40,7 +40,7 @@ public final class BrokerRequests {
       AlterPartitionRequestData request) {
     return decide(
         PartitionChanges.command(request),
-        PartitionChanges::answer,
+        PartitionChanges::respond,
         error -> new AlterPartitionResponseData().setErrorCode(error.code()));
   }
 
@@ -49,7 +49,7 @@ public final class BrokerRequests {
       AssignReplicasToDirsRequestData request) {
     return decide(
         DirectoryAssignments.command(request),
-        DirectoryAssignments::answer,
+        DirectoryAssignments::respond,
         error -> new AssignReplicasToDirsResponseData().setErrorCode(error.code()));
   }
 
@@ -66,13 +66,13 @@ public final class BrokerRequests {
   }
 
   private <A, R> CompletableFuture<R> decide(
-      Command<A> command, Function<A, R> answer, Function<Errors, R> refusal) {
+      Command<A> command, Function<A, R> response, Function<Errors, R> refusal) {
     return controller
         .submit(command)
         .handle(
             (result, failure) ->
                 failure == null
-                    ? answer.apply(result)
+                    ? response.apply(result)
                     : refusal.apply(FutureFailures.error(failure)));
   }
 }

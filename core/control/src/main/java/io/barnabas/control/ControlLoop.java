@@ -202,7 +202,7 @@ final class ControlLoop {
   private OptionalLong wakeNanos() {
     LongStream deadlines =
         Stream.concat(waiting.all(), decided())
-            .filter(request -> !request.isAnswered())
+            .filter(request -> !request.hasResponded())
             .mapToLong(ControllerRequest::deadlineNanos);
     LongStream due = pausing ? LongStream.of(pausedUntilNanos) : LongStream.empty();
     LongStream given =
@@ -308,9 +308,9 @@ final class ControlLoop {
     List<ControllerRequest<?>> decided = requests.subList(0, batch.requests());
     monitor.runLocked(() -> waiting.remove(decided));
     if (batch.records().isEmpty()) {
-      confirm(base.version(), epoch, decided, batch::answer);
+      confirm(base.version(), epoch, decided, batch::respond);
     } else {
-      propose(base, epoch, batch.records(), decided, batch::answer);
+      propose(base, epoch, batch.records(), decided, batch::respond);
     }
   }
 
@@ -437,7 +437,7 @@ final class ControlLoop {
   /** Queues requests for another decision, before all others. Drops those that have timed out. */
   private void putBack(List<ControllerRequest<?>> requests) {
     List<ControllerRequest<?>> again =
-        requests.stream().filter(each -> !each.isAnswered()).toList();
+        requests.stream().filter(each -> !each.hasResponded()).toList();
     monitor.runLocked(() -> waiting.putBack(again));
   }
 

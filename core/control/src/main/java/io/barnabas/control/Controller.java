@@ -171,7 +171,7 @@ public final class Controller implements AutoCloseable {
     long now = world.clock().nanoTime();
     ControllerRequest<A> request = new ControllerRequest<>(command, now, now + waitNanos);
     loop.add(request);
-    return request.answer();
+    return request.response();
   }
 
   /**

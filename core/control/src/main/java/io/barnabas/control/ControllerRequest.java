@@ -20,7 +20,7 @@ final class ControllerRequest<A> {
   private final Command<A> command;
   private final long queuedNanos;
   private final long deadlineNanos;
-  private final CompletableFuture<A> answer = new CompletableFuture<>();
+  private final CompletableFuture<A> response = new CompletableFuture<>();
 
   /**
    * Waits for a response.
@@ -56,27 +56,27 @@ final class ControllerRequest<A> {
 
   /** Whether the time limit has passed without a response. */
   boolean isOverdue(long nowNanos) {
-    return !answer.isDone() && nowNanos - deadlineNanos >= 0;
+    return !response.isDone() && nowNanos - deadlineNanos >= 0;
   }
 
-  boolean isAnswered() {
-    return answer.isDone();
+  boolean hasResponded() {
+    return response.isDone();
   }
 
-  CompletableFuture<A> answer() {
-    return answer;
+  CompletableFuture<A> response() {
+    return response;
   }
 
   /** The metadata records of a decision, and the action that answers once they are committed. */
-  record Decided(List<MetadataRecord> records, Runnable answering) {}
+  record Decided(List<MetadataRecord> records, Runnable responding) {}
 
   Decided decide(ClusterImage image, long nowMs) {
     Decision<A> decision = command.decide(image, nowMs);
-    return new Decided(decision.records(), () -> answer.complete(decision.answer()));
+    return new Decided(decision.records(), () -> response.complete(decision.response()));
   }
 
   void fail(Throwable cause) {
-    answer.completeExceptionally(cause);
+    response.completeExceptionally(cause);
   }
 
   @Override

@@ -29,7 +29,7 @@ final class DecisionBatch {
   private final World world;
   private final ImageMemory memory;
   private final List<MetadataRecord> records = new ArrayList<>();
-  private final List<Runnable> answers = new ArrayList<>();
+  private final List<Runnable> responses = new ArrayList<>();
   private final List<ControllerRequest<?>> requests = new ArrayList<>();
   private ClusterImage image;
   private int bytes;
@@ -92,14 +92,14 @@ final class DecisionBatch {
         bytes += more;
         records.addAll(decided.records());
       }
-      answers.add(decided.answering());
+      responses.add(decided.responding());
     } catch (ApiException e) {
-      answers.add(() -> request.fail(e));
+      responses.add(() -> request.fail(e));
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
       // A decision has no side effects, so the other requests are not affected.
       LOG.error("A defect: {} could not be decided", request, e);
       world.counters().count("metadata-errors").increment();
-      answers.add(
+      responses.add(
           () ->
               request.fail(
                   new UnknownServerException("The controller could not decide the request.")));
@@ -123,7 +123,7 @@ final class DecisionBatch {
   /**
    * Completes the responses, in order. Must be called only if the metadata records were committed.
    */
-  void answer() {
+  void respond() {
     Counters counters = world.counters();
     long nanos = world.clock().nanoTime() - beganNanos;
     if (!records.isEmpty()) {
@@ -138,6 +138,6 @@ final class DecisionBatch {
     if (uncleanElections > 0) {
       counters.count("unclean-leader-elections").add(uncleanElections);
     }
-    answers.forEach(Runnable::run);
+    responses.forEach(Runnable::run);
   }
 }

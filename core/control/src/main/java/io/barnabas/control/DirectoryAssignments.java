@@ -36,7 +36,7 @@ final class DirectoryAssignments {
     return new AssignReplicasToDirs(request.brokerId(), request.brokerEpoch(), assignments);
   }
 
-  static AssignReplicasToDirsResponseData answer(List<Result> results) {
+  static AssignReplicasToDirsResponseData respond(List<Result> results) {
     Map<Uuid, Map<Uuid, TopicData>> topics = new LinkedHashMap<>();
     for (Result result : results) {
       Assignment assignment = result.assignment();

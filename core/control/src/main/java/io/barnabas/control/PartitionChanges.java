@@ -48,18 +48,18 @@ final class PartitionChanges {
         IsrCausesField.in(partition));
   }
 
-  static AlterPartitionResponseData answer(List<Result> results) {
+  static AlterPartitionResponseData respond(List<Result> results) {
     Map<Uuid, TopicData> topics = new LinkedHashMap<>();
     for (Result result : results) {
       topics
           .computeIfAbsent(result.topicId(), id -> new TopicData().setTopicId(id))
           .partitions()
-          .add(answer(result));
+          .add(respond(result));
     }
     return new AlterPartitionResponseData().setTopics(List.copyOf(topics.values()));
   }
 
-  private static PartitionData answer(Result result) {
+  private static PartitionData respond(Result result) {
     PartitionData data =
         new PartitionData()
             .setPartitionIndex(result.partition())

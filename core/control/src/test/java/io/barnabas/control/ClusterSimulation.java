@@ -47,7 +47,7 @@ final class ClusterSimulation {
   private final Set<Uuid> refused = new HashSet<>();
   private final Set<Long> blocks = new HashSet<>();
   private final List<AssertionError> violations = new ArrayList<>();
-  private int answered;
+  private int responded;
 
   /**
    * Makes a cluster of one of several shapes.
@@ -64,7 +64,7 @@ final class ClusterSimulation {
     SimulatedQuorumOptions options =
         SimulatedQuorumOptions.defaults()
             .withMessageFaults(below(3) * 10, below(3) * 10)
-            .withAnswerFaults(DelayRange.ofMicros(0, below(3) * 10_000L), below(3) * 20)
+            .withResponseFaults(DelayRange.ofMicros(0, below(3) * 10_000L), below(3) * 20)
             .withSnapshotsAfter(5 + below(40));
     quorum = new SimulatedQuorum(world, options, members.subList(0, voters));
   }
@@ -87,8 +87,8 @@ final class ClusterSimulation {
   }
 
   /** The number of acknowledged changes. */
-  int answered() {
-    return answered;
+  int responded() {
+    return responded;
   }
 
   long version() {
@@ -193,9 +193,9 @@ final class ClusterSimulation {
     CompletableFuture<A> _ =
         to.submit(tracked)
             .whenComplete(
-                (answer, failure) -> {
+                (response, failure) -> {
                   if (failure == null) {
-                    noting(() -> answered(to, tracked, answer));
+                    noting(() -> responded(to, tracked, response));
                   } else if (failure instanceof NotControllerException) {
                     refused.addAll(tracked.topics);
                   }
@@ -221,17 +221,17 @@ final class ClusterSimulation {
    * Checks that all records of an answer were committed together, and that the answering node has
    * them.
    */
-  private void answered(Controller by, Tracked<?> tracked, Object answer) {
-    answered++;
+  private void responded(Controller by, Tracked<?> tracked, Object response) {
+    responded++;
     if (!tracked.records.isEmpty() && !history.has(tracked.records, by.image().version())) {
       throw new AssertionError(
           "%s was answered with %s, but %s were not committed together"
-              .formatted(tracked.command, answer, tracked.records));
+              .formatted(tracked.command, response, tracked.records));
     }
     if (tracked.command instanceof AlterPartition command) {
-      checkNotStale(command, (List<?>) answer);
+      checkNotStale(command, (List<?>) response);
     }
-    if (answer instanceof AllocateProducerIds.Block block
+    if (response instanceof AllocateProducerIds.Block block
         && block.length() > 0
         && !blocks.add(block.firstId())) {
       throw new AssertionError("producer ids given twice: " + block);

@@ -13,15 +13,15 @@ class ControllerSimulationTest {
 
   @Test
   void whateverGoesWrongTheClusterAgreesAndKeepsItsRules() {
-    long answered = 0;
+    long responded = 0;
     long entries = 0;
     for (long seed : SEEDS) {
       ClusterSimulation simulation = ClusterSimulation.run(seed);
-      answered += simulation.answered();
+      responded += simulation.responded();
       entries += simulation.version();
     }
     if (SEEDS.isFullScale()) {
-      assertThat(answered / SEEDS.count())
+      assertThat(responded / SEEDS.count())
           .as("a test in which something happens")
           .isGreaterThan(10);
       assertThat(entries / SEEDS.count()).isGreaterThan(10);

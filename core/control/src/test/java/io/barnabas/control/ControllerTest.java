@@ -73,9 +73,9 @@ class ControllerTest {
     control(
         seed,
         (world, quorum, controller) -> {
-          List<CompletableFuture<Long>> answers =
+          List<CompletableFuture<Long>> responses =
               IntStream.range(0, 200).mapToObj(i -> controller.submit(COUNT)).toList();
-          assertThat(answers.stream().map(CompletableFuture::join))
+          assertThat(responses.stream().map(CompletableFuture::join))
               .containsExactlyElementsOf(LongStream.range(0, 200).boxed().toList());
           assertThat(controller.image().nextProducerId()).isEqualTo(200);
           assertThat(quorum.entries()).hasSizeLessThan(20);
@@ -116,15 +116,15 @@ class ControllerTest {
                 told.add(image.nextProducerId());
               });
           assertThat(told).containsExactly(1L);
-          List<CompletableFuture<Void>> answers = new ArrayList<>();
+          List<CompletableFuture<Void>> responses = new ArrayList<>();
           for (int i = 0; i < 30; i++) {
-            answers.add(
+            responses.add(
                 controller
                     .submit(COUNT)
-                    .thenAccept(answer -> assertThat(told.getLast()).isGreaterThan(answer)));
+                    .thenAccept(response -> assertThat(told.getLast()).isGreaterThan(response)));
             world.threads().sleep(world.randomness().nextInt(4_000_000));
           }
-          answers.forEach(CompletableFuture::join);
+          responses.forEach(CompletableFuture::join);
           quorum.commitOfAnother(new MetadataRecord.ProducerIdsAllocated(900));
           world.threads().sleep(1_000_000_000);
           assertThat(told).isSorted().doesNotHaveDuplicates().endsWith(900L);
@@ -269,13 +269,14 @@ class ControllerTest {
     control(
         1,
         (world, quorum, controller) -> {
-          List<CompletableFuture<ClusterImage>> answers = new ArrayList<>();
+          List<CompletableFuture<ClusterImage>> responses = new ArrayList<>();
           for (int i = 0; i < 6; i++) {
-            answers.add(controller.submit(setting("large-" + i, ControlLoop.MAX_ENTRY_BYTES / 3)));
+            responses.add(
+                controller.submit(setting("large-" + i, ControlLoop.MAX_ENTRY_BYTES / 3)));
           }
           CompletableFuture<ClusterImage> tooLarge =
               controller.submit(setting("huge", ControlLoop.MAX_ENTRY_BYTES));
-          answers.forEach(CompletableFuture::join);
+          responses.forEach(CompletableFuture::join);
           assertThat(controller.image().configsOf(TOPIC)).hasSize(6);
           assertThat(quorum.entries())
               .hasSizeGreaterThanOrEqualTo(3)
@@ -297,13 +298,13 @@ class ControllerTest {
         1,
         (world, quorum, controller) -> {
           controller.onImage(image -> world.threads().sleep(1_000_000_000L));
-          List<CompletableFuture<Long>> answers = new ArrayList<>();
+          List<CompletableFuture<Long>> responses = new ArrayList<>();
           for (int i = 0; i < RequestQueues.MOST; i++) {
-            answers.add(controller.submit(COUNT));
+            responses.add(controller.submit(COUNT));
           }
           assertThatThrownBy(controller.submit(COUNT)::join)
               .hasCauseInstanceOf(ThrottlingQuotaExceededException.class);
-          answers.forEach(CompletableFuture::join);
+          responses.forEach(CompletableFuture::join);
           assertThat(controller.submit(COUNT).join()).isEqualTo(RequestQueues.MOST);
         });
   }
@@ -331,19 +332,19 @@ class ControllerTest {
         (world, quorum, controller) -> {
           controller.submit(COUNT).join();
           quorum.fail(new IOException("Input/output error"));
-          List<CompletableFuture<Long>> answers = new ArrayList<>();
+          List<CompletableFuture<Long>> responses = new ArrayList<>();
           for (int i = 0; i < 20; i++) {
-            answers.add(controller.submit(COUNT));
+            responses.add(controller.submit(COUNT));
             world.threads().sleep(world.randomness().nextInt(1_000_000));
           }
           // The outcome of the entry in flight is unknown.
-          for (CompletableFuture<Long> answer : answers) {
-            assertThatThrownBy(answer::join)
+          for (CompletableFuture<Long> response : responses) {
+            assertThatThrownBy(response::join)
                 .cause()
                 .isInstanceOfAny(NotControllerException.class, TimeoutException.class)
                 .hasMessageContaining("Input/output error");
           }
-          assertThatThrownBy(answers.getLast()::join)
+          assertThatThrownBy(responses.getLast()::join)
               .hasCauseInstanceOf(NotControllerException.class);
           assertThat(controller.image().nextProducerId()).isEqualTo(1);
         });
@@ -398,13 +399,13 @@ class ControllerTest {
     control(
         1,
         (world, quorum, controller) -> {
-          List<CompletableFuture<Long>> answers =
+          List<CompletableFuture<Long>> responses =
               IntStream.range(0, 50).mapToObj(i -> controller.submit(COUNT)).toList();
           world.threads().sleep(1_000_000);
           controller.close();
-          assertThat(answers).allMatch(CompletableFuture::isDone);
+          assertThat(responses).allMatch(CompletableFuture::isDone);
           long carriedOut =
-              answers.stream().filter(answer -> !answer.isCompletedExceptionally()).count();
+              responses.stream().filter(response -> !response.isCompletedExceptionally()).count();
           assertThat(controller.image().nextProducerId()).isEqualTo(carriedOut);
           assertThatThrownBy(controller.submit(COUNT)::join)
               .hasCauseInstanceOf(NotControllerException.class);

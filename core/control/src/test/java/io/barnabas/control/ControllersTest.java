@@ -220,7 +220,7 @@ class ControllersTest {
               seed,
               SimulatedQuorumOptions.defaults()
                   .withMessageFaults(10, 10)
-                  .withAnswerFaults(DelayRange.ofMicros(0, 20_000), 20)
+                  .withResponseFaults(DelayRange.ofMicros(0, 20_000), 20)
                   .withSnapshotsAfter(3),
               cluster -> {
                 cluster.awaitActive();

@@ -33,12 +33,12 @@ class ReplacedControllerSimulationTest {
 
   @Test
   void noAnswerIsOlderThanWhatWasAcknowledgedBefore() {
-    int answers = 0;
+    int responses = 0;
     for (long seed : SEEDS) {
-      answers += run(seed);
+      responses += run(seed);
     }
     if (SEEDS.isFullScale()) {
-      assertThat(answers).isGreaterThan(SEEDS.count());
+      assertThat(responses).isGreaterThan(SEEDS.count());
     }
   }
 
@@ -48,7 +48,7 @@ class ReplacedControllerSimulationTest {
     Cluster cluster = new Cluster(world);
     world.run(cluster::run);
     assertThat(cluster.stale).as("seed %s", seed).isEmpty();
-    return cluster.answers;
+    return cluster.responses;
   }
 
   private static final class Cluster {
@@ -60,7 +60,7 @@ class ReplacedControllerSimulationTest {
             .toList();
     final List<Controller> controllers = new ArrayList<>();
     final List<String> stale = new ArrayList<>();
-    int answers;
+    int responses;
 
     /** The newest acknowledged value. */
     long acknowledged;
@@ -131,7 +131,7 @@ class ReplacedControllerSimulationTest {
               .whenComplete(
                   (value, failure) -> {
                     if (failure == null) {
-                      answers++;
+                      responses++;
                       if (value < before) {
                         stale.add("node %s said %s after %s".formatted(id, value, before));
                       }

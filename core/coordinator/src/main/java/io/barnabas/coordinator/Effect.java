@@ -13,7 +13,7 @@ public sealed interface Effect<T> {
    *
    * @param waiter the number that came with the command
    */
-  record Answer<T>(long waiter, Object answer) implements Effect<T> {}
+  record Response<T>(long waiter, Object response) implements Effect<T> {}
 
   /**
    * Sets a timer, in place of one with the same name.

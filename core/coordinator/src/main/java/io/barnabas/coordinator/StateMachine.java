@@ -42,7 +42,7 @@ public interface StateMachine<S, C, T> {
   CoordinatorDecision<S, T> loaded(S state, ClusterImage image, long nowMs);
 
   /**
-   * Decides a command. This decision or a later one responds to it by an {@link Effect.Answer},
+   * Decides a command. This decision or a later one responds to it by an {@link Effect.Response},
    * exactly once.
    *
    * @param waiter the command's number, never used again

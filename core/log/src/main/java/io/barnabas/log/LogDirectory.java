@@ -90,12 +90,12 @@ public final class LogDirectory implements DataDirectory, Closeable {
     // A killed process may have renamed or removed a folder and not fsynced that. A later power
     // loss
     // would bring it back, and with it a partition that has moved since.
-    disk.forceDirectory(path);
+    disk.fsyncDirectory(path);
     JournalReplay.Outcome replay = replay(world);
     boolean wasClean = BrokerEpochs.isLeftIn(disk, path);
     files = DirectoryFiles.read(disk, path, wasClean);
     if (!replay.isWhole()) {
-      reserve.write(files.unforced()::noteAll);
+      reserve.write(files.unflushed()::noteAll);
       JournalReplay.setAside(
           disk,
           path,
@@ -115,7 +115,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
         new OpenLogs(
             services,
             new Scrubber(world.clock(), services.housekeeper(), options),
-            new LogRecovery(services, wasClean, replay.forced()));
+            new LogRecovery(services, wasClean, replay.fsynced()));
     cleaner =
         options.cleaner().enabled()
             ? Optional.of(new Cleaner(world, options.cleaner(), path, logs.parts()))
@@ -265,8 +265,8 @@ public final class LogDirectory implements DataDirectory, Closeable {
    * The topics of which a crash may have lost, or may lose, what was acknowledged here: their
    * flush.messages is, or was, not 1. Empty if it can be any topic.
    */
-  public Optional<Set<Uuid>> unforcedTopics() {
-    return files.unforced().known();
+  public Optional<Set<Uuid>> deferredFsyncTopics() {
+    return files.unflushed().known();
   }
 
   /**
@@ -637,10 +637,10 @@ public final class LogDirectory implements DataDirectory, Closeable {
    * that ends early has not even opened them.
    */
   private void forgetFailures() throws IOException {
-    Set<Uuid> unforced = logs.unforcedTopics();
-    boolean areOthersKnown = !unforcedTopics().equals(Optional.of(unforced));
+    Set<Uuid> unflushed = logs.deferredFsyncTopics();
+    boolean areOthersKnown = !deferredFsyncTopics().equals(Optional.of(unflushed));
     if ((areOthersKnown || files.failure().isFound()) && areAllOpen()) {
-      files.unforced().retain(unforced);
+      files.unflushed().retain(unflushed);
       files.failure().clear();
     }
   }

@@ -68,14 +68,14 @@ final class LogRecovery {
     }
     // A topic that is not fsynced may lose much in a crash, and the cluster does not rely on it.
     boolean isDurable =
-        config.flushMessages() == 1 && !files.unforced().mayBeDeferred(id.topicId());
+        config.flushMessages() == 1 && !files.unflushed().mayBeDeferred(id.topicId());
     boolean isFuture = directory.isFuture(id, folder);
     Evidence evidence =
         files.bounds().of(id, isDurable && !isFuture ? files.watermarks().of(id) : 0);
     LogLoader.Known known =
         new LogLoader.Known(
             evidence,
-            files.unforced().mayLack(id.topicId()) ? opening.withoutDoubts() : opening,
+            files.unflushed().mayLack(id.topicId()) ? opening.withoutDoubts() : opening,
             readAll,
             files.failure().isFound(),
             Objects.requireNonNullElse(replayed.remove(folder), List.of()));
@@ -152,7 +152,7 @@ final class LogRecovery {
   private void make(Path folder, TopicIdPartition id) throws IOException {
     forgetJournal(id, folder);
     if (files.disk().isDirectory(folder)) {
-      files.disk().forceDirectory(directory.path());
+      files.disk().fsyncDirectory(directory.path());
     } else {
       files.folders().make(folder);
     }

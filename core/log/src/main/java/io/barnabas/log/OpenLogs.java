@@ -104,7 +104,7 @@ final class OpenLogs {
   }
 
   /** The topics that may lose acknowledged records in a crash. */
-  Set<Uuid> unforcedTopics() {
+  Set<Uuid> deferredFsyncTopics() {
     return logs.values().stream()
         .filter(log -> log.config().flushMessages() != 1)
         .map(log -> log.id().topicId())
@@ -208,7 +208,7 @@ final class OpenLogs {
   private void rename(Path from, Path to) throws IOException {
     files.disk().rename(from, to);
     try {
-      files.disk().forceDirectory(directory.path());
+      files.disk().fsyncDirectory(directory.path());
     } catch (TooManyFilesException e) {
       files.disk().rename(to, from);
       throw e;
@@ -326,7 +326,7 @@ final class OpenLogs {
       if (takeAway(id, gone)) {
         directory.later(delayMs, () -> remove(gone));
         if (logs.keySet().stream().noneMatch(other -> other.topicId().equals(id.topicId()))) {
-          files.unforced().forget(id.topicId());
+          files.unflushed().forget(id.topicId());
         }
       } else if (files.bounds().has(id) && !files.disk().exists(files.folders().future(id))) {
         forget(id);
@@ -414,7 +414,7 @@ final class OpenLogs {
   private void takeAway(TopicIdPartition id, Path folder, Path name) throws IOException {
     rename(folder, name);
     JournalledLog gone = recovery.journalled(id, folder);
-    directory.journal().forced(gone, gone.newestEntry());
+    directory.journal().fsynced(gone, gone.newestEntry());
     // The next folder of this name may be another topic's, and lose the file that says so.
     directory.journal().forget(gone, Long.MAX_VALUE, 0);
     directory.journal().close(gone);

@@ -147,11 +147,11 @@ public final class StrayFolders {
       } else {
         folders.remove(home);
       }
-      disk.forceDirectory(directory);
+      disk.fsyncDirectory(directory);
       forgetOther(stray);
     }
     disk.rename(stray.folder(), home);
-    disk.forceDirectory(directory);
+    disk.fsyncDirectory(directory);
   }
 
   /** Replaces the checkpoints' entries, which are from the other folder's log. */

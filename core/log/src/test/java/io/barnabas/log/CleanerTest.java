@@ -103,11 +103,11 @@ class CleanerTest {
   @Test
   void aLogWhosePassFailedIsTriedAgainWhileAnotherLogKeepsTheCleanerBusy() {
     // The busy log fills a segment during each of its passes.
-    DelayRange slowForces = DelayRange.ofMicros(10_000, 20_000);
+    DelayRange slowFsyncs = DelayRange.ofMicros(10_000, 20_000);
     SimulatedWorld world =
         new SimulatedWorld(
             1,
-            SimulationOptions.defaults().withDiskDelays(DelayRange.ofMicros(0, 100), slowForces));
+            SimulationOptions.defaults().withDiskDelays(DelayRange.ofMicros(0, 100), slowFsyncs));
     assertThat(
             world.run(
                 () -> {

@@ -39,7 +39,7 @@ class DeferredFsyncTopicsTest {
     long operation = 0;
     while (true) {
       SimulatedDisk disk = new SimulatedDisk(DISK_BYTES);
-      disk.crashAtOperation(operation++, CrashMode.LOSE_UNFORCED);
+      disk.crashAtOperation(operation++, CrashMode.LOSE_UNFLUSHED);
       AtomicLong acknowledged = new AtomicLong();
       SimulatedWorld first = new SimulatedWorld(operation, SimulationOptions.defaults(), disk);
       if (first.run(() -> load(first, fromTheStart, acknowledged)) == RunEnd.FINISHED) {
@@ -74,7 +74,7 @@ class DeferredFsyncTopicsTest {
         second.run(
             () -> {
               try (LogDirectory logs = open(second)) {
-                Set<Uuid> known = logs.unforcedTopics().orElseThrow();
+                Set<Uuid> known = logs.deferredFsyncTopics().orElseThrow();
                 assertThat(known).doesNotContain(FLUSHING.topicId());
                 PartitionLog log = logs.openOrCreate(ID, config());
                 lost[0] = log.view().logEndOffset() < acknowledged;
@@ -102,14 +102,15 @@ class DeferredFsyncTopicsTest {
                 log.append(batch("value"), CLIENT);
                 log.updateConfig(config());
                 logs.delete(ID);
-                assertThat(logs.unforcedTopics().orElseThrow())
+                assertThat(logs.deferredFsyncTopics().orElseThrow())
                     .contains(ID.topicId(), FLUSHING.topicId());
                 logs.delete(second);
-                assertThat(logs.unforcedTopics().orElseThrow())
+                assertThat(logs.deferredFsyncTopics().orElseThrow())
                     .containsExactlyInAnyOrder(other.topicId(), FLUSHING.topicId());
               }
               try (LogDirectory logs = open(world)) {
-                assertThat(logs.unforcedTopics().orElseThrow()).containsExactly(other.topicId());
+                assertThat(logs.deferredFsyncTopics().orElseThrow())
+                    .containsExactly(other.topicId());
               }
             });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
@@ -124,7 +125,7 @@ class DeferredFsyncTopicsTest {
         first.run(
             () -> {
               open(first).openOrCreate(ID, config("flush.messages", "1000"));
-              first.crash(CrashMode.LOSE_UNFORCED);
+              first.crash(CrashMode.LOSE_UNFLUSHED);
             });
     assertThat(crashed).isEqualTo(RunEnd.CRASHED);
     SimulatedWorld second = new SimulatedWorld(2, SimulationOptions.defaults(), disk);
@@ -133,7 +134,7 @@ class DeferredFsyncTopicsTest {
             () -> {
               open(second).close();
               try (LogDirectory logs = open(second)) {
-                assertThat(logs.unforcedTopics().orElseThrow()).containsExactly(ID.topicId());
+                assertThat(logs.deferredFsyncTopics().orElseThrow()).containsExactly(ID.topicId());
               }
             });
     assertThat(end).isEqualTo(RunEnd.FINISHED);

@@ -105,7 +105,7 @@ class DeletionTest {
         next.run(
             () -> {
               var _ = open(next);
-              next.crash(CrashMode.LOSE_UNFORCED);
+              next.crash(CrashMode.LOSE_UNFLUSHED);
             });
     assertThat(lost).isEqualTo(RunEnd.CRASHED);
     assertThat(disk.exists(FOLDER)).isFalse();

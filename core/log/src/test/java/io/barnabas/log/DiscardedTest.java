@@ -113,7 +113,7 @@ class DiscardedTest {
         config("index.interval.bytes", "100", "segment.bytes", "8000", "flush.messages", "1000000");
     LogConfig flushing = config("index.interval.bytes", "100", "segment.bytes", "8000");
     crash(
-        CrashMode.LOSE_UNFORCED,
+        CrashMode.LOSE_UNFLUSHED,
         (logs, world) -> {
           PartitionLog log = logs.openOrCreate(ID, unflushed);
           appendOnes(log, 2);
@@ -139,7 +139,7 @@ class DiscardedTest {
   void producersOfWhatWasTruncatedDoNotComeBack() {
     LogConfig config = config("segment.bytes", "310");
     crash(
-        CrashMode.LOSE_UNFORCED,
+        CrashMode.LOSE_UNFLUSHED,
         (logs, world) -> {
           PartitionLog log = logs.openOrCreate(ID, config);
           for (int i = 0; i < 5; i++) {

@@ -122,10 +122,10 @@ final class EngineAppends {
   void asFollower(int leaderEpoch, int oldestEpoch) throws IOException {
     List<Batch> fetched = fetched(leaderEpoch, oldestEpoch);
     List<ByteBuffer> all = fetched.stream().map(batch -> batches.bytes(batch, true)).toList();
-    ByteBuffer answer = ByteBuffer.allocate(all.stream().mapToInt(ByteBuffer::remaining).sum());
-    all.forEach(answer::put);
-    answer.flip();
-    append(fetched, () -> log.append(answer, new AppendContext(leaderEpoch, Origin.FOLLOWER)));
+    ByteBuffer response = ByteBuffer.allocate(all.stream().mapToInt(ByteBuffer::remaining).sum());
+    all.forEach(response::put);
+    response.flip();
+    append(fetched, () -> log.append(response, new AppendContext(leaderEpoch, Origin.FOLLOWER)));
   }
 
   private List<Batch> fetched(int leaderEpoch, int oldestEpoch) {

@@ -30,7 +30,7 @@ final class EngineBounds {
   private volatile long safeEnd;
 
   /** The offset below which all records were forced in the log's own files. */
-  private volatile long forcedEnd;
+  private volatile long fsyncedEnd;
 
   /** The state of the journal that the next start finds. */
   private enum JournalState {
@@ -165,15 +165,15 @@ final class EngineBounds {
     assertThat(hasDamagedJournal()).as("whether the journal is to blame for " + loss).isTrue();
     assertThat(loss.firstOffset())
         .as("first lost")
-        .isGreaterThanOrEqualTo(Math.min(safeEnd, forcedEnd));
+        .isGreaterThanOrEqualTo(Math.min(safeEnd, fsyncedEnd));
     assertThat(loss.lastOffset()).as("last lost").isLessThan(highWatermark);
   }
 
   /** Records that only a damaged journal had may be gone, if the directory admits the damage. */
   private void allowForJournal(PartitionLog log) {
-    boolean isAdmitted = Samples.directory(log).unforcedTopics().isEmpty();
+    boolean isAdmitted = Samples.directory(log).deferredFsyncTopics().isEmpty();
     if (journal == JournalState.LOOKS_TORN || (journal == JournalState.DAMAGED && isAdmitted)) {
-      safeEnd = Math.min(safeEnd, forcedEnd);
+      safeEnd = Math.min(safeEnd, fsyncedEnd);
     }
     journal = JournalState.WHOLE;
   }
@@ -216,7 +216,7 @@ final class EngineBounds {
     if (!cutting) {
       boolean all = log.config().flushMessages() == 1;
       safeEnd = Math.max(safeEnd, all ? log.acknowledgedEnd() : log.durableEnd());
-      forcedEnd = log.durableEnd();
+      fsyncedEnd = log.durableEnd();
     }
   }
 

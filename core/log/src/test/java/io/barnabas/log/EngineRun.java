@@ -214,7 +214,7 @@ final class EngineRun {
     if (isClosed) {
       partition.closed(!failing);
       if (random.nextInt(2) == 0) {
-        world.crash(CrashMode.LOSE_UNFORCED);
+        world.crash(CrashMode.LOSE_UNFLUSHED);
       }
     }
   }

@@ -44,7 +44,7 @@ class EpochFileTest {
             () -> {
               LogDirectory logs = open(world);
               life.run(logs, logs.openOrCreate(ID, config()));
-              world.crash(CrashMode.LOSE_UNFORCED);
+              world.crash(CrashMode.LOSE_UNFLUSHED);
             });
     assertThat(end).isEqualTo(RunEnd.CRASHED);
   }

@@ -55,7 +55,7 @@ class FailedFsyncTest {
           PartitionLog log = logs.openOrCreate(ID, config);
           fill(log, 2);
           flushed(log);
-          disk.failNext(DiskOperation.FORCE, path -> path.toString().endsWith(".log"));
+          disk.failNext(DiskOperation.FSYNC, path -> path.toString().endsWith(".log"));
           for (int i = 2; i < RECORDS; i++) {
             log.append(batch("value-" + i), CLIENT);
           }
@@ -64,7 +64,7 @@ class FailedFsyncTest {
           world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
         });
     live(
-        CrashMode.LOSE_UNFORCED,
+        CrashMode.LOSE_UNFLUSHED,
         world -> {
           PartitionLog log = open(world).openOrCreate(ID, config);
           assertThat(valuesOf(log)).isEqualTo(expected(0, RECORDS));

@@ -47,11 +47,11 @@ class FlippedBitsTest {
 
   /** The answers from a sound directory. */
   private record Expected(
-      FlippedBits.Partition partition, Served.Answers answers, List<String> records) {}
+      FlippedBits.Partition partition, Served.Responses responses, List<String> records) {}
 
   private final List<Expected> expected = new ArrayList<>();
 
-  private static Served.Answers answers(World world, PartitionLog log) throws IOException {
+  private static Served.Responses answers(World world, PartitionLog log) throws IOException {
     long nowMs = world.clock().wallTimeMillis();
     return Served.answers(log, nowMs / 3_600_000 * 3_600_000 - 150 * 3_600_000L, 3_600_000, 160);
   }
@@ -109,15 +109,15 @@ class FlippedBitsTest {
     }
   }
 
-  private static void check(Served.Answers answers, Expected right, Path flipped) {
+  private static void check(Served.Responses responses, Expected right, Path flipped) {
     // The high watermark may be behind: the in-sync replicas raise it again.
-    assertThat(answers.watermark()).isLessThanOrEqualTo(right.answers.watermark());
+    assertThat(responses.watermark()).isLessThanOrEqualTo(right.responses.watermark());
     // An epoch that is read from the batches begins with the first of its remaining records.
     boolean haveOthers =
         flipped.endsWith("leader-epoch-checkpoint")
             && right.partition.equals(FlippedBits.COMPACTED);
-    List<EpochEnd> epochs = haveOthers ? right.answers.epochs() : answers.epochs();
-    assertThat(answers.with(right.answers.watermark(), epochs)).isEqualTo(right.answers);
+    List<EpochEnd> epochs = haveOthers ? right.responses.epochs() : responses.epochs();
+    assertThat(responses.with(right.responses.watermark(), epochs)).isEqualTo(right.responses);
   }
 
   private static void check(
@@ -131,7 +131,7 @@ class FlippedBitsTest {
     try {
       PartitionLog log = right.partition.open(logs);
       Samples.directory(log).clean();
-      for (long from = right.answers.start() + 5; from < right.answers.end(); from += 19) {
+      for (long from = right.responses.start() + 5; from < right.responses.end(); from += 19) {
         Served.read(log, from, 300, true, records);
         assertThat(right.records).containsAll(records);
         records.clear();

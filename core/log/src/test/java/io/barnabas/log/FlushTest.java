@@ -64,8 +64,8 @@ class FlushTest {
           try (LogDirectory logs = open(world)) {
             PartitionLog log = flushedLog(logs);
             List<Integer> told = new ArrayList<>();
-            AtomicInteger forces = new AtomicInteger();
-            log.onFlushed(end -> forces.incrementAndGet());
+            AtomicInteger fsyncs = new AtomicInteger();
+            log.onFlushed(end -> fsyncs.incrementAndGet());
             for (int i = 0; i < 50; i++) {
               int number = i;
               long end = log.append(batch("v"), CLIENT).lastOffset() + 1;
@@ -75,7 +75,7 @@ class FlushTest {
             assertThat(told).isEmpty();
             flushed(log);
             assertThat(told).hasSizeGreaterThanOrEqualTo(49).isSorted();
-            assertThat(forces.get()).isLessThanOrEqualTo(2);
+            assertThat(fsyncs.get()).isLessThanOrEqualTo(2);
           }
         });
   }
@@ -131,7 +131,7 @@ class FlushTest {
           List<String> told = new ArrayList<>();
           logs.onFailure(cause -> told.add("directory"));
           log.onFlushed(end -> told.add("listener " + log.isUsable()));
-          world.disk().failNext(DiskOperation.FORCE, path -> path.toString().endsWith(".log"));
+          world.disk().failNext(DiskOperation.FSYNC, path -> path.toString().endsWith(".log"));
           long end = log.append(batch("lost"), CLIENT).lastOffset() + 1;
           log.whenFlushed(end, () -> told.add("waiter " + log.isUsable()));
           sleepSeconds(10);
@@ -251,7 +251,7 @@ class FlushTest {
           AtomicInteger told = new AtomicInteger();
           logs.services().later(0, () -> sleepSeconds(1_000));
           sleepSeconds(1);
-          world.disk().failNext(DiskOperation.FORCE);
+          world.disk().failNext(DiskOperation.FSYNC);
           long end = log.append(batch("lost"), CLIENT).lastOffset() + 1;
           log.whenFlushed(end, told::incrementAndGet);
           sleepSeconds(10);

@@ -65,7 +65,7 @@ class GapTest {
               step.run(log);
               flushed(log);
               world.crash(
-                  config.flushMessages() == 1 ? CrashMode.LOSE_UNFORCED : CrashMode.KEEP_ALL);
+                  config.flushMessages() == 1 ? CrashMode.LOSE_UNFLUSHED : CrashMode.KEEP_ALL);
             });
     assertThat(end).isEqualTo(RunEnd.CRASHED);
   }
@@ -144,7 +144,7 @@ class GapTest {
             () -> {
               try (DiskFile opened = world.disk().openForAppend(file)) {
                 opened.truncate(size);
-                opened.force();
+                opened.fsync();
               }
             });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
@@ -187,8 +187,8 @@ class GapTest {
 
   @Test
   void endsTheLogWhereTheTopicIsNotForced() throws IOException {
-    LogConfig unforced = config("flush.messages", "1000");
-    written(unforced, log -> fill(log, 10));
+    LogConfig unflushed = config("flush.messages", "1000");
+    written(unflushed, log -> fill(log, 10));
     disk.corrupt(log(0), 6 * BATCH_BYTES + 72, 1);
     // Nor if the topic was not forced when the crash came.
     opens(config(), true, 6);

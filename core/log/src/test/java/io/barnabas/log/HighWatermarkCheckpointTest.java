@@ -72,7 +72,7 @@ class HighWatermarkCheckpointTest {
           world.threads().sleep(TimeUnit.SECONDS.toNanos(6));
           watermark.set(7);
           if (!clean) {
-            world.crash(CrashMode.LOSE_UNFORCED);
+            world.crash(CrashMode.LOSE_UNFLUSHED);
           }
         });
     recovers(expected);
@@ -88,28 +88,28 @@ class HighWatermarkCheckpointTest {
           world.threads().sleep(TimeUnit.SECONDS.toNanos(6));
           log.truncateTo(3, 0);
           fill(log, 10);
-          world.crash(CrashMode.LOSE_UNFORCED);
+          world.crash(CrashMode.LOSE_UNFLUSHED);
         });
     recovers(3);
   }
 
   @Test
   void followsWhatAPowerLossTakes() {
-    LogConfig unforced = config("flush.messages", "100");
+    LogConfig unflushed = config("flush.messages", "100");
     run(
         (world, logs) -> {
-          PartitionLog log = logs.openOrCreate(ID, unforced);
+          PartitionLog log = logs.openOrCreate(ID, unflushed);
           log.watchHighWatermark(watermark::get);
           // Until the new file is forced. The records are not forced.
           world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
           fill(log, 10);
           watermark.set(8);
           world.threads().sleep(TimeUnit.SECONDS.toNanos(6));
-          world.crash(CrashMode.LOSE_UNFORCED);
+          world.crash(CrashMode.LOSE_UNFLUSHED);
         });
     run(
         (world, logs) -> {
-          PartitionLog log = logs.openOrCreate(ID, unforced);
+          PartitionLog log = logs.openOrCreate(ID, unflushed);
           assertThat(log.view().logEndOffset()).isZero();
           fill(log, 10);
           world.crash(CrashMode.KEEP_ALL);
@@ -128,7 +128,7 @@ class HighWatermarkCheckpointTest {
           PartitionLog next =
               logs.openOrCreate(new TopicIdPartition(new Uuid(8, 8), 0, ID.topic()), config());
           fill(next, 10);
-          world.crash(CrashMode.LOSE_UNFORCED);
+          world.crash(CrashMode.LOSE_UNFLUSHED);
         });
     run(
         (world, logs) -> {
@@ -146,10 +146,10 @@ class HighWatermarkCheckpointTest {
           world.disk().delete(FILE);
           try (DiskFile file = world.disk().openForAppend(FILE)) {
             file.append(ByteBuffer.wrap(content.getBytes(StandardCharsets.UTF_8)));
-            file.force();
+            file.fsync();
           }
-          world.disk().forceDirectory(DIRECTORY);
-          world.crash(CrashMode.LOSE_UNFORCED);
+          world.disk().fsyncDirectory(DIRECTORY);
+          world.crash(CrashMode.LOSE_UNFLUSHED);
         });
     recovers(0);
   }

@@ -77,7 +77,7 @@ class JournalCorruptionTest {
           for (int i = 0; i < laterRounds; i++) {
             append(other, "other-" + i);
           }
-          world.crash(CrashMode.LOSE_UNFORCED);
+          world.crash(CrashMode.LOSE_UNFLUSHED);
         });
     return JournalRounds.in(disk, DIRECTORY);
   }
@@ -147,7 +147,7 @@ class JournalCorruptionTest {
             append(log, value);
           }
           append(other, "other");
-          world.crash(CrashMode.LOSE_UNFORCED);
+          world.crash(CrashMode.LOSE_UNFLUSHED);
         });
     List<JournalRounds.Round> rounds = JournalRounds.in(disk, DIRECTORY);
     rounds.get(before[0]).flip(disk, BIT_OF_AN_ENTRY);
@@ -182,7 +182,7 @@ class JournalCorruptionTest {
     live(
         RunEnd.FINISHED,
         (world, logs) -> {
-          disk.failAlways(DiskOperation.FORCE, path -> path.toString().endsWith(".log"));
+          disk.failAlways(DiskOperation.FSYNC, path -> path.toString().endsWith(".log"));
           PartitionLog other = logs.openOrCreate(OTHER, config());
           flushed(other);
           assertThat(other.durableEnd()).isEqualTo(5);

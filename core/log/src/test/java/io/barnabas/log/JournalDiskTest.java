@@ -107,9 +107,9 @@ class JournalDiskTest {
       live(
           world -> {
             LogDirectory logs = open(world);
-            assertThat(logs.unforcedTopics()).isPresent();
+            assertThat(logs.deferredFsyncTopics()).isPresent();
             assertThat(valuesOf(logs.openOrCreate(ID, config()))).isEqualTo(expected(0, records));
-            world.crash(CrashMode.LOSE_UNFORCED);
+            world.crash(CrashMode.LOSE_UNFLUSHED);
           });
     }
   }
@@ -125,7 +125,7 @@ class JournalDiskTest {
     RunEnd end = RunEnd.CRASHED;
     for (int at = 0; end == RunEnd.CRASHED; at++) {
       disk = new SimulatedDisk(DISK_BYTES);
-      crashAndFill(FEW, CrashMode.LOSE_UNFORCED);
+      crashAndFill(FEW, CrashMode.LOSE_UNFLUSHED);
       disk.crashAtOperation(disk.operations() + at, CrashMode.RANDOM);
       end = live(JournalDiskTest::open);
       disk.crashAtOperation(-1, CrashMode.KEEP_ALL);
@@ -135,7 +135,7 @@ class JournalDiskTest {
 
   @Test
   void aReplayWithoutSpaceKeepsTheJournalUntilThereIsSome() throws IOException {
-    crashAndFill(MANY, CrashMode.LOSE_UNFORCED);
+    crashAndFill(MANY, CrashMode.LOSE_UNFLUSHED);
     live(world -> assertThatThrownBy(() -> open(world)).isInstanceOf(NotWrittenException.class));
     disk.resize(DISK_BYTES);
     assertAllAreKept(MANY);
@@ -144,7 +144,7 @@ class JournalDiskTest {
   @Test
   void afterAFailedFsyncOfAReplayThePageCacheIsNotTrusted() throws IOException {
     crashAndFill(MANY, CrashMode.KEEP_ALL);
-    disk.failNext(DiskOperation.FORCE, JournalDiskTest::isSegment);
+    disk.failNext(DiskOperation.FSYNC, JournalDiskTest::isSegment);
     live(world -> assertThatThrownBy(() -> open(world)).hasMessageContaining("Input/output"));
     live(world -> assertThatThrownBy(() -> open(world)).hasMessageContaining("No space left"));
     disk.resize(DISK_BYTES);
@@ -180,7 +180,7 @@ class JournalDiskTest {
         world -> {
           LogDirectory logs = open(world);
           closeWithoutFsync(world, logs);
-          disk.failNext(DiskOperation.FORCE, JournalDiskTest::isSegment);
+          disk.failNext(DiskOperation.FSYNC, JournalDiskTest::isSegment);
           sleep(world, 30);
           assertThat(logs.failure()).isPresent();
         });

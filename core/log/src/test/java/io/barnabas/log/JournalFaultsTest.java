@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 /** The journal when it is full, small, damaged or cut off, and when the disk hangs or fails. */
 class JournalFaultsTest {
   private static final TopicIdPartition OTHER = new TopicIdPartition(new Uuid(1, 2), 1, "topic");
-  private static final AppendContext UNFORCED = AppendContext.unforced(0, Origin.CLIENT);
+  private static final AppendContext UNFORCED = AppendContext.unflushed(0, Origin.CLIENT);
 
   private SimulatedDisk disk = new SimulatedDisk(1L << 30);
   private long seed = 1;
@@ -129,7 +129,7 @@ class JournalFaultsTest {
                         .formatted(
                             filler,
                             operations[1] - killedAt,
-                            logs.unforcedTopics().isEmpty(),
+                            logs.deferredFsyncTopics().isEmpty(),
                             values));
               }
             });
@@ -162,7 +162,7 @@ class JournalFaultsTest {
               if (!values.equals(expected(0, 10).toString())) {
                 wrong.add(
                     "filler %s, operation %s, known to lack records: %s, %s\n"
-                        .formatted(filler, killedAt, logs.unforcedTopics().isEmpty(), values));
+                        .formatted(filler, killedAt, logs.deferredFsyncTopics().isEmpty(), values));
               }
             });
         if (end == RunEnd.FINISHED) {
@@ -181,11 +181,11 @@ class JournalFaultsTest {
       live(
           world -> {
             PartitionLog log = journalled(world, Samples.open(world), ID, config());
-            disk.failAlways(DiskOperation.FORCE, path -> path.toString().endsWith(".log"));
+            disk.failAlways(DiskOperation.FSYNC, path -> path.toString().endsWith(".log"));
             for (int i = 2; i <= 20; i++) {
               fill(log, i);
             }
-            world.crash(CrashMode.LOSE_UNFORCED);
+            world.crash(CrashMode.LOSE_UNFLUSHED);
           });
       disk.heal();
       live(
@@ -197,14 +197,14 @@ class JournalFaultsTest {
                     .orElseThrow();
             disk.corrupt(DIRECTORY.resolve(file), 5 * 4096 + 70, 4);
           });
-      disk.crashAtOperation(disk.operations() + at, CrashMode.LOSE_UNFORCED);
+      disk.crashAtOperation(disk.operations() + at, CrashMode.LOSE_UNFLUSHED);
       RunEnd end = live(Samples::open);
       disk.crashAtOperation(-1, CrashMode.KEEP_ALL);
       int cutShortAt = at;
       live(
           world -> {
             LogDirectory logs = Samples.open(world);
-            if (logs.unforcedTopics().isPresent()) {
+            if (logs.deferredFsyncTopics().isPresent()) {
               forgotten.add(cutShortAt);
             }
           });
@@ -247,7 +247,7 @@ class JournalFaultsTest {
     live(
         world -> {
           fill(journalled(world, open(world, 4), ID, small), 2);
-          world.crash(CrashMode.LOSE_UNFORCED);
+          world.crash(CrashMode.LOSE_UNFLUSHED);
         });
     return small;
   }
@@ -286,7 +286,7 @@ class JournalFaultsTest {
           fill(log, 5);
           assertThat(log.acknowledgedEnd()).isEqualTo(5);
           assertThat(log.durableEnd()).as("fsynced in the segment itself").isEqualTo(1);
-          world.crash(CrashMode.LOSE_UNFORCED);
+          world.crash(CrashMode.LOSE_UNFLUSHED);
         });
     live(
         world ->
@@ -318,7 +318,7 @@ class JournalFaultsTest {
           PartitionLog slow = journalled(world, logs, OTHER, config());
           PartitionLog log = journalled(world, logs, ID, config());
           fill(slow, 4);
-          disk.failAlways(DiskOperation.FORCE, path -> path.toString().contains("topic-1"));
+          disk.failAlways(DiskOperation.FSYNC, path -> path.toString().contains("topic-1"));
           disk.hang(
               DelayRange.ofMicros(30_000_000, 30_000_000),
               path -> path.toString().contains("topic-1/"));
@@ -489,7 +489,7 @@ class JournalFaultsTest {
 
           assertThat(log.view().logEndOffset()).isEqualTo(10);
           assertThat(log.acknowledgedEnd()).isEqualTo(10);
-          world.crash(CrashMode.LOSE_UNFORCED);
+          world.crash(CrashMode.LOSE_UNFLUSHED);
         });
     disk.resize(1L << 30);
     live(

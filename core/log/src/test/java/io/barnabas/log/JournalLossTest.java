@@ -57,14 +57,14 @@ class JournalLossTest {
           }
           world.threads().sleep(TimeUnit.SECONDS.toNanos(seconds));
           assertThat(log.durableEnd()).isOne();
-          world.crash(CrashMode.LOSE_UNFORCED);
+          world.crash(CrashMode.LOSE_UNFLUSHED);
         });
     return JournalRounds.in(disk, DIRECTORY).reversed();
   }
 
   private boolean mayLackRecords() {
     AtomicBoolean mayLack = new AtomicBoolean();
-    live((_, logs) -> mayLack.set(logs.unforcedTopics().isEmpty()));
+    live((_, logs) -> mayLack.set(logs.deferredFsyncTopics().isEmpty()));
     return mayLack.get();
   }
 
@@ -132,7 +132,7 @@ class JournalLossTest {
       disk.crashAtOperation(-1, CrashMode.KEEP_ALL);
       live(
           (_, logs) -> {
-            assertThat(logs.unforcedTopics()).isPresent();
+            assertThat(logs.deferredFsyncTopics()).isPresent();
             assertThat(valuesOf(logs.openOrCreate(ID, config()))).isEqualTo(expected(0, 6));
           });
     }

@@ -56,7 +56,7 @@ class JournalReplayTest {
         world.run(
             () -> {
               life.run(world, Samples.open(world));
-              world.crash(CrashMode.LOSE_UNFORCED);
+              world.crash(CrashMode.LOSE_UNFLUSHED);
             });
     assertThat(end).isEqualTo(RunEnd.CRASHED);
   }
@@ -208,10 +208,10 @@ class JournalReplayTest {
           assertThatThrownBy(() -> log.append(batch("x".repeat(300)), CLIENT))
               .hasMessageContaining(".log could not be written");
           disk.resize(DISK_BYTES);
-          AppendContext unforced = AppendContext.unforced(0, Origin.CLIENT);
+          AppendContext unflushed = AppendContext.unflushed(0, Origin.CLIENT);
 
-          log.append(batch("value-2"), unforced);
-          log.append(batch("value-3"), unforced);
+          log.append(batch("value-2"), unflushed);
+          log.append(batch("value-3"), unflushed);
           logs.services().journal().write();
           assertThat(JournalRounds.in(disk, DIRECTORY)).hasSize(1);
 

@@ -82,10 +82,10 @@ class JournalTest {
 
   private void writeWithoutForcing() {
     crashAfter(
-        CrashMode.LOSE_UNFORCED,
+        CrashMode.LOSE_UNFLUSHED,
         world -> {
           PartitionLog log = journalledLog(world, open(world));
-          disk.failAlways(DiskOperation.FORCE, path -> path.toString().endsWith(".log"));
+          disk.failAlways(DiskOperation.FSYNC, path -> path.toString().endsWith(".log"));
           for (int i = 1; i < RECORDS; i++) {
             log.append(batch("value-" + i), CLIENT);
             flushed(log);
@@ -106,7 +106,7 @@ class JournalTest {
           try (LogDirectory logs = open(world)) {
             assertThat(journalFiles(world)).isEmpty();
             assertThat(valuesOf(logs.openOrCreate(ID, config()))).isEqualTo(expected(0, RECORDS));
-            assertThat(logs.unforcedTopics()).contains(Set.of());
+            assertThat(logs.deferredFsyncTopics()).contains(Set.of());
           }
         });
   }
@@ -143,7 +143,7 @@ class JournalTest {
         RunEnd.FINISHED,
         world -> {
           LogDirectory logs = open(world);
-          assertThat(logs.unforcedTopics()).isEmpty();
+          assertThat(logs.deferredFsyncTopics()).isEmpty();
           List<String> values = valuesOf(logs.openOrCreate(ID, config()));
           assertThat(values).hasSizeBetween(5, RECORDS - 1);
           assertThat(values).isEqualTo(expected(0, values.size()));
@@ -166,7 +166,7 @@ class JournalTest {
         RunEnd.FINISHED,
         world -> {
           try (LogDirectory logs = open(world)) {
-            assertThat(logs.unforcedTopics()).contains(Set.of());
+            assertThat(logs.deferredFsyncTopics()).contains(Set.of());
             assertThat(valuesOf(logs.openOrCreate(ID, config())))
                 .isEqualTo(expected(0, RECORDS - 1));
           }
@@ -249,7 +249,7 @@ class JournalTest {
               all.add(logs.openOrCreate(id(i), config()));
             }
             for (PartitionLog log : all) {
-              log.append(batch("part"), AppendContext.unforced(0, Origin.CLIENT));
+              log.append(batch("part"), AppendContext.unflushed(0, Origin.CLIENT));
             }
             world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
             assertThat(all).allMatch(log -> log.acknowledgedEnd() < log.view().logEndOffset());
@@ -270,7 +270,7 @@ class JournalTest {
 
   /** Appends records of 50,000 bytes to a log with one record; returns how many are forced. */
   private long forcedOfBusyLog(int records, int pauseMs) {
-    AtomicLong forced = new AtomicLong();
+    AtomicLong fsynced = new AtomicLong();
     live(
         RunEnd.FINISHED,
         world -> {
@@ -284,10 +284,10 @@ class JournalTest {
               world.threads().sleep(TimeUnit.MILLISECONDS.toNanos(pauseMs));
             }
             world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
-            forced.set(log.durableEnd());
+            fsynced.set(log.durableEnd());
           }
         });
-    return forced.get();
+    return fsynced.get();
   }
 
   @Test
@@ -313,13 +313,13 @@ class JournalTest {
           disk.resize(1L << 40);
           try (LogDirectory logs = open(world)) {
             PartitionLog log = journalledLog(world, logs);
-            List<Long> forcedEnds = new ArrayList<>();
+            List<Long> fsyncedEnds = new ArrayList<>();
             for (String value : List.of("x".repeat(100_000), "small", "small")) {
               log.append(batch(value), CLIENT);
               flushed(log);
-              forcedEnds.add(log.durableEnd());
+              fsyncedEnds.add(log.durableEnd());
             }
-            assertThat(forcedEnds).containsExactly(2L, 3L, 3L);
+            assertThat(fsyncedEnds).containsExactly(2L, 3L, 3L);
           }
         });
   }
@@ -370,7 +370,7 @@ class JournalTest {
               fill(log, 1);
               first.threads().sleep(TimeUnit.SECONDS.toNanos(1));
               fill(log, 9);
-              disk.crashAtOperation(disk.operations() + operation, CrashMode.LOSE_UNFORCED);
+              disk.crashAtOperation(disk.operations() + operation, CrashMode.LOSE_UNFLUSHED);
               log.truncateTo(8, 0);
               disk.crashAtOperation(-1, CrashMode.KEEP_ALL);
             });

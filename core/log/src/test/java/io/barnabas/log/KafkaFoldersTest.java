@@ -78,9 +78,9 @@ class KafkaFoldersTest {
   private void append(Path path, ByteBuffer bytes) throws IOException {
     try (DiskFile file = disk.openForAppend(path)) {
       file.append(bytes);
-      file.force();
+      file.fsync();
     }
-    disk.forceDirectory(path.resolveSibling(""));
+    disk.fsyncDirectory(path.resolveSibling(""));
   }
 
   /** Appends a batch for each offset. Its time grows with the offset, and there are two keys. */
@@ -180,7 +180,7 @@ class KafkaFoldersTest {
               flushed(log);
               if (crashAfterSeconds >= 0) {
                 world.threads().sleep(TimeUnit.SECONDS.toNanos(crashAfterSeconds));
-                world.crash(CrashMode.LOSE_UNFORCED);
+                world.crash(CrashMode.LOSE_UNFLUSHED);
               }
             });
     assertThat(end).isEqualTo(crashAfterSeconds < 0 ? RunEnd.FINISHED : RunEnd.CRASHED);

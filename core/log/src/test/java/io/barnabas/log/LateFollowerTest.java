@@ -121,7 +121,7 @@ class LateFollowerTest {
               Samples.appendVerified(log, transactional(0, "x"));
               copyMarker(world, log);
               write(log, "b", "c", "d", "e");
-              disk.crashAtOperation(disk.operations() + operation, CrashMode.LOSE_UNFORCED);
+              disk.crashAtOperation(disk.operations() + operation, CrashMode.LOSE_UNFLUSHED);
               compact(world, log);
             });
     if (first == RunEnd.FINISHED) {

@@ -73,7 +73,7 @@ class LostRecordsTest {
                 logs.close();
               } else {
                 world.threads().sleep(TimeUnit.SECONDS.toNanos(stop == Stop.CRASH ? 6 : 0));
-                world.crash(CrashMode.LOSE_UNFORCED);
+                world.crash(CrashMode.LOSE_UNFLUSHED);
               }
             });
     assertThat(end).isEqualTo(stop == Stop.CLEAN ? RunEnd.FINISHED : RunEnd.CRASHED);
@@ -120,7 +120,7 @@ class LostRecordsTest {
         disk.delete(folder.resolve(name));
       }
     }
-    disk.forceDirectory(folder);
+    disk.fsyncDirectory(folder);
   }
 
   private void removeFolder() throws IOException {
@@ -209,7 +209,7 @@ class LostRecordsTest {
     written(Stop.CRASH);
     try (DiskFile file = disk.openForAppend(log(8))) {
       file.truncate(BATCH_BYTES);
-      file.force();
+      file.fsync();
     }
     isRefused(log(8));
   }
@@ -248,7 +248,7 @@ class LostRecordsTest {
         });
     try (DiskFile file = disk.openForAppend(log(8))) {
       file.truncate(BATCH_BYTES + IN_THE_VALUE);
-      file.force();
+      file.fsync();
     }
     run(Stop.CLEAN, (_, _) -> {});
     opensWith(expected(0, 9));
@@ -377,7 +377,7 @@ class LostRecordsTest {
           log.deleteRecordsBefore(4);
           log.raiseStart(8);
           log.removeBelowStart();
-          disk.forceDirectory(FOLDER);
+          disk.fsyncDirectory(FOLDER);
         });
     opensWith(expected(4, 10));
   }

@@ -276,7 +276,7 @@ class RecoveryTest {
               log.parts().flushes().saveEpochsAlone();
               log.deleteRecordsBefore(5);
               fill(log, 10);
-              world.crash(CrashMode.LOSE_UNFORCED);
+              world.crash(CrashMode.LOSE_UNFLUSHED);
             });
     assertThat(end).isEqualTo(RunEnd.CRASHED);
     disk.corrupt(log(0), BATCH_BYTES + IN_THE_VALUE, 1);

@@ -234,7 +234,7 @@ class RetentionTest {
               if (start > 4) {
                 sleepMinutes(world, 5);
               }
-              world.crash(CrashMode.LOSE_UNFORCED);
+              world.crash(CrashMode.LOSE_UNFLUSHED);
             });
     assertThat(first).isEqualTo(RunEnd.CRASHED);
     RunEnd second =

@@ -81,7 +81,7 @@ class SecondCrashTest {
           next.run(
               () -> {
                 fill(open(next).openOrCreate(ID, FOUR_A_SEGMENT), 2);
-                next.crash(CrashMode.LOSE_UNFORCED);
+                next.crash(CrashMode.LOSE_UNFLUSHED);
               });
       assertThat(end).isEqualTo(RunEnd.CRASHED);
       SimulatedWorld last = new SimulatedWorld(operation, SimulationOptions.defaults(), fresh);
@@ -108,16 +108,16 @@ class SecondCrashTest {
           for (Path file : stale) {
             try (var created = world.disk().openForAppend(file)) {
               created.append(batch("of another leader"));
-              created.force();
+              created.fsync();
             }
           }
-          world.disk().forceDirectory(FOLDER);
+          world.disk().fsyncDirectory(FOLDER);
         });
     run(
         RunEnd.CRASHED,
         world -> {
           open(world).openOrCreate(ID, FOUR_A_SEGMENT);
-          world.crash(CrashMode.LOSE_UNFORCED);
+          world.crash(CrashMode.LOSE_UNFLUSHED);
         });
     assertThat(stale).noneMatch(disk::exists);
     run(

@@ -22,7 +22,7 @@ final class Served {
   private Served() {}
 
   /** All answers except records. */
-  record Answers(
+  record Responses(
       long start,
       long end,
       long watermark,
@@ -35,8 +35,8 @@ final class Served {
       List<Long> committed) {
 
     /** The same but for these two. */
-    Answers with(long otherWatermark, List<EpochEnd> otherEpochs) {
-      return new Answers(
+    Responses with(long otherWatermark, List<EpochEnd> otherEpochs) {
+      return new Responses(
           start,
           end,
           otherWatermark,
@@ -50,7 +50,8 @@ final class Served {
     }
   }
 
-  static Answers answers(PartitionLog log, long fromMs, long stepMs, int steps) throws IOException {
+  static Responses answers(PartitionLog log, long fromMs, long stepMs, int steps)
+      throws IOException {
     List<EpochEnd> epochs = new ArrayList<>();
     for (int epoch = 0; epoch < 6; epoch++) {
       epochs.add(log.endOffsetForEpoch(epoch));
@@ -63,7 +64,7 @@ final class Served {
     producers.sort(Comparator.comparing(ActiveProducer::producerId));
     LogView view = log.view();
     long stable = log.lastStableOffset(view.logEndOffset());
-    return new Answers(
+    return new Responses(
         view.logStartOffset(),
         view.logEndOffset(),
         log.recoveredHighWatermark(),

@@ -89,7 +89,7 @@ class TooManyFilesTest {
     run(
         (logs, log) -> {
           fill(log, 4);
-          log.append(batch("value-4"), AppendContext.unforced(0, Origin.CLIENT));
+          log.append(batch("value-4"), AppendContext.unflushed(0, Origin.CLIENT));
           disk.limitOpenFiles(0);
           log.flush();
           sleepSeconds(5);
@@ -107,7 +107,7 @@ class TooManyFilesTest {
     run(
         (logs, log) -> {
           fill(log, 4);
-          log.append(batch("value-4"), AppendContext.unforced(0, Origin.CLIENT));
+          log.append(batch("value-4"), AppendContext.unflushed(0, Origin.CLIENT));
           disk.limitOpenFiles(0);
           assertThat(LogCloser.closeAll(world, List.of(log))).isFalse();
           assertThat(logs.failure()).isEmpty();

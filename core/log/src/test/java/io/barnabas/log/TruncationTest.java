@@ -65,7 +65,7 @@ class TruncationTest {
               log.truncateTo(5, 100);
               assertThat(log.durableEnd()).isEqualTo(5);
               next.run(logs, log);
-              first.crash(CrashMode.LOSE_UNFORCED);
+              first.crash(CrashMode.LOSE_UNFLUSHED);
             });
     assertThat(end).isEqualTo(RunEnd.CRASHED);
     SimulatedWorld second = new SimulatedWorld(seed++, SimulationOptions.defaults(), disk);

@@ -5,7 +5,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
  * One request on its way to its answer. Its handler or any other thread calls exactly one of {@link
- * #answer}, {@link #answerNothing} and {@link #close}, once. None of them waits for the client.
+ * #respond}, {@link #respondNothing} and {@link #close}, once. None of them waits for the client.
  */
 public interface Call {
   /** The version in which the client sent the request. */
@@ -28,14 +28,14 @@ public interface Call {
    * Answers the call. The connection owns the message from now on: it closes the {@link
    * StoredRecords} in it after sending or dropping them.
    */
-  void answer(ApiMessage response);
+  void respond(ApiMessage response);
 
   /**
    * Answers on a thread that may wait for the client, such as one that serves only this call. It
    * sends the answer itself if it can, which saves waking the writing thread.
    */
-  default void answerHere(ApiMessage response) {
-    answer(response);
+  default void respondHere(ApiMessage response) {
+    respond(response);
   }
 
   /**
@@ -49,7 +49,7 @@ public interface Call {
   }
 
   /** Ends a call without an answer: a produce request with acks=0. */
-  void answerNothing();
+  void respondNothing();
 
   /**
    * Stops reading from the connection until a stage ends, and keeps the request's bytes until then.

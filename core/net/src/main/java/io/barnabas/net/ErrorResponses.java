@@ -45,7 +45,7 @@ public final class ErrorResponses {
       // The library fails on null, which means the same.
       all.setUsers(List.of());
     }
-    AbstractResponse answer = parsed.getErrorResponse(0, error.exception());
-    return Optional.ofNullable(answer).map(AbstractResponse::data);
+    AbstractResponse response = parsed.getErrorResponse(0, error.exception());
+    return Optional.ofNullable(response).map(AbstractResponse::data);
   }
 }

@@ -28,7 +28,7 @@ final class EntryLog implements Closeable {
   private long sizeBytes;
 
   /** Whether it is not known that all of it is on disk. */
-  private boolean isUnforced;
+  private boolean isUnflushed;
 
   private EntryLog(Path path, DiskFile file, long lastIndex) {
     this.path = path;
@@ -45,7 +45,7 @@ final class EntryLog implements Closeable {
     Path path = directory.resolve(QuorumFileNames.entries(firstIndex));
     EntryLog log = new EntryLog(path, make(disk, path), firstIndex - 1);
     try {
-      disk.forceDirectory(directory);
+      disk.fsyncDirectory(directory);
       return log;
     } catch (IOException e) {
       log.close();
@@ -100,7 +100,7 @@ final class EntryLog implements Closeable {
     if (lastFrame < end) {
       file.rewrite(lastFrame);
     }
-    file.force();
+    file.fsync();
     sizeBytes = end;
   }
 
@@ -156,14 +156,14 @@ final class EntryLog implements Closeable {
   }
 
   /**
-   * Appends entries as one frame; they are not safe before {@link #force}.
+   * Appends entries as one frame; they are not safe before {@link #fsync}.
    *
    * @throws NotAppendedException if the file is as it was, and can be appended to again
    * @throws IOException if it is not known how the file is
    */
   void append(List<byte[]> entries) throws IOException {
     EntryFrame frame = new EntryFrame(lastIndex + 1, entries);
-    isUnforced = true;
+    isUnflushed = true;
     try {
       file.append(frame.encode());
     } catch (DiskFullException e) {
@@ -174,14 +174,14 @@ final class EntryLog implements Closeable {
     lastIndex = frame.lastIndex();
   }
 
-  void force() throws IOException {
-    file.force();
-    isUnforced = false;
+  void fsync() throws IOException {
+    file.fsync();
+    isUnflushed = false;
   }
 
   /** Notes behind the last entry that it is on disk, if it is and there is room. */
   void end() {
-    if (isUnforced) {
+    if (isUnflushed) {
       return;
     }
     try {

@@ -50,7 +50,7 @@ final class QuorumDirectory implements Closeable {
                             .formatted(path)));
     try {
       QuorumFileNames.makePlain(disk, path);
-      forceNames(disk, path);
+      fsyncNames(disk, path);
       NavigableMap<Long, Path> snapshots = QuorumFileNames.listSnapshots(disk, path);
       long snapshotIndex = snapshots.isEmpty() ? 0 : snapshots.lastKey();
       EntryLog log = openLog(disk, path, snapshotIndex);
@@ -64,11 +64,11 @@ final class QuorumDirectory implements Closeable {
   }
 
   /** A killed process may have left names that are seen now, yet would not survive a power loss. */
-  private static void forceNames(Disk disk, Path path) throws IOException {
-    disk.forceDirectory(path);
+  private static void fsyncNames(Disk disk, Path path) throws IOException {
+    disk.fsyncDirectory(path);
     Path parent = path.getParent();
     if (parent != null) {
-      disk.forceDirectory(parent);
+      disk.fsyncDirectory(parent);
     }
   }
 
@@ -124,8 +124,8 @@ final class QuorumDirectory implements Closeable {
     log.append(entries);
   }
 
-  void force() throws IOException {
-    log.force();
+  void fsync() throws IOException {
+    log.fsync();
   }
 
   /**

@@ -59,7 +59,7 @@ final class QuorumFileNames {
       Map.Entry<Long, Path> newest = list(disk, directory, prefix, DIGITS).lastEntry();
       if (newest != null) {
         disk.rename(newest.getValue(), directory.resolve(prefix + digits(newest.getKey())));
-        disk.forceDirectory(directory);
+        disk.fsyncDirectory(directory);
       }
     }
   }

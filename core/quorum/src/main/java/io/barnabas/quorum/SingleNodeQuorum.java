@@ -266,7 +266,7 @@ public final class SingleNodeQuorum implements Quorum {
         batch.forEach(proposal -> proposal.outcome.completeExceptionally(e));
         return;
       }
-      directory.force();
+      directory.fsync();
       for (int i = 0; i < taken.size(); i++) {
         committedIndex = before + 1 + i;
         listener.committed(committedIndex, taken.get(i).entry);

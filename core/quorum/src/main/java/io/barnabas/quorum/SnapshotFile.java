@@ -32,7 +32,7 @@ final class SnapshotFile {
     header.putInt(MAGIC).putInt(checksum(ByteBuffer.wrap(state))).putLong(index).flip();
     try (DiskFile file = disk.openForAppend(temporary)) {
       append(file, header, ByteBuffer.wrap(state));
-      file.force();
+      file.fsync();
     } catch (NotAppendedException e) {
       disk.delete(temporary);
       throw e;
@@ -40,7 +40,7 @@ final class SnapshotFile {
       throw new NotAppendedException(String.valueOf(e.getMessage()), e);
     }
     disk.rename(temporary, target);
-    disk.forceDirectory(directory);
+    disk.fsyncDirectory(directory);
   }
 
   private static void append(DiskFile file, ByteBuffer... content) throws IOException {

@@ -129,11 +129,11 @@ public final class StoredCopy implements StoredEntries {
       for (EntryFrame frame : run.frames) {
         file.append(frame.encode());
       }
-      file.force();
+      file.fsync();
     }
-    disk.forceDirectory(fresh);
+    disk.fsyncDirectory(fresh);
     disk.rename(folder, fresh.resolve(FORMER));
-    disk.forceDirectory(fresh);
+    disk.fsyncDirectory(fresh);
     finish(disk, folder);
   }
 
@@ -141,7 +141,7 @@ public final class StoredCopy implements StoredEntries {
   public static void finish(Disk disk, Path folder) throws IOException {
     if (!disk.exists(folder) && disk.exists(fresh(folder).resolve(FORMER))) {
       disk.rename(fresh(folder), folder);
-      disk.forceDirectory(folder.resolveSibling(""));
+      disk.fsyncDirectory(folder.resolveSibling(""));
     }
   }
 

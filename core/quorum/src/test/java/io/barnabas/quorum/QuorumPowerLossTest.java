@@ -62,7 +62,7 @@ class QuorumPowerLossTest {
       return false;
     }
     // A name or a byte that the first life left unforced may be lost only now.
-    disk.crashAtOperation(disk.operations() + operation % 11, CrashMode.LOSE_UNFORCED);
+    disk.crashAtOperation(disk.operations() + operation % 11, CrashMode.LOSE_UNFLUSHED);
     live(seed + 1, disk, promises, ROUNDS);
     disk.crashAtOperation(-1, mode);
     assertThat(live(seed + 2, disk, promises, 1)).isEqualTo(RunEnd.FINISHED);

@@ -217,7 +217,7 @@ class SingleNodeQuorumTest {
         NO_SNAPSHOTS,
         (world, quorum) -> {
           proposeAndWait(quorum, 0, 2);
-          disk.failNext(DiskOperation.FORCE);
+          disk.failNext(DiskOperation.FSYNC);
           assertThatThrownBy(quorum.propose(2, Recorder.bytes("e2"))::join)
               .isInstanceOf(CompletionException.class);
         });
@@ -225,7 +225,7 @@ class SingleNodeQuorumTest {
         NO_SNAPSHOTS,
         (world, quorum) -> {
           assertThat(recorder.entries()).isEqualTo(entries(3));
-          world.crash(CrashMode.LOSE_UNFORCED);
+          world.crash(CrashMode.LOSE_UNFLUSHED);
         });
     live(NO_SNAPSHOTS, (world, quorum) -> assertThat(recorder.entries()).isEqualTo(entries(3)));
   }

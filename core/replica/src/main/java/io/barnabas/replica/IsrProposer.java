@@ -2,8 +2,8 @@ package io.barnabas.replica;
 
 import io.barnabas.replica.isr.Role;
 import io.barnabas.replica.link.IsrProposals;
-import io.barnabas.replica.link.IsrProposals.IsrAnswer;
 import io.barnabas.replica.link.IsrProposals.IsrProposal;
+import io.barnabas.replica.link.IsrProposals.IsrResponse;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
@@ -164,16 +164,16 @@ public final class IsrProposer {
   private void propose(Map<IsrProposal, ReplicationState> batch) {
     List<IsrProposal> all = List.copyOf(batch.keySet());
     List<Integer> before = batch.values().stream().map(IsrProposer::inSync).toList();
-    List<IsrAnswer> answers = await(proposals.propose(brokerEpoch.getAsLong(), all));
+    List<IsrResponse> responses = await(proposals.propose(brokerEpoch.getAsLong(), all));
     for (int i = 0; i < all.size(); i++) {
-      IsrAnswer answer = i < answers.size() ? answers.get(i) : null;
+      IsrResponse response = i < responses.size() ? responses.get(i) : null;
       ReplicationState replica = batch.get(all.get(i));
       if (replica != null) {
-        replica.answered(all.get(i), answer);
-        if (answer == null || answer.error() != Errors.NONE) {
+        replica.responded(all.get(i), response);
+        if (response == null || response.error() != Errors.NONE) {
           lookSoonAt(replica);
         } else {
-          count(answer.isr().size() - before.get(i));
+          count(response.isr().size() - before.get(i));
         }
       }
     }
@@ -191,16 +191,16 @@ public final class IsrProposer {
   }
 
   /** Waits for the responses. Returns none if the outcome is unknown or the node stops. */
-  private List<IsrAnswer> await(CompletableFuture<List<IsrAnswer>> future) {
-    CompletableFuture<List<IsrAnswer>> known =
+  private List<IsrResponse> await(CompletableFuture<List<IsrResponse>> future) {
+    CompletableFuture<List<IsrResponse>> known =
         future.handle(
-            (answers, failure) -> {
+            (responses, failure) -> {
               if (failure != null) {
                 LOG.info(
                     "The outcome of an ISR change is unknown, so it is proposed again: {}",
                     reason(failure));
               }
-              return failure == null ? answers : List.of();
+              return failure == null ? responses : List.of();
             });
     var _ = known.thenRun(this::wake);
     monitor.lock();

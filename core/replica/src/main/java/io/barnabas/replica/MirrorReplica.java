@@ -78,7 +78,7 @@ public final class MirrorReplica {
     ByteBuffer batches =
         MirroredBatches.prepare(
             fetched, end, log.latestEpoch().value(), LeaderEpoch.firstOfEra(leaderEpoch));
-    AppendContext context = AppendContext.unforced(leaderEpoch, Origin.FOLLOWER);
+    AppendContext context = AppendContext.unflushed(leaderEpoch, Origin.FOLLOWER);
     int at = batches.position();
     boolean startsInsideBatch =
         view.logStartOffset() == end

@@ -217,7 +217,7 @@ public final class Replica {
     return write(
         roles.writableLeader(OptionalInt.empty()),
         acks,
-        epoch -> log.append(batches, AppendContext.unforced(epoch, Origin.CLIENT, guard)));
+        epoch -> log.append(batches, AppendContext.unflushed(epoch, Origin.CLIENT, guard)));
   }
 
   /**

@@ -8,8 +8,8 @@ import io.barnabas.replica.isr.LeaderState;
 import io.barnabas.replica.isr.LogBounds;
 import io.barnabas.replica.isr.Role;
 import io.barnabas.replica.isr.TopicMode;
-import io.barnabas.replica.link.IsrProposals.IsrAnswer;
 import io.barnabas.replica.link.IsrProposals.IsrProposal;
+import io.barnabas.replica.link.IsrProposals.IsrResponse;
 import io.barnabas.replica.remote.TieredLeadership;
 import io.barnabas.replica.remote.TieredRange;
 import java.util.List;
@@ -342,10 +342,10 @@ public final class ReplicationState {
   /**
    * Takes a follower's statement about its durable records, made in a leader epoch.
    *
-   * @param answered whether the follower gets records now
+   * @param responded whether the follower gets records now
    * @return whether it repeats a request whose response had records
    */
-  boolean fetched(FollowerFetch follower, LogBounds bounds, int epoch, boolean answered) {
+  boolean fetched(FollowerFetch follower, LogBounds bounds, int epoch, boolean responded) {
     Callbacks callbacks = new Callbacks(log.id());
     boolean again;
     lock.lock();
@@ -355,7 +355,7 @@ public final class ReplicationState {
         return false;
       }
       long now = context.clock().nanoTime();
-      again = leads.asksAgain(follower.broker(), bounds.end(), answered, now);
+      again = leads.asksAgain(follower.broker(), bounds.end(), responded, now);
       long logEnd = log.view().logEndOffset();
       if (leads.fetched(follower.broker(), bounds, follower.brokerEpoch(), logEnd, now)) {
         someHadAll |= bounds.end() >= logEnd;
@@ -401,12 +401,12 @@ public final class ReplicationState {
   }
 
   /** Takes the response to a proposal; null if the outcome is unknown. */
-  void answered(IsrProposal proposal, @Nullable IsrAnswer answer) {
+  void responded(IsrProposal proposal, @Nullable IsrResponse response) {
     change(
         callbacks -> {
           LeaderState leads = leading;
           if (leads != null) {
-            leads.answered(proposal, answer, context.clock().nanoTime());
+            leads.responded(proposal, response, context.clock().nanoTime());
             role = leads.role();
             inSyncChanged(callbacks);
           }

@@ -9,8 +9,8 @@ import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
-import io.barnabas.replica.link.IsrProposals.IsrAnswer;
 import io.barnabas.replica.link.IsrProposals.IsrProposal;
+import io.barnabas.replica.link.IsrProposals.IsrResponse;
 import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.simulated.DiskOperation;
@@ -48,7 +48,7 @@ class IsrDoubtTest {
   /** The number of proposals that a test has waited for. */
   private int seen;
 
-  private CompletableFuture<List<IsrAnswer>> answer = new CompletableFuture<>();
+  private CompletableFuture<List<IsrResponse>> response = new CompletableFuture<>();
 
   private interface Body {
     void run(Replicas replicas, Map<Path, LogDirectory> directories) throws Exception;
@@ -87,10 +87,10 @@ class IsrDoubtTest {
     return LogDirectory.open(world, path, LogDirectoryOptions.defaults());
   }
 
-  private CompletableFuture<List<IsrAnswer>> propose(long epoch, List<IsrProposal> batch) {
+  private CompletableFuture<List<IsrResponse>> propose(long epoch, List<IsrProposal> batch) {
     proposals.addAll(batch);
-    answer = new CompletableFuture<>();
-    return answer;
+    response = new CompletableFuture<>();
+    return response;
   }
 
   private static ClusterImage image(List<Integer> isr, int partitionEpoch) {
@@ -152,8 +152,8 @@ class IsrDoubtTest {
 
   private void carryOut() {
     IsrProposal last = proposals.getLast();
-    answer.complete(
-        List.of(new IsrAnswer(Errors.NONE, 0, last.brokers(), last.partitionEpoch() + 1)));
+    response.complete(
+        List.of(new IsrResponse(Errors.NONE, 0, last.brokers(), last.partitionEpoch() + 1)));
   }
 
   @Test
@@ -164,13 +164,13 @@ class IsrDoubtTest {
           fetch(replica, 2, 0);
           fetch(replica, 3, 0);
           awaitProposal(1, 2, 3);
-          answer.completeExceptionally(new IOException("no answer"));
+          response.completeExceptionally(new IOException("no answer"));
           List<Errors> told = new ArrayList<>();
           append(replica).whenAcknowledged(told::add);
           fetch(replica, 2, 1);
           for (int i = 0; i < 2; i++) {
             awaitProposal(1, 2);
-            answer.completeExceptionally(new IOException("no answer"));
+            response.completeExceptionally(new IOException("no answer"));
           }
           awaitProposal(1, 2);
           assertThat(told).isEmpty();
@@ -187,7 +187,7 @@ class IsrDoubtTest {
           fetch(before, 2, 0);
           fetch(before, 3, 0);
           awaitProposal(1, 2, 3);
-          CompletableFuture<List<IsrAnswer>> late = answer;
+          CompletableFuture<List<IsrResponse>> late = response;
           Replica replica = movedToSecond(directories, replicas);
           List<Errors> told = new ArrayList<>();
           append(replica).whenAcknowledged(told::add);
@@ -220,7 +220,7 @@ class IsrDoubtTest {
           world.threads().sleep(100 * MILLISECOND_NANOS);
           assertThat(replica.highWatermark()).isZero();
           assertThat(proposals.getLast().brokers()).containsExactly(1, 2);
-          answer.complete(List.of(IsrAnswer.refused(Errors.INVALID_UPDATE_VERSION)));
+          response.complete(List.of(IsrResponse.refused(Errors.INVALID_UPDATE_VERSION)));
           world.threads().sleep(100 * MILLISECOND_NANOS);
           assertThat(replica.highWatermark()).isZero();
           replicas.reconcile(image(List.of(1, 2, 3), 1)).join();

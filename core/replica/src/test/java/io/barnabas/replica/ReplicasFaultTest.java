@@ -94,11 +94,11 @@ class ReplicasFaultTest {
               (directory, replicas) -> {
                 replicas.reconcile(topic(FIRST, 1)).join();
                 append(replicas.require(T0), Acks.NONE);
-                world.disk().failAlways(DiskOperation.FORCE, path -> true);
+                world.disk().failAlways(DiskOperation.FSYNC, path -> true);
                 sleepSeconds(10);
               });
           world.disk().heal();
-          world.disk().failAlways(DiskOperation.FORCE, path -> path.toString().endsWith("0.log"));
+          world.disk().failAlways(DiskOperation.FSYNC, path -> path.toString().endsWith("0.log"));
           withReplicas(
               (directory, replicas) -> {
                 replicas.reconcile(topic(FIRST, 1)).join();
@@ -121,7 +121,7 @@ class ReplicasFaultTest {
           try (LogDirectory good =
                   LogDirectory.open(world, DIRECTORY, LogDirectoryOptions.defaults());
               LogDirectory bad = LogDirectory.open(world, other, LogDirectoryOptions.defaults())) {
-            world.disk().failAlways(DiskOperation.FORCE, path -> path.startsWith(other));
+            world.disk().failAlways(DiskOperation.FSYNC, path -> path.startsWith(other));
             assertThatThrownBy(() -> bad.useWithEpoch(1)).isInstanceOf(KafkaStorageException.class);
             LogDirectories both = new LogDirectories(Map.of(FIRST, good, SECOND, bad), List.of());
             try (Replicas replicas = new Replicas(world, both, 1, Map.of())) {
@@ -260,7 +260,7 @@ class ReplicasFaultTest {
             assertThat(told).isEmpty();
             append(replicas.require(T0), Acks.ALL).whenAcknowledged(told::add);
             assertThat(told).containsExactly(Errors.NONE);
-            assertThat(directory.unforcedTopics()).contains(Set.of(FIRST));
+            assertThat(directory.deferredFsyncTopics()).contains(Set.of(FIRST));
           }
         });
   }

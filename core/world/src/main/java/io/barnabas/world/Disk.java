@@ -10,8 +10,8 @@ import java.util.Optional;
 /**
  * Files and directories. Safe for use by any thread.
  *
- * <p>A change survives a crash only once it was forced. {@link DiskFile#force} forces a file's
- * content. {@link #forceDirectory} forces the creation, removal and renaming of the entries in a
+ * <p>A change survives a crash only once it was forced. {@link DiskFile#fsync} forces a file's
+ * content. {@link #fsyncDirectory} forces the creation, removal and renaming of the entries in a
  * directory.
  *
  * <p>Methods that open or create a file throw {@link TooManyFilesException} if a limit on files is
@@ -59,7 +59,7 @@ public interface Disk {
   void delete(Path path) throws IOException;
 
   /** Makes the present names in a directory survive a crash. */
-  void forceDirectory(Path directory) throws IOException;
+  void fsyncDirectory(Path directory) throws IOException;
 
   /** The bytes that can still be written to the disk of this path. */
   long usableBytes(Path path) throws IOException;

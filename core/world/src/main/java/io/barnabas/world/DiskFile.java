@@ -55,7 +55,7 @@ public interface DiskFile extends Closeable {
    * After a failure it is unknown which bytes are on the disk, and a repeated force proves nothing.
    * Only bytes that are written again can be forced.
    */
-  void force() throws IOException;
+  void fsync() throws IOException;
 
   /**
    * Writes the file's bytes from a position on again in place, so that the next force brings them

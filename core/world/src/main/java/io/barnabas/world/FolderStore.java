@@ -46,12 +46,12 @@ public final class FolderStore implements ObjectStore {
       for (int count = source.read(part); count >= 0; count = source.read(part)) {
         file.append(ByteBuffer.wrap(part, 0, count));
       }
-      file.force();
+      file.fsync();
       disk.rename(partial, target);
     } finally {
       disk.delete(partial);
     }
-    disk.forceDirectory(folder);
+    disk.fsyncDirectory(folder);
   }
 
   /** Removes what crashes have left. A wrong clock can only make another write fail. */

@@ -86,7 +86,7 @@ public final class MemoryFile implements DiskFile {
   }
 
   @Override
-  public void force() {
+  public void fsync() {
     throw new NonWritableChannelException();
   }
 

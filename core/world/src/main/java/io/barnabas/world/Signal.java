@@ -110,7 +110,7 @@ public final class Signal implements AutoCloseable {
   public <A> Optional<A> await(CompletableFuture<? extends A> future, long nanos) {
     long deadline = world.clock().nanoTime() + nanos;
     CompletableFuture<?> _ =
-        future.whenComplete((answer, failure) -> monitor.runLocked(monitor::signalAll));
+        future.whenComplete((response, failure) -> monitor.runLocked(monitor::signalAll));
     monitor.lock();
     try {
       boolean waiting = true;

@@ -4,7 +4,7 @@ package io.barnabas.world;
 public interface Threads {
   /**
    * Starts a virtual thread, for work of which there may be thousands, such as connections. It must
-   * not call {@link DiskFile#force}. An exception that leaves {@code body} is a defect; the world's
+   * not call {@link DiskFile#fsync}. An exception that leaves {@code body} is a defect; the world's
    * handler for uncaught exceptions gets it.
    */
   WorldThread startVirtual(String name, Runnable body);

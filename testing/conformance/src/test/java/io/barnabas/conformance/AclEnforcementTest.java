@@ -248,14 +248,14 @@ class AclEnforcementTest {
         1,
         new SaslHandshakeRequestData().setMechanism("PLAIN"),
         SaslHandshakeResponseData.class);
-    SaslAuthenticateResponseData answer =
+    SaslAuthenticateResponseData response =
         client.call(
             ApiKeys.SASL_AUTHENTICATE,
             2,
             new SaslAuthenticateRequestData()
                 .setAuthBytes("\0client\0client".getBytes(StandardCharsets.UTF_8)),
             SaslAuthenticateResponseData.class);
-    assertThat(answer.errorCode()).isZero();
+    assertThat(response.errorCode()).isZero();
     return client;
   }
 
@@ -291,9 +291,9 @@ class AclEnforcementTest {
         Map<String, String> byProbe = new TreeMap<>();
         for (Probe probe : general.contains(rules) ? probes : ShareAclProbes.of(topic)) {
           if (served.contains(probe.api())) {
-            ApiMessage answer =
+            ApiMessage response =
                 client.call(probe.api(), probe.version(), probe.request(), ApiMessage.class);
-            byProbe.put(probe.name(), outcome(probe, answer));
+            byProbe.put(probe.name(), outcome(probe, response));
           }
         }
         outcomes.put(rules.toString(), byProbe);
@@ -358,23 +358,23 @@ class AclEnforcementTest {
   }
 
   /** The refusals in an answer, and what it shows of the resources; no other errors. */
-  private static String outcome(Probe probe, ApiMessage answer) {
+  private static String outcome(Probe probe, ApiMessage response) {
     short version = (short) probe.version();
     ObjectSerializationCache cache = new ObjectSerializationCache();
-    ByteBuffer bytes = ByteBuffer.allocate(answer.size(cache, version));
-    answer.write(new ByteBufferAccessor(bytes), cache, version);
+    ByteBuffer bytes = ByteBuffer.allocate(response.size(cache, version));
+    response.write(new ByteBufferAccessor(bytes), cache, version);
     Map<Errors, Integer> refusals =
         new TreeMap<>(
             AbstractResponse.parseResponse(
                     probe.api(), new ByteBufferAccessor(bytes.flip()), version)
                 .errorCounts());
     refusals.keySet().removeIf(error -> !error.name().endsWith("AUTHORIZATION_FAILED"));
-    return refusals + " " + shown(answer);
+    return refusals + " " + shown(response);
   }
 
-  private static String shown(ApiMessage answer) {
+  private static String shown(ApiMessage response) {
     List<String> shown = new ArrayList<>();
-    switch (answer) {
+    switch (response) {
       case MetadataResponseData metadata -> {
         metadata
             .topics()

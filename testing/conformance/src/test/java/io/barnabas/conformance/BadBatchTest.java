@@ -152,12 +152,12 @@ class BadBatchTest {
   }
 
   private static Errors produce(RawClient client, Topic topic, ByteBuffer bytes) throws Exception {
-    ProduceResponseData answer =
+    ProduceResponseData response =
         client.call(
             ApiKeys.PRODUCE,
             12,
             Requests.produce(topic, 0, -1, MemoryRecords.readableRecords(bytes)),
             ProduceResponseData.class);
-    return Errors.forCode(Requests.only(answer).errorCode());
+    return Errors.forCode(Requests.only(response).errorCode());
   }
 }

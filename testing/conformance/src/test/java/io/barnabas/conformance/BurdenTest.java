@@ -111,7 +111,7 @@ class BurdenTest {
     try (Bystander bystander = Bystander.start(subject);
         RawClient client = subject.connect()) {
       for (int i = 0; i < 2; i++) {
-        ProduceResponseData answer =
+        ProduceResponseData response =
             client.call(
                 ApiKeys.PRODUCE,
                 12,
@@ -119,7 +119,7 @@ class BurdenTest {
                 ProduceResponseData.class);
         // Kafka has no such limit: it unpacks as it goes, and takes the batch.
         Errors expected = subject.isBarnabas() ? Errors.MESSAGE_TOO_LARGE : Errors.NONE;
-        assertThat(Errors.forCode(Requests.only(answer).errorCode())).isEqualTo(expected);
+        assertThat(Errors.forCode(Requests.only(response).errorCode())).isEqualTo(expected);
       }
       bystander.awaitRounds(ROUNDS);
       bystander.assertGrownAtMost(200);

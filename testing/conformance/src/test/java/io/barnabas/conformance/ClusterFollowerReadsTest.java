@@ -171,14 +171,14 @@ class ClusterFollowerReadsTest {
     subject.produce(topic, 0, List.of("a", "b"));
     try (RawClient follower = subject.connect(2)) {
       for (int version = 4; version <= NEWEST; version++) {
-        FetchResponseData.PartitionData answer =
+        FetchResponseData.PartitionData response =
             fetched(follower, version, topic, "", partitionAt(0, 0));
         if (version < 11) {
-          assertThat(error(answer.errorCode())).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+          assertThat(error(response.errorCode())).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
         } else {
-          assertThat(valuesOf(answer)).containsExactly("a", "b");
-          assertThat(answer.highWatermark()).isEqualTo(2);
-          assertThat(answer.preferredReadReplica()).isEqualTo(-1);
+          assertThat(valuesOf(response)).containsExactly("a", "b");
+          assertThat(response.highWatermark()).isEqualTo(2);
+          assertThat(response.preferredReadReplica()).isEqualTo(-1);
         }
       }
       for (int version : new int[] {10, NEWEST}) {

@@ -39,13 +39,13 @@ class ClusterMetadataTest {
   @ValueSource(ints = {1, 2, 3})
   void brokers(int node) throws Exception {
     try (RawClient client = subject.connect(node)) {
-      MetadataResponseData answer =
+      MetadataResponseData response =
           client.call(
               ApiKeys.METADATA,
               12,
               new MetadataRequestData().setTopics(List.of()),
               MetadataResponseData.class);
-      assertThat(answer.brokers())
+      assertThat(response.brokers())
           .extracting(b -> b.nodeId() + " " + b.host() + ":" + b.port() + " " + b.rack())
           .containsExactlyInAnyOrderElementsOf(
               subject.cluster().ids().stream()
@@ -53,7 +53,7 @@ class ClusterMetadataTest {
                       id ->
                           id + " " + subject.cluster().node(id).bootstrapServers() + " rack-" + id)
                   .toList());
-      assertThat(answer.controllerId()).isIn(subject.cluster().ids());
+      assertThat(response.controllerId()).isIn(subject.cluster().ids());
     }
   }
 

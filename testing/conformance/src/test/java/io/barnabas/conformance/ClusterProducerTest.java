@@ -43,8 +43,8 @@ class ClusterProducerTest {
     Topic topic = subject.newTopic(Map.of(0, List.of(2, 3, 1)), Map.of("min.insync.replicas", "2"));
     AtomicBoolean ended = new AtomicBoolean();
     List<String> sent = new ArrayList<>();
-    List<Future<RecordMetadata>> answers = new ArrayList<>();
-    Thread sender = Thread.ofVirtual().unstarted(() -> send(topic, ended, sent, answers));
+    List<Future<RecordMetadata>> responses = new ArrayList<>();
+    Thread sender = Thread.ofVirtual().unstarted(() -> send(topic, ended, sent, responses));
     sender.start();
     try {
       for (int round = 0; round < 2; round++) {
@@ -55,23 +55,23 @@ class ClusterProducerTest {
       ended.set(true);
       sender.join();
     }
-    assertThat(failures(answers)).as("%s, of %s records", subject, sent.size()).isEmpty();
+    assertThat(failures(responses)).as("%s, of %s records", subject, sent.size()).isEmpty();
     assertThat(sent).hasSizeGreaterThan(1_000);
     assertThat(subject.read(topic, 0)).isEqualTo(sent);
   }
 
-  private static Map<Integer, String> failures(List<Future<RecordMetadata>> answers) {
+  private static Map<Integer, String> failures(List<Future<RecordMetadata>> responses) {
     Map<Integer, String> failures = new TreeMap<>();
-    for (int i = 0; i < answers.size(); i++) {
-      if (answers.get(i).state() == Future.State.FAILED) {
-        failures.put(i, answers.get(i).exceptionNow().toString());
+    for (int i = 0; i < responses.size(); i++) {
+      if (responses.get(i).state() == Future.State.FAILED) {
+        failures.put(i, responses.get(i).exceptionNow().toString());
       }
     }
     return failures;
   }
 
   private void send(
-      Topic topic, AtomicBoolean ended, List<String> sent, List<Future<RecordMetadata>> answers) {
+      Topic topic, AtomicBoolean ended, List<String> sent, List<Future<RecordMetadata>> responses) {
     Map<String, Object> config =
         Map.of(
             "bootstrap.servers",
@@ -85,7 +85,7 @@ class ClusterProducerTest {
       while (!ended.get()) {
         String value = "value-" + sent.size();
         sent.add(value);
-        answers.add(producer.send(new ProducerRecord<>(topic.name(), 0, "key", value)));
+        responses.add(producer.send(new ProducerRecord<>(topic.name(), 0, "key", value)));
         Thread.sleep(2);
       }
     } catch (InterruptedException e) {

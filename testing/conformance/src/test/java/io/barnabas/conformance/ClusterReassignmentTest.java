@@ -234,13 +234,13 @@ class ClusterReassignmentTest {
                                     .setReplicas(replicas)))));
     for (int node : subject.cluster().ids()) {
       try (RawClient client = subject.connect(node)) {
-        AlterPartitionReassignmentsResponseData answer =
+        AlterPartitionReassignmentsResponseData response =
             client.call(
                 ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
                 1,
                 request,
                 AlterPartitionReassignmentsResponseData.class);
-        var told = answer.responses().getFirst().partitions().getFirst();
+        var told = response.responses().getFirst().partitions().getFirst();
         assertThat(Errors.forCode(told.errorCode()) + " " + told.errorMessage()).startsWith(says);
       }
     }

@@ -280,13 +280,13 @@ class CommandLineTest {
           new OffsetCommitRequestTopic()
               .setName(topic)
               .setPartitions(List.of(new OffsetCommitRequestPartition().setCommittedOffset(-2)));
-      OffsetCommitResponseData answer =
+      OffsetCommitResponseData response =
           client.call(
               ApiKeys.OFFSET_COMMIT,
               8,
               new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(negative)),
               OffsetCommitResponseData.class);
-      assertThat(answer.topics().getFirst().partitions().getFirst().errorCode()).isZero();
+      assertThat(response.topics().getFirst().partitions().getFirst().errorCode()).isZero();
     }
     assertThat(good("groups", "describe", group)).containsPattern(topic + " +0 +- +0 +-  -\n");
   }

@@ -197,13 +197,13 @@ class CompactionTest {
       throws IOException {
     Errors error;
     do {
-      ProduceResponseData answer =
+      ProduceResponseData response =
           client.call(
               ApiKeys.PRODUCE,
               13,
               Requests.produce(topic, 0, -1, batch),
               ProduceResponseData.class);
-      error = Errors.forCode(Requests.only(answer).errorCode());
+      error = Errors.forCode(Requests.only(response).errorCode());
       // A broker may say that a topic is there before it serves it.
     } while (error == Errors.UNKNOWN_TOPIC_ID || error == Errors.NOT_LEADER_OR_FOLLOWER);
     error.maybeThrow();

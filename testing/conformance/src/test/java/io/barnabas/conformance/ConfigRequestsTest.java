@@ -312,13 +312,13 @@ class ConfigRequestsTest {
                   .setResourceName(i == 0 ? topic : "never-created-" + i)
                   .setConfigurationKeys(List.of("retention.ms")));
     }
-    Map<Errors, Long> answers =
+    Map<Errors, Long> responses =
         client
             .call(ApiKeys.DESCRIBE_CONFIGS, 4, request, DescribeConfigsResponseData.class)
             .results()
             .stream()
             .collect(Collectors.groupingBy(one -> error(one.errorCode()), Collectors.counting()));
-    assertThat(answers)
+    assertThat(responses)
         .isEqualTo(Map.of(Errors.NONE, 1L, Errors.UNKNOWN_TOPIC_OR_PARTITION, 10_000L));
   }
 

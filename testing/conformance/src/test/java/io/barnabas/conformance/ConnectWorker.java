@@ -96,22 +96,22 @@ final class ConnectWorker implements AutoCloseable {
             .header("Content-Type", "application/json")
             .PUT(HttpRequest.BodyPublishers.ofString(settings))
             .build();
-    Await.until("the connector " + name + " is there", LIMIT_MS, () -> !answer(request).isEmpty());
+    Await.until("the connector " + name + " is there", LIMIT_MS, () -> !respond(request).isEmpty());
   }
 
   /** Whether this worker runs the task of the source for a topic. */
   boolean runsSource(String topic) throws IOException, InterruptedException {
     URI status = address.resolve("/connectors/source-" + topic + "/tasks/0/status");
-    String told = answer(HttpRequest.newBuilder(status).build());
+    String told = respond(HttpRequest.newBuilder(status).build());
     return told.contains("\"RUNNING\"") && told.contains("\"" + address.getAuthority() + "\"");
   }
 
   /** The body of the answer; empty if the request fails. */
-  private String answer(HttpRequest request) throws IOException, InterruptedException {
+  private String respond(HttpRequest request) throws IOException, InterruptedException {
     check();
     try {
-      var answer = client.send(request, BodyHandlers.ofString());
-      return answer.statusCode() / 100 == 2 ? answer.body() : "";
+      var response = client.send(request, BodyHandlers.ofString());
+      return response.statusCode() / 100 == 2 ? response.body() : "";
     } catch (IOException e) {
       // The worker does not listen yet.
       return "";

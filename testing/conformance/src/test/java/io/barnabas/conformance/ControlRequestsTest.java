@@ -96,10 +96,10 @@ class ControlRequestsTest {
     Uuid id = Uuid.randomUuid();
     MetadataRequestData.MetadataRequestTopic byId =
         new MetadataRequestData.MetadataRequestTopic().setName(null).setTopicId(id);
-    MetadataResponseData answer = metadata(12, List.of(byId), true);
-    assertThat(only(answer)).isEqualTo(Errors.UNKNOWN_TOPIC_ID);
-    assertThat(answer.topics().iterator().next().topicId()).isEqualTo(id);
-    assertThat(answer.topics().iterator().next().name()).isNull();
+    MetadataResponseData response = metadata(12, List.of(byId), true);
+    assertThat(only(response)).isEqualTo(Errors.UNKNOWN_TOPIC_ID);
+    assertThat(response.topics().iterator().next().topicId()).isEqualTo(id);
+    assertThat(response.topics().iterator().next().name()).isNull();
     assertThat(metadata(12, List.of(), false).topics()).isEmpty();
     assertThat(metadata(0, List.of(), false).topics()).isNotNull();
   }
@@ -126,10 +126,10 @@ class ControlRequestsTest {
             .setIncludeClusterAuthorizedOperations(true)
             .setTopics(
                 List.of(new MetadataRequestData.MetadataRequestTopic().setName(topic.name())));
-    MetadataResponseData answer =
+    MetadataResponseData response =
         client.call(ApiKeys.METADATA, 10, request, MetadataResponseData.class);
-    assertThat(answer.topics().iterator().next().topicAuthorizedOperations()).isEqualTo(0xdf8);
-    assertThat(answer.clusterAuthorizedOperations()).isEqualTo(0x1fa0);
+    assertThat(response.topics().iterator().next().topicAuthorizedOperations()).isEqualTo(0xdf8);
+    assertThat(response.clusterAuthorizedOperations()).isEqualTo(0x1fa0);
   }
 
   private MetadataResponseData metadata(
@@ -143,9 +143,9 @@ class ControlRequestsTest {
     return client.call(ApiKeys.METADATA, version, request, MetadataResponseData.class);
   }
 
-  private static Errors only(MetadataResponseData answer) {
-    assertThat(answer.topics()).hasSize(1);
-    return error(answer.topics().iterator().next().errorCode());
+  private static Errors only(MetadataResponseData response) {
+    assertThat(response.topics()).hasSize(1);
+    return error(response.topics().iterator().next().errorCode());
   }
 
   @Test

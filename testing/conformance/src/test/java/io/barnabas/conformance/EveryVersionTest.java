@@ -105,7 +105,7 @@ class EveryVersionTest {
   @MethodSource("apiVersions")
   void theTableOfVersions(int version) throws Exception {
     try (RawClient client = subject.connect()) {
-      ApiVersionsResponseData answer =
+      ApiVersionsResponseData response =
           client.call(
               ApiKeys.API_VERSIONS,
               version,
@@ -113,10 +113,10 @@ class EveryVersionTest {
                   .setClientSoftwareName("conformance")
                   .setClientSoftwareVersion("1"),
               ApiVersionsResponseData.class);
-      assertThat(error(answer.errorCode())).isEqualTo(Errors.NONE);
+      assertThat(error(response.errorCode())).isEqualTo(Errors.NONE);
       for (ApiKeys api : SERVED) {
         ApiVersionsResponseData.ApiVersion expected = api.toApiVersion(false).orElseThrow();
-        ApiVersionsResponseData.ApiVersion actual = answer.apiKeys().find(api.id);
+        ApiVersionsResponseData.ApiVersion actual = response.apiKeys().find(api.id);
         assertThat(actual).as(api.name()).isNotNull();
         // Old clients look for Produce 0 before they use any compression; it is not served.
         assertThat(actual.minVersion())
@@ -124,7 +124,7 @@ class EveryVersionTest {
             .isEqualTo(api == ApiKeys.PRODUCE ? 0 : expected.minVersion());
         assertThat(actual.maxVersion()).as(api.name()).isEqualTo(expected.maxVersion());
       }
-      assertThat(answer.finalizedFeatures().isEmpty()).isEqualTo(version < 3);
+      assertThat(response.finalizedFeatures().isEmpty()).isEqualTo(version < 3);
     }
   }
 
@@ -180,7 +180,7 @@ class EveryVersionTest {
                         .setCurrentLeaderEpoch(0)
                         .setLeaderEpoch(0))));
     try (RawClient client = subject.connect()) {
-      var answer =
+      var response =
           client
               .call(
                   ApiKeys.OFFSET_FOR_LEADER_EPOCH,
@@ -191,9 +191,9 @@ class EveryVersionTest {
               .find(topic.name())
               .partitions()
               .getFirst();
-      assertThat(error(answer.errorCode())).isEqualTo(Errors.NONE);
-      assertThat(answer.leaderEpoch()).isZero();
-      assertThat(answer.endOffset()).isEqualTo(2);
+      assertThat(error(response.errorCode())).isEqualTo(Errors.NONE);
+      assertThat(response.leaderEpoch()).isZero();
+      assertThat(response.endOffset()).isEqualTo(2);
     }
   }
 
@@ -219,15 +219,15 @@ class EveryVersionTest {
                                     .setPartitionIndex(0)
                                     .setOffset(2)))));
     try (RawClient client = subject.connect()) {
-      var answer =
+      var response =
           client
               .call(ApiKeys.DELETE_RECORDS, version, request, DeleteRecordsResponseData.class)
               .topics()
               .find(topic.name())
               .partitions()
               .find(0);
-      assertThat(error(answer.errorCode())).isEqualTo(Errors.NONE);
-      assertThat(answer.lowWatermark()).isEqualTo(2);
+      assertThat(error(response.errorCode())).isEqualTo(Errors.NONE);
+      assertThat(response.lowWatermark()).isEqualTo(2);
     }
   }
 
@@ -239,17 +239,17 @@ class EveryVersionTest {
   @MethodSource("describeCluster")
   void describeCluster(int version) throws Exception {
     try (RawClient client = subject.connect()) {
-      DescribeClusterResponseData answer =
+      DescribeClusterResponseData response =
           client.call(
               ApiKeys.DESCRIBE_CLUSTER,
               version,
               new DescribeClusterRequestData(),
               DescribeClusterResponseData.class);
-      assertThat(error(answer.errorCode())).isEqualTo(Errors.NONE);
-      assertThat(answer.brokers())
+      assertThat(error(response.errorCode())).isEqualTo(Errors.NONE);
+      assertThat(response.brokers())
           .singleElement()
           .satisfies(broker -> assertThat(broker.isFenced()).isFalse());
-      assertThat(answer.brokers().find(answer.controllerId())).isNotNull();
+      assertThat(response.brokers().find(response.controllerId())).isNotNull();
     }
   }
 
@@ -270,13 +270,13 @@ class EveryVersionTest {
                         .setResourceName(topic.name())
                         .setConfigurationKeys(List.of("retention.ms"))));
     try (RawClient client = subject.connect()) {
-      var answer =
+      var response =
           client
               .call(ApiKeys.DESCRIBE_CONFIGS, version, request, DescribeConfigsResponseData.class)
               .results()
               .getFirst();
-      assertThat(error(answer.errorCode())).isEqualTo(Errors.NONE);
-      assertThat(answer.configs())
+      assertThat(error(response.errorCode())).isEqualTo(Errors.NONE);
+      assertThat(response.configs())
           .singleElement()
           .satisfies(config -> assertThat(config.value()).isEqualTo("4242"));
     }
@@ -304,7 +304,7 @@ class EveryVersionTest {
     IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
     request.resources().add(resource);
     try (RawClient client = subject.connect()) {
-      var answer =
+      var response =
           client
               .call(
                   ApiKeys.INCREMENTAL_ALTER_CONFIGS,
@@ -313,8 +313,8 @@ class EveryVersionTest {
                   IncrementalAlterConfigsResponseData.class)
               .responses()
               .getFirst();
-      assertThat(error(answer.errorCode())).isEqualTo(Errors.NONE);
-      assertThat(answer.resourceName()).isEqualTo(topic.name());
+      assertThat(error(response.errorCode())).isEqualTo(Errors.NONE);
+      assertThat(response.resourceName()).isEqualTo(topic.name());
     }
   }
 
@@ -326,13 +326,13 @@ class EveryVersionTest {
   @MethodSource("describeLogDirs")
   void describeLogDirs(int version) throws Exception {
     try (RawClient client = subject.connect()) {
-      DescribeLogDirsResponseData answer =
+      DescribeLogDirsResponseData response =
           client.call(
               ApiKeys.DESCRIBE_LOG_DIRS,
               version,
               new DescribeLogDirsRequestData().setTopics(null),
               DescribeLogDirsResponseData.class);
-      assertThat(answer.results())
+      assertThat(response.results())
           .singleElement()
           .satisfies(
               directory -> {
@@ -345,12 +345,12 @@ class EveryVersionTest {
   private static ListOffsetsPartitionResponse list(
       RawClient client, int version, Topic topic, int leaderEpoch, long timestampMs)
       throws Exception {
-    ListOffsetsResponseData answer =
+    ListOffsetsResponseData response =
         client.call(
             ApiKeys.LIST_OFFSETS,
             version,
             Requests.listOffsets(topic.name(), 0, version >= 4 ? leaderEpoch : -1, timestampMs),
             ListOffsetsResponseData.class);
-    return answer.topics().getFirst().partitions().getFirst();
+    return response.topics().getFirst().partitions().getFirst();
   }
 }

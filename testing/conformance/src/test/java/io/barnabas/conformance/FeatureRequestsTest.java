@@ -59,9 +59,9 @@ class FeatureRequestsTest {
   @ParameterizedTest
   @MethodSource("versions")
   void aLevelThatIsSoAlready(int version) throws IOException {
-    UpdateFeaturesResponseData answer = update(version, "metadata.version", 33, UPGRADE, false);
-    assertThat(error(answer.errorCode())).isEqualTo(Errors.NONE);
-    List<UpdatableFeatureResult> results = List.copyOf(answer.results());
+    UpdateFeaturesResponseData response = update(version, "metadata.version", 33, UPGRADE, false);
+    assertThat(error(response.errorCode())).isEqualTo(Errors.NONE);
+    List<UpdatableFeatureResult> results = List.copyOf(response.results());
     assertThat(results).hasSize(version < 2 ? 1 : 0);
     assertThat(results)
         .allSatisfy(
@@ -91,19 +91,19 @@ class FeatureRequestsTest {
   })
   void whatCannotBe(String feature, int level, byte type) throws IOException {
     for (int version = 1; version <= 2; version++) {
-      UpdateFeaturesResponseData answer = update(version, feature, level, type, true);
-      assertThat(error(answer.errorCode())).isEqualTo(Errors.INVALID_UPDATE_VERSION);
-      assertThat(answer.errorMessage())
+      UpdateFeaturesResponseData response = update(version, feature, level, type, true);
+      assertThat(error(response.errorCode())).isEqualTo(Errors.INVALID_UPDATE_VERSION);
+      assertThat(response.errorMessage())
           .startsWith(
               "The update failed for all features since the following feature had an error: ");
-      assertThat(answer.results()).isEmpty();
+      assertThat(response.results()).isEmpty();
     }
   }
 
   @ParameterizedTest
   @CsvSource({"3", "4"})
   void whatClientsAreTold(int version) throws IOException {
-    ApiVersionsResponseData answer =
+    ApiVersionsResponseData response =
         client.call(
             ApiKeys.API_VERSIONS,
             version,
@@ -111,7 +111,7 @@ class FeatureRequestsTest {
                 .setClientSoftwareName("conformance")
                 .setClientSoftwareVersion("1"),
             ApiVersionsResponseData.class);
-    assertThat(answer.finalizedFeatures())
+    assertThat(response.finalizedFeatures())
         .extracting(FinalizedFeatureKey::name, FinalizedFeatureKey::maxVersionLevel)
         .contains(
             tuple("metadata.version", (short) 33),
@@ -119,14 +119,14 @@ class FeatureRequestsTest {
             tuple("group.version", (short) 1),
             tuple("share.version", (short) 2),
             tuple("eligible.leader.replicas.version", (short) 1));
-    assertThat(answer.finalizedFeaturesEpoch()).isPositive();
-    assertThat(answer.supportedFeatures().find("metadata.version").maxVersion())
+    assertThat(response.finalizedFeaturesEpoch()).isPositive();
+    assertThat(response.supportedFeatures().find("metadata.version").maxVersion())
         .isEqualTo((short) 33);
     if (version >= 4) {
-      assertThat(answer.supportedFeatures().find("group.version").maxVersion())
+      assertThat(response.supportedFeatures().find("group.version").maxVersion())
           .isEqualTo((short) 1);
     } else {
-      assertThat(answer.supportedFeatures().find("group.version")).isNull();
+      assertThat(response.supportedFeatures().find("group.version")).isNull();
     }
   }
 }

@@ -51,9 +51,9 @@ class FetchRequestTest {
       FetchResponseData response = call(client, version, fetch(topic, 0, 0));
 
       assertThat(error(response.errorCode())).isEqualTo(Errors.NONE);
-      FetchResponseData.FetchableTopicResponse answered = response.responses().getFirst();
-      assertThat(answered.topic()).isEqualTo(version <= 12 ? topic.name() : "");
-      assertThat(answered.topicId()).isEqualTo(version <= 12 ? Uuid.ZERO_UUID : topic.id());
+      FetchResponseData.FetchableTopicResponse responded = response.responses().getFirst();
+      assertThat(responded.topic()).isEqualTo(version <= 12 ? topic.name() : "");
+      assertThat(responded.topicId()).isEqualTo(version <= 12 ? Uuid.ZERO_UUID : topic.id());
       FetchResponseData.PartitionData partition = only(response);
       assertThat(error(partition.errorCode())).isEqualTo(Errors.NONE);
       assertThat(valuesOf(partition)).containsExactly("a", "b", "c", "d");

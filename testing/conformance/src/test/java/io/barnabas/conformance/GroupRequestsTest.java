@@ -150,9 +150,9 @@ class GroupRequestsTest {
   }
 
   private static <T extends ApiMessage> T ask(
-      Class<T> answer, RawClient client, ApiKeys api, int version, ApiMessage request)
+      Class<T> response, RawClient client, ApiKeys api, int version, ApiMessage request)
       throws IOException {
-    return client.call(api, version, request, answer);
+    return client.call(api, version, request, response);
   }
 
   private static JoinGroupResponseData join(
@@ -178,7 +178,7 @@ class GroupRequestsTest {
   private static Errors sync(
       RawClient client, String group, String memberId, @Nullable String instanceId, int generation)
       throws IOException {
-    SyncGroupResponseData answer =
+    SyncGroupResponseData response =
         ask(
             SyncGroupResponseData.class,
             client,
@@ -196,13 +196,13 @@ class GroupRequestsTest {
                         new SyncGroupRequestAssignment()
                             .setMemberId(memberId)
                             .setAssignment(new byte[] {2}))));
-    return Errors.forCode(answer.errorCode());
+    return Errors.forCode(response.errorCode());
   }
 
   private static Errors heartbeat(
       RawClient client, String group, String memberId, @Nullable String instanceId, int generation)
       throws IOException {
-    HeartbeatResponseData answer =
+    HeartbeatResponseData response =
         ask(
             HeartbeatResponseData.class,
             client,
@@ -213,7 +213,7 @@ class GroupRequestsTest {
                 .setMemberId(memberId)
                 .setGroupInstanceId(instanceId)
                 .setGenerationId(generation));
-    return Errors.forCode(answer.errorCode());
+    return Errors.forCode(response.errorCode());
   }
 
   private static Errors commit(
@@ -224,7 +224,7 @@ class GroupRequestsTest {
       @Nullable String instanceId,
       int generation)
       throws IOException {
-    OffsetCommitResponseData answer =
+    OffsetCommitResponseData response =
         ask(
             OffsetCommitResponseData.class,
             client,
@@ -245,12 +245,12 @@ class GroupRequestsTest {
                                         .setPartitionIndex(0)
                                         .setCommittedOffset(7)
                                         .setCommittedMetadata("about 7"))))));
-    return Errors.forCode(answer.topics().getFirst().partitions().getFirst().errorCode());
+    return Errors.forCode(response.topics().getFirst().partitions().getFirst().errorCode());
   }
 
   private static String committedMetadata(RawClient client, String group, Topic topic)
       throws IOException {
-    OffsetFetchResponseData answer =
+    OffsetFetchResponseData response =
         ask(
             OffsetFetchResponseData.class,
             client,
@@ -266,6 +266,6 @@ class GroupRequestsTest {
                                     new OffsetFetchRequestTopics()
                                         .setName(topic.name())
                                         .setPartitionIndexes(List.of(0)))))));
-    return answer.groups().getFirst().topics().getFirst().partitions().getFirst().metadata();
+    return response.groups().getFirst().topics().getFirst().partitions().getFirst().metadata();
   }
 }

@@ -134,13 +134,13 @@ class MetricsTest {
     MemoryRecords batch =
         MemoryRecords.withRecords(Compression.NONE, new SimpleRecord("x".getBytes(UTF_8)));
     try (RawClient client = subject.connect()) {
-      ProduceResponseData answer =
+      ProduceResponseData response =
           client.call(
               ApiKeys.PRODUCE,
               13,
               Requests.produce(topic, 0, -1, batch),
               ProduceResponseData.class);
-      return Errors.forCode(Requests.only(answer).errorCode());
+      return Errors.forCode(Requests.only(response).errorCode());
     }
   }
 

@@ -132,14 +132,14 @@ class ProduceConsumeTest {
     config.putIfAbsent("linger.ms", "5");
     try (KafkaProducer<String, String> producer =
         new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
-      List<Future<RecordMetadata>> answers = new ArrayList<>();
+      List<Future<RecordMetadata>> responses = new ArrayList<>();
       for (ProducerRecord<String, String> record : records) {
-        answers.add(producer.send(record));
+        responses.add(producer.send(record));
       }
       producer.flush();
-      for (int i = 0; i < answers.size(); i++) {
-        RecordMetadata answer = answers.get(i).get();
-        assertThat(answer.offset()).isEqualTo(answer.hasOffset() ? i : -1);
+      for (int i = 0; i < responses.size(); i++) {
+        RecordMetadata response = responses.get(i).get();
+        assertThat(response.offset()).isEqualTo(response.hasOffset() ? i : -1);
       }
     }
   }

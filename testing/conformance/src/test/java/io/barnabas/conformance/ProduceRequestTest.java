@@ -81,8 +81,8 @@ class ProduceRequestTest {
         sent.add(client.send(ApiKeys.PRODUCE, LATEST, produce(topic, 0, -1, batch("r" + i))));
       }
       for (int i = 0; i < sent.size(); i++) {
-        var answer = (ProduceResponseData) client.receive(ApiKeys.PRODUCE, LATEST, sent.get(i));
-        assertThat(only(answer).baseOffset()).isEqualTo(i);
+        var response = (ProduceResponseData) client.receive(ApiKeys.PRODUCE, LATEST, sent.get(i));
+        assertThat(only(response).baseOffset()).isEqualTo(i);
       }
     }
   }
@@ -101,9 +101,9 @@ class ProduceRequestTest {
   void badAcks() throws Exception {
     Topic topic = subject.newTopic(1, Map.of());
     try (RawClient client = subject.connect()) {
-      PartitionProduceResponse answer = send(client, LATEST, topic, 0, 5, batch("x"));
-      assertThat(error(answer.errorCode())).isEqualTo(Errors.INVALID_REQUIRED_ACKS);
-      assertThat(answer.baseOffset()).isEqualTo(-1);
+      PartitionProduceResponse response = send(client, LATEST, topic, 0, 5, batch("x"));
+      assertThat(error(response.errorCode())).isEqualTo(Errors.INVALID_REQUIRED_ACKS);
+      assertThat(response.baseOffset()).isEqualTo(-1);
     }
   }
 
@@ -134,9 +134,9 @@ class ProduceRequestTest {
             new SimpleRecord("k".getBytes(StandardCharsets.UTF_8), new byte[1]),
             new SimpleRecord(new byte[1]));
     try (RawClient client = subject.connect()) {
-      PartitionProduceResponse answer = send(client, LATEST, topic, 0, -1, records);
-      assertThat(error(answer.errorCode())).isEqualTo(Errors.INVALID_RECORD);
-      assertThat(answer.recordErrors()).extracting(e -> e.batchIndex()).containsExactly(1);
+      PartitionProduceResponse response = send(client, LATEST, topic, 0, -1, records);
+      assertThat(error(response.errorCode())).isEqualTo(Errors.INVALID_RECORD);
+      assertThat(response.recordErrors()).extracting(e -> e.batchIndex()).containsExactly(1);
     }
   }
 
@@ -170,13 +170,13 @@ class ProduceRequestTest {
     Topic topic = subject.newTopic(1, Map.of());
     try (RawClient client = subject.connect()) {
       for (int acks : new int[] {1, -1}) {
-        ProduceResponseData answer =
+        ProduceResponseData response =
             client.call(
                 ApiKeys.PRODUCE,
                 LATEST,
                 produce(topic, 0, acks, batch("x")).setTimeoutMs(0),
                 ProduceResponseData.class);
-        assertThat(error(only(answer).errorCode())).as("acks=%s", acks).isEqualTo(Errors.NONE);
+        assertThat(error(only(response).errorCode())).as("acks=%s", acks).isEqualTo(Errors.NONE);
       }
     }
   }
@@ -220,9 +220,10 @@ class ProduceRequestTest {
       long id = newProducer(client, 5).producerId();
       List<Long> offsets = new ArrayList<>();
       for (int sequence : new int[] {0, 1, 2, 3, 4, 5, 6, 7, 3, 4, 2, 0, 8, 4}) {
-        PartitionProduceResponse answer =
+        PartitionProduceResponse response =
             send(client, LATEST, topic, 0, -1, batch(id, 0, sequence, "r" + sequence));
-        offsets.add(answer.errorCode() == 0 ? answer.baseOffset() : (long) -answer.errorCode());
+        offsets.add(
+            response.errorCode() == 0 ? response.baseOffset() : (long) -response.errorCode());
       }
       long refused = -Errors.OUT_OF_ORDER_SEQUENCE_NUMBER.code();
       assertThat(offsets)
@@ -250,12 +251,12 @@ class ProduceRequestTest {
     InitProducerIdRequestData request =
         new InitProducerIdRequestData().setTransactionalId(null).setTransactionTimeoutMs(1000);
     while (true) {
-      InitProducerIdResponseData answer =
+      InitProducerIdResponseData response =
           client.call(ApiKeys.INIT_PRODUCER_ID, version, request, InitProducerIdResponseData.class);
       // Apache Kafka asks for patience until it has its first block of ids.
-      if (error(answer.errorCode()) != Errors.COORDINATOR_LOAD_IN_PROGRESS) {
-        assertThat(error(answer.errorCode())).isEqualTo(Errors.NONE);
-        return answer;
+      if (error(response.errorCode()) != Errors.COORDINATOR_LOAD_IN_PROGRESS) {
+        assertThat(error(response.errorCode())).isEqualTo(Errors.NONE);
+        return response;
       }
     }
   }

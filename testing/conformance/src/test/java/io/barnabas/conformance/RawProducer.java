@@ -97,11 +97,11 @@ final class RawProducer implements AutoCloseable {
         "a producer id",
         TIMEOUT_MS,
         () -> {
-          InitProducerIdResponseData answer =
+          InitProducerIdResponseData response =
               call(version, initRequest(), InitProducerIdResponseData.class);
-          id = answer.producerId();
-          epoch = answer.producerEpoch();
-          return answer.errorCode() == 0;
+          id = response.producerId();
+          epoch = response.producerEpoch();
+          return response.errorCode() == 0;
         });
   }
 
@@ -147,8 +147,8 @@ final class RawProducer implements AutoCloseable {
             Compression.NONE, id, epoch, 0, Requests.records(value));
     ProduceRequestData request =
         Requests.produce(topic, partition, -1, batch).setTransactionalId(name());
-    ProduceResponseData answer = call(hasOwnEpoch ? 12 : 11, request, ProduceResponseData.class);
-    assertThat(Errors.forCode(Requests.only(answer).errorCode())).isEqualTo(Errors.NONE);
+    ProduceResponseData response = call(hasOwnEpoch ? 12 : 11, request, ProduceResponseData.class);
+    assertThat(Errors.forCode(Requests.only(response).errorCode())).isEqualTo(Errors.NONE);
   }
 
   /** EndTxn. The producer goes on with the epoch of the answer, if that has one. */
@@ -159,12 +159,12 @@ final class RawProducer implements AutoCloseable {
             .setProducerId(id)
             .setProducerEpoch((short) producerEpoch)
             .setCommitted(commits);
-    EndTxnResponseData answer = call(version, request, EndTxnResponseData.class);
-    if (answer.errorCode() == 0 && answer.producerId() >= 0) {
-      id = answer.producerId();
-      epoch = answer.producerEpoch();
+    EndTxnResponseData response = call(version, request, EndTxnResponseData.class);
+    if (response.errorCode() == 0 && response.producerId() >= 0) {
+      id = response.producerId();
+      epoch = response.producerEpoch();
     }
-    return Errors.forCode(answer.errorCode());
+    return Errors.forCode(response.errorCode());
   }
 
   TransactionState describe() throws IOException {

@@ -142,36 +142,36 @@ class StreamsGroupsTest {
       int version,
       Predicate<StreamsGroupHeartbeatResponseData> expected)
       throws Exception {
-    List<StreamsGroupHeartbeatResponseData> answers = new ArrayList<>();
+    List<StreamsGroupHeartbeatResponseData> responses = new ArrayList<>();
     Await.until(
         "the expected answer",
         LIMIT_MS,
         () -> {
-          var answer =
+          var response =
               send(
-                  answers.isEmpty()
+                  responses.isEmpty()
                       ? first
-                      : heartbeat(first.memberId(), answers.getLast().memberEpoch()),
+                      : heartbeat(first.memberId(), responses.getLast().memberEpoch()),
                   version);
-          assertThat(Errors.forCode(answer.errorCode()))
-              .as(answer.errorMessage())
+          assertThat(Errors.forCode(response.errorCode()))
+              .as(response.errorMessage())
               .isEqualTo(Errors.NONE);
-          answers.add(answer);
-          return expected.test(answer);
+          responses.add(response);
+          return expected.test(response);
         });
-    return answers.getLast();
+    return responses.getLast();
   }
 
   private static Predicate<StreamsGroupHeartbeatResponseData> hasTasks(int count) {
-    return answer -> answer.activeTasks() != null && active(answer).size() == count;
+    return response -> response.activeTasks() != null && active(response).size() == count;
   }
 
-  private static List<Integer> active(StreamsGroupHeartbeatResponseData answer) {
-    return answer.activeTasks().stream().flatMap(each -> each.partitions().stream()).toList();
+  private static List<Integer> active(StreamsGroupHeartbeatResponseData response) {
+    return response.activeTasks().stream().flatMap(each -> each.partitions().stream()).toList();
   }
 
-  private static List<Status> statuses(StreamsGroupHeartbeatResponseData answer) {
-    return answer.status().stream().map(each -> Status.fromCode(each.statusCode())).toList();
+  private static List<Status> statuses(StreamsGroupHeartbeatResponseData response) {
+    return response.status().stream().map(each -> Status.fromCode(each.statusCode())).toList();
   }
 
   private DescribedGroup describe(int version) throws IOException {
@@ -339,17 +339,17 @@ class StreamsGroupsTest {
     until(
         join("a", reader().setStateChangelogTopics(List.of(log))),
         1,
-        answer ->
-            answer.status().stream()
+        response ->
+            response.status().stream()
                 .anyMatch(it -> it.statusDetail().contains("replication factor")));
     assertThat(describe(1).groupState()).isEqualTo("NotReady");
   }
 
   @Test
   void aMissingSourceTopicIsNamed() throws Exception {
-    var answer = send(join("a", reader().setSourceTopics(List.of(group))), 1);
-    assertThat(statuses(answer)).contains(Status.MISSING_SOURCE_TOPICS);
-    assertThat(answer.status())
+    var response = send(join("a", reader().setSourceTopics(List.of(group))), 1);
+    assertThat(statuses(response)).contains(Status.MISSING_SOURCE_TOPICS);
+    assertThat(response.status())
         .extracting(it -> it.statusDetail())
         .contains("Source topics %s are missing.".formatted(group));
   }

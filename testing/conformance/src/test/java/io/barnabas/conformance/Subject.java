@@ -231,22 +231,22 @@ final class Subject {
   /** Appends a batch to a partition. */
   void append(Topic topic, int partition, MemoryRecords batch) throws IOException {
     try (RawClient client = connect()) {
-      ProduceResponseData answer =
+      ProduceResponseData response =
           client.call(
               ApiKeys.PRODUCE,
               13,
               Requests.produce(topic, partition, -1, batch),
               ProduceResponseData.class);
-      Errors.forCode(Requests.only(answer).errorCode()).maybeThrow();
+      Errors.forCode(Requests.only(response).errorCode()).maybeThrow();
     }
   }
 
   /** The values of the records in partition 0 of a topic. */
   List<String> read(Topic topic) throws IOException {
     try (RawClient client = connect()) {
-      FetchResponseData answer =
+      FetchResponseData response =
           client.call(ApiKeys.FETCH, 13, Requests.fetch(topic, 0, 0), FetchResponseData.class);
-      return Requests.valuesOf(Requests.only(answer));
+      return Requests.valuesOf(Requests.only(response));
     }
   }
 
@@ -280,9 +280,9 @@ final class Subject {
     for (int partition = 0; partition < partitions; partition++) {
       ListOffsetsRequestData request =
           Requests.listOffsets(name, partition, -1, ListOffsetsRequest.LATEST_TIMESTAMP);
-      ListOffsetsResponseData answer =
+      ListOffsetsResponseData response =
           client.call(ApiKeys.LIST_OFFSETS, 7, request, ListOffsetsResponseData.class);
-      if (answer.topics().getFirst().partitions().getFirst().errorCode() != 0) {
+      if (response.topics().getFirst().partitions().getFirst().errorCode() != 0) {
         return false;
       }
     }

@@ -154,16 +154,16 @@ class TimesAndRetentionTest {
     return at(
         broker,
         client -> {
-          Map<String, ListOffsetsPartitionResponse> answers = new TreeMap<>();
+          Map<String, ListOffsetsPartitionResponse> responses = new TreeMap<>();
           for (int isolation = 0; isolation <= 1; isolation++) {
             for (long special = -7; special < 0; special++) {
-              answers.put(special + "/" + isolation, list(client, topic, special, isolation));
+              responses.put(special + "/" + isolation, list(client, topic, special, isolation));
             }
             for (long time : times) {
-              answers.put(time + "/" + isolation, list(client, topic, time, isolation));
+              responses.put(time + "/" + isolation, list(client, topic, time, isolation));
             }
           }
-          return answers;
+          return responses;
         });
   }
 
@@ -197,12 +197,12 @@ class TimesAndRetentionTest {
                                     .setPartitionIndex(0)
                                     .setOffset(offset)))));
     for (BrokerProcess broker : List.of(kafka, barnabas)) {
-      DeleteRecordsResponseData answer =
+      DeleteRecordsResponseData response =
           at(
               broker,
               client ->
                   client.call(ApiKeys.DELETE_RECORDS, 2, request, DeleteRecordsResponseData.class));
-      assertThat(answer.topics().iterator().next().partitions().iterator().next().errorCode())
+      assertThat(response.topics().iterator().next().partitions().iterator().next().errorCode())
           .isZero();
     }
   }
@@ -222,13 +222,13 @@ class TimesAndRetentionTest {
     deleteBefore(topic, 33);
     Map<String, ListOffsetsPartitionResponse> ours = offsets(barnabas, topic, times);
     Map<String, ListOffsetsPartitionResponse> theirs = offsets(kafka, topic, times);
-    for (Map.Entry<String, ListOffsetsPartitionResponse> answer : theirs.entrySet()) {
+    for (Map.Entry<String, ListOffsetsPartitionResponse> response : theirs.entrySet()) {
       ListOffsetsPartitionResponse found =
-          Objects.requireNonNull(ours.get(answer.getKey()), answer.getKey());
+          Objects.requireNonNull(ours.get(response.getKey()), response.getKey());
       // Kafka looks no further than into the segment with such a time, even if it is deleted.
-      boolean isBetter = answer.getValue().offset() < 0 && found.offset() >= 33;
+      boolean isBetter = response.getValue().offset() < 0 && found.offset() >= 33;
       if (!isBetter) {
-        assertThat(found).as(answer.getKey()).isEqualTo(answer.getValue());
+        assertThat(found).as(response.getKey()).isEqualTo(response.getValue());
       }
     }
   }

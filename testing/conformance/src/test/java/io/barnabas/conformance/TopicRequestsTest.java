@@ -61,21 +61,21 @@ class TopicRequestsTest {
                   List.of(
                       new MetadataRequestData.MetadataRequestTopic().setName(topic.name()),
                       new MetadataRequestData.MetadataRequestTopic().setName(unknown)));
-      MetadataResponseData answer =
+      MetadataResponseData response =
           client.call(ApiKeys.METADATA, version, request, MetadataResponseData.class);
 
-      assertThat(answer.brokers())
+      assertThat(response.brokers())
           .singleElement()
           .satisfies(
               broker -> {
                 assertThat(broker.host()).isEqualTo("127.0.0.1");
                 assertThat(broker.port()).isEqualTo(subject.broker().address().getPort());
               });
-      MetadataResponseData.MetadataResponseTopic found = answer.topics().find(topic.name());
+      MetadataResponseData.MetadataResponseTopic found = response.topics().find(topic.name());
       assertThat(error(found.errorCode())).isEqualTo(Errors.NONE);
       assertThat(found.topicId()).isEqualTo(version >= 10 ? topic.id() : Uuid.ZERO_UUID);
       assertThat(found.partitions()).hasSize(2);
-      assertThat(error(answer.topics().find(unknown).errorCode()))
+      assertThat(error(response.topics().find(unknown).errorCode()))
           .isIn(Errors.UNKNOWN_TOPIC_OR_PARTITION, Errors.LEADER_NOT_AVAILABLE);
     }
   }
@@ -87,14 +87,14 @@ class TopicRequestsTest {
     try (RawClient client = subject.connect()) {
       var byId = new MetadataRequestData.MetadataRequestTopic().setTopicId(topic.id());
       for (var asked : List.of(byId.duplicate().setName(null), byId.setName(topic.name()))) {
-        MetadataResponseData answer =
+        MetadataResponseData response =
             client.call(
                 ApiKeys.METADATA,
                 version,
                 new MetadataRequestData().setTopics(List.of(asked)),
                 MetadataResponseData.class);
-        assertThat(answer.brokers()).isEmpty();
-        assertThat(answer.topics())
+        assertThat(response.brokers()).isEmpty();
+        assertThat(response.topics())
             .singleElement()
             .satisfies(
                 told -> {
@@ -151,17 +151,17 @@ class TopicRequestsTest {
               .setTopics(
                   List.of(
                       new DescribeTopicPartitionsRequestData.TopicRequest().setName(topic.name())));
-      DescribeTopicPartitionsResponseData answer =
+      DescribeTopicPartitionsResponseData response =
           client.call(
               ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
               0,
               request,
               DescribeTopicPartitionsResponseData.class);
-      var described = answer.topics().find(topic.name());
+      var described = response.topics().find(topic.name());
       assertThat(described.topicId()).isEqualTo(topic.id());
       assertThat(described.partitions()).extracting(p -> p.partitionIndex()).containsExactly(0, 1);
-      assertThat(answer.nextCursor().topicName()).isEqualTo(topic.name());
-      assertThat(answer.nextCursor().partitionIndex()).isEqualTo(2);
+      assertThat(response.nextCursor().topicName()).isEqualTo(topic.name());
+      assertThat(response.nextCursor().partitionIndex()).isEqualTo(2);
     }
   }
 
@@ -255,7 +255,7 @@ class TopicRequestsTest {
                                     .setPartitionIndex(0)
                                     .setOffset(2)))));
     try (RawClient client = subject.connect()) {
-      var answer =
+      var response =
           client
               .call(ApiKeys.DELETE_RECORDS, 2, request, DeleteRecordsResponseData.class)
               .topics()
@@ -263,9 +263,9 @@ class TopicRequestsTest {
               .partitions()
               .find(0);
       boolean deletes = !policy.equals("compact");
-      assertThat(error(answer.errorCode()))
+      assertThat(error(response.errorCode()))
           .isEqualTo(deletes ? Errors.NONE : Errors.POLICY_VIOLATION);
-      assertThat(answer.lowWatermark()).isEqualTo(deletes ? 2 : -1);
+      assertThat(response.lowWatermark()).isEqualTo(deletes ? 2 : -1);
     }
   }
 
@@ -285,7 +285,7 @@ class TopicRequestsTest {
             .setCount(2)
             .setAssignments(null));
     try (RawClient client = subject.connect()) {
-      var answer =
+      var response =
           client
               .call(
                   ApiKeys.CREATE_PARTITIONS,
@@ -294,8 +294,8 @@ class TopicRequestsTest {
                   CreatePartitionsResponseData.class)
               .results()
               .getFirst();
-      assertThat(error(answer.errorCode())).isEqualTo(Errors.NONE);
-      assertThat(answer.name()).isEqualTo(topic.name());
+      assertThat(error(response.errorCode())).isEqualTo(Errors.NONE);
+      assertThat(response.name()).isEqualTo(topic.name());
     }
     subject.awaitTopic(topic.name(), 2);
   }

@@ -46,10 +46,10 @@ class TransactionFilesTest {
   private static final int VALUE_BYTES = 4_000;
 
   /** What a fetch is answered, and how many bytes of records came with it. */
-  private record Answer(long highWatermark, long stable, int bytes, List<String> aborted) {}
+  private record Response(long highWatermark, long stable, int bytes, List<String> aborted) {}
 
   /** What a broker tells of the partition. */
-  private record View(List<String> committed, long stableEnd, List<Answer> answers) {}
+  private record View(List<String> committed, long stableEnd, List<Response> responses) {}
 
   @Test
   void whatKafkaWroteIsReadAsKafkaReadsIt() throws Exception {
@@ -68,7 +68,8 @@ class TransactionFilesTest {
       original = kafka.dataDirectory().resolve(PARTITION.toString());
       kafka.stop();
     }
-    assertThat(expected.answers.stream().filter(answer -> answer.aborted.size() > 1)).isNotEmpty();
+    assertThat(expected.responses.stream().filter(response -> response.aborted.size() > 1))
+        .isNotEmpty();
     try (BrokerProcess barnabas =
         BrokerProcess.barnabas(
             classPaths,
@@ -167,18 +168,18 @@ class TransactionFilesTest {
         }
       }
     }
-    List<Answer> answers = new ArrayList<>();
+    List<Response> responses = new ArrayList<>();
     try (RawClient client = RawClient.connect(broker.address())) {
       for (long offset = 0; offset <= end; offset += 7) {
         for (int bytes : new int[] {1, 30_000, 10_000_000}) {
-          answers.add(fetch(client, offset, bytes));
+          responses.add(fetch(client, offset, bytes));
         }
       }
     }
-    return new View(committed, end, answers);
+    return new View(committed, end, responses);
   }
 
-  private static Answer fetch(RawClient client, long offset, int bytes) throws IOException {
+  private static Response fetch(RawClient client, long offset, int bytes) throws IOException {
     FetchRequestData request =
         Requests.fetch(
                 new Topic(NAME, Uuid.ZERO_UUID),
@@ -186,14 +187,14 @@ class TransactionFilesTest {
             .setMaxBytes(bytes)
             .setMaxWaitMs(0)
             .setIsolationLevel((byte) 1);
-    FetchResponseData.PartitionData answer =
+    FetchResponseData.PartitionData response =
         Requests.only(client.call(ApiKeys.FETCH, 12, request, FetchResponseData.class));
-    assertThat(Requests.error(answer.errorCode()).exception()).isNull();
-    return new Answer(
-        answer.highWatermark(),
-        answer.lastStableOffset(),
-        answer.records().sizeInBytes(),
-        answer.abortedTransactions().stream()
+    assertThat(Requests.error(response.errorCode()).exception()).isNull();
+    return new Response(
+        response.highWatermark(),
+        response.lastStableOffset(),
+        response.records().sizeInBytes(),
+        response.abortedTransactions().stream()
             .map(one -> one.producerId() + " from " + one.firstOffset())
             .toList());
   }
@@ -205,15 +206,15 @@ class TransactionFilesTest {
   private static void check(View view, View expected) {
     assertThat(view.committed).isEqualTo(expected.committed);
     assertThat(view.stableEnd).isEqualTo(expected.stableEnd);
-    assertThat(view.answers).hasSameSizeAs(expected.answers);
+    assertThat(view.responses).hasSameSizeAs(expected.responses);
     int compared = 0;
-    for (int i = 0; i < view.answers.size(); i++) {
-      Answer answer = view.answers.get(i);
-      Answer wanted = expected.answers.get(i);
-      assertThat(answer.highWatermark).isEqualTo(wanted.highWatermark);
-      assertThat(answer.stable).isEqualTo(wanted.stable);
-      if (answer.bytes >= wanted.bytes) {
-        assertThat(answer.aborted).as("answer %s", i).containsAll(wanted.aborted);
+    for (int i = 0; i < view.responses.size(); i++) {
+      Response response = view.responses.get(i);
+      Response wanted = expected.responses.get(i);
+      assertThat(response.highWatermark).isEqualTo(wanted.highWatermark);
+      assertThat(response.stable).isEqualTo(wanted.stable);
+      if (response.bytes >= wanted.bytes) {
+        assertThat(response.aborted).as("answer %s", i).containsAll(wanted.aborted);
         compared += wanted.aborted.size();
       }
     }

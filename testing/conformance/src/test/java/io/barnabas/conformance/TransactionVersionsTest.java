@@ -196,13 +196,14 @@ class TransactionVersionsTest {
       throws IOException {
     AddPartitionsToTxnRequestData request = new AddPartitionsToTxnRequestData();
     request.transactions().addAll(List.of(entries));
-    AddPartitionsToTxnResponseData answer =
+    AddPartitionsToTxnResponseData response =
         sender.call(version, request, AddPartitionsToTxnResponseData.class);
     return Stream.of(entries)
         .map(AddPartitionsToTxnTransaction::transactionalId)
         .map(
             id ->
-                RawProducer.errors(answer.resultsByTransaction().find(id).topicResults().find(id)))
+                RawProducer.errors(
+                    response.resultsByTransaction().find(id).topicResults().find(id)))
         .toList();
   }
 
@@ -303,10 +304,10 @@ class TransactionVersionsTest {
             .setPartitionIndexes(List.of(partition));
     WriteTxnMarkersRequestData request =
         new WriteTxnMarkersRequestData().setMarkers(List.of(marker.setTopics(List.of(topic))));
-    WriteTxnMarkersResponseData answer =
+    WriteTxnMarkersResponseData response =
         producer.call(version, request, WriteTxnMarkersResponseData.class);
     return Errors.forCode(
-        answer.markers().getFirst().topics().getFirst().partitions().getFirst().errorCode());
+        response.markers().getFirst().topics().getFirst().partitions().getFirst().errorCode());
   }
 
   @ParameterizedTest

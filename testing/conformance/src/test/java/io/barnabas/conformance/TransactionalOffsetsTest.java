@@ -118,7 +118,7 @@ class TransactionalOffsetsTest {
       createTopic(kafka);
       Producer open = write(kafka);
       List<String> expected = committed(kafka);
-      assertThat(expected).anyMatch(answer -> answer.contains("UNSTABLE"));
+      assertThat(expected).anyMatch(response -> response.contains("UNSTABLE"));
       Path original = kafka.dataDirectory().resolve(OFFSETS + "-0");
       Await.until("Kafka compacts the offsets", 180_000, () -> isCompacted(original));
       assertThat(committed(kafka)).isEqualTo(expected);
@@ -131,7 +131,7 @@ class TransactionalOffsetsTest {
         loaded.end(open);
         ended = loaded.committed();
       }
-      assertThat(ended).noneMatch(answer -> answer.contains("UNSTABLE"));
+      assertThat(ended).noneMatch(response -> response.contains("UNSTABLE"));
       assertThat(ended).contains("g0 true 0 NONE %s %s".formatted(STEPS, METADATA.length()));
       try (LoadedGroups loaded = new LoadedGroups(copy, topics, 2)) {
         assertThat(loaded.committed()).isEqualTo(ended);
@@ -245,16 +245,16 @@ class TransactionalOffsetsTest {
   private static <A extends ApiMessage> A ask(
       RawClient client, ApiKeys api, int version, ApiMessage request, Class<A> type)
       throws Exception {
-    List<A> answers = new ArrayList<>();
+    List<A> responses = new ArrayList<>();
     Await.until(
         "an answer to " + api,
         60_000,
         () -> {
-          A answer = client.call(api, version, request, type);
-          answers.add(answer);
-          return !ERROR.matcher(answer.toString()).find();
+          A response = client.call(api, version, request, type);
+          responses.add(response);
+          return !ERROR.matcher(response.toString()).find();
         });
-    return answers.getLast();
+    return responses.getLast();
   }
 
   /** Returns a producer whose transaction is open, with the newest offset of all for t-0 of g0. */
@@ -301,7 +301,7 @@ class TransactionalOffsetsTest {
   }
 
   private static Producer producer(RawClient client, String name) throws Exception {
-    InitProducerIdResponseData answer =
+    InitProducerIdResponseData response =
         ask(
             client,
             ApiKeys.INIT_PRODUCER_ID,
@@ -310,7 +310,7 @@ class TransactionalOffsetsTest {
                 .setTransactionalId(name)
                 .setTransactionTimeoutMs(600_000),
             InitProducerIdResponseData.class);
-    return new Producer(name, answer.producerId(), answer.producerEpoch());
+    return new Producer(name, response.producerId(), response.producerEpoch());
   }
 
   private static void commit(RawClient client, String group, int partition, long offset)
@@ -423,10 +423,10 @@ class TransactionalOffsetsTest {
         "the offsets of " + group,
         60_000,
         () -> {
-          OffsetFetchResponseData answer =
+          OffsetFetchResponseData response =
               client.call(ApiKeys.OFFSET_FETCH, 8, request, OffsetFetchResponseData.class);
-          groups.add(answer.groups().getFirst());
-          return answer.groups().getFirst().errorCode() == 0;
+          groups.add(response.groups().getFirst());
+          return response.groups().getFirst().errorCode() == 0;
         });
     return groups.getLast().topics().getFirst().partitions();
   }

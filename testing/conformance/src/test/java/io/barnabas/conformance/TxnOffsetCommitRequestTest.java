@@ -117,7 +117,7 @@ class TxnOffsetCommitRequestTest {
 
   private static void addOffsets(RawClient client, Topic topic, InitProducerIdResponseData producer)
       throws IOException {
-    AddOffsetsToTxnResponseData answer =
+    AddOffsetsToTxnResponseData response =
         client.call(
             ApiKeys.ADD_OFFSETS_TO_TXN,
             3,
@@ -127,7 +127,7 @@ class TxnOffsetCommitRequestTest {
                 .setProducerId(producer.producerId())
                 .setProducerEpoch(producer.producerEpoch()),
             AddOffsetsToTxnResponseData.class);
-    assertThat(Errors.forCode(answer.errorCode())).isEqualTo(Errors.NONE);
+    assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.NONE);
   }
 
   private static OffsetFetchResponsePartitions committed(RawClient client, Topic topic)

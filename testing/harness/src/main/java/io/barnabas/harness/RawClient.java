@@ -126,10 +126,10 @@ public final class RawClient implements Closeable {
   private static ApiMessage parse(
       ApiKeys api, short version, int expectedCorrelationId, ByteBuffer frame) throws IOException {
     ByteBufferAccessor reader = new ByteBufferAccessor(frame);
-    int answered =
+    int responded =
         new ResponseHeaderData(reader, api.responseHeaderVersion(version)).correlationId();
-    if (answered != expectedCorrelationId) {
-      throw new IOException("response to " + answered + " in place of " + expectedCorrelationId);
+    if (responded != expectedCorrelationId) {
+      throw new IOException("response to " + responded + " in place of " + expectedCorrelationId);
     }
     ApiMessage response = api.messageType.newResponse();
     response.read(reader, version);

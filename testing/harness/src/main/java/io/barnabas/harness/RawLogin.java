@@ -54,11 +54,11 @@ public final class RawLogin {
     name(client, ClientAccess.SCRAM, HANDSHAKE_VERSION);
     byte[] token = scram.evaluateChallenge(new byte[0]);
     while (!scram.isComplete()) {
-      SaslAuthenticateResponseData answer = send(client, token);
-      if (answer.errorCode() == Errors.SASL_AUTHENTICATION_FAILED.code()) {
+      SaslAuthenticateResponseData response = send(client, token);
+      if (response.errorCode() == Errors.SASL_AUTHENTICATION_FAILED.code()) {
         return false;
       }
-      token = scram.evaluateChallenge(tokenOf(answer));
+      token = scram.evaluateChallenge(tokenOf(response));
     }
     return true;
   }
@@ -76,8 +76,8 @@ public final class RawLogin {
   /** Begins a login with SCRAM; returns the nonce that the client has to repeat. */
   public static String beginScram(RawClient client, String user) throws IOException {
     handshake(client, ClientAccess.SCRAM);
-    byte[] answer = taken(client, bytes("n,,n=" + user + ",r=nonce"));
-    String text = new String(answer, StandardCharsets.UTF_8);
+    byte[] response = taken(client, bytes("n,,n=" + user + ",r=nonce"));
+    String text = new String(response, StandardCharsets.UTF_8);
     return text.substring("r=".length(), text.indexOf(','));
   }
 
@@ -114,11 +114,11 @@ public final class RawLogin {
     return tokenOf(send(client::call, token));
   }
 
-  private static byte[] tokenOf(SaslAuthenticateResponseData answer) throws IOException {
-    if (answer.errorCode() != Errors.NONE.code()) {
-      throw new IOException(Errors.forCode(answer.errorCode()) + ": " + answer.errorMessage());
+  private static byte[] tokenOf(SaslAuthenticateResponseData response) throws IOException {
+    if (response.errorCode() != Errors.NONE.code()) {
+      throw new IOException(Errors.forCode(response.errorCode()) + ": " + response.errorMessage());
     }
-    return answer.authBytes();
+    return response.authBytes();
   }
 
   private static SaslAuthenticateResponseData send(Calls client, byte[] token) throws IOException {

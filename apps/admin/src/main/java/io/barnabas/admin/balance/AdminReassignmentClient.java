@@ -56,7 +56,7 @@ record AdminReassignmentClient(Admin admin) implements ReassignmentClient {
     admin
         .describeLogDirs(nodes)
         .descriptions()
-        .forEach((node, answer) -> sizes(answer).ifPresent(some -> sizes.put(node, some)));
+        .forEach((node, response) -> sizes(response).ifPresent(some -> sizes.put(node, some)));
     return sizes;
   }
 
@@ -64,10 +64,10 @@ record AdminReassignmentClient(Admin admin) implements ReassignmentClient {
    * Empty if the node does not respond. It may be down, and the move may still finish without it.
    */
   private static Optional<Map<TopicPartition, Long>> sizes(
-      KafkaFuture<Map<String, LogDirDescription>> answer) {
+      KafkaFuture<Map<String, LogDirDescription>> response) {
     Map<TopicPartition, Long> sizes = new HashMap<>();
     try {
-      for (LogDirDescription directory : answer.get().values()) {
+      for (LogDirDescription directory : response.get().values()) {
         directory
             .replicaInfos()
             .forEach((id, replica) -> sizes.merge(id, replica.size(), Math::max));

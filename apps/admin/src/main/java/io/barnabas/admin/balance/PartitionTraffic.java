@@ -1,8 +1,8 @@
 package io.barnabas.admin.balance;
 
 import io.barnabas.admin.Blocking;
-import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.admin.units.Times;
 import io.barnabas.reports.node.Rates;
 import io.barnabas.reports.replicas.TopicsQuery;
@@ -73,11 +73,11 @@ final class PartitionTraffic {
     Map<String, Rates> rates = new HashMap<>();
     for (int node : running) {
       for (String after = ""; ; ) {
-        Answers<TopicsReport> answer = reports.ask(node, new TopicsQuery("", after));
-        if (answer.first().isEmpty()) {
+        Responses<TopicsReport> response = reports.ask(node, new TopicsQuery("", after));
+        if (response.first().isEmpty()) {
           return Map.of();
         }
-        TopicsReport page = answer.orThrow();
+        TopicsReport page = response.orThrow();
         page.topics().forEach(topic -> rates.merge(topic.topic(), topic.rates(), Rates::plus));
         if (page.omitted() == 0) {
           break;

@@ -2,10 +2,10 @@ package io.barnabas.admin.balance;
 
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.balance.BalancerClient.Look;
-import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.ControllerRequests;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.admin.cluster.BalancerView;
 import io.barnabas.balancer.moves.ApplyBalancerRequest;
 import io.barnabas.balancer.moves.BalancerRequest;
@@ -84,23 +84,24 @@ final class RemoteBalancer implements BalancerClient {
 
   @Override
   public Optional<Look> look(List<TopicPartition> partitions) {
-    Answers<BalancerReport> answers =
+    Responses<BalancerReport> responses =
         reports.askAll(
             BalancerQuery.watching(
                 partitions.stream()
                     .map(id -> new BalancerQuery.Name(id.topic(), id.partition()))
                     .toList()));
-    if (answers.byNode().isEmpty() && answers.missing().stream().allMatch(MissingNode::isSilent)) {
+    if (responses.byNode().isEmpty()
+        && responses.missing().stream().allMatch(MissingNode::isSilent)) {
       return Optional.empty();
     }
-    BalancerReport newest = answers.highest(BalancerReport::metadataVersion).getValue();
+    BalancerReport newest = responses.highest(BalancerReport::metadataVersion).getValue();
     if (newest.metadataVersion() < seenVersion) {
       return Optional.empty();
     }
     seenVersion = newest.metadataVersion();
     Map<TopicPartition, BalancerReport.Watched> watched = new HashMap<>();
     newest.watched().forEach(it -> watched.put(new TopicPartition(it.topic(), it.partition()), it));
-    return BalancerView.of(answers.byNode()).map(view -> new Look(view, watched));
+    return BalancerView.of(responses.byNode()).map(view -> new Look(view, watched));
   }
 
   @Override

@@ -34,7 +34,7 @@ public record ControllerRequests(Reports reports) {
     var builder =
         new AlterPartitionReassignmentsRequest.Builder(request.setTimeoutMs(DECISION_LIMIT_MS));
     for (long began = System.nanoTime(); System.nanoTime() - began < PATIENCE_NANOS; ) {
-      Answers<BalancerReport> any = reports.askAny(BalancerQuery.page(0, 0));
+      Responses<BalancerReport> any = reports.askAny(BalancerQuery.page(0, 0));
       Optional<AlterPartitionReassignmentsResponseData> decided =
           any.byNode().keySet().stream()
               .findFirst()

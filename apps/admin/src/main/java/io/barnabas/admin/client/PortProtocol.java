@@ -39,13 +39,13 @@ public enum PortProtocol {
   FOREIGN("the server there is not a broker");
 
   /** A running node answers sooner. A starting node may stay silent for long. */
-  private static final int ANSWER_LIMIT_MS = 300;
+  private static final int RESPONSE_LIMIT_MS = 300;
 
   /** An empty line in ASCII. A web server waits for one before it responds. */
   private static final int CORRELATION_ID = 0x0d0a0d0a;
 
   private static final int HEAD_BYTES = 8;
-  private static final int MAX_ANSWER_BYTES = 1 << 16;
+  private static final int MAX_RESPONSE_BYTES = 1 << 16;
   private static final int TLS_ALERT = 21;
   private static final int TLS_MAJOR_VERSION = 3;
   private static final int HTTP2_SETTINGS = 4;
@@ -72,7 +72,7 @@ public enum PortProtocol {
       throws IOException {
     try (Socket socket = new Socket()) {
       socket.connect(address, connectLimitMs);
-      socket.setSoTimeout(ANSWER_LIMIT_MS);
+      socket.setSoTimeout(RESPONSE_LIMIT_MS);
       return speaksTls ? UNASKED : ask(socket);
     }
   }
@@ -88,9 +88,9 @@ public enum PortProtocol {
         read += more;
         more = in.read(head, read, HEAD_BYTES - read);
       }
-      ByteBuffer answer = ByteBuffer.wrap(head);
-      int size = answer.getInt();
-      if (read == HEAD_BYTES && answer.getInt() == CORRELATION_ID) {
+      ByteBuffer response = ByteBuffer.wrap(head);
+      int size = response.getInt();
+      if (read == HEAD_BYTES && response.getInt() == CORRELATION_ID) {
         return served(in, size - Integer.BYTES);
       }
     } catch (SocketTimeoutException e) {
@@ -116,14 +116,14 @@ public enum PortProtocol {
 
   /** Brokers serve Metadata, controllers do not. */
   private static PortProtocol served(InputStream in, int bytes) throws IOException {
-    if (bytes < Short.BYTES + Integer.BYTES || bytes > MAX_ANSWER_BYTES) {
+    if (bytes < Short.BYTES + Integer.BYTES || bytes > MAX_RESPONSE_BYTES) {
       return FOREIGN;
     }
-    byte[] answer = in.readNBytes(bytes);
-    if (answer.length < bytes) {
+    byte[] response = in.readNBytes(bytes);
+    if (response.length < bytes) {
       throw new EOFException();
     }
-    ByteBuffer apis = ByteBuffer.wrap(answer).position(Short.BYTES + Integer.BYTES);
+    ByteBuffer apis = ByteBuffer.wrap(response).position(Short.BYTES + Integer.BYTES);
     while (apis.remaining() >= 3 * Short.BYTES) {
       if (apis.getShort() == ApiKeys.METADATA.id) {
         return BROKER;

@@ -91,55 +91,56 @@ public final class Reports implements AutoCloseable {
   }
 
   /** Asks all brokers at the same time. */
-  public <R> Answers<R> askAll(Query<R> query) {
+  public <R> Responses<R> askAll(Query<R> query) {
     List<Integer> asked = brokers().stream().map(Node::id).toList();
-    Answers<R> answers = ask(asked, query);
+    Responses<R> responses = ask(asked, query);
     List<Integer> joined = known.stream().map(Node::id).filter(id -> !asked.contains(id)).toList();
-    return Answers.merge(List.of(answers, ask(joined, query)));
+    return Responses.merge(List.of(responses, ask(joined, query)));
   }
 
-  public <R> Answers<R> ask(int node, Query<R> query) {
+  public <R> Responses<R> ask(int node, Query<R> query) {
     return ask(List.of(node), query);
   }
 
   /** Asks these brokers at the same time. */
-  public <R> Answers<R> ask(Collection<Integer> nodes, Query<R> query) {
+  public <R> Responses<R> ask(Collection<Integer> nodes, Query<R> query) {
     if (nodes.isEmpty()) {
-      return Answers.merge(List.of());
+      return Responses.merge(List.of());
     }
     if (!nodes.stream().allMatch(id -> find(id).isPresent())) {
       refresh();
     }
     List<Node> before = known;
-    Answers<R> answers = askAtOnce(nodes, query);
+    Responses<R> responses = askAtOnce(nodes, query);
     if (before.equals(known)
-        && answers.missing().stream().anyMatch(MissingNode::isSilent)
-        && answers.missing().size() == nodes.size()) {
+        && responses.missing().stream().anyMatch(MissingNode::isSilent)
+        && responses.missing().size() == nodes.size()) {
       refresh();
     }
     // A broker may have come back at another address.
     List<Integer> moved =
-        answers.missing().stream()
+        responses.missing().stream()
             .filter(MissingNode::isSilent)
             .map(MissingNode::node)
             .filter(id -> find(id).filter(now -> !before.contains(now)).isPresent())
             .toList();
     List<MissingNode> others =
-        answers.missing().stream().filter(each -> !moved.contains(each.node())).toList();
-    return Answers.merge(List.of(new Answers<>(answers.byNode(), others), askAtOnce(moved, query)));
+        responses.missing().stream().filter(each -> !moved.contains(each.node())).toList();
+    return Responses.merge(
+        List.of(new Responses<>(responses.byNode(), others), askAtOnce(moved, query)));
   }
 
   /** Asks one broker after the other, the likeliest first, until one gives a report or refuses. */
-  public <R> Answers<R> askAny(Query<R> query) {
-    List<Answers<R>> tried = new ArrayList<>();
+  public <R> Responses<R> askAny(Query<R> query) {
+    List<Responses<R>> tried = new ArrayList<>();
     for (Node node : likeliestFirst(brokers())) {
-      Answers<R> answer = askOne(node.id(), query);
+      Responses<R> answer = askOne(node.id(), query);
       tried.add(answer);
       if (answer.missing().stream().allMatch(each -> each.reason() == Reason.REFUSED)) {
         break;
       }
     }
-    return Answers.merge(tried);
+    return Responses.merge(tried);
   }
 
   /**
@@ -152,9 +153,9 @@ public final class Reports implements AutoCloseable {
     return find(node).flatMap(broker -> link(broker).send(request, SILENCE_LIMIT_MS, limitMs));
   }
 
-  private <R> Answers<R> askAtOnce(Collection<Integer> nodes, Query<R> query) {
+  private <R> Responses<R> askAtOnce(Collection<Integer> nodes, Query<R> query) {
     Executor threads = task -> Thread.ofVirtual().name("barnabas-query").start(task);
-    List<CompletableFuture<Answers<R>>> answers =
+    List<CompletableFuture<Responses<R>>> responses =
         nodes.stream()
             .distinct()
             .map(
@@ -163,17 +164,17 @@ public final class Reports implements AutoCloseable {
                         .thenApplyAsync(_ -> askOne(id, query), threads))
             .toList();
     try {
-      return Answers.merge(answers.stream().map(CompletableFuture::join).toList());
+      return Responses.merge(responses.stream().map(CompletableFuture::join).toList());
     } catch (CompletionException e) {
       throw e.getCause() instanceof RuntimeException cause ? cause : e;
     }
   }
 
-  private <R> Answers<R> askOne(int id, Query<R> query) {
+  private <R> Responses<R> askOne(int id, Query<R> query) {
     Optional<Node> node = find(id);
     if (node.isEmpty()) {
       String message = "Node %s is not a broker of this cluster.".formatted(id);
-      return Answers.of(new MissingNode(id, Reason.SILENT, "", message, OptionalLong.empty()));
+      return Responses.of(new MissingNode(id, Reason.SILENT, "", message, OptionalLong.empty()));
     }
     NodeLink link = link(node.get());
     try {
@@ -187,7 +188,7 @@ public final class Reports implements AutoCloseable {
         throw error.exception(response.get().errorMessage());
       }
       return OperationFields.response(response.get(), query)
-          .map(report -> Answers.of(id, report))
+          .map(report -> Responses.of(id, report))
           .orElseGet(() -> tooOld(id, link));
     } catch (UnsupportedVersionException e) {
       return tooOld(id, link);
@@ -201,15 +202,15 @@ public final class Reports implements AutoCloseable {
     }
   }
 
-  private static <R> Answers<R> tooOld(int id, NodeLink link) {
+  private static <R> Responses<R> tooOld(int id, NodeLink link) {
     String message =
         "Node %s cannot report this: it runs an older release, or Apache Kafka.".formatted(id);
     return missing(id, link, Reason.TOO_OLD, "", message);
   }
 
-  private static <R> Answers<R> missing(
+  private static <R> Responses<R> missing(
       int id, NodeLink link, Reason reason, String error, String message) {
-    return Answers.of(new MissingNode(id, reason, error, message, link.lastHeardMs()));
+    return Responses.of(new MissingNode(id, reason, error, message, link.lastHeardMs()));
   }
 
   private Optional<Node> find(int id) {

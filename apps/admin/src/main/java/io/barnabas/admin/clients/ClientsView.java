@@ -1,8 +1,8 @@
 package io.barnabas.admin.clients;
 
-import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.reports.Query;
 import io.barnabas.reports.clients.ClientKey;
 import io.barnabas.reports.clients.ClientReport;
@@ -49,10 +49,10 @@ public record ClientsView(
    *
    * @param limit the most clients
    */
-  public static ClientsView of(Answers<ClientsReport> answers, int limit) {
+  public static ClientsView of(Responses<ClientsReport> responses, int limit) {
     Map<ClientKey, SortedMap<Integer, ClientReport>> byClient = new LinkedHashMap<>();
     List<Failure> failures = new ArrayList<>();
-    answers
+    responses
         .byNode()
         .forEach(
             (node, report) -> {
@@ -70,7 +70,7 @@ public record ClientsView(
                 .limit(limit)
                 .toList(),
             Query.MAX_REPORT_BYTES);
-    Collection<ClientsReport> reports = answers.byNode().values();
+    Collection<ClientsReport> reports = responses.byNode().values();
     return new ClientsView(
         clients,
         failures.stream().limit(MAX_FAILURES).toList(),
@@ -78,6 +78,6 @@ public record ClientsView(
         clients.size() < byClient.size()
             || failures.size() > MAX_FAILURES
             || reports.stream().anyMatch(each -> each.omitted() + each.omittedFailures() > 0),
-        answers.missing());
+        responses.missing());
   }
 }

@@ -1,8 +1,8 @@
 package io.barnabas.admin.cluster;
 
-import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.balancer.moves.CopyProgress;
 import io.barnabas.reports.balancer.BalancerQuery;
 import io.barnabas.reports.balancer.BalancerReport;
@@ -75,16 +75,16 @@ public record BalancerView(
    * Asks all brokers.
    *
    * @return empty if the cluster has no balancer, as before an upgrade or with Apache Kafka
-   * @throws RuntimeException as {@link Answers#orThrow}, if none responds or all refuse
+   * @throws RuntimeException as {@link Responses#orThrow}, if none responds or all refuse
    */
   public static Optional<BalancerView> read(Reports reports, BalancerQuery query) {
-    Answers<BalancerReport> answers = reports.askAll(query);
-    if (answers.byNode().isEmpty()
-        && answers.missing().stream().anyMatch(it -> it.reason() == MissingNode.Reason.TOO_OLD)) {
+    Responses<BalancerReport> responses = reports.askAll(query);
+    if (responses.byNode().isEmpty()
+        && responses.missing().stream().anyMatch(it -> it.reason() == MissingNode.Reason.TOO_OLD)) {
       return Optional.empty();
     }
-    BalancerReport _ = answers.orThrow();
-    return of(answers.byNode());
+    BalancerReport _ = responses.orThrow();
+    return of(responses.byNode());
   }
 
   /** As {@link #read}, with the moves of all pages. */

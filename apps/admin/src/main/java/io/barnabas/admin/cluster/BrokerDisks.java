@@ -24,11 +24,11 @@ public record BrokerDisks(long bytes, List<String> failed, List<String> full) {
     full = List.copyOf(full);
   }
 
-  static BrokerDisks of(DescribeLogDirsResponse answer) {
+  static BrokerDisks of(DescribeLogDirsResponse response) {
     long bytes = 0;
     List<String> failed = new ArrayList<>();
     List<String> full = new ArrayList<>();
-    for (DescribeLogDirsResult directory : answer.data().results()) {
+    for (DescribeLogDirsResult directory : response.data().results()) {
       bytes +=
           directory.topics().stream()
               .flatMap(topic -> topic.partitions().stream())

@@ -1,8 +1,8 @@
 package io.barnabas.admin.cluster;
 
-import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.reports.balancer.BalancerQuery;
 import io.barnabas.reports.events.Event;
 import io.barnabas.reports.events.EventKind;
@@ -91,16 +91,16 @@ public record ClusterOverview(
       List<DiskReport> disks) {}
 
   private record Sources(
-      Answers<NodeReport> answers,
+      Responses<NodeReport> responses,
       NodeReport.Cluster cluster,
       QuorumView quorum,
       Map<Integer, Node> brokers,
       List<Event> events) {
     NodeView node(int id) {
       Optional<Node> broker = Optional.ofNullable(brokers.get(id));
-      Optional<NodeReport> report = Optional.ofNullable(answers.byNode().get(id));
+      Optional<NodeReport> report = Optional.ofNullable(responses.byNode().get(id));
       Optional<MissingNode> absence =
-          answers.missing().stream().filter(each -> each.node() == id).findFirst();
+          responses.missing().stream().filter(each -> each.node() == id).findFirst();
       NodeReport.Assignment assigned =
           cluster.assignments().stream()
               .filter(each -> each.node() == id)
@@ -138,18 +138,18 @@ public record ClusterOverview(
   /**
    * Asks all brokers.
    *
-   * @throws RuntimeException as {@link Answers#orThrow}, if none reports
+   * @throws RuntimeException as {@link Responses#orThrow}, if none reports
    */
   public static ClusterOverview read(Reports reports) {
-    Answers<NodeReport> answers = reports.askAll(new NodeQuery());
+    Responses<NodeReport> responses = reports.askAll(new NodeQuery());
     // Among equals, a node that knows an active controller is not cut off from the others.
     Map.Entry<Integer, NodeReport> newest =
-        answers.highest(
+        responses.highest(
             it ->
                 2 * it.cluster().metadataVersion()
                     + (it.cluster().activeController().isPresent() ? 1 : 0));
     NodeReport.Cluster cluster = newest.getValue().cluster();
-    QuorumView quorum = quorum(reports, newest.getKey(), cluster.activeController(), answers);
+    QuorumView quorum = quorum(reports, newest.getKey(), cluster.activeController(), responses);
     Map<Integer, Node> brokers =
         reports.brokers().stream().collect(Collectors.toMap(Node::id, each -> each));
     List<Event> events =
@@ -162,7 +162,7 @@ public record ClusterOverview(
                 .first()
                 .map(EventsReport::events)
                 .orElse(List.of());
-    Sources sources = new Sources(answers, cluster, quorum, brokers, events);
+    Sources sources = new Sources(responses, cluster, quorum, brokers, events);
     List<Integer> voters =
         quorum.voters().stream().map(QuorumView.Controller::id).sorted().toList();
     return new ClusterOverview(
@@ -176,24 +176,24 @@ public record ClusterOverview(
             quorum.sentence()),
         cluster.topics(),
         cluster.partitions(),
-        answers.byNode().values().stream().map(NodeReport::rates).reduce(Rates.NONE, Rates::plus),
+        responses.byNode().values().stream().map(NodeReport::rates).reduce(Rates.NONE, Rates::plus),
         Stream.concat(brokers.keySet().stream(), voters.stream())
             .distinct()
             .sorted()
             .map(sources::node)
             .toList(),
-        answers.missing(),
+        responses.missing(),
         BalancerView.of(
-            reports.ask(answers.byNode().keySet(), BalancerQuery.page(0, MOST_MOVES)).byNode()));
+            reports.ask(responses.byNode().keySet(), BalancerQuery.page(0, MOST_MOVES)).byNode()));
   }
 
   private static QuorumView quorum(
-      Reports reports, int node, OptionalInt active, Answers<NodeReport> answers) {
+      Reports reports, int node, OptionalInt active, Responses<NodeReport> responses) {
     int limitMs;
-    if (active.isPresent() && answers.byNode().containsKey(active.getAsInt())) {
+    if (active.isPresent() && responses.byNode().containsKey(active.getAsInt())) {
       limitMs = QUORUM_LIMIT_MS;
     } else {
-      limitMs = DOUBTFUL_QUORUM_LIMIT_MS / (answers.missing().isEmpty() ? 1 : 4);
+      limitMs = DOUBTFUL_QUORUM_LIMIT_MS / (responses.missing().isEmpty() ? 1 : 4);
     }
     return reports
         .request(node, QuorumView.request(), limitMs)

@@ -1,8 +1,8 @@
 package io.barnabas.admin.cluster;
 
-import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.reports.node.SamplesQuery;
 import io.barnabas.reports.node.SamplesReport;
 import java.util.ArrayList;
@@ -20,18 +20,18 @@ public record ClusterSamples(List<NodeSamples> nodes, List<MissingNode> missing)
    * Asks all brokers.
    *
    * @param afterMs leaves out the samples up to this time
-   * @throws RuntimeException as {@link Answers#orThrow}, if none reports
+   * @throws RuntimeException as {@link Responses#orThrow}, if none reports
    */
   public static ClusterSamples read(Reports reports, long afterMs) {
     int limit = Math.max(1, MAX_SAMPLES / Math.max(1, reports.brokers().size()));
-    Answers<SamplesReport> answers = reports.askAll(new SamplesQuery(afterMs, limit));
-    SamplesReport _ = answers.orThrow();
+    Responses<SamplesReport> responses = reports.askAll(new SamplesQuery(afterMs, limit));
+    SamplesReport _ = responses.orThrow();
     List<NodeSamples> nodes = new ArrayList<>();
-    answers
+    responses
         .byNode()
         .forEach(
             (node, report) ->
                 nodes.add(new NodeSamples(node, report.intervalMs(), report.samples())));
-    return new ClusterSamples(nodes, answers.missing());
+    return new ClusterSamples(nodes, responses.missing());
   }
 }

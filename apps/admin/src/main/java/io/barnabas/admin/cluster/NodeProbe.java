@@ -55,7 +55,7 @@ public final class NodeProbe implements Closeable {
    * The limit for requests that a running node answers from its memory. The deadline does not cut
    * these short: the command has nothing to show without them.
    */
-  private static final int ANSWER_LIMIT_MS = 5_000;
+  private static final int RESPONSE_LIMIT_MS = 5_000;
 
   /** Most elections end within this time, and so do not look like a lost majority. */
   private static final long ELECTION_LIMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
@@ -134,7 +134,7 @@ public final class NodeProbe implements Closeable {
   }
 
   private void connect(NodeClient by) {
-    int limitMs = port == PortProtocol.BROKER ? ANSWER_LIMIT_MS : deadline.beginWait();
+    int limitMs = port == PortProtocol.BROKER ? RESPONSE_LIMIT_MS : deadline.beginWait();
     if (by.connect(List.of(node), limitMs).isEmpty()) {
       throw silence();
     }
@@ -160,7 +160,7 @@ public final class NodeProbe implements Closeable {
         new DescribeClusterRequestData().setIncludeFencedBrokers(true);
     try {
       return ((DescribeClusterResponse)
-              client.ask(node, new DescribeClusterRequest.Builder(request), ANSWER_LIMIT_MS))
+              client.ask(node, new DescribeClusterRequest.Builder(request), RESPONSE_LIMIT_MS))
           .data();
     } catch (IOException e) {
       throw silence();
@@ -170,7 +170,8 @@ public final class NodeProbe implements Closeable {
   MetadataResponse topics() {
     try {
       var response =
-          (MetadataResponse) client.ask(node, MetadataRequest.Builder.allTopics(), ANSWER_LIMIT_MS);
+          (MetadataResponse)
+              client.ask(node, MetadataRequest.Builder.allTopics(), RESPONSE_LIMIT_MS);
       if (response.errorCounts().containsKey(Errors.MESSAGE_TOO_LARGE)) {
         throw Errors.MESSAGE_TOO_LARGE.exception("The partitions exceed the console's limit.");
       }

@@ -100,26 +100,26 @@ public record QuorumView(
    *
    * @throws AdminException if the ACLs do not let this client ask
    */
-  static QuorumView of(DescribeQuorumResponseData answer) {
-    if (answer.errorCode() == Errors.CLUSTER_AUTHORIZATION_FAILED.code()) {
+  static QuorumView of(DescribeQuorumResponseData response) {
+    if (response.errorCode() == Errors.CLUSTER_AUTHORIZATION_FAILED.code()) {
       throw new AdminException(
           "The ACLs do not let this user describe the cluster. Authenticate as another user with"
               + " --client-config.",
           Errors.CLUSTER_AUTHORIZATION_FAILED.exception());
     }
-    if (answer.topics().isEmpty() || answer.topics().getFirst().partitions().isEmpty()) {
+    if (response.topics().isEmpty() || response.topics().getFirst().partitions().isEmpty()) {
       return without(State.UNKNOWN);
     }
-    PartitionData partition = answer.topics().getFirst().partitions().getFirst();
-    State state = state(Errors.forCode(answer.errorCode()), partition);
+    PartitionData partition = response.topics().getFirst().partitions().getFirst();
+    State state = state(Errors.forCode(response.errorCode()), partition);
     Map<Integer, String> addresses = new HashMap<>();
-    for (DescribeQuorumResponseData.Node node : answer.nodes()) {
+    for (DescribeQuorumResponseData.Node node : response.nodes()) {
       for (Listener listener : node.listeners()) {
         addresses.putIfAbsent(node.nodeId(), listener.host() + ":" + listener.port());
       }
     }
     boolean isLed = state == State.LED;
-    String message = answer.errorMessage();
+    String message = response.errorMessage();
     return new QuorumView(
         state,
         message == null ? "" : message,
@@ -127,9 +127,11 @@ public record QuorumView(
         partition.leaderEpoch(),
         controllers(partition.currentVoters(), addresses, isLed),
         controllers(partition.observers(), addresses, isLed),
-        UpgradeProgress.in(answer),
-        IntendedVoters.in(answer),
-        TaggedField.CONTROLLER_TASKS.find(answer).map(json -> Json.read(json, TasksReport.class)));
+        UpgradeProgress.in(response),
+        IntendedVoters.in(response),
+        TaggedField.CONTROLLER_TASKS
+            .find(response)
+            .map(json -> Json.read(json, TasksReport.class)));
   }
 
   private static State state(Errors error, PartitionData partition) {

@@ -1,7 +1,7 @@
 package io.barnabas.admin.events;
 
-import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.admin.explain.Unknown;
 import io.barnabas.reports.events.Event;
 import io.barnabas.reports.events.EventsQuery;
@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.apache.kafka.common.Node;
 
 /** The controller's events, of which every broker has a copy. */
-public record ClusterHistory(Answers<EventsReport> answers) {
+public record ClusterHistory(Responses<EventsReport> responses) {
   /** A broker that is cut off from the controllers has an old copy, so several are asked. */
   private static final int COPIES = 3;
 
@@ -23,12 +23,12 @@ public record ClusterHistory(Answers<EventsReport> answers) {
             .map(Node::id)
             .limit(COPIES)
             .toList();
-    Answers<EventsReport> answers = reports.ask(some, query);
-    return new ClusterHistory(answers.byNode().isEmpty() ? reports.askAny(query) : answers);
+    Responses<EventsReport> responses = reports.ask(some, query);
+    return new ClusterHistory(responses.byNode().isEmpty() ? reports.askAny(query) : responses);
   }
 
   Optional<EventsReport> newest() {
-    return answers.byNode().values().stream().max(Comparator.comparingLong(EventsReport::cursor));
+    return responses.byNode().values().stream().max(Comparator.comparingLong(EventsReport::cursor));
   }
 
   /** Oldest first. */
@@ -43,6 +43,6 @@ public record ClusterHistory(Answers<EventsReport> answers) {
                 report.unavailable().stream()
                     .map(sentence -> new Unknown(Unknown.Reason.NO_HISTORY, sentence))
                     .toList())
-        .orElseGet(() -> Unknown.of(answers.missing()));
+        .orElseGet(() -> Unknown.of(responses.missing()));
   }
 }

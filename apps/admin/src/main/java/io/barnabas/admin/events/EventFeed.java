@@ -1,8 +1,8 @@
 package io.barnabas.admin.events;
 
 import io.barnabas.admin.InvalidArgumentException;
-import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.admin.explain.Unknown;
 import io.barnabas.reports.events.Event;
 import io.barnabas.reports.events.EventsQuery;
@@ -71,16 +71,19 @@ public final class EventFeed {
         filter.includesCluster()
             ? Optional.of(ClusterHistory.read(reports, clusterQuery(limit, follows)))
             : Optional.empty();
-    Optional<Answers<GroupEventsReport>> groups =
+    Optional<Responses<GroupEventsReport>> groups =
         filter.includesGroups()
             ? Optional.of(reports.askAll(groupQuery(limit, follows)))
             : Optional.empty();
     if (!follows) {
-      cluster.<Answers<?>>map(ClusterHistory::answers).or(() -> groups).ifPresent(Answers::orThrow);
+      cluster
+          .<Responses<?>>map(ClusterHistory::responses)
+          .or(() -> groups)
+          .ifPresent(Responses::orThrow);
     }
     List<EventList> parts = new ArrayList<>();
     cluster.ifPresent(history -> parts.add(take(history, follows)));
-    groups.ifPresent(answers -> parts.add(take(answers)));
+    groups.ifPresent(responses -> parts.add(take(responses)));
     return new EventList(
         byTime(parts.stream().map(EventList::events).toList()),
         parts.stream().anyMatch(EventList::more),
@@ -123,14 +126,14 @@ public final class EventFeed {
   }
 
   /** During a failover, the old and the new coordinator may both report an event. */
-  private EventList take(Answers<GroupEventsReport> answers) {
-    List<GroupEventsReport> all = List.copyOf(answers.byNode().values());
+  private EventList take(Responses<GroupEventsReport> responses) {
+    List<GroupEventsReport> all = List.copyOf(responses.byNode().values());
     all.forEach(each -> each.cursor().forEach((id, at) -> groupCursors.merge(id, at, Math::max)));
     Set<Event> seen = new HashSet<>();
     return new EventList(
         byTime(all.stream().map(it -> it.events().stream().filter(seen::add).toList()).toList()),
         all.stream().anyMatch(GroupEventsReport::more),
-        Unknown.of(answers.missing()));
+        Unknown.of(responses.missing()));
   }
 
   /**

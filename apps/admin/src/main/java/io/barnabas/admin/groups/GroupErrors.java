@@ -17,8 +17,8 @@ final class GroupErrors {
    * @throws AdminException if there is no such group, or if the request needs a group without
    *     members
    */
-  static <T> T await(String group, KafkaFuture<T> answer) {
-    return about(group, () -> Blocking.await(answer));
+  static <T> T await(String group, KafkaFuture<T> response) {
+    return about(group, () -> Blocking.await(response));
   }
 
   /** The same for a result that takes several requests. */

@@ -1,10 +1,10 @@
 package io.barnabas.admin.groups;
 
 import io.barnabas.admin.InvalidArgumentException;
-import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.reports.groups.GroupsQuery;
 import io.barnabas.reports.groups.GroupsReport;
 import io.barnabas.reports.groups.LagTrend;
@@ -107,10 +107,10 @@ public record GroupList(int total, List<Row> groups, int omitted, List<MissingNo
     }
     Optional<String> topic = page.topic().filter(name -> !name.isEmpty());
     GroupsQuery query = new GroupsQuery(page.search(), topic);
-    Answers<GroupsReport> answers = reports.askAll(query);
+    Responses<GroupsReport> responses = reports.askAll(query);
     // While a coordinator moves, two nodes may list a group.
     Map<String, Listed> byName = new TreeMap<>();
-    answers
+    responses
         .byNode()
         .forEach(
             (node, report) ->
@@ -132,8 +132,8 @@ public record GroupList(int total, List<Row> groups, int omitted, List<MissingNo
     return new GroupList(
         all.size(),
         shown.isEmpty() ? List.of() : rows(admin, client, shown, topic, judge),
-        answers.byNode().values().stream().mapToInt(GroupsReport::omitted).sum(),
-        answers.missing());
+        responses.byNode().values().stream().mapToInt(GroupsReport::omitted).sum(),
+        responses.missing());
   }
 
   private static List<Row> rows(

@@ -1,9 +1,9 @@
 package io.barnabas.admin.groups;
 
-import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.admin.queues.DeadLetterTopic;
 import io.barnabas.admin.queues.QueueProgress;
 import io.barnabas.admin.queues.QueueView;
@@ -39,7 +39,7 @@ final class GroupReader {
   private final Admin admin;
   private final Reports reports;
   private final ConsumerGroupDescription group;
-  private final Answers<GroupReport> answers;
+  private final Responses<GroupReport> responses;
   private final Map<TopicPartition, Long> committed;
   private final UnreadRecords unread;
   private final Optional<QueueProgress> queue;
@@ -69,10 +69,10 @@ final class GroupReader {
       // Some clients commit a negative offset. Kafka's client reports such a partition without one.
       known.addAll(offsets.keySet());
     }
-    answers = reports.ask(group.coordinator().id(), new GroupQuery(group.groupId()));
+    responses = reports.ask(group.coordinator().id(), new GroupQuery(group.groupId()));
     Set<String> topics = new HashSet<>();
     known.forEach(id -> topics.add(id.topic()));
-    for (GroupReport report : answers.byNode().values()) {
+    for (GroupReport report : responses.byNode().values()) {
       topics.addAll(report.topics());
       report.members().forEach(member -> reported.put(member.id(), member));
       for (GroupReport.Commit commit : report.commits()) {
@@ -115,7 +115,7 @@ final class GroupReader {
             .sorted(PartitionOffsets.ORDER)
             .map(id -> partition(id, agesMs))
             .toList();
-    Optional<GroupReport> report = answers.first();
+    Optional<GroupReport> report = responses.first();
     List<LagSample> samples = report.map(GroupReport::samples).orElse(List.of());
     LedPartitions mayBeHeld = unread.readable().only(id -> unreadIn(id) > 0);
     return new GroupView(
@@ -148,7 +148,7 @@ final class GroupReader {
   private List<MissingNode> missing() {
     Map<Integer, MissingNode> byNode = new TreeMap<>();
     queue.ifPresent(progress -> progress.missing().forEach(each -> byNode.put(each.node(), each)));
-    answers.missing().forEach(each -> byNode.put(each.node(), each));
+    responses.missing().forEach(each -> byNode.put(each.node(), each));
     return List.copyOf(byNode.values());
   }
 

@@ -1,9 +1,9 @@
 package io.barnabas.admin.groups;
 
-import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.reports.groups.GroupsQuery;
 import io.barnabas.reports.groups.GroupsReport;
 import io.barnabas.reports.json.Json;
@@ -36,17 +36,17 @@ public final class GroupTable {
       return List.of();
     }
     GroupsQuery all = new GroupsQuery(Optional.empty(), Optional.empty());
-    Answers<GroupsReport> answers = reports.askAll(all);
+    Responses<GroupsReport> responses = reports.askAll(all);
     Map<String, Integer> coordinators = new HashMap<>();
-    answers
+    responses
         .byNode()
         .forEach(
             (node, report) -> report.groups().forEach(it -> coordinators.put(it.group(), node)));
     // Kafka lists groups that the caller may not describe. A request for their offsets would be
     // refused, and audited as a refusal.
     boolean reportsAll =
-        answers.missing().stream().noneMatch(it -> it.reason() == MissingNode.Reason.TOO_OLD)
-            && answers.byNode().values().stream().allMatch(it -> it.omitted() == 0);
+        responses.missing().stream().noneMatch(it -> it.reason() == MissingNode.Reason.TOO_OLD)
+            && responses.byNode().values().stream().allMatch(it -> it.omitted() == 0);
     Map<String, OptionalLong> lags =
         lags(
             admin,

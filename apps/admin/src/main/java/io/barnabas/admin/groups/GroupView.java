@@ -119,9 +119,9 @@ public record GroupView(
         group, admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata());
   }
 
-  static Map<TopicPartition, Long> offsets(Map<TopicPartition, OffsetAndMetadata> answers) {
-    return answers.entrySet().stream()
-        .filter(answer -> answer.getValue() != null)
-        .collect(Collectors.toMap(Map.Entry::getKey, answer -> answer.getValue().offset()));
+  static Map<TopicPartition, Long> offsets(Map<TopicPartition, OffsetAndMetadata> responses) {
+    return responses.entrySet().stream()
+        .filter(response -> response.getValue() != null)
+        .collect(Collectors.toMap(Map.Entry::getKey, response -> response.getValue().offset()));
   }
 }

@@ -2,8 +2,8 @@ package io.barnabas.admin.mirror;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.InvalidArgumentException;
-import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.mirror.commands.MirrorRules;
 import io.barnabas.reports.mirror.MirrorsQuery;
 import io.barnabas.reports.mirror.MirrorsReport;
@@ -27,12 +27,12 @@ public record Mirrors(List<MirrorView> mirrors) {
   /**
    * Asks all brokers.
    *
-   * @throws RuntimeException as {@link Answers#orThrow}, if none reports
+   * @throws RuntimeException as {@link Responses#orThrow}, if none reports
    */
   public static Mirrors read(Reports reports, MirrorsQuery query) {
-    Answers<MirrorsReport> answers = reports.askAll(query);
-    MirrorsReport _ = answers.orThrow();
-    return of(reports, query, answers);
+    Responses<MirrorsReport> responses = reports.askAll(query);
+    MirrorsReport _ = responses.orThrow();
+    return of(reports, query, responses);
   }
 
   /** Asks some brokers. There are no mirrors if none of them reports. */
@@ -66,7 +66,7 @@ public record Mirrors(List<MirrorView> mirrors) {
   }
 
   private static Mirrors of(
-      Reports reports, MirrorsQuery query, Answers<MirrorsReport> firstPages) {
+      Reports reports, MirrorsQuery query, Responses<MirrorsReport> firstPages) {
     List<MirrorsReport> whole = new ArrayList<>();
     firstPages
         .byNode()

@@ -1,9 +1,9 @@
 package io.barnabas.admin.queues;
 
 import io.barnabas.admin.Outcomes;
-import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.reports.queues.QueuePartition;
 import io.barnabas.reports.queues.QueuesQuery;
 import io.barnabas.reports.queues.QueuesReport;
@@ -35,10 +35,10 @@ public record QueueProgress(
 
   public static QueueProgress read(Admin admin, Reports reports, String group) {
     Outcomes<ShareOffsets> stored = ShareOffsets.ask(admin, List.of(group));
-    Answers<QueuesReport> answers = reports.askAll(new QueuesQuery(Optional.of(group), false));
+    Responses<QueuesReport> responses = reports.askAll(new QueuesQuery(Optional.of(group), false));
     // While a leader moves, two nodes may report a partition.
     Map<TopicPartition, QueuePartition> loaded =
-        answers.byNode().values().stream()
+        responses.byNode().values().stream()
             .flatMap(report -> report.partitions().stream())
             .collect(
                 Collectors.toMap(
@@ -49,10 +49,10 @@ public record QueueProgress(
       return new QueueProgress(
           join(stored.await(group), loaded),
           loaded,
-          answers.missing(),
-          answers.byNode().values().stream().noneMatch(QueuesReport::truncated));
+          responses.missing(),
+          responses.byNode().values().stream().noneMatch(QueuesReport::truncated));
     } catch (TimeoutException e) {
-      return new QueueProgress(join(ShareOffsets.NONE, loaded), loaded, answers.missing(), false);
+      return new QueueProgress(join(ShareOffsets.NONE, loaded), loaded, responses.missing(), false);
     }
   }
 

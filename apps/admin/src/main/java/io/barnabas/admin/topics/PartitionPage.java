@@ -1,8 +1,8 @@
 package io.barnabas.admin.topics;
 
-import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.reports.events.CausesQuery;
 import io.barnabas.reports.events.Event;
 import io.barnabas.reports.replicas.PartitionsQuery;
@@ -32,18 +32,19 @@ public record PartitionPage(
    * Asks all brokers.
    *
    * @throws UnknownTopicOrPartitionException if the query's topic does not exist
-   * @throws RuntimeException as {@link Answers#orThrow}, if no broker reports
+   * @throws RuntimeException as {@link Responses#orThrow}, if no broker reports
    */
   public static PartitionPage read(Reports reports, PartitionsQuery query) {
-    Answers<PartitionsReport> answers = reports.askAll(query);
-    Map.Entry<Integer, PartitionsReport> entry = answers.highest(PartitionsReport::metadataVersion);
+    Responses<PartitionsReport> responses = reports.askAll(query);
+    Map.Entry<Integer, PartitionsReport> entry =
+        responses.highest(PartitionsReport::metadataVersion);
     PartitionsReport newest = entry.getValue();
     if (query.topic().isPresent() && newest.topic().isEmpty()) {
       throw new UnknownTopicOrPartitionException("There is no such topic.");
     }
     Map<TopicPartition, Map<Integer, PartitionsReport.Partition>> byNode = new HashMap<>();
     Optional<TopicReport> topic = newest.topic();
-    for (Map.Entry<Integer, PartitionsReport> each : answers.byNode().entrySet()) {
+    for (Map.Entry<Integer, PartitionsReport> each : responses.byNode().entrySet()) {
       for (PartitionsReport.Partition partition : each.getValue().partitions()) {
         byNode.computeIfAbsent(id(partition), _ -> new HashMap<>()).put(each.getKey(), partition);
       }
@@ -66,7 +67,7 @@ public record PartitionPage(
                         byNode.getOrDefault(id(each), Map.of()),
                         events.getOrDefault(id(each), List.of())))
             .toList(),
-        answers.missing());
+        responses.missing());
   }
 
   /**

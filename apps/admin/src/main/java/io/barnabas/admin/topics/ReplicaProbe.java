@@ -30,7 +30,7 @@ import org.apache.kafka.common.requests.ListOffsetsResponse;
  * without records. Not thread-safe.
  */
 public final class ReplicaProbe implements Closeable {
-  private static final int ANSWER_LIMIT_MS = 2_000;
+  private static final int RESPONSE_LIMIT_MS = 2_000;
   private static final int MAX_BYTES = 1;
 
   private final NodeClient client;
@@ -93,7 +93,8 @@ public final class ReplicaProbe implements Closeable {
         ListOffsetsRequest.Builder.forReplica(
                 ApiKeys.LIST_OFFSETS.latestVersion(), ListOffsetsRequest.DEBUGGING_REPLICA_ID)
             .setTargetTimes(List.of(asked));
-    ListOffsetsResponse response = (ListOffsetsResponse) client.ask(node, request, ANSWER_LIMIT_MS);
+    ListOffsetsResponse response =
+        (ListOffsetsResponse) client.ask(node, request, RESPONSE_LIMIT_MS);
     Map<Integer, ListOffsetsPartitionResponse> ends = new LinkedHashMap<>();
     response.topics().stream()
         .flatMap(each -> each.partitions().stream())
@@ -128,7 +129,7 @@ public final class ReplicaProbe implements Closeable {
     FetchRequest.Builder request =
         FetchRequest.Builder.forConsumer(ApiKeys.FETCH.latestVersion(), 0, 0, asked)
             .setMaxBytes(MAX_BYTES);
-    FetchResponse response = (FetchResponse) client.ask(node, request, ANSWER_LIMIT_MS);
+    FetchResponse response = (FetchResponse) client.ask(node, request, RESPONSE_LIMIT_MS);
     response.data().responses().stream()
         .flatMap(each -> each.partitions().stream())
         .filter(each -> each.errorCode() == Errors.NONE.code())

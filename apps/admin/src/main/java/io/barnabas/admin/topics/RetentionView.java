@@ -1,8 +1,8 @@
 package io.barnabas.admin.topics;
 
-import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.reports.replicas.PartitionRetention;
 import io.barnabas.reports.replicas.RetentionQuery;
 import io.barnabas.reports.replicas.RetentionReport;
@@ -23,12 +23,12 @@ public record RetentionView(
   /**
    * Asks all brokers.
    *
-   * @throws RuntimeException as {@link Answers#orThrow}, if none reports
+   * @throws RuntimeException as {@link Responses#orThrow}, if none reports
    */
   public static RetentionView read(Reports reports, RetentionQuery query) {
-    Answers<RetentionReport> answers = reports.askAll(query);
-    long timeMs = answers.orThrow().timeMs();
-    Collection<RetentionReport> all = answers.byNode().values();
+    Responses<RetentionReport> responses = reports.askAll(query);
+    long timeMs = responses.orThrow().timeMs();
+    Collection<RetentionReport> all = responses.byNode().values();
     List<PartitionRetention> largest =
         all.stream()
             .flatMap(each -> each.partitions().stream())
@@ -39,6 +39,6 @@ public record RetentionView(
             .limit(MAX_PARTITIONS)
             .toList();
     int total = all.stream().mapToInt(each -> each.partitions().size() + each.omitted()).sum();
-    return new RetentionView(timeMs, largest, total - largest.size(), answers.missing());
+    return new RetentionView(timeMs, largest, total - largest.size(), responses.missing());
   }
 }

@@ -1,9 +1,9 @@
 package io.barnabas.admin.topics;
 
 import io.barnabas.admin.InvalidArgumentException;
-import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.reports.node.PartitionCounts;
 import io.barnabas.reports.replicas.TopicReport;
 import io.barnabas.reports.replicas.TopicsQuery;
@@ -59,33 +59,33 @@ public record TopicList(
    * Asks all brokers.
    *
    * @param hasOtherProblem than those of partitions, for the order
-   * @throws RuntimeException as {@link Answers#orThrow}, if none reports
+   * @throws RuntimeException as {@link Responses#orThrow}, if none reports
    */
   public static TopicList read(
       Reports reports, Selection selection, Predicate<TopicReport> hasOtherProblem) {
     List<TopicReport> all = new ArrayList<>();
     Map<Integer, MissingNode> missing = new TreeMap<>();
-    Answers<TopicsReport> answers = reports.askAll(new TopicsQuery(selection.contains(), ""));
+    Responses<TopicsReport> responses = reports.askAll(new TopicsQuery(selection.contains(), ""));
     while (true) {
-      answers.missing().forEach(each -> missing.put(each.node(), each));
-      Map.Entry<Integer, TopicsReport> newest = answers.highest(TopicsReport::metadataVersion);
-      all.addAll(sums(answers, newest.getKey(), newest.getValue()));
+      responses.missing().forEach(each -> missing.put(each.node(), each));
+      Map.Entry<Integer, TopicsReport> newest = responses.highest(TopicsReport::metadataVersion);
+      all.addAll(sums(responses, newest.getKey(), newest.getValue()));
       int omitted = newest.getValue().omitted();
       if (omitted == 0 || all.size() >= MAX_TOPICS) {
         return page(all, selection, hasOtherProblem, omitted, List.copyOf(missing.values()));
       }
-      answers =
+      responses =
           reports.ask(
-              answers.byNode().keySet(),
+              responses.byNode().keySet(),
               new TopicsQuery(selection.contains(), all.getLast().topic()));
     }
   }
 
   private static Collection<TopicReport> sums(
-      Answers<TopicsReport> answers, int newestNode, TopicsReport newest) {
+      Responses<TopicsReport> responses, int newestNode, TopicsReport newest) {
     Map<String, TopicReport> sums = new LinkedHashMap<>();
     newest.topics().forEach(each -> sums.put(each.topic(), each));
-    answers
+    responses
         .byNode()
         .forEach(
             (node, report) -> {

@@ -146,9 +146,9 @@ public record TransactionSummary(
 
   /** Empty if the coordinator has forgotten it meanwhile. */
   static Optional<TransactionDescription> describe(Admin admin, String id) {
-    DescribeTransactionsResult answer = admin.describeTransactions(List.of(id));
+    DescribeTransactionsResult response = admin.describeTransactions(List.of(id));
     try {
-      return Optional.of(Blocking.await(answer.description(id)));
+      return Optional.of(Blocking.await(response.description(id)));
     } catch (TransactionalIdNotFoundException e) {
       return Optional.empty();
     }

@@ -35,9 +35,9 @@ class OldBrokerTest {
       Properties config = new Properties();
       config.put("bootstrap.servers", "127.0.0.1:" + server.getLocalPort());
       try (Reports reports = new Reports(config)) {
-        for (Answers<?> answers :
+        for (Responses<?> responses :
             List.of(reports.ask(ID, new GroupQuery("g")), reports.askAny(EventsQuery.latest(1)))) {
-          assertThat(answers.missing())
+          assertThat(responses.missing())
               .map(node -> node.node() + " " + node.reason())
               .containsExactly(ID + " TOO_OLD");
         }

@@ -114,7 +114,7 @@ class ClusterAdviceTest {
 
   @Test
   void failedAndFullDisksAreNamed() {
-    DescribeLogDirsResponseData answer =
+    DescribeLogDirsResponseData response =
         new DescribeLogDirsResponseData()
             .setResults(
                 List.of(
@@ -124,7 +124,7 @@ class ClusterAdviceTest {
                     disk("/unknown", -1, -1)));
     Member member =
         member(
-            1, Member.State.OK, Optional.of(BrokerDisks.of(new DescribeLogDirsResponse(answer))));
+            1, Member.State.OK, Optional.of(BrokerDisks.of(new DescribeLogDirsResponse(response))));
     assertThat(ClusterAdvice.of(view(quorum(State.LED), topic("t", 2), member)))
         .containsExactly(
             "Replace the failed disk of /failed on node 1, and restart the node.",

@@ -56,8 +56,8 @@ class SilentNodesTest {
           Socket toFrozen = frozen.accept().socket()) {
         toSlow.getOutputStream().write(0); // The first byte of the answer's length.
         toFrozen.getInputStream().readAllBytes(); // Returns when the client gives this node up.
-        byte[] answer = answerToApiVersions(toSlow);
-        toSlow.getOutputStream().write(answer, 1, answer.length - 1);
+        byte[] response = answerToApiVersions(toSlow);
+        toSlow.getOutputStream().write(response, 1, response.length - 1);
         assertThat(connected.join()).containsExactly(nodes.getFirst());
       }
     }
@@ -66,15 +66,15 @@ class SilentNodesTest {
   private static byte[] answerToApiVersions(Socket client) throws IOException {
     DataInputStream in = new DataInputStream(client.getInputStream());
     RequestHeader request = RequestHeader.parse(ByteBuffer.wrap(in.readNBytes(in.readInt())));
-    ByteBuffer answer =
+    ByteBuffer response =
         RequestUtils.serialize(
             new ResponseHeaderData().setCorrelationId(request.correlationId()),
             (short) 0,
             new ApiVersionsResponseData(),
             request.apiVersion());
-    return ByteBuffer.allocate(Integer.BYTES + answer.remaining())
-        .putInt(answer.remaining())
-        .put(answer)
+    return ByteBuffer.allocate(Integer.BYTES + response.remaining())
+        .putInt(response.remaining())
+        .put(response)
         .array();
   }
 

@@ -71,15 +71,15 @@ record Addresses(List<String> all) {
    */
   Found awaitBroker(boolean speaksTls) {
     List<InetSocketAddress> targets = all.stream().map(Addresses::address).toList();
-    BlockingQueue<Found> answers = new LinkedBlockingQueue<>();
+    BlockingQueue<Found> responses = new LinkedBlockingQueue<>();
     for (int i = 0; i < targets.size(); i++) {
       int index = i;
-      Thread.ofVirtual().start(() -> answers.add(look(index, targets.get(index), speaksTls)));
+      Thread.ofVirtual().start(() -> responses.add(look(index, targets.get(index), speaksTls)));
     }
     Map<Integer, String> problems = new TreeMap<>();
     boolean isSomethingThere = false;
     while (problems.size() < targets.size()) {
-      Found found = take(answers);
+      Found found = take(responses);
       if (found.problem().isEmpty()) {
         return found;
       }
@@ -109,9 +109,9 @@ record Addresses(List<String> all) {
     }
   }
 
-  private static Found take(BlockingQueue<Found> answers) {
+  private static Found take(BlockingQueue<Found> responses) {
     try {
-      return answers.take();
+      return responses.take();
     } catch (InterruptedException e) {
       throw new IllegalStateException("the program never interrupts a thread", e);
     }

@@ -66,21 +66,22 @@ class AddressesTest {
     }
   }
 
-  private static PortProtocol at(byte[] answer) throws Exception {
+  private static PortProtocol at(byte[] response) throws Exception {
     try (ServerSocket server = server()) {
-      CompletableFuture<Void> answered = CompletableFuture.runAsync(() -> answer(server, answer));
+      CompletableFuture<Void> responded =
+          CompletableFuture.runAsync(() -> respond(server, response));
       PortProtocol port = PortProtocol.at(address(server), 60_000, false);
-      answered.join();
+      responded.join();
       return port;
     }
   }
 
-  private static void answer(ServerSocket server, byte[] answer) {
+  private static void respond(ServerSocket server, byte[] response) {
     try (Socket client = server.accept()) {
       // All of it, or the system would end the connection before the answer is read.
       int size = client.getInputStream().readNBytes(4)[3];
       client.getInputStream().readNBytes(size);
-      client.getOutputStream().write(answer);
+      client.getOutputStream().write(response);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

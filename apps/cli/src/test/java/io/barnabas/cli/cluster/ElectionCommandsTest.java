@@ -77,7 +77,7 @@ class ElectionCommandsTest {
           new TopicPartition("orders", number),
           Optional.of(Errors.PREFERRED_LEADER_NOT_AVAILABLE.exception()));
     }
-    InvocationHandler answers =
+    InvocationHandler responses =
         (_, method, _) -> {
           Class<?> type = method.getReturnType();
           return switch (method.getName()) {
@@ -89,7 +89,8 @@ class ElectionCommandsTest {
           };
         };
     return (Admin)
-        Proxy.newProxyInstance(Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, answers);
+        Proxy.newProxyInstance(
+            Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, responses);
   }
 
   /** The results of Kafka's admin client have no public constructors. */

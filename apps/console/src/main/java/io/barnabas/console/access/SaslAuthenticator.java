@@ -95,14 +95,14 @@ record SaslAuthenticator(Clock clock, NodeParts node, List<String> listeners, Ra
     switch (credentials) {
       case Token given -> {
         byte[] message = ("n,,\1auth=Bearer " + given.token().value() + "\1\1").getBytes(UTF_8);
-        exchange.answer(message, message.length);
+        exchange.respond(message, message.length);
       }
       case UserPassword given -> {
         SaslClient client = new SaslUser(mechanism, given.user(), given.password()).begin();
         byte[] challenge = new byte[0];
         while (!exchange.isComplete()) {
           byte[] message = client.evaluateChallenge(challenge);
-          challenge = exchange.answer(message, message.length);
+          challenge = exchange.respond(message, message.length);
         }
       }
     }

@@ -1,7 +1,7 @@
 package io.barnabas.console.api;
 
 import io.barnabas.admin.InvalidArgumentException;
-import io.barnabas.admin.client.Answers;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.admin.clients.ClientView;
 import io.barnabas.admin.clients.ClientsView;
 import io.barnabas.console.endpoint.Caller;
@@ -52,10 +52,10 @@ final class ClientEndpoints {
             .ofHosts(filter.host())
             .ofTopics(filter.topic());
     ClientsQuery query = filter.partitions() ? selected.includingPartitions() : selected;
-    Answers<ClientsReport> answers =
+    Responses<ClientsReport> responses =
         filter.node().isPresent()
             ? caller.reports().ask(filter.node().getAsInt(), query)
             : caller.reports().askAll(query);
-    return ClientsView.of(answers, limit);
+    return ClientsView.of(responses, limit);
   }
 }

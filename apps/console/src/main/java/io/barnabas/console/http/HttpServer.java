@@ -35,7 +35,7 @@ public final class HttpServer implements AutoCloseable {
   @FunctionalInterface
   public interface Pages {
     /** Gives the reply once. */
-    void answer(Request request, Reply reply) throws IOException;
+    void respond(Request request, Reply reply) throws IOException;
   }
 
   /** Begins to accept connections. */
@@ -89,7 +89,7 @@ public final class HttpServer implements AutoCloseable {
     slot.renew(LIMIT_NANOS);
     Reply reply = new Reply(slot, request);
     if (request.head().isWellFormed()) {
-      pages.answer(request, reply);
+      pages.respond(request, reply);
     } else {
       reply.text(Reply.BAD_REQUEST, "This is not an HTTP request.\n");
     }

@@ -66,7 +66,7 @@ final class ConnectionMetrics {
         "kafka_network_requestchannel_responsequeuesize",
         MetricType.GAUGE,
         "Responses that are ready and wait in the response queue.",
-        server.waitingAnswers());
+        server.waitingResponses());
     text.single(
         "barnabas_network_buffer_bytes",
         MetricType.GAUGE,

@@ -185,16 +185,16 @@ final class GroupMetrics {
           .filter(leader -> leader != PartitionImage.NO_LEADER)
           .ifPresent(leader -> byLeader.computeIfAbsent(leader, _ -> new HashSet<>()).add(id));
     }
-    List<CompletableFuture<Map<TopicIdPartition, Long>>> answers = new ArrayList<>();
+    List<CompletableFuture<Map<TopicIdPartition, Long>>> responses = new ArrayList<>();
     byLeader.forEach(
         (leader, ids) ->
-            answers.add(
+            responses.add(
                 // Groups have no lag while the leader does not respond.
                 parts
                     .replicas()
                     .highWatermarks(leader, List.copyOf(ids))
                     .exceptionally(_ -> Map.of())));
-    answers.forEach(answer -> ends.putAll(answer.join()));
+    responses.forEach(response -> ends.putAll(response.join()));
   }
 
   private void writeStates(MetricText text) throws IOException {

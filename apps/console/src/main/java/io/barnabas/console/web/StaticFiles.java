@@ -41,7 +41,7 @@ final class StaticFiles {
   /** Only files that exist, so that all responses share one copy of each. */
   private final Map<String, File> byResource = new ConcurrentHashMap<>();
 
-  void answer(RequestHead head, Reply reply) throws IOException {
+  void respond(RequestHead head, Reply reply) throws IOException {
     Matcher own = OWN_PATH.matcher(head.path());
     String resource = ELSEWHERE.getOrDefault(head.path(), own.matches() ? OWN + own.group(1) : "");
     Optional<File> file = resource.isEmpty() ? Optional.empty() : file(resource);

@@ -89,7 +89,7 @@ public final class WebConsole implements AutoCloseable {
     defects = new RareLog(world.clock(), TimeUnit.MINUTES.toNanos(1), 10);
   }
 
-  public void answer(Request request, Reply reply) throws IOException {
+  public void respond(Request request, Reply reply) throws IOException {
     RequestHead head = request.head();
     reply.keepAlive();
     reply.header("Content-Security-Policy", CONTENT_POLICY);
@@ -105,7 +105,7 @@ public final class WebConsole implements AutoCloseable {
         fail(head, reply, e);
       }
     } else if (access.knowsHost(head.hostName())) {
-      files.answer(head, reply);
+      files.respond(head, reply);
     } else {
       reply.text(Reply.MISDIRECTED, unknownHost().getMessage() + "\n");
     }

@@ -44,14 +44,14 @@ class HttpServerTest {
                       new HttpServer(
                           world,
                           world.network().listen(ADDRESS),
-                          (request, reply) -> answer(request, reply, workers))) {
+                          (request, reply) -> respond(request, reply, workers))) {
                     body.run(world);
                   }
                 }))
         .isEqualTo(RunEnd.FINISHED);
   }
 
-  private static void answer(Request request, Reply reply, Workers workers) throws IOException {
+  private static void respond(Request request, Reply reply, Workers workers) throws IOException {
     String path = request.head().path();
     switch (path) {
       case "/long" -> parts(request.head().query(), reply, workers, LONG_PAGE_PARTS, "a\r\n");

@@ -51,10 +51,10 @@ public record Page(int status, String body) {
   }
 
   /** Takes an answer apart. */
-  public static Page parse(String answer) {
-    int end = answer.indexOf("\r\n\r\n");
-    String head = answer.substring(0, end);
-    String body = answer.substring(end + 4);
+  public static Page parse(String response) {
+    int end = response.indexOf("\r\n\r\n");
+    String head = response.substring(0, end);
+    String body = response.substring(end + 4);
     return new Page(
         Integer.parseInt(head.split(" ", 3)[1]),
         head.contains("Transfer-Encoding: chunked") ? joined(body) : body);

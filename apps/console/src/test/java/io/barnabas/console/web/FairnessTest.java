@@ -65,7 +65,7 @@ class FairnessTest {
                       new HttpServer(
                           node,
                           node.network().listen(new InetSocketAddress(9404)),
-                          console::answer)) {
+                          console::respond)) {
                 body.run();
                 held.forEach(Connection::close);
               }

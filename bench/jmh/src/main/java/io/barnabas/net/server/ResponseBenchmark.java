@@ -37,7 +37,7 @@ public class ResponseBenchmark {
   private final Wire wire = new Wire();
   private final PendingCall produce = call(ApiKeys.PRODUCE);
   private final PendingCall fetch = call(ApiKeys.FETCH);
-  private final ApiMessage produced = produceAnswer();
+  private final ApiMessage produced = produceResponse();
   private BenchLog log;
   private ApiMessage small;
   private ApiMessage large;
@@ -49,8 +49,8 @@ public class ResponseBenchmark {
     for (int i = 0; i < 64; i++) {
       log.append(BenchLog.batch("16x1000"));
     }
-    small = fetchAnswer(log.log().read(0, 16, 1 << 20, true));
-    large = fetchAnswer(log.log().read(0, 1_024, 1 << 20, true));
+    small = fetchResponse(log.log().read(0, 16, 1 << 20, true));
+    large = fetchResponse(log.log().read(0, 1_024, 1 << 20, true));
   }
 
   /** After the last one. */
@@ -79,8 +79,8 @@ public class ResponseBenchmark {
     return write(fetch, large);
   }
 
-  private int write(PendingCall call, ApiMessage answer) throws IOException {
-    wire.writer.write(call, answer);
+  private int write(PendingCall call, ApiMessage response) throws IOException {
+    wire.writer.write(call, response);
     int waiting = wire.writer.unflushedBytes();
     wire.writer.flush();
     return waiting;
@@ -90,7 +90,7 @@ public class ResponseBenchmark {
     return new PendingCall(wire.session, api, api.latestVersion(), 1, "bench", 0);
   }
 
-  private static ApiMessage produceAnswer() {
+  private static ApiMessage produceResponse() {
     var partition =
         new ProduceResponseData.PartitionProduceResponse()
             .setIndex(0)
@@ -104,7 +104,7 @@ public class ResponseBenchmark {
     return new ProduceResponseData().setResponses(topics);
   }
 
-  private static ApiMessage fetchAnswer(LogSlice slice) {
+  private static ApiMessage fetchResponse(LogSlice slice) {
     var partition =
         new FetchResponseData.PartitionData()
             .setPartitionIndex(0)

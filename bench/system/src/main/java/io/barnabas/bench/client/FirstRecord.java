@@ -78,10 +78,10 @@ public final class FirstRecord {
             .setReplicationFactor((short) 1));
     CreateTopicsRequestData request =
         new CreateTopicsRequestData().setTopics(topics).setTimeoutMs(5_000);
-    CreateTopicsResponseData answer =
+    CreateTopicsResponseData response =
         new CreateTopicsResponseData(
             connection.call(ApiKeys.CREATE_TOPICS, CREATE_VERSION, request), CREATE_VERSION);
-    Errors error = Errors.forCode(answer.topics().iterator().next().errorCode());
+    Errors error = Errors.forCode(response.topics().iterator().next().errorCode());
     return error == Errors.NONE || error == Errors.TOPIC_ALREADY_EXISTS;
   }
 
@@ -91,10 +91,10 @@ public final class FirstRecord {
         new MetadataRequestData()
             .setAllowAutoTopicCreation(false)
             .setTopics(List.of(new MetadataRequestData.MetadataRequestTopic().setName(topic)));
-    MetadataResponseData answer =
+    MetadataResponseData response =
         new MetadataResponseData(
             connection.call(ApiKeys.METADATA, METADATA_VERSION, request), METADATA_VERSION);
-    var described = answer.topics().iterator().next();
+    var described = response.topics().iterator().next();
     return described.partitions().size() == partitions
         && described.partitions().stream().allMatch(partition -> partition.leaderId() >= 0);
   }

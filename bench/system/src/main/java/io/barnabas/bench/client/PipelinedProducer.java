@@ -88,7 +88,7 @@ public final class PipelinedProducer {
       room.acquireUninterruptibly();
     }
 
-    void answered() {
+    void responded() {
       latencies.add(System.nanoTime() - sentNanos.remove());
       room.release();
     }
@@ -130,7 +130,7 @@ public final class PipelinedProducer {
     AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     long startNanos = System.nanoTime();
     Thread reader =
-        Thread.ofPlatform().start(() -> readAnswers(connection, expected, inFlight, failure));
+        Thread.ofPlatform().start(() -> readResponses(connection, expected, inFlight, failure));
     for (long sent = 0; sent < expected.get() && failure.get() == null; sent++) {
       inFlight.awaitRoom();
       if (System.nanoTime() - startNanos > limitSeconds * 1_000_000_000L) {
@@ -153,7 +153,7 @@ public final class PipelinedProducer {
     return new Outcome(sentRecords, sentRecords * load.recordBytes(), seconds, inFlight.latencies);
   }
 
-  private static void readAnswers(
+  private static void readResponses(
       RawConnection connection,
       AtomicLong expected,
       InFlight inFlight,
@@ -161,7 +161,7 @@ public final class PipelinedProducer {
     try {
       for (long i = 0; i < expected.get(); i++) {
         check(connection.receive());
-        inFlight.answered();
+        inFlight.responded();
       }
     } catch (IOException | RuntimeException e) {
       failure.set(e);
@@ -169,9 +169,9 @@ public final class PipelinedProducer {
     }
   }
 
-  public static void check(ByteBuffer answer) throws IOException {
-    ResponseHeader.parse(answer, ApiKeys.PRODUCE.responseHeaderVersion(VERSION));
-    ProduceResponseData data = new ProduceResponseData(new ByteBufferAccessor(answer), VERSION);
+  public static void check(ByteBuffer response) throws IOException {
+    ResponseHeader.parse(response, ApiKeys.PRODUCE.responseHeaderVersion(VERSION));
+    ProduceResponseData data = new ProduceResponseData(new ByteBufferAccessor(response), VERSION);
     RawConnection.requireNoPause(data.throttleTimeMs());
     for (var topic : data.responses()) {
       for (var partition : topic.partitionResponses()) {

@@ -20,7 +20,7 @@ public final class RawConnection implements Closeable {
   private static final int INITIAL_RECEIVE_BYTES = 1 << 20;
 
   /** The first bytes of a TLS alert look like a greater length. */
-  private static final int MAX_ANSWER_BYTES = 1 << 28;
+  private static final int MAX_RESPONSE_BYTES = 1 << 28;
 
   private final ByteChannel channel;
   private ByteBuffer received = ByteBuffer.allocateDirect(INITIAL_RECEIVE_BYTES);
@@ -65,7 +65,7 @@ public final class RawConnection implements Closeable {
   public ByteBuffer receive() throws IOException {
     fill(Integer.BYTES);
     int length = received.getInt();
-    if (length > MAX_ANSWER_BYTES) {
+    if (length > MAX_RESPONSE_BYTES) {
       throw new IOException("The broker's answer is not in Kafka's protocol.");
     }
     fill(length);

@@ -77,10 +77,10 @@ public final class RawReader {
 
   /** Sends one request and takes its answer. */
   public void fetch() throws IOException {
-    FetchResponseData answer =
+    FetchResponseData response =
         new FetchResponseData(connection.call(ApiKeys.FETCH, VERSION, request()), VERSION);
-    RawConnection.requireNoPause(answer.throttleTimeMs());
-    for (var partition : answer.responses().getFirst().partitions()) {
+    RawConnection.requireNoPause(response.throttleTimeMs());
+    for (var partition : response.responses().getFirst().partitions()) {
       Errors.forCode(partition.errorCode()).maybeThrow();
       walk(partition.partitionIndex(), ((MemoryRecords) partition.records()).buffer());
     }

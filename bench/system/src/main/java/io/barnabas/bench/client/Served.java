@@ -46,10 +46,10 @@ public final class Served {
                     new ListOffsetsRequestData.ListOffsetsTopic()
                         .setName(topic)
                         .setPartitions(partitions.stream().map(Served::end).toList())));
-    ListOffsetsResponseData answer =
+    ListOffsetsResponseData response =
         new ListOffsetsResponseData(
             connection.call(ApiKeys.LIST_OFFSETS, VERSION, request), VERSION);
-    return answer.topics().getFirst().partitions().stream()
+    return response.topics().getFirst().partitions().stream()
         .filter(p -> p.errorCode() != Errors.NONE.code() || p.offset() <= 0)
         .map(ListOffsetsResponseData.ListOffsetsPartitionResponse::partitionIndex)
         .toList();

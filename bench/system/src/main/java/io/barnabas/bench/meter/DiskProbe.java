@@ -61,7 +61,7 @@ public final class DiskProbe {
     try (DiskFile file = disk.openForAppend(path)) {
       while (System.nanoTime() - beganNanos < APPENDING_NANOS) {
         file.append(part.clear());
-        file.force();
+        file.fsync();
       }
       return file.size() * 1e3 / (System.nanoTime() - beganNanos);
     } finally {

@@ -80,7 +80,7 @@ public final class LatencyMeasure implements NodeMeasure {
       long firstDue = System.nanoTime();
       Thread reader =
           Thread.ofPlatform()
-              .start(() -> readAnswers(connection, firstDue, records, latencies, failure));
+              .start(() -> readResponses(connection, firstDue, records, latencies, failure));
       for (int i = 0; i < records && failure.get() == null; i++) {
         PacedProducer.awaitTime(firstDue + i * INTERVAL_NANOS);
         connection.send(frame);
@@ -95,7 +95,7 @@ public final class LatencyMeasure implements NodeMeasure {
     return (long) records * RECORD_BYTES;
   }
 
-  private static void readAnswers(
+  private static void readResponses(
       RawConnection connection,
       long firstDue,
       int records,
@@ -103,9 +103,9 @@ public final class LatencyMeasure implements NodeMeasure {
       AtomicReference<@Nullable Exception> failure) {
     try {
       for (int i = 0; i < records; i++) {
-        ByteBuffer answer = connection.receive();
+        ByteBuffer response = connection.receive();
         latencies.add(System.nanoTime() - (firstDue + i * INTERVAL_NANOS));
-        PipelinedProducer.check(answer);
+        PipelinedProducer.check(response);
       }
     } catch (IOException | RuntimeException e) {
       failure.set(e);

@@ -71,31 +71,31 @@ final class CoordinatorFailover {
     Deadline deadline = Deadline.fromNow();
     while (true) {
       BrokerProcess node = coordinators.await(id);
-      TransactionState answer = coordinators.describe(node, List.of(id)).getFirst();
-      if (RawTransaction.isAccepted(answer.errorCode())) {
+      TransactionState response = coordinators.describe(node, List.of(id)).getFirst();
+      if (RawTransaction.isAccepted(response.errorCode())) {
         return node;
       }
-      deadline.pause("the coordinator does not serve " + answer);
+      deadline.pause("the coordinator does not serve " + response);
     }
   }
 
   private static void checkOpen(
       Coordinators coordinators, BrokerProcess node, List<RawTransaction> open) throws IOException {
-    Map<String, TransactionState> answers =
+    Map<String, TransactionState> responses =
         coordinators.describe(node, open.stream().map(RawTransaction::id).toList()).stream()
-            .collect(Collectors.toMap(TransactionState::transactionalId, answer -> answer));
+            .collect(Collectors.toMap(TransactionState::transactionalId, response -> response));
     for (RawTransaction transaction : open) {
-      TransactionState answer = answers.get(transaction.id());
-      if (answer == null || !isOpen(transaction, answer)) {
-        throw new IOException(transaction.id() + " is not open as before: " + answer);
+      TransactionState response = responses.get(transaction.id());
+      if (response == null || !isOpen(transaction, response)) {
+        throw new IOException(transaction.id() + " is not open as before: " + response);
       }
     }
   }
 
-  private static boolean isOpen(RawTransaction transaction, TransactionState answer) {
-    return answer.transactionState().equals("Ongoing")
-        && answer.producerId() == transaction.producerId()
-        && answer.topics().stream().mapToInt(topic -> topic.partitions().size()).sum()
+  private static boolean isOpen(RawTransaction transaction, TransactionState response) {
+    return response.transactionState().equals("Ongoing")
+        && response.producerId() == transaction.producerId()
+        && response.topics().stream().mapToInt(topic -> topic.partitions().size()).sum()
             == NodesTrial.PARTITIONS;
   }
 }

@@ -51,11 +51,11 @@ final class Coordinators implements Closeable {
         new FindCoordinatorRequestData()
             .setKeyType(CoordinatorType.TRANSACTION.id())
             .setCoordinatorKeys(List.of(id));
-    var answer =
+    var response =
         new FindCoordinatorResponseData(
             to(nodes.getLast()).call(ApiKeys.FIND_COORDINATOR, FIND_VERSION, request),
             FIND_VERSION);
-    var named = answer.coordinators().getFirst();
+    var named = response.coordinators().getFirst();
     if (!RawTransaction.isAccepted(named.errorCode())) {
       return Optional.empty();
     }

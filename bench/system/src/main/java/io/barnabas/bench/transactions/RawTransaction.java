@@ -66,12 +66,12 @@ final class RawTransaction {
         new InitProducerIdRequestData().setTransactionalId(id).setTransactionTimeoutMs(TIMEOUT_MS);
     untilAccepted(
         () -> {
-          var answer =
+          var response =
               new InitProducerIdResponseData(
                   coordinator.call(ApiKeys.INIT_PRODUCER_ID, INIT_VERSION, request), INIT_VERSION);
-          producerId = answer.producerId();
-          epoch = answer.producerEpoch();
-          return List.of(answer.errorCode());
+          producerId = response.producerId();
+          epoch = response.producerEpoch();
+          return List.of(response.errorCode());
         });
   }
 

@@ -39,13 +39,13 @@ interface Protection {
   /** Fails unless the node drops a client that has neither a login nor TLS. */
   static void requirePlainClientRefused(InetSocketAddress node) throws IOException {
     try (RawConnection connection = new RawConnection(Endpoint.plain(node))) {
-      if (isAnswered(connection)) {
+      if (hasResponded(connection)) {
         throw new IOException("the node serves a client without a login and without TLS");
       }
     }
   }
 
-  private static boolean isAnswered(RawConnection connection) {
+  private static boolean hasResponded(RawConnection connection) {
     try {
       connection.call(
           ApiKeys.METADATA,

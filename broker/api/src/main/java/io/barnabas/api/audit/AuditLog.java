@@ -51,7 +51,7 @@ public final class AuditLog {
   }
 
   /** Logs the outcome of a client's request, unless all of its changes were refused. */
-  public void answered(Client client, ApiKeys api, List<Change> changes) {
+  public void responded(Client client, ApiKeys api, List<Change> changes) {
     line(client, api, changes).ifPresent(LOG::info);
     if (trail.isOn()) {
       changes.forEach(each -> record(client, api, each));

@@ -25,12 +25,12 @@ public interface Auditor {
    *
    * @param before this node's image when the request arrived
    */
-  Stream<Change> changes(ApiMessage request, ApiMessage answer, ClusterImage before);
+  Stream<Change> changes(ApiMessage request, ApiMessage response, ClusterImage before);
 
   /** The {@link #changes} within the limits. */
-  default List<Change> list(ApiMessage request, ApiMessage answer, ClusterImage before) {
+  default List<Change> list(ApiMessage request, ApiMessage response, ClusterImage before) {
     AtomicInteger refused = new AtomicInteger();
-    return changes(request, answer, before)
+    return changes(request, response, before)
         .filter(change -> !change.isRefused() || refused.incrementAndGet() <= MAX_REFUSED)
         .limit(MAX_CHANGES)
         .toList();

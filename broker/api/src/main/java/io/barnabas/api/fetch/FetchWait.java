@@ -31,7 +31,7 @@ public final class FetchWait<R extends FetchSource.Result> {
   private final FetchSource<R> source;
   private final int minBytes;
   private final DelayedWatermark delayedWatermark;
-  private final Consumer<R> answer;
+  private final Consumer<R> response;
   private final Consumer<String> close;
   private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
   private volatile long deadlineNanos;
@@ -42,7 +42,7 @@ public final class FetchWait<R extends FetchSource.Result> {
    * Does not wait yet.
    *
    * @param source has been read once
-   * @param answer takes the result over; not called if the client has gone away
+   * @param response takes the result over; not called if the client has gone away
    * @param close ends the client's connection with a reason, if a defect leaves no response
    */
   public FetchWait(
@@ -50,13 +50,13 @@ public final class FetchWait<R extends FetchSource.Result> {
       FetchSource<R> source,
       int minBytes,
       DelayedWatermark delayedWatermark,
-      Consumer<R> answer,
+      Consumer<R> response,
       Consumer<String> close) {
     this.world = world;
     this.source = source;
     this.minBytes = minBytes;
     this.delayedWatermark = delayedWatermark;
-    this.answer = answer;
+    this.response = response;
     this.close = close;
   }
 
@@ -160,7 +160,7 @@ public final class FetchWait<R extends FetchSource.Result> {
     if (before == State.ENDED) {
       result.close();
     } else {
-      answer.accept(result);
+      response.accept(result);
     }
   }
 

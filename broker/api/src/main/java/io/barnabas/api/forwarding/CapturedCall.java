@@ -27,7 +27,7 @@ final class CapturedCall implements Call {
   }
 
   /** The response; fails with an {@link IOException} if there is none. */
-  CompletableFuture<ApiMessage> answer() {
+  CompletableFuture<ApiMessage> response() {
     return answer;
   }
 
@@ -63,12 +63,12 @@ final class CapturedCall implements Call {
   }
 
   @Override
-  public void answer(ApiMessage response) {
+  public void respond(ApiMessage response) {
     answer.complete(response);
   }
 
   @Override
-  public void answerNothing() {
+  public void respondNothing() {
     close("the request has no response");
   }
 

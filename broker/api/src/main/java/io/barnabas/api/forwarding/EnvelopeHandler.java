@@ -80,7 +80,7 @@ public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
       if (error == Errors.NONE) {
         carryOut(handler, request, client, acls, call);
       } else {
-        answer(request, EnvelopeResponses.refusal(request, error), acls, call);
+        respond(request, EnvelopeResponses.refusal(request, error), acls, call);
       }
     }
   }
@@ -102,7 +102,7 @@ public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
   }
 
   private static void refuse(Call call, Errors error) {
-    call.answer(new EnvelopeResponseData().setErrorCode(error.code()));
+    call.respond(new EnvelopeResponseData().setErrorCode(error.code()));
   }
 
   private void carryOut(
@@ -114,12 +114,12 @@ public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
     CompletableFuture<ApiMessage> _ =
         Forwarder.here(handler, request, client, admission.access(client, request.api()))
             .whenComplete(
-                (answer, failure) -> {
-                  if (answer == null) {
+                (response, failure) -> {
+                  if (response == null) {
                     LOG.error("A defect: {} could not be answered", request.api(), failure);
                     refuse(call, Errors.UNKNOWN_SERVER_ERROR);
                   } else {
-                    answer(request, answer, acls, call);
+                    respond(request, response, acls, call);
                   }
                 });
   }
@@ -130,19 +130,20 @@ public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
    *
    * @param acls what this node knew before it checked the request
    */
-  private void answer(EnclosedRequest request, ApiMessage answer, SecurityImage acls, Call call) {
+  private void respond(
+      EnclosedRequest request, ApiMessage response, SecurityImage acls, Call call) {
     try {
-      Set<Errors> errors = EnvelopeResponses.errors(answer, request.api(), request.version());
+      Set<Errors> errors = EnvelopeResponses.errors(response, request.api(), request.version());
       if (errors.contains(Errors.NOT_CONTROLLER)) {
         refuse(call, Errors.NOT_CONTROLLER);
         return;
       }
       EnvelopeResponseData enclosed =
-          EnvelopeResponses.enclose(request, answer, controller.image().version());
+          EnvelopeResponses.enclose(request, response, controller.image().version());
       if (errors.isEmpty() || !errors.stream().allMatch(EnvelopeHandler::isByAcls)) {
-        call.answer(enclosed);
+        call.respond(enclosed);
       } else if (controller.isActive()) {
-        answerIfNewest(enclosed, acls, call);
+        respondIfNewest(enclosed, acls, call);
       } else {
         refuse(call, Errors.NOT_CONTROLLER);
       }
@@ -156,14 +157,14 @@ public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
     return error.exception() instanceof AuthorizationException;
   }
 
-  private void answerIfNewest(EnvelopeResponseData refusal, SecurityImage acls, Call call) {
+  private void respondIfNewest(EnvelopeResponseData refusal, SecurityImage acls, Call call) {
     CompletableFuture<Void> _ =
         controller
             .readBarrier()
             .whenComplete(
                 (_, failure) -> {
                   if (failure == null && controller.image().security().acls() == acls.acls()) {
-                    call.answer(refusal);
+                    call.respond(refusal);
                   } else {
                     refuse(call, Errors.NOT_CONTROLLER);
                   }

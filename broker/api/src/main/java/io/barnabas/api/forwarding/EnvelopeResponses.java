@@ -22,16 +22,16 @@ final class EnvelopeResponses {
 
   /** Puts a response into an Envelope. */
   static EnvelopeResponseData enclose(
-      EnclosedRequest request, ApiMessage answer, long imageVersion) {
+      EnclosedRequest request, ApiMessage response, long imageVersion) {
     short version = request.version();
     ResponseHeader header =
         new ResponseHeader(request.correlationId(), request.api().responseHeaderVersion(version));
     ObjectSerializationCache cache = new ObjectSerializationCache();
-    int size = header.data().size(cache, header.headerVersion()) + answer.size(cache, version);
+    int size = header.data().size(cache, header.headerVersion()) + response.size(cache, version);
     ByteBuffer bytes = ByteBuffer.allocate(size);
     ByteBufferAccessor out = new ByteBufferAccessor(bytes);
     header.data().write(out, cache, header.headerVersion());
-    answer.write(out, cache, version);
+    response.write(out, cache, version);
     EnvelopeResponseData envelope = new EnvelopeResponseData().setResponseData(bytes.flip());
     TaggedField.IMAGE_VERSION.putLong(envelope, imageVersion);
     return envelope;
@@ -45,9 +45,9 @@ final class EnvelopeResponses {
   static ApiMessage disclose(EnvelopeResponseData envelope, ApiKeys api, short version) {
     ByteBuffer bytes = envelope.responseData().duplicate();
     ResponseHeader.parse(bytes, api.responseHeaderVersion(version));
-    ApiMessage answer = api.messageType.newResponse();
-    answer.read(new ByteBufferAccessor(bytes), version);
-    return answer;
+    ApiMessage response = api.messageType.newResponse();
+    response.read(new ByteBufferAccessor(bytes), version);
+    return response;
   }
 
   /** The version of the image that the response was made from; empty if another program sent it. */
@@ -56,8 +56,8 @@ final class EnvelopeResponses {
   }
 
   /** Whether a response contains NOT_CONTROLLER. The node that gave it has changed nothing then. */
-  static boolean saysNotController(ApiMessage answer, ApiKeys api, short version) {
-    return errors(answer, api, version).contains(Errors.NOT_CONTROLLER);
+  static boolean saysNotController(ApiMessage response, ApiKeys api, short version) {
+    return errors(response, api, version).contains(Errors.NOT_CONTROLLER);
   }
 
   /**
@@ -65,9 +65,9 @@ final class EnvelopeResponses {
    * fields. Only Kafka's response classes know those fields, and their one factory for all APIs
    * takes bytes.
    */
-  static Set<Errors> errors(ApiMessage answer, ApiKeys api, short version) {
+  static Set<Errors> errors(ApiMessage response, ApiKeys api, short version) {
     return AbstractResponse.parseResponse(
-            api, MessageUtil.toByteBufferAccessor(answer, version), version)
+            api, MessageUtil.toByteBufferAccessor(response, version), version)
         .errorCounts()
         .keySet();
   }

@@ -33,9 +33,9 @@ public final class ForwardInterceptor<Q extends ApiMessage> extends Handler<Q> {
         forwarder
             .forward(handler, enclosed, call.client())
             .whenComplete(
-                (answer, failure) -> {
-                  if (answer != null) {
-                    call.answer(answer);
+                (response, failure) -> {
+                  if (response != null) {
+                    call.respond(response);
                   } else {
                     LOG.error("A defect: {} could not be answered", api(), failure);
                     call.close("The response could not be built");

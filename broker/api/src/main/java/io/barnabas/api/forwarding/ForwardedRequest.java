@@ -58,7 +58,7 @@ final class ForwardedRequest {
   private final Access access;
   private final Way way;
   private final long deadlineNanos;
-  private final CompletableFuture<ApiMessage> answer = new CompletableFuture<>();
+  private final CompletableFuture<ApiMessage> response = new CompletableFuture<>();
   private @Nullable ByteBuffer enclosed;
   private short enclosedVersion;
 
@@ -80,8 +80,8 @@ final class ForwardedRequest {
             + TimeUnit.MILLISECONDS.toNanos(timeoutMs(request.message()));
   }
 
-  CompletableFuture<ApiMessage> answer() {
-    return answer;
+  CompletableFuture<ApiMessage> response() {
+    return response;
   }
 
   void start() {
@@ -101,7 +101,7 @@ final class ForwardedRequest {
       }
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
       // A defect. The connection is closed, as after an exception of a handler.
-      answer.completeExceptionally(e);
+      response.completeExceptionally(e);
     }
   }
 
@@ -127,10 +127,10 @@ final class ForwardedRequest {
 
   private void refuse(Errors error) {
     try {
-      answer.complete(EnvelopeResponses.refusal(request, error));
+      response.complete(EnvelopeResponses.refusal(request, error));
     } catch (IllegalArgumentException | KafkaException e) {
       // Kafka's library has no refusal for a request with invalid values. The connection is closed.
-      answer.completeExceptionally(e);
+      response.completeExceptionally(e);
     }
   }
 
@@ -142,7 +142,7 @@ final class ForwardedRequest {
                     settling(
                         () -> {
                           if (message == null) {
-                            answer.completeExceptionally(failure);
+                            response.completeExceptionally(failure);
                           } else {
                             finishUnlessNotController(message);
                           }
@@ -167,7 +167,7 @@ final class ForwardedRequest {
         && EnvelopeResponses.saysNotController(message, request.api(), request.version())) {
       later();
     } else {
-      answer.complete(message);
+      response.complete(message);
     }
   }
 
@@ -278,7 +278,7 @@ final class ForwardedRequest {
                 (seen, failure) -> {
                   timer.cancel();
                   if (failure == null) {
-                    answer.complete(message);
+                    response.complete(message);
                   } else {
                     refuse(Errors.REQUEST_TIMED_OUT);
                   }

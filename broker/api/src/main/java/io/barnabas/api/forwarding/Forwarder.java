@@ -106,7 +106,7 @@ public final class Forwarder {
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
       return CompletableFuture.failedFuture(e);
     }
-    return call.answer();
+    return call.response();
   }
 
   /** Safe: a handler only gets requests of its own API. */
@@ -124,7 +124,7 @@ public final class Forwarder {
     }
     ForwardedRequest forwarding = new ForwardedRequest(this, handler, request, client, access, way);
     forwarding.start();
-    return forwarding.answer().whenComplete((answer, failure) -> underWay.decrementAndGet());
+    return forwarding.response().whenComplete((response, failure) -> underWay.decrementAndGet());
   }
 
   ActiveController.Destination destination() {

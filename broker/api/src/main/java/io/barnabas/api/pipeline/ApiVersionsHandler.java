@@ -77,13 +77,13 @@ public final class ApiVersionsHandler extends Handler<ApiVersionsRequestData> {
 
   @Override
   public void handle(ApiVersionsRequestData request, Call call) {
-    ApiVersionsResponseData answer = new ApiVersionsResponseData();
+    ApiVersionsResponseData response = new ApiVersionsResponseData();
     if (call.version() >= 3 && ClientSoftware.of(request).isEmpty()) {
-      call.answer(answer.setErrorCode(Errors.INVALID_REQUEST.code()));
+      call.respond(response.setErrorCode(Errors.INVALID_REQUEST.code()));
     } else if (call.version() >= 5 && isForAnother(request)) {
-      call.answer(answer.setErrorCode(Errors.REBOOTSTRAP_REQUIRED.code()));
+      call.respond(response.setErrorCode(Errors.REBOOTSTRAP_REQUIRED.code()));
     } else {
-      call.answer(all(answer, call.version()));
+      call.respond(all(response, call.version()));
     }
   }
 
@@ -93,7 +93,7 @@ public final class ApiVersionsHandler extends Handler<ApiVersionsRequestData> {
         || (request.nodeId() >= 0 && request.nodeId() != nodeId);
   }
 
-  private ApiVersionsResponseData all(ApiVersionsResponseData answer, short version) {
+  private ApiVersionsResponseData all(ApiVersionsResponseData response, short version) {
     SupportedFeatureKeyCollection supported = new SupportedFeatureKeyCollection();
     for (FeatureRange range : Features.supported()) {
       // Older clients do not accept level 0.
@@ -105,13 +105,13 @@ public final class ApiVersionsHandler extends Handler<ApiVersionsRequestData> {
                 .setMaxVersion(range.maxLevel()));
       }
     }
-    answer.setApiKeys(table.duplicate()).setSupportedFeatures(supported);
-    image.get().ifPresent(now -> addLevels(answer, now));
-    return answer;
+    response.setApiKeys(table.duplicate()).setSupportedFeatures(supported);
+    image.get().ifPresent(now -> addLevels(response, now));
+    return response;
   }
 
   /** Adds the finalized levels. An answer without them means that the levels are unknown. */
-  private static void addLevels(ApiVersionsResponseData answer, ClusterImage now) {
+  private static void addLevels(ApiVersionsResponseData response, ClusterImage now) {
     FinalizedFeatureKeyCollection levels = new FinalizedFeatureKeyCollection();
     new TreeMap<>(now.features())
         .forEach(
@@ -121,6 +121,6 @@ public final class ApiVersionsHandler extends Handler<ApiVersionsRequestData> {
                         .setName(feature)
                         .setMinVersionLevel(level)
                         .setMaxVersionLevel(level)));
-    answer.setFinalizedFeatures(levels).setFinalizedFeaturesEpoch(now.version());
+    response.setFinalizedFeatures(levels).setFinalizedFeaturesEpoch(now.version());
   }
 }

@@ -41,8 +41,8 @@ final class AuditInterceptor<Q extends ApiMessage> extends Handler<Q> {
         new InterceptedCall(
             call,
             response -> {
-              log.answered(call.client(), api(), auditor.list(request, response, before));
-              call.answer(response);
+              log.responded(call.client(), api(), auditor.list(request, response, before));
+              call.respond(response);
             }));
   }
 }

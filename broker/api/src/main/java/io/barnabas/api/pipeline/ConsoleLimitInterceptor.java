@@ -75,7 +75,7 @@ final class ConsoleLimitInterceptor<Q extends ApiMessage> extends Handler<Q> {
         request,
         call.clientId().startsWith(Client.CONSOLE_ID_PREFIX)
             ? new InterceptedCall(
-                call, response -> call.answer(limited(request, response, call.version())))
+                call, response -> call.respond(limited(request, response, call.version())))
             : call);
   }
 

@@ -85,7 +85,7 @@ public final class InternalClient {
    */
   public Brokers toBrokers(String clientId, PeerLimits limits) {
     return new Brokers(
-        pipeline.isLoneNode()
+        pipeline.isStandalone()
             ? Optional.empty()
             : Optional.of(new Peers(amongNodes, clientId + nodeId, limits)));
   }

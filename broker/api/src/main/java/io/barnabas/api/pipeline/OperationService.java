@@ -60,7 +60,7 @@ final class OperationService {
   }
 
   /** Responds with the carrier's response, and the operation's response or an error in it. */
-  void answer(
+  void respond(
       Optional<Operation> known,
       DescribeClusterRequestData request,
       DescribeClusterResponseData response,
@@ -71,7 +71,7 @@ final class OperationService {
       // The connection of a forwarded request carries those of other clients too.
       call.holdUntil(result.exceptionally(_ -> new byte[0]));
     }
-    Futures.answer(
+    Futures.respond(
         call,
         result.handle(
             (json, failure) -> {

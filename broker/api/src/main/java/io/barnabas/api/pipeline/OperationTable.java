@@ -93,7 +93,7 @@ final class OperationTable {
           new InterceptedCall(
               call,
               response ->
-                  service.answer(known, request, (DescribeClusterResponseData) response, call)));
+                  service.respond(known, request, (DescribeClusterResponseData) response, call)));
     }
   }
 }

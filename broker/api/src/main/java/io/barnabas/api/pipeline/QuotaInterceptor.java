@@ -58,7 +58,7 @@ public final class QuotaInterceptor<Q extends ApiMessage> extends Handler<Q> {
 
   @Override
   public void handle(Q request, Call call) {
-    Call pausing = OF_CONTROLLER.contains(api()) ? pausingByAnswer(call) : call;
+    Call pausing = OF_CONTROLLER.contains(api()) ? pausingByResponse(call) : call;
     Optional<Quota> quota =
         isOfNode(request) && call.access().mayBeNode()
             ? Optional.empty()
@@ -107,21 +107,21 @@ public final class QuotaInterceptor<Q extends ApiMessage> extends Handler<Q> {
     int pauseMs = (int) TimeUnit.NANOSECONDS.toMillis(pauseNanos);
     return new InterceptedCall(
         call,
-        answer -> {
-          ThrottleTime.of(answer).ifPresent(field -> field.raise(answer, pauseMs));
-          call.answer(answer);
+        response -> {
+          ThrottleTime.of(response).ifPresent(field -> field.raise(response, pauseMs));
+          call.respond(response);
         });
   }
 
-  private Call pausingByAnswer(Call call) {
+  private Call pausingByResponse(Call call) {
     return new InterceptedCall(
         call,
-        answer -> {
-          int pauseMs = ThrottleTime.of(answer).map(field -> field.get(answer)).orElse(0);
+        response -> {
+          int pauseMs = ThrottleTime.of(response).map(field -> field.get(response)).orElse(0);
           if (pauseMs > 0) {
             call.holdFor(TimeUnit.MILLISECONDS.toNanos(Math.min(pauseMs, MAX_PAUSE_MS)));
           }
-          call.answer(answer);
+          call.respond(response);
         });
   }
 }

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestPipeline {
   /** The only APIs at a lone node's controller listener. Earlier releases left that port closed. */
-  private static final Set<ApiKeys> OF_LONE_CONTROLLER =
+  private static final Set<ApiKeys> OF_STANDALONE_CONTROLLER =
       Set.of(ApiKeys.DESCRIBE_QUORUM, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
 
   private static final Set<ApiKeys> CARRIERS =
@@ -211,7 +211,7 @@ public final class RequestPipeline {
     Map<ApiKeys, ApiHandler<?>> served = new EnumMap<>(ApiKeys.class);
     all.stream()
         .filter(each -> each.api().inScope(ListenerType.CONTROLLER) && each.api() != ApiKeys.FETCH)
-        .filter(each -> forwarder.isPresent() || OF_LONE_CONTROLLER.contains(each.api()))
+        .filter(each -> forwarder.isPresent() || OF_STANDALONE_CONTROLLER.contains(each.api()))
         .forEach(each -> served.put(each.api(), each));
     chains(Scope.CONTROLLER_LISTENER).forEach(each -> served.put(each.api(), each));
     return List.copyOf(served.values());
@@ -243,7 +243,7 @@ public final class RequestPipeline {
     return controller.image();
   }
 
-  boolean isLoneNode() {
+  boolean isStandalone() {
     return forwarder.isEmpty();
   }
 
@@ -276,7 +276,7 @@ public final class RequestPipeline {
     return response.thenApply(
         message -> {
           List<Change> changes = auditor.get().list(request.message(), message, before);
-          audit.answered(
+          audit.responded(
               client,
               request.api(),
               changes.stream().filter(change -> !change.isRefused()).toList());

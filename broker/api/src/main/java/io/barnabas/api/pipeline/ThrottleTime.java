@@ -16,47 +16,47 @@ record ThrottleTime(MethodHandle getter, MethodHandle setter) {
   private static final ClassValue<Optional<ThrottleTime>> FIELDS =
       new ClassValue<>() {
         @Override
-        protected Optional<ThrottleTime> computeValue(Class<?> answer) {
-          return find(answer);
+        protected Optional<ThrottleTime> computeValue(Class<?> response) {
+          return find(response);
         }
       };
 
   /** The field in a response; empty if it has none. */
-  static Optional<ThrottleTime> of(ApiMessage answer) {
-    return FIELDS.get(answer.getClass());
+  static Optional<ThrottleTime> of(ApiMessage response) {
+    return FIELDS.get(response.getClass());
   }
 
-  private static Optional<ThrottleTime> find(Class<?> answer) {
+  private static Optional<ThrottleTime> find(Class<?> response) {
     MethodHandles.Lookup lookup = MethodHandles.publicLookup();
     try {
       return Optional.of(
           new ThrottleTime(
               lookup
-                  .findVirtual(answer, "throttleTimeMs", methodType(int.class))
+                  .findVirtual(response, "throttleTimeMs", methodType(int.class))
                   .asType(methodType(int.class, ApiMessage.class)),
               lookup
-                  .findVirtual(answer, "setThrottleTimeMs", methodType(answer, int.class))
+                  .findVirtual(response, "setThrottleTimeMs", methodType(response, int.class))
                   .asType(methodType(void.class, ApiMessage.class, int.class))));
     } catch (NoSuchMethodException | IllegalAccessException e) {
       return Optional.empty();
     }
   }
 
-  int get(ApiMessage answer) {
+  int get(ApiMessage response) {
     try {
-      return (int) getter.invokeExact(answer);
+      return (int) getter.invokeExact(response);
     } catch (Throwable e) {
       throw new IllegalStateException("A generated method failed", e);
     }
   }
 
   /** Sets the time, unless the response has a longer one. */
-  void raise(ApiMessage answer, int milliseconds) {
-    if (get(answer) >= milliseconds) {
+  void raise(ApiMessage response, int milliseconds) {
+    if (get(response) >= milliseconds) {
       return;
     }
     try {
-      setter.invokeExact(answer, milliseconds);
+      setter.invokeExact(response, milliseconds);
     } catch (Throwable e) {
       throw new IllegalStateException("A generated method failed", e);
     }

@@ -92,7 +92,7 @@ public final class TopicCreator {
         call.map(asker -> client.sendToControllerFor(asker, request))
             .orElseGet(() -> client.sendToController(request))
             .whenComplete(
-                (answer, failure) -> ended(name, (CreateTopicsResponseData) answer, failure));
+                (response, failure) -> ended(name, (CreateTopicsResponseData) response, failure));
   }
 
   private static void describe(InternalTopic declared, ClusterImage image, CreatableTopic topic) {
@@ -126,18 +126,18 @@ public final class TopicCreator {
   }
 
   private void ended(
-      String name, @Nullable CreateTopicsResponseData answer, @Nullable Throwable failure) {
+      String name, @Nullable CreateTopicsResponseData response, @Nullable Throwable failure) {
     end(name);
     List<CreatableTopicResult> refusals =
-        answer == null
+        response == null
             ? List.of()
-            : answer.topics().stream().filter(topic -> topic.errorCode() != 0).toList();
-    boolean refused = answer == null || !refusals.isEmpty();
+            : response.topics().stream().filter(topic -> topic.errorCode() != 0).toList();
+    boolean refused = response == null || !refusals.isEmpty();
     // Clients ask again many times a second, and each time it is refused again.
     if (!refused || !reminders.isDue(name)) {
       return;
     }
-    if (answer == null) {
+    if (response == null) {
       LOG.warn("Topic {} is not created for a client that asked for it: {}", name, failure);
     } else {
       refusals.forEach(

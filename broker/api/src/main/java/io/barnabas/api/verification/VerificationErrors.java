@@ -12,9 +12,9 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public record VerificationErrors(boolean adds, boolean knowsAbortable, Errors again) {
   /** Translates the coordinator's error for the client, and adds a sentence. */
-  public ApiException reason(Errors answered) {
+  public ApiException reason(Errors responded) {
     Errors told =
-        switch (answered) {
+        switch (responded) {
           case NETWORK_EXCEPTION,
               COORDINATOR_LOAD_IN_PROGRESS,
               COORDINATOR_NOT_AVAILABLE,
@@ -22,13 +22,13 @@ public record VerificationErrors(boolean adds, boolean knowsAbortable, Errors ag
               // The coordinator did not know another partition of the same request yet.
               OPERATION_NOT_ATTEMPTED ->
               again;
-          case CONCURRENT_TRANSACTIONS -> adds ? answered : again;
+          case CONCURRENT_TRANSACTIONS -> adds ? responded : again;
           case PRODUCER_FENCED -> Errors.INVALID_PRODUCER_EPOCH;
-          case TRANSACTION_ABORTABLE -> knowsAbortable ? answered : Errors.INVALID_TXN_STATE;
+          case TRANSACTION_ABORTABLE -> knowsAbortable ? responded : Errors.INVALID_TXN_STATE;
           case CLUSTER_AUTHORIZATION_FAILED -> Errors.INVALID_TXN_STATE;
-          default -> answered;
+          default -> responded;
         };
     return told.exception(
-        "The coordinator of the transaction did not confirm the partition: " + answered);
+        "The coordinator of the transaction did not confirm the partition: " + responded);
   }
 }

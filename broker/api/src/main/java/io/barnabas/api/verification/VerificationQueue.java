@@ -34,7 +34,7 @@ final class VerificationQueue {
   private static final int MOST_UNDER_WAY = 16;
 
   private record Asked(
-      VerificationRequest question, CompletableFuture<Map<TopicPartition, Errors>> answer) {}
+      VerificationRequest question, CompletableFuture<Map<TopicPartition, Errors>> response) {}
 
   private final int node;
   private final CoordinatorLink link;
@@ -59,7 +59,7 @@ final class VerificationQueue {
       lock.unlock();
     }
     sendNext(false);
-    return asked.answer();
+    return asked.response();
   }
 
   /**
@@ -98,7 +98,7 @@ final class VerificationQueue {
             .whenComplete(
                 (reply, failure) -> {
                   try {
-                    asked.values().forEach(each -> answer(each, reply, failure));
+                    asked.values().forEach(each -> respond(each, reply, failure));
                   } finally {
                     sendNext(true);
                   }
@@ -116,7 +116,7 @@ final class VerificationQueue {
     }
   }
 
-  private void answer(
+  private void respond(
       Asked asked, @Nullable AddPartitionsToTxnResponseData reply, @Nullable Throwable failure) {
     VerificationRequest question = asked.question();
     Map<TopicPartition, Errors> errors = question.all(Errors.NETWORK_EXCEPTION);
@@ -129,7 +129,7 @@ final class VerificationQueue {
           reply.resultsByTransaction().find(question.transactionalId());
       errors = result == null ? errors : errors(result);
     }
-    asked.answer().complete(errors);
+    asked.response().complete(errors);
   }
 
   private static Map<TopicPartition, Errors> errors(AddPartitionsToTxnResult result) {

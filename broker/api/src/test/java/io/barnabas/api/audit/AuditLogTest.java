@@ -70,7 +70,7 @@ class AuditLogTest {
               Change change =
                   new Change(
                       Change.Deed.CREATE, "ACL ALLOW User:bob READ TOPIC a", "", Errors.NONE);
-              new AuditLog(world.clock(), trail).answered(ALICE, CREATE_ACLS, List.of(change));
+              new AuditLog(world.clock(), trail).responded(ALICE, CREATE_ACLS, List.of(change));
               assertThat(trail.next().getFirst().json())
                   .contains("\"resource\":\"rule ALLOW User:bob READ TOPIC a\"");
             });

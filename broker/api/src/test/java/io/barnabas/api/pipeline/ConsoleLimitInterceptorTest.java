@@ -24,7 +24,7 @@ class ConsoleLimitInterceptorTest {
         new Handler<>(api, api.latestVersion(), api.latestVersion()) {
           @Override
           public void handle(ApiMessage asked, Call call) {
-            call.answer(response);
+            call.respond(response);
           }
         };
     assertThat(ConsoleLimitInterceptor.limits(api)).isTrue();

@@ -46,10 +46,10 @@ public final class AlterPartitionReassignmentsHandler
   @Override
   public void handle(AlterPartitionReassignmentsRequestData request, Call call) {
     Command<List<Result>> command = (image, nowMs) -> command(request).decide(image, nowMs);
-    Futures.answerWithReason(
+    Futures.respondWithReason(
         call,
         Futures.within(world, request.timeoutMs(), controller.submit(command, request.timeoutMs())),
-        results -> answer(request, results),
+        results -> respond(request, results),
         (error, reason) -> refusal(request, error, reason));
   }
 
@@ -70,7 +70,7 @@ public final class AlterPartitionReassignmentsHandler
         targets(request).stream()
             .map(target -> new Result(target.partition(), error, Optional.of(reason)))
             .toList();
-    return answer(request, results).setErrorCode(error.code()).setErrorMessage(reason);
+    return respond(request, results).setErrorCode(error.code()).setErrorMessage(reason);
   }
 
   private static List<Target> targets(AlterPartitionReassignmentsRequestData request) {
@@ -88,9 +88,9 @@ public final class AlterPartitionReassignmentsHandler
     return targets;
   }
 
-  private static AlterPartitionReassignmentsResponseData answer(
+  private static AlterPartitionReassignmentsResponseData respond(
       AlterPartitionReassignmentsRequestData request, List<Result> results) {
-    AlterPartitionReassignmentsResponseData answer =
+    AlterPartitionReassignmentsResponseData response =
         new AlterPartitionReassignmentsResponseData()
             .setErrorMessage(null)
             .setAllowReplicationFactorChange(request.allowReplicationFactorChange());
@@ -102,9 +102,9 @@ public final class AlterPartitionReassignmentsHandler
       for (int i = 0; i < asked.partitions().size(); i++) {
         topic.partitions().add(response(next.next()));
       }
-      answer.responses().add(topic);
+      response.responses().add(topic);
     }
-    return answer;
+    return response;
   }
 
   private static AlterPartitionReassignmentsResponseData.ReassignablePartitionResponse response(

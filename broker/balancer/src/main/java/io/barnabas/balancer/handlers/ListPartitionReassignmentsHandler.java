@@ -31,11 +31,11 @@ public final class ListPartitionReassignmentsHandler
   @Override
   public void handle(ListPartitionReassignmentsRequestData request, Call call) {
     ClusterImage image = images.get();
-    ListPartitionReassignmentsResponseData answer = new ListPartitionReassignmentsResponseData();
+    ListPartitionReassignmentsResponseData response = new ListPartitionReassignmentsResponseData();
     if (request.topics() == null) {
       image.topics().values().stream()
           .sorted(Comparator.comparing(TopicImage::name))
-          .forEach(topic -> add(answer, topic, topic.partitions().keySet()));
+          .forEach(topic -> add(response, topic, topic.partitions().keySet()));
     } else {
       request
           .topics()
@@ -43,13 +43,13 @@ public final class ListPartitionReassignmentsHandler
               named ->
                   image
                       .topicByName(named.name())
-                      .ifPresent(topic -> add(answer, topic, named.partitionIndexes())));
+                      .ifPresent(topic -> add(response, topic, named.partitionIndexes())));
     }
-    call.answer(answer);
+    call.respond(response);
   }
 
   private static void add(
-      ListPartitionReassignmentsResponseData answer,
+      ListPartitionReassignmentsResponseData response,
       TopicImage topic,
       Collection<Integer> partitions) {
     var ongoing =
@@ -68,7 +68,7 @@ public final class ListPartitionReassignmentsHandler
       }
     }
     if (!ongoing.partitions().isEmpty()) {
-      answer.topics().add(ongoing);
+      response.topics().add(ongoing);
     }
   }
 }

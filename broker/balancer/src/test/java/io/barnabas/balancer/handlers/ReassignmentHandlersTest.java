@@ -72,7 +72,7 @@ class ReassignmentHandlersTest {
 
   private static List<String> alter(
       ControlNode node, boolean allowFactorChange, ReassignableTopic... topics) {
-    AlterPartitionReassignmentsResponseData answer =
+    AlterPartitionReassignmentsResponseData response =
         ControlNode.ask(
             node.handler(ApiKeys.ALTER_PARTITION_REASSIGNMENTS),
             1,
@@ -81,9 +81,9 @@ class ReassignmentHandlersTest {
                 .setAllowReplicationFactorChange(allowFactorChange)
                 .setTopics(List.of(topics)),
             AlterPartitionReassignmentsResponseData.class);
-    assertThat(Errors.forCode(answer.errorCode())).isEqualTo(Errors.NONE);
+    assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.NONE);
     List<String> results = new ArrayList<>();
-    answer
+    response
         .responses()
         .forEach(
             topic ->
@@ -140,7 +140,7 @@ class ReassignmentHandlersTest {
     run(
         node -> {
           node.controller().submit(topics()).join();
-          AlterPartitionReassignmentsResponseData answer =
+          AlterPartitionReassignmentsResponseData response =
               ControlNode.ask(
                   node.handler(ApiKeys.ALTER_PARTITION_REASSIGNMENTS),
                   1,
@@ -148,8 +148,8 @@ class ReassignmentHandlersTest {
                       .setTimeoutMs(0)
                       .setTopics(List.of(topic("b", partition(1, 3, 2), partition(0, 4)))),
                   AlterPartitionReassignmentsResponseData.class);
-          assertThat(Errors.forCode(answer.errorCode())).isEqualTo(Errors.REQUEST_TIMED_OUT);
-          assertThat(answer.responses())
+          assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.REQUEST_TIMED_OUT);
+          assertThat(response.responses())
               .singleElement()
               .satisfies(
                   topic ->

@@ -39,12 +39,12 @@ final class AlterClientQuotasHandler extends Handler<AlterClientQuotasRequestDat
   public void handle(AlterClientQuotasRequestData request, Call call) {
     List<Alteration> alterations =
         request.entries().stream().map(AlterClientQuotasHandler::alteration).toList();
-    Futures.answer(
+    Futures.respond(
         call,
         writer.submit(new AlterClientQuotas(alterations, request.validateOnly())),
-        AlterClientQuotasHandler::answer,
+        AlterClientQuotasHandler::respond,
         error ->
-            answer(
+            respond(
                 alterations.stream()
                     .map(Alteration::entity)
                     .distinct()
@@ -66,8 +66,8 @@ final class AlterClientQuotasHandler extends Handler<AlterClientQuotasRequestDat
     return new Alteration(new ClientQuotaEntity(entity), ops);
   }
 
-  private static AlterClientQuotasResponseData answer(List<EntityResult> results) {
-    AlterClientQuotasResponseData answer = new AlterClientQuotasResponseData();
+  private static AlterClientQuotasResponseData respond(List<EntityResult> results) {
+    AlterClientQuotasResponseData response = new AlterClientQuotasResponseData();
     for (EntityResult result : results) {
       EntryData entry =
           new EntryData()
@@ -78,8 +78,8 @@ final class AlterClientQuotasHandler extends Handler<AlterClientQuotasRequestDat
           .forEach(
               (type, name) ->
                   entry.entity().add(new EntityData().setEntityType(type).setEntityName(name)));
-      answer.entries().add(entry);
+      response.entries().add(entry);
     }
-    return answer;
+    return response;
   }
 }

@@ -37,7 +37,7 @@ final class AlterConfigsHandler extends Handler<AlterConfigsRequestData> {
         /* replacesAll= */ true,
         request.validateOnly(),
         call,
-        AlterConfigsHandler::answer);
+        AlterConfigsHandler::respond);
   }
 
   /** The settings that a request gives one resource. */
@@ -49,9 +49,9 @@ final class AlterConfigsHandler extends Handler<AlterConfigsRequestData> {
     return new AlteredConfigs(resource.resourceType(), resource.resourceName(), ops);
   }
 
-  private static AlterConfigsResponseData answer(List<AlteredConfigs.Answer> answers) {
+  private static AlterConfigsResponseData respond(List<AlteredConfigs.Response> responses) {
     AlterConfigsResponseData response = new AlterConfigsResponseData();
-    for (AlteredConfigs.Answer one : answers) {
+    for (AlteredConfigs.Response one : responses) {
       response
           .responses()
           .add(

@@ -57,7 +57,7 @@ record AlteredConfigs(byte type, String name, List<Op> ops) {
    * @return the resources that the client may alter
    */
   static List<AlteredConfigs> allowed(
-      List<AlteredConfigs> asked, Access access, List<Answer> forbidden) {
+      List<AlteredConfigs> asked, Access access, List<Response> forbidden) {
     List<AlteredConfigs> allowed = new ArrayList<>();
     for (AlteredConfigs one : asked) {
       Errors error = forbidden(access, AclOperation.ALTER_CONFIGS, one.type(), one.name());
@@ -67,30 +67,31 @@ record AlteredConfigs(byte type, String name, List<Op> ops) {
       if (error == Errors.NONE) {
         allowed.add(one);
       } else {
-        forbidden.add(new Answer(one.type(), one.name(), error, error.message()));
+        forbidden.add(new Response(one.type(), one.name(), error, error.message()));
       }
     }
     return allowed;
   }
 
-  static List<Answer> answers(List<AlteredConfigs> asked, List<ResourceResult> results) {
+  static List<Response> answers(List<AlteredConfigs> asked, List<ResourceResult> results) {
     Map<ConfigResource, AlteredConfigs> byResource = new HashMap<>();
     asked.forEach(one -> byResource.putIfAbsent(one.resource(), one));
-    List<Answer> answers = new ArrayList<>();
+    List<Response> responses = new ArrayList<>();
     for (ResourceResult result : results) {
       AlteredConfigs one = byResource.get(result.resource());
       if (one == null) {
         throw new IllegalStateException("The request did not name " + result.resource());
       }
-      answers.add(new Answer(one.type(), one.name(), result.error(), result.message().orElse("")));
+      responses.add(
+          new Response(one.type(), one.name(), result.error(), result.message().orElse("")));
     }
-    return answers;
+    return responses;
   }
 
   /** The same error for all resources. */
-  static List<Answer> answers(List<AlteredConfigs> asked, Errors error) {
+  static List<Response> answers(List<AlteredConfigs> asked, Errors error) {
     return asked.stream()
-        .map(one -> new Answer(one.type(), one.name(), error, error.message()))
+        .map(one -> new Response(one.type(), one.name(), error, error.message()))
         .toList();
   }
 
@@ -99,5 +100,5 @@ record AlteredConfigs(byte type, String name, List<Op> ops) {
    *
    * @param message empty if the change was not refused
    */
-  record Answer(byte type, String name, Errors error, String message) {}
+  record Response(byte type, String name, Errors error, String message) {}
 }

@@ -2,7 +2,7 @@ package io.barnabas.cluster.configs;
 
 import io.barnabas.api.Futures;
 import io.barnabas.api.MetadataWriter;
-import io.barnabas.cluster.configs.AlteredConfigs.Answer;
+import io.barnabas.cluster.configs.AlteredConfigs.Response;
 import io.barnabas.cluster.configs.alteration.AlterConfigs;
 import io.barnabas.cluster.configs.alteration.IncrementalAlterConfigs;
 import io.barnabas.cluster.configs.alteration.IncrementalAlterConfigs.ResourceResult;
@@ -29,16 +29,16 @@ record ConfigWriter(Supplier<ClusterImage> images, MetadataWriter writer, LiveSe
       boolean replacesAll,
       boolean validateOnly,
       Call call,
-      Function<List<Answer>, ApiMessage> response) {
-    List<Answer> forbidden = new ArrayList<>();
+      Function<List<Response>, ApiMessage> response) {
+    List<Response> forbidden = new ArrayList<>();
     List<AlteredConfigs> asked = AlteredConfigs.allowed(resources, call.access(), forbidden);
     var changes = asked.stream().map(AlteredConfigs::change).toList();
     var defaults = settings.topicDefaults(images.get());
     var ofBrokers = settings.atStart().catalog().ofBrokers();
     GroupBounds bounds = settings.atStart().part(GroupBounds.class);
-    Function<List<Answer>, ApiMessage> withForbidden =
+    Function<List<Response>, ApiMessage> withForbidden =
         others -> response.apply(Stream.concat(others.stream(), forbidden.stream()).toList());
-    Futures.answer(
+    Futures.respond(
         call,
         writer.submitAndReconcile(
             replacesAll

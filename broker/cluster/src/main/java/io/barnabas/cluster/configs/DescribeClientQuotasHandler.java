@@ -48,9 +48,9 @@ final class DescribeClientQuotasHandler extends Handler<DescribeClientQuotasRequ
       List<EntryData> entries = new ArrayList<>();
       ClientQuotas.find(images.get().security(), components, request.strict())
           .forEach((entity, quotas) -> entries.add(entry(entity, quotas)));
-      call.answer(new DescribeClientQuotasResponseData().setEntries(entries));
+      call.respond(new DescribeClientQuotasResponseData().setEntries(entries));
     } catch (ApiException e) {
-      call.answer(
+      call.respond(
           new DescribeClientQuotasResponseData()
               .setErrorCode(Errors.forException(e).code())
               .setErrorMessage(ErrorMessages.messageOf(e))

@@ -61,7 +61,7 @@ final class DescribeConfigsHandler extends Handler<DescribeConfigsRequestData> {
 
   @Override
   public void handle(DescribeConfigsRequestData request, Call call) {
-    DescribeConfigsResponseData answer = new DescribeConfigsResponseData();
+    DescribeConfigsResponseData response = new DescribeConfigsResponseData();
     Map<Key, DescribeConfigsResource> resources = new LinkedHashMap<>();
     request
         .resources()
@@ -72,7 +72,7 @@ final class DescribeConfigsHandler extends Handler<DescribeConfigsRequestData> {
         resources.keySet().stream().filter(key -> OF_ANY_NAME.contains(key.type())).count()
             > MAX_OF_ANY_NAME;
     for (DescribeConfigsResource resource : resources.values()) {
-      answer
+      response
           .results()
           .add(
               tooMany && OF_ANY_NAME.contains(resource.resourceType())
@@ -80,7 +80,7 @@ final class DescribeConfigsHandler extends Handler<DescribeConfigsRequestData> {
                   : forbidden(resource, call.access())
                       .orElseGet(() -> describe(resource, image, describer, request)));
     }
-    call.answer(answer);
+    call.respond(response);
   }
 
   private static Optional<DescribeConfigsResult> forbidden(

@@ -35,7 +35,7 @@ final class IncrementalAlterConfigsHandler extends Handler<IncrementalAlterConfi
         /* replacesAll= */ false,
         request.validateOnly(),
         call,
-        IncrementalAlterConfigsHandler::answer);
+        IncrementalAlterConfigsHandler::respond);
   }
 
   /** The changes that a request asks for in one resource. */
@@ -48,9 +48,9 @@ final class IncrementalAlterConfigsHandler extends Handler<IncrementalAlterConfi
   }
 
   /** The response with the outcome for each resource. */
-  static IncrementalAlterConfigsResponseData answer(List<AlteredConfigs.Answer> answers) {
+  static IncrementalAlterConfigsResponseData respond(List<AlteredConfigs.Response> responses) {
     IncrementalAlterConfigsResponseData response = new IncrementalAlterConfigsResponseData();
-    for (AlteredConfigs.Answer one : answers) {
+    for (AlteredConfigs.Response one : responses) {
       response
           .responses()
           .add(

@@ -41,13 +41,13 @@ final class ListConfigResourcesHandler extends Handler<ListConfigResourcesReques
 
   @Override
   public void handle(ListConfigResourcesRequestData request, Call call) {
-    ListConfigResourcesResponseData answer = new ListConfigResourcesResponseData();
+    ListConfigResourcesResponseData response = new ListConfigResourcesResponseData();
     Set<ConfigResource.Type> wanted =
         request.resourceTypes().stream()
             .map(ConfigResource.Type::forId)
             .collect(Collectors.toSet());
     if (!ALL.containsAll(wanted)) {
-      call.answer(answer.setErrorCode(Errors.UNSUPPORTED_VERSION.code()));
+      call.respond(response.setErrorCode(Errors.UNSUPPORTED_VERSION.code()));
       return;
     }
     ClusterImage image = images.get();
@@ -60,7 +60,7 @@ final class ListConfigResourcesHandler extends Handler<ListConfigResourcesReques
         names(type, image)
             .forEach(
                 name ->
-                    answer
+                    response
                         .configResources()
                         .add(
                             new ListConfigResourcesResponseData.ConfigResource()
@@ -68,7 +68,7 @@ final class ListConfigResourcesHandler extends Handler<ListConfigResourcesReques
                                 .setResourceName(name)));
       }
     }
-    call.answer(answer);
+    call.respond(response);
   }
 
   private static Collection<String> names(ConfigResource.Type type, ClusterImage image) {

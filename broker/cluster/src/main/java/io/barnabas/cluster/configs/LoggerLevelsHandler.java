@@ -74,28 +74,28 @@ final class LoggerLevelsHandler extends Handler<IncrementalAlterConfigsRequestDa
     }
     Map<String, List<AlteredConfigs>> byName = new LinkedHashMap<>();
     own.forEach(one -> byName.computeIfAbsent(one.name(), _ -> new ArrayList<>(1)).add(one));
-    List<AlteredConfigs.Answer> answers = new ArrayList<>();
+    List<AlteredConfigs.Response> responses = new ArrayList<>();
     for (List<AlteredConfigs> same : byName.values()) {
-      answers.add(change(same, request.validateOnly(), call.access()));
+      responses.add(change(same, request.validateOnly(), call.access()));
     }
-    IncrementalAlterConfigsResponseData mine = IncrementalAlterConfigsHandler.answer(answers);
+    IncrementalAlterConfigsResponseData mine = IncrementalAlterConfigsHandler.respond(responses);
     if (rest.isEmpty()) {
-      call.answer(mine);
+      call.respond(mine);
       return;
     }
     others.handle(
         request.duplicate().setResources(rest),
         new InterceptedCall(
             call,
-            answer -> {
-              if (answer instanceof IncrementalAlterConfigsResponseData theirs) {
+            response -> {
+              if (response instanceof IncrementalAlterConfigsResponseData theirs) {
                 theirs.responses().addAll(mine.responses());
               }
-              call.answer(answer);
+              call.respond(response);
             }));
   }
 
-  private AlteredConfigs.Answer change(
+  private AlteredConfigs.Response change(
       List<AlteredConfigs> same, boolean validateOnly, Access access) {
     AlteredConfigs wanted = same.getFirst();
     try {
@@ -109,9 +109,9 @@ final class LoggerLevelsHandler extends Handler<IncrementalAlterConfigsRequestDa
       if (!validateOnly) {
         wanted.ops().forEach(op -> levels.change(op.name(), op.value().filter(v -> isSet(op))));
       }
-      return new AlteredConfigs.Answer(wanted.type(), wanted.name(), Errors.NONE, "");
+      return new AlteredConfigs.Response(wanted.type(), wanted.name(), Errors.NONE, "");
     } catch (ApiException e) {
-      return new AlteredConfigs.Answer(
+      return new AlteredConfigs.Response(
           wanted.type(),
           wanted.name(),
           Errors.forException(e),

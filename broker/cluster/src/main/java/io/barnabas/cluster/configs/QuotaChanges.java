@@ -29,12 +29,12 @@ final class QuotaChanges implements Auditor {
   }
 
   @Override
-  public Stream<Change> changes(ApiMessage request, ApiMessage answer, ClusterImage before) {
-    return quotas((AlterClientQuotasRequestData) request, (AlterClientQuotasResponseData) answer);
+  public Stream<Change> changes(ApiMessage request, ApiMessage response, ClusterImage before) {
+    return quotas((AlterClientQuotasRequestData) request, (AlterClientQuotasResponseData) response);
   }
 
   private static Stream<Change> quotas(
-      AlterClientQuotasRequestData request, AlterClientQuotasResponseData answer) {
+      AlterClientQuotasRequestData request, AlterClientQuotasResponseData response) {
     Map<Set<String>, List<OpData>> asked = new HashMap<>();
     for (var entry : request.entries()) {
       asked.putIfAbsent(
@@ -43,7 +43,7 @@ final class QuotaChanges implements Auditor {
               .collect(Collectors.toSet()),
           entry.ops());
     }
-    return answer.entries().stream()
+    return response.entries().stream()
         .map(
             each -> {
               List<String> parts =

@@ -52,8 +52,8 @@ record SettingChanges(Supplier<ClusterImage> newest, NodeSettings node) implemen
   }
 
   @Override
-  public Stream<Change> changes(ApiMessage request, ApiMessage answer, ClusterImage before) {
-    return switch (answer) {
+  public Stream<Change> changes(ApiMessage request, ApiMessage response, ClusterImage before) {
+    return switch (response) {
       case AlterConfigsResponseData it -> {
         Map<ConfigResource, List<Op>> asked = new HashMap<>();
         for (var each : ((AlterConfigsRequestData) request).resources()) {

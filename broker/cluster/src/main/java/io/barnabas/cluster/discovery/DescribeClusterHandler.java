@@ -32,11 +32,11 @@ public final class DescribeClusterHandler extends Handler<DescribeClusterRequest
   public void handle(DescribeClusterRequestData request, Call call) {
     byte type = request.endpointType();
     if (type == BROKERS) {
-      call.answer(describe(request, call));
+      call.respond(describe(request, call));
       return;
     }
     boolean known = type == CONTROLLERS;
-    call.answer(
+    call.respond(
         new DescribeClusterResponseData()
             .setErrorCode(
                 (known ? Errors.MISMATCHED_ENDPOINT_TYPE : Errors.UNSUPPORTED_ENDPOINT_TYPE).code())
@@ -49,7 +49,7 @@ public final class DescribeClusterHandler extends Handler<DescribeClusterRequest
 
   private DescribeClusterResponseData describe(DescribeClusterRequestData request, Call call) {
     ListenerView view = views.of(call.client());
-    DescribeClusterResponseData answer =
+    DescribeClusterResponseData response =
         new DescribeClusterResponseData()
             .setClusterId(view.image().clusterId())
             .setControllerId(view.controllerId(nodeId))
@@ -61,7 +61,7 @@ public final class DescribeClusterHandler extends Handler<DescribeClusterRequest
     (request.includeFencedBrokers() ? view.allBrokers() : view.brokers())
         .forEach(
             (id, broker) ->
-                answer
+                response
                     .brokers()
                     .add(
                         new DescribeClusterBroker()
@@ -70,6 +70,6 @@ public final class DescribeClusterHandler extends Handler<DescribeClusterRequest
                             .setPort(broker.endpoint().port())
                             .setRack(broker.rack().orElse(null))
                             .setIsFenced(broker.fenced())));
-    return answer;
+    return response;
   }
 }

@@ -57,9 +57,9 @@ final class DescribeTopicPartitionsHandler extends Handler<DescribeTopicPartitio
       first = names.contains(cursor.topicName()) ? cursor.partitionIndex() : 0;
     }
     int limit = Math.clamp(request.responsePartitionLimit(), 1, MAX_PARTITIONS);
-    DescribeTopicPartitionsResponseData answer = page(names, first, limit, view, call.access());
-    forbidden.forEach(answer.topics()::add);
-    call.answer(answer);
+    DescribeTopicPartitionsResponseData response = page(names, first, limit, view, call.access());
+    forbidden.forEach(response.topics()::add);
+    call.respond(response);
   }
 
   /**
@@ -95,29 +95,29 @@ final class DescribeTopicPartitionsHandler extends Handler<DescribeTopicPartitio
 
   private static DescribeTopicPartitionsResponseData page(
       SortedSet<String> names, int firstPartition, int limit, ListenerView view, Access access) {
-    DescribeTopicPartitionsResponseData answer = new DescribeTopicPartitionsResponseData();
+    DescribeTopicPartitionsResponseData response = new DescribeTopicPartitionsResponseData();
     int first = firstPartition;
     int room = limit;
     for (String name : names) {
       if (room == 0) {
-        return answer.setNextCursor(new Cursor().setTopicName(name).setPartitionIndex(0));
+        return response.setNextCursor(new Cursor().setTopicName(name).setPartitionIndex(0));
       }
       Optional<TopicImage> topic = view.image().topicByName(name);
       if (topic.isEmpty()) {
-        answer.topics().add(unknown(name, access));
+        response.topics().add(unknown(name, access));
         continue;
       }
       List<ListenerView.Shown> all = view.partitions(topic.get());
       int from = Math.min(first, all.size());
       int to = Math.min(all.size(), from + room);
-      answer.topics().add(described(topic.get(), all.subList(from, to), access));
+      response.topics().add(described(topic.get(), all.subList(from, to), access));
       if (to < all.size()) {
-        return answer.setNextCursor(new Cursor().setTopicName(name).setPartitionIndex(to));
+        return response.setNextCursor(new Cursor().setTopicName(name).setPartitionIndex(to));
       }
       room -= to - from;
       first = 0;
     }
-    return answer;
+    return response;
   }
 
   private static DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic unknown(
@@ -133,14 +133,14 @@ final class DescribeTopicPartitionsHandler extends Handler<DescribeTopicPartitio
 
   private static DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic described(
       TopicImage topic, List<ListenerView.Shown> partitions, Access access) {
-    DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic answer =
+    DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic response =
         new DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic()
             .setName(topic.name())
             .setTopicId(topic.id())
             .setIsInternal(TopicImage.isInternal(topic.name()))
             .setTopicAuthorizedOperations(AuthorizedOperations.onTopic(access, topic.name()));
     for (ListenerView.Shown partition : partitions) {
-      answer
+      response
           .partitions()
           .add(
               new DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponsePartition()
@@ -154,6 +154,6 @@ final class DescribeTopicPartitionsHandler extends Handler<DescribeTopicPartitio
                   .setLastKnownElr(partition.state().lastKnownElr())
                   .setOfflineReplicas(partition.offline()));
     }
-    return answer;
+    return response;
   }
 }

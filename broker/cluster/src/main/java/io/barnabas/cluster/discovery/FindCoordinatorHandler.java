@@ -71,10 +71,10 @@ final class FindCoordinatorHandler extends Handler<FindCoordinatorRequestData> {
 
   @Override
   public void handle(FindCoordinatorRequestData request, Call call) {
-    FindCoordinatorResponseData answer = new FindCoordinatorResponseData();
+    FindCoordinatorResponseData response = new FindCoordinatorResponseData();
     if (call.version() < FIRST_WITH_MANY) {
       Found found = find(request.keyType(), request.key(), call);
-      answer
+      response
           .setErrorCode(found.error().code())
           .setErrorMessage(found.message())
           .setNodeId(found.node())
@@ -83,7 +83,7 @@ final class FindCoordinatorHandler extends Handler<FindCoordinatorRequestData> {
     } else {
       for (String key : request.coordinatorKeys()) {
         Found found = find(request.keyType(), key, call);
-        answer
+        response
             .coordinators()
             .add(
                 new FindCoordinatorResponseData.Coordinator()
@@ -95,7 +95,7 @@ final class FindCoordinatorHandler extends Handler<FindCoordinatorRequestData> {
                     .setPort(found.port()));
       }
     }
-    call.answer(answer);
+    call.respond(response);
   }
 
   private Found find(byte keyType, String key, Call call) {

@@ -57,14 +57,14 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
   @Override
   public void handle(MetadataRequestData request, Call call) {
     if (asksByIdTooEarly(request, call.version())) {
-      call.answer(
+      call.respond(
           new MetadataRequest(request, call.version())
               .getErrorResponse(0, Errors.INVALID_REQUEST.exception())
               .data());
       return;
     }
     ListenerView view = views.of(call.client());
-    MetadataResponseData answer =
+    MetadataResponseData response =
         new MetadataResponseData()
             .setClusterId(view.image().clusterId())
             .setControllerId(view.controllerId(settings.nodeId()))
@@ -75,7 +75,7 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
     view.brokers()
         .forEach(
             (id, broker) ->
-                answer
+                response
                     .brokers()
                     .add(
                         new MetadataResponseBroker()
@@ -84,9 +84,9 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
                             .setPort(broker.endpoint().port())
                             .setRack(broker.rack().orElse(null))));
     Shown shown = new Shown(view, call.access(), request.includeTopicAuthorizedOperations());
-    addTopics(answer.topics(), request, shown, call);
-    adaptToOldVersion(answer, call.version());
-    call.answer(answer);
+    addTopics(response.topics(), request, shown, call);
+    adaptToOldVersion(response, call.version());
+    call.respond(response);
   }
 
   private static boolean asksByIdTooEarly(MetadataRequestData request, short version) {
@@ -119,18 +119,21 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
   }
 
   private void addTopics(
-      MetadataResponseTopicCollection answer, MetadataRequestData request, Shown shown, Call call) {
+      MetadataResponseTopicCollection response,
+      MetadataRequestData request,
+      Shown shown,
+      Call call) {
     List<MetadataRequestTopic> asked = request.topics();
     if (asked == null || (call.version() == 0 && asked.isEmpty())) {
       shown.view().image().topics().values().stream()
           .filter(topic -> AccessChecks.showsTopic(shown.access(), topic.name()))
-          .forEach(topic -> answer.mustAdd(found(topic, shown)));
+          .forEach(topic -> response.mustAdd(found(topic, shown)));
       return;
     }
     boolean creates =
         request.allowAutoTopicCreation() && settings.get(DiscoveryFeature.AUTO_CREATE_TOPICS);
     for (Object key : keys(asked)) {
-      answer.mustAdd(
+      response.mustAdd(
           key instanceof Uuid id ? byId(id, shown) : byName((String) key, shown, creates, call));
     }
   }
@@ -194,14 +197,14 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
   }
 
   private static MetadataResponseTopic found(TopicImage topic, Shown shown) {
-    MetadataResponseTopic answer =
+    MetadataResponseTopic response =
         new MetadataResponseTopic()
             .setName(topic.name())
             .setTopicId(topic.id())
             .setIsInternal(TopicImage.isInternal(topic.name()))
             .setTopicAuthorizedOperations(shown.operationsOn(topic.name()));
     for (ListenerView.Shown partition : shown.view().partitions(topic)) {
-      answer
+      response
           .partitions()
           .add(
               new MetadataResponseData.MetadataResponsePartition()
@@ -213,20 +216,20 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
                   .setIsrNodes(partition.state().isr())
                   .setOfflineReplicas(partition.offline()));
     }
-    return answer;
+    return response;
   }
 
   /** Adapts a response for clients of older versions, as Kafka does. */
-  private static void adaptToOldVersion(MetadataResponseData answer, short version) {
+  private static void adaptToOldVersion(MetadataResponseData response, short version) {
     if (version >= FIRST_WITH_ALL_ERRORS) {
       return;
     }
-    for (MetadataResponseTopic topic : answer.topics()) {
+    for (MetadataResponseTopic topic : response.topics()) {
       for (MetadataResponsePartition partition : topic.partitions()) {
         Errors error = Errors.forCode(partition.errorCode());
         partition.setErrorCode(LegacyErrors.of(ApiKeys.METADATA, version, error).code());
         if (version == 0) {
-          leaveOutUnknown(answer, partition);
+          leaveOutUnknown(response, partition);
         }
       }
     }
@@ -234,9 +237,9 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
 
   /** A client of version 0 looks up the address of each broker that is named. */
   private static void leaveOutUnknown(
-      MetadataResponseData answer, MetadataResponsePartition partition) {
-    List<Integer> replicas = known(answer, partition.replicaNodes());
-    List<Integer> isr = known(answer, partition.isrNodes());
+      MetadataResponseData response, MetadataResponsePartition partition) {
+    List<Integer> replicas = known(response, partition.replicaNodes());
+    List<Integer> isr = known(response, partition.isrNodes());
     boolean all =
         replicas.size() == partition.replicaNodes().size()
             && isr.size() == partition.isrNodes().size();
@@ -246,7 +249,7 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
     partition.setReplicaNodes(replicas).setIsrNodes(isr);
   }
 
-  private static List<Integer> known(MetadataResponseData answer, List<Integer> brokers) {
-    return brokers.stream().filter(id -> answer.brokers().find(id) != null).toList();
+  private static List<Integer> known(MetadataResponseData response, List<Integer> brokers) {
+    return brokers.stream().filter(id -> response.brokers().find(id) != null).toList();
   }
 }

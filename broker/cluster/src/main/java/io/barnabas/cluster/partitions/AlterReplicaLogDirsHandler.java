@@ -68,13 +68,13 @@ final class AlterReplicaLogDirsHandler extends Handler<AlterReplicaLogDirsReques
         }
       }
     }
-    Futures.answer(
+    Futures.respond(
         call,
         replicas.move(targets),
-        moved -> answer(moved, refused),
+        moved -> respond(moved, refused),
         error -> {
           targets.keySet().forEach(each -> refused.put(each, error));
-          return answer(Map.of(), refused);
+          return respond(Map.of(), refused);
         });
   }
 
@@ -95,7 +95,7 @@ final class AlterReplicaLogDirsHandler extends Handler<AlterReplicaLogDirsReques
     }
   }
 
-  private static AlterReplicaLogDirsResponseData answer(
+  private static AlterReplicaLogDirsResponseData respond(
       Map<TopicPartition, Errors> moved, Map<TopicPartition, Errors> refused) {
     Map<String, AlterReplicaLogDirsResponseData.AlterReplicaLogDirTopicResult> topics =
         new TreeMap<>();

@@ -82,7 +82,7 @@ final class DescribeLogDirsHandler extends Handler<DescribeLogDirsRequestData> {
     for (Path missing : directories.missing()) {
       results.add(result(missing).setErrorCode(Errors.KAFKA_STORAGE_ERROR.code()));
     }
-    call.answer(new DescribeLogDirsResponseData().setResults(results));
+    call.respond(new DescribeLogDirsResponseData().setResults(results));
   }
 
   private static DescribeLogDirsResult result(Path directory) {

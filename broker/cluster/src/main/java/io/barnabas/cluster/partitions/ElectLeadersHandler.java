@@ -53,10 +53,10 @@ final class ElectLeadersHandler extends Handler<ElectLeadersRequestData> {
     Optional<List<TopicPartition>> partitions = partitions(request);
     Optional<ElectionType> type = type(request.electionType());
     if (type.isEmpty()) {
-      call.answer(refusal(partitions, Errors.INVALID_REQUEST));
+      call.respond(refusal(partitions, Errors.INVALID_REQUEST));
       return;
     }
-    Futures.answer(
+    Futures.respond(
         call,
         compare(type.get(), partitions)
             .thenCompose(
@@ -66,7 +66,7 @@ final class ElectLeadersHandler extends Handler<ElectLeadersRequestData> {
                         false,
                         Result::error,
                         request.timeoutMs())),
-        ElectLeadersHandler::answer,
+        ElectLeadersHandler::respond,
         error -> refusal(partitions, error));
   }
 
@@ -111,10 +111,10 @@ final class ElectLeadersHandler extends Handler<ElectLeadersRequestData> {
         partitions.orElse(List.of()).stream()
             .map(partition -> new Result(partition, error, Optional.of(error.message())))
             .toList();
-    return answer(results).setErrorCode(error.code());
+    return respond(results).setErrorCode(error.code());
   }
 
-  private static ElectLeadersResponseData answer(List<Result> results) {
+  private static ElectLeadersResponseData respond(List<Result> results) {
     Map<String, ReplicaElectionResult> topics = new LinkedHashMap<>();
     for (Result result : results) {
       topics

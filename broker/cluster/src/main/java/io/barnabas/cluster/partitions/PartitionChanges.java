@@ -19,8 +19,8 @@ final class PartitionChanges implements Auditor {
   private static final String ELSEWHERE = " to another directory";
 
   @Override
-  public Stream<Change> changes(ApiMessage request, ApiMessage answer, ClusterImage before) {
-    return switch (answer) {
+  public Stream<Change> changes(ApiMessage request, ApiMessage response, ClusterImage before) {
+    return switch (response) {
       case ElectLeadersResponseData it -> elected((ElectLeadersRequestData) request, it);
       case AlterReplicaLogDirsResponseData it ->
           moves((AlterReplicaLogDirsRequestData) request, it);
@@ -29,13 +29,13 @@ final class PartitionChanges implements Auditor {
   }
 
   private static Stream<Change> elected(
-      ElectLeadersRequestData request, ElectLeadersResponseData answer) {
+      ElectLeadersRequestData request, ElectLeadersResponseData response) {
     String way = request.electionType() == 0 ? ", the preferred one" : ", in sync or not";
-    if (answer.errorCode() != 0 && answer.replicaElectionResults().isEmpty()) {
-      Errors error = Errors.forCode(answer.errorCode());
+    if (response.errorCode() != 0 && response.replicaElectionResults().isEmpty()) {
+      Errors error = Errors.forCode(response.errorCode());
       return Stream.of(new Change(Deed.ELECT_LEADER, "partitions of all topics", way, error));
     }
-    return answer.replicaElectionResults().stream()
+    return response.replicaElectionResults().stream()
         .flatMap(
             topic ->
                 topic.partitionResult().stream()
@@ -49,7 +49,7 @@ final class PartitionChanges implements Auditor {
   }
 
   private static Stream<Change> moves(
-      AlterReplicaLogDirsRequestData request, AlterReplicaLogDirsResponseData answer) {
+      AlterReplicaLogDirsRequestData request, AlterReplicaLogDirsResponseData response) {
     Map<String, Map<Integer, String>> asked = new HashMap<>();
     for (var directory : request.dirs()) {
       String detail = " to the directory " + Change.shortened(directory.path());
@@ -59,7 +59,7 @@ final class PartitionChanges implements Auditor {
         topic.partitions().forEach(number -> details.merge(number, detail, (_, _) -> ELSEWHERE));
       }
     }
-    return answer.results().stream()
+    return response.results().stream()
         .flatMap(
             topic -> {
               Map<Integer, String> details = asked.getOrDefault(topic.topicName(), Map.of());

@@ -37,7 +37,7 @@ final class AddRaftVoterHandler extends Handler<AddRaftVoterRequestData> {
   public void handle(AddRaftVoterRequestData request, Call call) {
     Optional<Refusal> refusal = refusal(request);
     if (refusal.isPresent()) {
-      call.answer(answer(refusal.get().error(), refusal.get().message()));
+      call.respond(respond(refusal.get().error(), refusal.get().message()));
       return;
     }
     AddRaftVoterRequestData.Listener address = request.listeners().iterator().next();
@@ -47,10 +47,10 @@ final class AddRaftVoterHandler extends Handler<AddRaftVoterRequestData> {
             RaftVoters.uuid(request.voterDirectoryId()),
             address.host(),
             address.port());
-    RaftVoters.answer(
+    RaftVoters.respond(
         call,
         Futures.within(world, request.timeoutMs(), controller.addVoter(voter)),
-        AddRaftVoterHandler::answer);
+        AddRaftVoterHandler::respond);
   }
 
   private Optional<Refusal> refusal(AddRaftVoterRequestData request) {
@@ -89,7 +89,7 @@ final class AddRaftVoterHandler extends Handler<AddRaftVoterRequestData> {
         : Optional.empty();
   }
 
-  private static ApiMessage answer(Errors error, String message) {
+  private static ApiMessage respond(Errors error, String message) {
     return new AddRaftVoterResponseData()
         .setErrorCode(error.code())
         .setErrorMessage(error == Errors.NONE ? null : message);

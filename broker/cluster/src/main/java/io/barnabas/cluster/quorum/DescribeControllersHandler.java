@@ -43,7 +43,7 @@ final class DescribeControllersHandler extends Handler<DescribeClusterRequestDat
   public void handle(DescribeClusterRequestData request, Call call) {
     byte type = request.endpointType();
     if (type == CONTROLLERS) {
-      call.answer(
+      call.respond(
           call.access().allowsOnCluster(AclOperation.ALTER)
               ? describe(request, call)
               : new DescribeClusterResponseData()
@@ -53,7 +53,7 @@ final class DescribeControllersHandler extends Handler<DescribeClusterRequestDat
     }
     Errors error =
         type == BROKERS ? Errors.MISMATCHED_ENDPOINT_TYPE : Errors.UNSUPPORTED_ENDPOINT_TYPE;
-    call.answer(
+    call.respond(
         new DescribeClusterResponseData()
             .setErrorCode((call.version() == 0 ? Errors.INVALID_REQUEST : error).code())
             .setErrorMessage(
@@ -63,7 +63,7 @@ final class DescribeControllersHandler extends Handler<DescribeClusterRequestDat
 
   private DescribeClusterResponseData describe(DescribeClusterRequestData request, Call call) {
     ClusterImage image = controller.image();
-    DescribeClusterResponseData answer =
+    DescribeClusterResponseData response =
         new DescribeClusterResponseData()
             .setClusterId(image.clusterId())
             .setEndpointType(CONTROLLERS)
@@ -73,13 +73,13 @@ final class DescribeControllersHandler extends Handler<DescribeClusterRequestDat
                     : AuthorizedOperations.NOT_ASKED);
     for (ControllerImage controller : image.controllers().values()) {
       Optional<InetSocketAddress> address = ControllerEndpoints.controllerListener(controller);
-      address.ifPresent(at -> answer.brokers().add(entry(controller.id(), at)));
+      address.ifPresent(at -> response.brokers().add(entry(controller.id(), at)));
     }
     if (!settings.cluster().hasQuorum()) {
-      answer.brokers().add(entry(settings.nodeId(), call.client().localAddress()));
+      response.brokers().add(entry(settings.nodeId(), call.client().localAddress()));
     }
     int leader = controller.leadership().leaderId().orElse(NONE);
-    return answer.setControllerId(answer.brokers().find(leader) == null ? NONE : leader);
+    return response.setControllerId(response.brokers().find(leader) == null ? NONE : leader);
   }
 
   private static DescribeClusterBroker entry(int id, InetSocketAddress address) {

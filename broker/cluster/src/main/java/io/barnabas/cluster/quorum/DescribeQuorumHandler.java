@@ -56,24 +56,24 @@ final class DescribeQuorumHandler extends Handler<DescribeQuorumRequestData> {
   @Override
   public void handle(DescribeQuorumRequestData request, Call call) {
     if (!asksForTheMetadata(request)) {
-      call.answer(refusal(request));
+      call.respond(refusal(request));
       return;
     }
     QuorumStatus status = controller.quorumStatus();
     if (!status.leadership().active()) {
-      call.answer(new DescribeQuorumResponseData().setErrorCode(Errors.NOT_CONTROLLER.code()));
+      call.respond(new DescribeQuorumResponseData().setErrorCode(Errors.NOT_CONTROLLER.code()));
       return;
     }
-    DescribeQuorumResponseData answer = answer(status, call.version());
-    controller.upgrade().progress().addTo(answer);
+    DescribeQuorumResponseData response = respond(status, call.version());
+    controller.upgrade().progress().addTo(response);
     ClusterSettings cluster = settings.cluster();
     List<Integer> named = cluster.voters().stream().map(Voter::nodeId).toList();
-    IntendedVoters.of(controller.image(), named, cluster.bootstrapServers().size()).addTo(answer);
+    IntendedVoters.of(controller.image(), named, cluster.bootstrapServers().size()).addTo(response);
     if (tasks.outcomes().stream().anyMatch(TaskStatus.Outcomes::isFailing)) {
       // A node that is only a controller serves no queries.
-      TaggedField.CONTROLLER_TASKS.put(answer, Json.bytesOf(TaskReports.of(tasks)));
+      TaggedField.CONTROLLER_TASKS.put(response, Json.bytesOf(TaskReports.of(tasks)));
     }
-    call.answer(answer);
+    call.respond(response);
   }
 
   private static boolean asksForTheMetadata(DescribeQuorumRequestData request) {
@@ -104,7 +104,7 @@ final class DescribeQuorumHandler extends Handler<DescribeQuorumRequestData> {
                 .toList());
   }
 
-  private static DescribeQuorumResponseData answer(QuorumStatus status, int version) {
+  private static DescribeQuorumResponseData respond(QuorumStatus status, int version) {
     PartitionData partition =
         new PartitionData()
             .setPartitionIndex(0)

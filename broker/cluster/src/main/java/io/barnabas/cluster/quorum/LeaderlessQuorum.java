@@ -104,11 +104,11 @@ public final class LeaderlessQuorum {
   }
 
   /** The answer, once it is known which voters can be reached. */
-  CompletableFuture<ApiMessage> answer(Known known, short version) {
-    return reachable(known).thenApply(found -> answer(known, found, version));
+  CompletableFuture<ApiMessage> respond(Known known, short version) {
+    return reachable(known).thenApply(found -> respond(known, found, version));
   }
 
-  private DescribeQuorumResponseData answer(Known known, Set<Integer> found, short version) {
+  private DescribeQuorumResponseData respond(Known known, Set<Integer> found, short version) {
     String missing =
         known.voters().stream()
             .filter(voter -> !found.contains(voter.nodeId()))

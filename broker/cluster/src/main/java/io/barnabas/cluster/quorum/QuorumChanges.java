@@ -27,8 +27,8 @@ final class QuorumChanges implements Auditor {
   }
 
   @Override
-  public Stream<Change> changes(ApiMessage request, ApiMessage answer, ClusterImage before) {
-    return switch (answer) {
+  public Stream<Change> changes(ApiMessage request, ApiMessage response, ClusterImage before) {
+    return switch (response) {
       case UpdateFeaturesResponseData it ->
           ((UpdateFeaturesRequestData) request)
               .featureUpdates().stream()

@@ -61,7 +61,7 @@ final class QuorumFromAnyNodeHandler extends Handler<DescribeQuorumRequestData> 
       forward(request, call, answer);
       giveUpOnceLeaderless(call, answer, MAX_CHECKS);
     }
-    Futures.answer(call, answer);
+    Futures.respond(call, answer);
   }
 
   private void forward(
@@ -109,7 +109,7 @@ final class QuorumFromAnyNodeHandler extends Handler<DescribeQuorumRequestData> 
 
   private void answerAlone(Call call, CompletableFuture<ApiMessage> answer) {
     CompletableFuture<Void> _ =
-        leaderless.answer(known(), call.version()).thenAccept(answer::complete);
+        leaderless.respond(known(), call.version()).thenAccept(answer::complete);
   }
 
   private static boolean isFromController(ApiMessage answer) {

@@ -51,16 +51,16 @@ final class RaftVoters {
   }
 
   /** Answers once the change is known. */
-  static void answer(
-      Call call, CompletableFuture<Void> change, BiFunction<Errors, String, ApiMessage> answer) {
+  static void respond(
+      Call call, CompletableFuture<Void> change, BiFunction<Errors, String, ApiMessage> response) {
     CompletableFuture<Void> _ =
         change.whenComplete(
             (done, failure) -> {
               if (failure == null) {
-                call.answer(answer.apply(Errors.NONE, ""));
+                call.respond(response.apply(Errors.NONE, ""));
               } else {
                 Refusal refusal = refusal(failure);
-                call.answer(answer.apply(refusal.error(), refusal.message()));
+                call.respond(response.apply(refusal.error(), refusal.message()));
               }
             });
   }

@@ -42,19 +42,19 @@ final class RemoveRaftVoterHandler extends Handler<RemoveRaftVoterRequestData> {
             request.voterDirectoryId(),
             "Remove");
     if (refusal.isPresent()) {
-      call.answer(answer(refusal.get().error(), refusal.get().message()));
+      call.respond(respond(refusal.get().error(), refusal.get().message()));
       return;
     }
-    RaftVoters.answer(
+    RaftVoters.respond(
         call,
         Futures.within(
             world,
             TIMEOUT_MS,
             controller.removeVoter(request.voterId(), RaftVoters.uuid(request.voterDirectoryId()))),
-        RemoveRaftVoterHandler::answer);
+        RemoveRaftVoterHandler::respond);
   }
 
-  private static ApiMessage answer(Errors error, String message) {
+  private static ApiMessage respond(Errors error, String message) {
     return new RemoveRaftVoterResponseData()
         .setErrorCode(error.code())
         .setErrorMessage(error == Errors.NONE ? null : message);

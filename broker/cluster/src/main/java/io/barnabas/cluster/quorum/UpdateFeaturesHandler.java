@@ -45,13 +45,13 @@ final class UpdateFeaturesHandler extends Handler<UpdateFeaturesRequestData> {
             .map(u -> new Update(u.feature(), u.maxVersionLevel(), type(u, call.version())))
             .toList();
     List<String> features = updates.stream().map(Update::feature).toList();
-    Futures.answer(
+    Futures.respond(
         call,
         Futures.within(
             world,
             request.timeoutMs(),
             controller.submit(new UpdateFeatures(nodeId, updates, request.validateOnly()))),
-        result -> answer(result, features, call.version()),
+        result -> respond(result, features, call.version()),
         error ->
             new UpdateFeaturesResponseData()
                 .setErrorCode(error.code())
@@ -62,20 +62,20 @@ final class UpdateFeaturesHandler extends Handler<UpdateFeaturesRequestData> {
     return version == 0 ? UpgradeType.UPGRADE : UpgradeType.fromCode(update.upgradeType());
   }
 
-  private static UpdateFeaturesResponseData answer(
+  private static UpdateFeaturesResponseData respond(
       Result result, List<String> features, short version) {
-    UpdateFeaturesResponseData answer =
+    UpdateFeaturesResponseData response =
         new UpdateFeaturesResponseData().setErrorCode(result.error().code());
     result
         .message()
         .ifPresent(
             message ->
-                answer.setErrorMessage(
+                response.setErrorMessage(
                     "The update failed for all features since the following feature had an error: "
                         + message));
     if (version < NO_RESULTS && result.error() == Errors.NONE) {
       for (String feature : features) {
-        answer
+        response
             .results()
             .add(
                 new UpdatableFeatureResult()
@@ -84,6 +84,6 @@ final class UpdateFeaturesHandler extends Handler<UpdateFeaturesRequestData> {
                     .setErrorMessage(Errors.NONE.name()));
       }
     }
-    return answer;
+    return response;
   }
 }

@@ -72,14 +72,14 @@ public final class ClientTelemetry {
    *
    * @param wanted counts if there is no error
    */
-  public record Answer(Errors error, Wanted wanted) {}
+  public record Response(Errors error, Wanted wanted) {}
 
-  public Answer subscribe(PushingClient client) {
+  public Response subscribe(PushingClient client) {
     lock.lock();
     try {
       long now = clock.nanoTime();
       ClientInstance instance = instance(client, now);
-      return new Answer(instance.asks(now), instance.wanted());
+      return new Response(instance.asks(now), instance.wanted());
     } finally {
       lock.unlock();
     }

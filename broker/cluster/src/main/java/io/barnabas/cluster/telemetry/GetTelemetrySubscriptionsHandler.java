@@ -47,7 +47,7 @@ final class GetTelemetrySubscriptionsHandler extends Handler<GetTelemetrySubscri
         request.clientInstanceId().equals(Uuid.ZERO_UUID)
             ? NewIds.draw(randomness)
             : request.clientInstanceId();
-    ClientTelemetry.Answer answer = telemetry.subscribe(PushingClient.of(id, call));
+    ClientTelemetry.Response answer = telemetry.subscribe(PushingClient.of(id, call));
     GetTelemetrySubscriptionsResponseData response = new GetTelemetrySubscriptionsResponseData();
     if (answer.error() == Errors.NONE) {
       response
@@ -59,6 +59,6 @@ final class GetTelemetrySubscriptionsHandler extends Handler<GetTelemetrySubscri
           .setTelemetryMaxBytes(settings.get(TelemetryFeature.MAX_BYTES))
           .setDeltaTemporality(false);
     }
-    call.answer(response.setErrorCode(answer.error().code()));
+    call.respond(response.setErrorCode(answer.error().code()));
   }
 }

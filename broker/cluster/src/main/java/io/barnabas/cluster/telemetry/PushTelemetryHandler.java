@@ -60,7 +60,7 @@ final class PushTelemetryHandler extends Handler<PushTelemetryRequestData> {
 
   @Override
   public void handle(PushTelemetryRequestData request, Call call) {
-    call.answer(new PushTelemetryResponseData().setErrorCode(take(request, call).code()));
+    call.respond(new PushTelemetryResponseData().setErrorCode(take(request, call).code()));
   }
 
   private Errors take(PushTelemetryRequestData request, Call call) {

@@ -53,22 +53,22 @@ final class CreatePartitionsHandler extends Handler<CreatePartitionsRequestData>
       }
     }
     MutationQuota quota = new MutationQuota(quotas, call, STRICT_SINCE);
-    Futures.answerWithReason(
+    Futures.respondWithReason(
         call,
         writer.submitAndReconcile(
             new CreatePartitions(topics, request.validateOnly(), quota),
             request.validateOnly(),
             CreatePartitions.TopicResult::error,
             request.timeoutMs()),
-        results -> with(forbidden, answer(results)).setThrottleTimeMs(quota.throttleTimeMs()),
+        results -> with(forbidden, respond(results)).setThrottleTimeMs(quota.throttleTimeMs()),
         (error, reason) -> with(forbidden, refusal(topics, error, reason)));
   }
 
   private static CreatePartitionsResponseData with(
-      List<CreatePartitionsTopicResult> forbidden, CreatePartitionsResponseData answer) {
-    List<CreatePartitionsTopicResult> all = new ArrayList<>(answer.results());
+      List<CreatePartitionsTopicResult> forbidden, CreatePartitionsResponseData response) {
+    List<CreatePartitionsTopicResult> all = new ArrayList<>(response.results());
     all.addAll(forbidden);
-    return answer.setResults(all);
+    return response.setResults(all);
   }
 
   private static Growth wanted(CreatePartitionsTopic topic) {
@@ -94,7 +94,7 @@ final class CreatePartitionsHandler extends Handler<CreatePartitionsRequestData>
                 .toList());
   }
 
-  private static CreatePartitionsResponseData answer(List<CreatePartitions.TopicResult> results) {
+  private static CreatePartitionsResponseData respond(List<CreatePartitions.TopicResult> results) {
     return new CreatePartitionsResponseData()
         .setResults(
             results.stream()

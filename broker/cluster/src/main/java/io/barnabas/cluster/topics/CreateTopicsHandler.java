@@ -82,12 +82,12 @@ final class CreateTopicsHandler extends Handler<CreateTopicsRequestData> {
     CreateTopics command =
         new CreateTopics(
             topics, request.validateOnly(), defaults(), () -> NewIds.draw(randomness), quota);
-    Futures.answerWithReason(
+    Futures.respondWithReason(
         call,
         writer.submitAndReconcile(
             command, request.validateOnly(), CreateTopics.TopicResult::error, request.timeoutMs()),
         results ->
-            with(forbidden, answer(results, access)).setThrottleTimeMs(quota.throttleTimeMs()),
+            with(forbidden, respond(results, access)).setThrottleTimeMs(quota.throttleTimeMs()),
         (error, reason) -> with(forbidden, refusal(topics, error, reason)));
   }
 
@@ -107,9 +107,9 @@ final class CreateTopicsHandler extends Handler<CreateTopicsRequestData> {
   }
 
   private static CreateTopicsResponseData with(
-      List<CreatableTopicResult> forbidden, CreateTopicsResponseData answer) {
-    forbidden.forEach(answer.topics()::add);
-    return answer;
+      List<CreatableTopicResult> forbidden, CreateTopicsResponseData response) {
+    forbidden.forEach(response.topics()::add);
+    return response;
   }
 
   private static CreateTopics.NewTopic wanted(CreatableTopic topic) {
@@ -128,24 +128,24 @@ final class CreateTopicsHandler extends Handler<CreateTopicsRequestData> {
 
   private static CreateTopicsResponseData refusal(
       List<CreateTopics.NewTopic> topics, Errors error, String reason) {
-    CreateTopicsResponseData answer = new CreateTopicsResponseData();
+    CreateTopicsResponseData response = new CreateTopicsResponseData();
     topics.stream()
         .map(CreateTopics.NewTopic::name)
         .distinct()
         .forEach(
             name ->
-                answer
+                response
                     .topics()
                     .add(
                         new CreatableTopicResult()
                             .setName(name)
                             .setErrorCode(error.code())
                             .setErrorMessage(reason)));
-    return answer;
+    return response;
   }
 
-  private CreateTopicsResponseData answer(List<CreateTopics.TopicResult> results, Access access) {
-    CreateTopicsResponseData answer = new CreateTopicsResponseData();
+  private CreateTopicsResponseData respond(List<CreateTopics.TopicResult> results, Access access) {
+    CreateTopicsResponseData response = new CreateTopicsResponseData();
     ConfigDescriber describer = new ConfigDescriber(settings, images.get());
     for (CreateTopics.TopicResult result : results) {
       CreatableTopicResult topic =
@@ -164,9 +164,9 @@ final class CreateTopicsHandler extends Handler<CreateTopicsRequestData> {
             .setReplicationFactor((short) result.replicationFactor())
             .setConfigs(result.configs().stream().map(c -> setting(c, describer)).toList());
       }
-      answer.topics().add(topic);
+      response.topics().add(topic);
     }
-    return answer;
+    return response;
   }
 
   private static CreatableTopicConfigs setting(TopicSetting setting, ConfigDescriber describer) {

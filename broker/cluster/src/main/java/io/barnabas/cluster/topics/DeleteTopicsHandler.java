@@ -71,7 +71,7 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
             : request.topicNames().stream().map(Named::byName).toList();
     if (!settings.get(TopicsFeature.DELETE_TOPICS)) {
       boolean knowsTheError = call.version() >= DISABLED_SINCE;
-      call.answer(
+      call.respond(
           refusal(topics, knowsTheError ? Errors.TOPIC_DELETION_DISABLED : Errors.INVALID_REQUEST));
       return;
     }
@@ -88,9 +88,9 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
       }
     }
     // By this image: in the controller's next one they may exist, and would be deleted.
-    List<DeleteTopics.TopicResult> notFound = new DeleteTopics(unknown).decide(image, 0).answer();
+    List<DeleteTopics.TopicResult> notFound = new DeleteTopics(unknown).decide(image, 0).response();
     MutationQuota quota = new MutationQuota(quotas, call, STRICT_SINCE);
-    Futures.answer(
+    Futures.respond(
         call,
         writer.submitAndReconcile(
             new DeleteTopics(allowed, quota),
@@ -98,7 +98,7 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
             DeleteTopics.TopicResult::error,
             request.timeoutMs()),
         results ->
-            with(forbidden, answer(concat(results, notFound)))
+            with(forbidden, respond(concat(results, notFound)))
                 .setThrottleTimeMs(quota.throttleTimeMs()),
         error ->
             // A time-out would say that a topic may be deleted, although nothing tried that.
@@ -114,9 +114,9 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
   }
 
   private static DeleteTopicsResponseData with(
-      List<DeletableTopicResult> forbidden, DeleteTopicsResponseData answer) {
-    forbidden.forEach(answer.responses()::add);
-    return answer;
+      List<DeletableTopicResult> forbidden, DeleteTopicsResponseData response) {
+    forbidden.forEach(response.responses()::add);
+    return response;
   }
 
   private static Verdict verdict(Named topic, ClusterImage image, Access access) {
@@ -157,9 +157,9 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
   }
 
   private static DeleteTopicsResponseData refusal(List<Named> topics, Errors error) {
-    DeleteTopicsResponseData answer = new DeleteTopicsResponseData();
+    DeleteTopicsResponseData response = new DeleteTopicsResponseData();
     for (Named topic : topics) {
-      answer
+      response
           .responses()
           .add(
               new DeletableTopicResult()
@@ -168,13 +168,13 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
                   .setErrorCode(error.code())
                   .setErrorMessage(error.message()));
     }
-    return answer;
+    return response;
   }
 
-  private static DeleteTopicsResponseData answer(List<DeleteTopics.TopicResult> results) {
-    DeleteTopicsResponseData answer = new DeleteTopicsResponseData();
-    results.forEach(each -> answer.responses().add(result(each)));
-    return answer;
+  private static DeleteTopicsResponseData respond(List<DeleteTopics.TopicResult> results) {
+    DeleteTopicsResponseData response = new DeleteTopicsResponseData();
+    results.forEach(each -> response.responses().add(result(each)));
+    return response;
   }
 
   private static DeletableTopicResult result(DeleteTopics.TopicResult result) {

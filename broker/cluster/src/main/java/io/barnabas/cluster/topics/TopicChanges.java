@@ -26,8 +26,8 @@ final class TopicChanges implements Auditor {
   }
 
   @Override
-  public Stream<Change> changes(ApiMessage request, ApiMessage answer, ClusterImage before) {
-    return switch (answer) {
+  public Stream<Change> changes(ApiMessage request, ApiMessage response, ClusterImage before) {
+    return switch (response) {
       case CreateTopicsResponseData it ->
           it.topics().stream()
               .map(each -> new Change(Deed.CREATE, "topic " + each.name(), each.errorCode()));
@@ -45,8 +45,8 @@ final class TopicChanges implements Auditor {
   }
 
   private static Stream<Change> extended(
-      CreatePartitionsRequestData request, CreatePartitionsResponseData answer) {
-    return answer.results().stream()
+      CreatePartitionsRequestData request, CreatePartitionsResponseData response) {
+    return response.results().stream()
         .map(
             each -> {
               var asked = request.topics().find(each.name());

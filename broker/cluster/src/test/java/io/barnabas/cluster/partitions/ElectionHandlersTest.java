@@ -60,9 +60,9 @@ class ElectionHandlersTest {
           request
               .topicPartitions()
               .add(new TopicPartitions().setTopic("t").setPartitions(List.of(1, 7)));
-          ElectLeadersResponseData answer = elect(node, request);
-          assertThat(answer.errorCode()).isEqualTo(Errors.NONE.code());
-          assertThat(answer.replicaElectionResults())
+          ElectLeadersResponseData response = elect(node, request);
+          assertThat(response.errorCode()).isEqualTo(Errors.NONE.code());
+          assertThat(response.replicaElectionResults())
               .singleElement()
               .extracting(ReplicaElectionResult::partitionResult)
               .satisfies(
@@ -91,10 +91,10 @@ class ElectionHandlersTest {
     run(
         (node, topic) -> {
           AlterPartitionRequestData request = alteration(node, topic);
-          AlterPartitionResponseData answer = alter(node, request);
-          assertThat(answer.errorCode()).isEqualTo(Errors.NONE.code());
+          AlterPartitionResponseData response = alter(node, request);
+          assertThat(response.errorCode()).isEqualTo(Errors.NONE.code());
           AlterPartitionResponseData.PartitionData partition =
-              answer.topics().getFirst().partitions().getFirst();
+              response.topics().getFirst().partitions().getFirst();
           PartitionImage state = node.image().partition(topic.id(), 1).orElseThrow();
           assertThat(partition)
               .isEqualTo(
@@ -156,9 +156,9 @@ class ElectionHandlersTest {
                                       new AssignReplicasToDirsRequestData.TopicData()
                                           .setTopicId(topic.id())
                                           .setPartitions(List.of(assigned(0), assigned(5)))))));
-          AssignReplicasToDirsResponseData answer = assign(node, request);
-          assertThat(answer.directories().getFirst().id()).isEqualTo(directory);
-          assertThat(answer.directories().getFirst().topics().getFirst().partitions())
+          AssignReplicasToDirsResponseData response = assign(node, request);
+          assertThat(response.directories().getFirst().id()).isEqualTo(directory);
+          assertThat(response.directories().getFirst().topics().getFirst().partitions())
               .extracting(each -> Errors.forCode(each.errorCode()))
               .containsExactly(Errors.NONE, Errors.UNKNOWN_TOPIC_OR_PARTITION);
           assertThat(node.image().partition(topic.id(), 0).orElseThrow().directoryOf(1))

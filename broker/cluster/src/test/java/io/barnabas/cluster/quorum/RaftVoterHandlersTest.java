@@ -43,9 +43,9 @@ class RaftVoterHandlersTest {
   void theQuorumIsDescribed() {
     run(
         node -> {
-          DescribeQuorumResponseData answer = describe(node, Topic.CLUSTER_METADATA_TOPIC_NAME);
-          assertThat(answer.errorCode()).isEqualTo(Errors.NONE.code());
-          PartitionData partition = answer.topics().getFirst().partitions().getFirst();
+          DescribeQuorumResponseData response = describe(node, Topic.CLUSTER_METADATA_TOPIC_NAME);
+          assertThat(response.errorCode()).isEqualTo(Errors.NONE.code());
+          PartitionData partition = response.topics().getFirst().partitions().getFirst();
           assertThat(partition.leaderId()).isEqualTo(1);
           assertThat(partition.leaderEpoch()).isEqualTo(node.controller().leadership().epoch());
           assertThat(partition.highWatermark()).isGreaterThan(1);
@@ -57,7 +57,7 @@ class RaftVoterHandlersTest {
                     assertThat(voter.replicaId()).isEqualTo(1);
                     assertThat(voter.logEndOffset()).isEqualTo(partition.highWatermark());
                   });
-          assertThat(answer.nodes()).hasSize(1);
+          assertThat(response.nodes()).hasSize(1);
           assertThat(describe(node, "t").topics().getFirst().partitions().getFirst().errorCode())
               .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
         });
@@ -125,9 +125,9 @@ class RaftVoterHandlersTest {
                       .setName("CONTROLLER")
                       .setHost("there")
                       .setPort(9093));
-          AddRaftVoterResponseData answer = add(node, request);
-          assertThat(answer.errorCode()).isEqualTo(Errors.INVALID_REQUEST.code());
-          assertThat(answer.errorMessage()).contains("Node 2", "process.roles");
+          AddRaftVoterResponseData response = add(node, request);
+          assertThat(response.errorCode()).isEqualTo(Errors.INVALID_REQUEST.code());
+          assertThat(response.errorMessage()).contains("Node 2", "process.roles");
         });
   }
 
@@ -148,14 +148,14 @@ class RaftVoterHandlersTest {
                   .setClusterId(null)
                   .setVoterId(1)
                   .setVoterDirectoryId(DIRECTORY);
-          RemoveRaftVoterResponseData answer =
+          RemoveRaftVoterResponseData response =
               ask(
                   node.handler(ApiKeys.REMOVE_RAFT_VOTER),
                   REMOVE,
                   request,
                   RemoveRaftVoterResponseData.class);
-          assertThat(answer.errorCode()).isEqualTo(Errors.INVALID_REQUEST.code());
-          assertThat(answer.errorMessage()).contains("controller.quorum.voters");
+          assertThat(response.errorCode()).isEqualTo(Errors.INVALID_REQUEST.code());
+          assertThat(response.errorMessage()).contains("controller.quorum.voters");
         });
   }
 }

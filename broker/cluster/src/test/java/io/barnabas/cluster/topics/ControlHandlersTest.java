@@ -107,13 +107,13 @@ class ControlHandlersTest {
   private static Errors delete(ControlNode node, String topic) {
     DeleteTopicsRequestData request = new DeleteTopicsRequestData().setTimeoutMs(WAIT_MS);
     request.topics().add(new DeleteTopicState().setName(topic));
-    DeleteTopicsResponseData answer =
+    DeleteTopicsResponseData response =
         ask(
             node.handler(ApiKeys.DELETE_TOPICS),
             DELETE_TOPICS,
             request,
             DeleteTopicsResponseData.class);
-    return Errors.forCode(answer.responses().iterator().next().errorCode());
+    return Errors.forCode(response.responses().iterator().next().errorCode());
   }
 
   private static Errors alter(ControlNode node, String topic, boolean validateOnly) {
@@ -125,17 +125,17 @@ class ControlHandlersTest {
     IncrementalAlterConfigsRequestData request =
         new IncrementalAlterConfigsRequestData().setValidateOnly(validateOnly);
     request.resources().add(resource);
-    IncrementalAlterConfigsResponseData answer =
+    IncrementalAlterConfigsResponseData response =
         ask(
             node.handler(ApiKeys.INCREMENTAL_ALTER_CONFIGS),
             ALTER_CONFIGS,
             request,
             IncrementalAlterConfigsResponseData.class);
-    return Errors.forCode(answer.responses().getFirst().errorCode());
+    return Errors.forCode(response.responses().getFirst().errorCode());
   }
 
-  private static Errors only(CreateTopicsResponseData answer) {
-    return Errors.forCode(answer.topics().iterator().next().errorCode());
+  private static Errors only(CreateTopicsResponseData response) {
+    return Errors.forCode(response.topics().iterator().next().errorCode());
   }
 
   @Test

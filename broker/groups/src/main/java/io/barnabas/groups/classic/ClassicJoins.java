@@ -90,7 +90,7 @@ public final class ClassicJoins {
     if (refusal != Errors.NONE) {
       // A member that a full group refuses gets no id either.
       String id = refusal == Errors.GROUP_MAX_SIZE_REACHED ? "" : request.data().memberId();
-      step.answer(waiter, GroupStep.refusedJoin(id, refusal));
+      step.respond(waiter, GroupStep.refusedJoin(id, refusal));
       return;
     }
     ClassicGroup group = known.orElseGet(() -> ClassicGroup.empty(request.group()));
@@ -157,7 +157,7 @@ public final class ClassicJoins {
     } else {
       step.keep(group.withPendingJoin(group.pendingJoin().plus(id)));
       step.timer(new GroupTimer.Session(group.id(), id), request.data().sessionTimeoutMs());
-      step.answer(request.waiter(), GroupStep.refusedJoin(id, Errors.MEMBER_ID_REQUIRED));
+      step.respond(request.waiter(), GroupStep.refusedJoin(id, Errors.MEMBER_ID_REQUIRED));
     }
   }
 
@@ -186,7 +186,7 @@ public final class ClassicJoins {
     if (group.is(State.STABLE) && sameProtocol) {
       step.store(changed);
       step.history(group.id()).memberChanged(group.generation(), trigger);
-      step.answer(request.waiter(), back(group, changed, request, id));
+      step.respond(request.waiter(), back(group, changed, request, id));
     } else {
       rebalance.changed(step, changed.with(member.withJoinWaiter(request.waiter())), trigger);
     }
@@ -195,11 +195,11 @@ public final class ClassicJoins {
   /** A client that might take itself for a leader that has to assign anew is not told it leads. */
   private static JoinGroupResponseData back(
       ClassicGroup before, ClassicGroup group, Request request, String id) {
-    JoinGroupResponseData answer = ClassicRebalance.joined(group, id);
+    JoinGroupResponseData response = ClassicRebalance.joined(group, id);
     if (request.command().takesAssignmentAsItIs()) {
-      return answer.setSkipAssignment(group.isLeader(id));
+      return response.setSkipAssignment(group.isLeader(id));
     }
-    return answer.setMembers(List.of()).setLeader(before.leader().orElse(""));
+    return response.setMembers(List.of()).setLeader(before.leader().orElse(""));
   }
 
   // --- members
@@ -209,7 +209,7 @@ public final class ClassicJoins {
     Errors wrong = group.check(id, request.instanceId());
     if (wrong != Errors.NONE || group.is(State.EMPTY)) {
       Errors error = wrong == Errors.NONE ? Errors.UNKNOWN_MEMBER_ID : wrong;
-      step.answer(request.waiter(), GroupStep.refusedJoin(id, error));
+      step.respond(request.waiter(), GroupStep.refusedJoin(id, error));
       return;
     }
     ClassicMember member = group.member(id).orElseThrow();
@@ -223,7 +223,7 @@ public final class ClassicJoins {
           default -> false;
         };
     if (mayStay) {
-      step.answer(request.waiter(), ClassicRebalance.joined(group, id));
+      step.respond(request.waiter(), ClassicRebalance.joined(group, id));
       return;
     }
     // The client has forgotten its earlier request to join.

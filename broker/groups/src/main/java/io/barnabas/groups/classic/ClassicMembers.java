@@ -42,7 +42,7 @@ public final class ClassicMembers {
       refusal = Errors.INVALID_GROUP_ID;
     }
     if (refusal != Errors.NONE || known.isEmpty()) {
-      step.answer(waiter, new SyncGroupResponseData().setErrorCode(refusal.code()));
+      step.respond(waiter, new SyncGroupResponseData().setErrorCode(refusal.code()));
       return;
     }
     ClassicGroup group = known.get();
@@ -50,7 +50,7 @@ public final class ClassicMembers {
     group = group.withPendingSync(group.pendingSync().minus(member.id()));
     if (group.is(State.STABLE)) {
       step.keep(group);
-      step.answer(waiter, assignment(group, member));
+      step.respond(waiter, assignment(group, member));
       endOfSync(step, group);
       step.heard(group, member);
       return;
@@ -95,7 +95,7 @@ public final class ClassicMembers {
       Bytes own = Objects.requireNonNullElse(assignments.get(member.id()), Bytes.EMPTY);
       ClassicMember assigned = member.withAssignment(own);
       if (member.awaitsSync()) {
-        step.answer(member.syncWaiter(), assignment(group, assigned));
+        step.respond(member.syncWaiter(), assignment(group, assigned));
         assigned = assigned.withSyncWaiter(ClassicMember.NO_WAITER);
         step.heard(group, assigned);
       }
@@ -122,8 +122,8 @@ public final class ClassicMembers {
   // --- heartbeats
 
   public void heartbeat(GroupStep step, HeartbeatRequestData request, long waiter) {
-    Errors answer = heartbeat(step, request);
-    step.answer(waiter, new HeartbeatResponseData().setErrorCode(answer.code()));
+    Errors response = heartbeat(step, request);
+    step.respond(waiter, new HeartbeatResponseData().setErrorCode(response.code()));
   }
 
   private static Errors heartbeat(GroupStep step, HeartbeatRequestData request) {
@@ -151,18 +151,18 @@ public final class ClassicMembers {
     String id = command.request().groupId();
     if (id.isEmpty()) {
       short code = Errors.INVALID_GROUP_ID.code();
-      step.answer(waiter, new LeaveGroupResponseData().setErrorCode(code));
+      step.respond(waiter, new LeaveGroupResponseData().setErrorCode(code));
       return;
     }
-    List<MemberResponse> answers = new ArrayList<>();
+    List<MemberResponse> responses = new ArrayList<>();
     for (MemberIdentity identity : command.request().members()) {
-      answers.add(
+      responses.add(
           new MemberResponse()
               .setMemberId(identity.memberId())
               .setGroupInstanceId(identity.groupInstanceId())
               .setErrorCode(leave(step, id, identity).code()));
     }
-    step.answer(waiter, new LeaveGroupResponseData().setMembers(answers));
+    step.respond(waiter, new LeaveGroupResponseData().setMembers(responses));
   }
 
   private Errors leave(GroupStep step, String groupId, MemberIdentity identity) {

@@ -161,7 +161,7 @@ public final class ClassicRebalance {
     ClassicGroup group = before;
     for (ClassicMember member : before.members().values()) {
       if (member.awaitsJoin()) {
-        step.answer(member.joinWaiter(), joined(before, member.id()));
+        step.respond(member.joinWaiter(), joined(before, member.id()));
       }
       ClassicMember joined = member.joined();
       step.heard(group, joined);
@@ -172,14 +172,14 @@ public final class ClassicRebalance {
 
   /** The response that tells a member of the generation. */
   static JoinGroupResponseData joined(ClassicGroup group, String memberId) {
-    JoinGroupResponseData answer =
+    JoinGroupResponseData response =
         new JoinGroupResponseData()
             .setMemberId(memberId)
             .setGenerationId(group.generation())
             .setProtocolType(group.protocolType().orElse(null))
             .setProtocolName(group.protocol().orElse(null))
             .setLeader(group.leader().orElse(""));
-    return group.isLeader(memberId) ? answer.setMembers(members(group)) : answer;
+    return group.isLeader(memberId) ? response.setMembers(members(group)) : response;
   }
 
   static List<JoinGroupResponseMember> members(ClassicGroup group) {

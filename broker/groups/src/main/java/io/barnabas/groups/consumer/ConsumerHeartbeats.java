@@ -115,7 +115,7 @@ public final class ConsumerHeartbeats {
                 .then(ConsumerChecks.owned(before, request), ConsumerChecks.saysAll(request));
     ConsumerMember after = members.reconcile(step, group, memberId, ownedPartitions, image);
     step.timer(new GroupTimer.Session(group.id(), memberId), settings.sessionTimeoutMs());
-    return answer(before, after, request, settings);
+    return respond(before, after, request, settings);
   }
 
   private static boolean replaces(ConsumerGroup group, ConsumerGroupHeartbeatRequestData request) {
@@ -143,12 +143,12 @@ public final class ConsumerHeartbeats {
         Optional.empty());
   }
 
-  private static ConsumerGroupHeartbeatResponseData answer(
+  private static ConsumerGroupHeartbeatResponseData respond(
       ConsumerMember before,
       ConsumerMember after,
       ConsumerGroupHeartbeatRequestData request,
       ConsumerSettings settings) {
-    ConsumerGroupHeartbeatResponseData answer =
+    ConsumerGroupHeartbeatResponseData response =
         new ConsumerGroupHeartbeatResponseData()
             .setMemberId(after.id())
             .setMemberEpoch(after.epoch())
@@ -158,8 +158,8 @@ public final class ConsumerHeartbeats {
     boolean changed =
         !after.current().assigned().keySet().equals(before.current().assigned().keySet());
     return saysAll || changed
-        ? answer.setAssignment(assignment(after.current().assigned().keySet()))
-        : answer;
+        ? response.setAssignment(assignment(after.current().assigned().keySet()))
+        : response;
   }
 
   private static ConsumerGroupHeartbeatResponseData.Assignment assignment(Set<PartitionId> share) {

@@ -38,7 +38,7 @@ public final class MixedJoins {
     Errors refusal = refusal(group, request, protocols);
     if (refusal != Errors.NONE) {
       String id = refusal == Errors.GROUP_MAX_SIZE_REACHED ? "" : request.memberId();
-      step.answer(waiter, GroupStep.refusedJoin(id, refusal));
+      step.respond(waiter, GroupStep.refusedJoin(id, refusal));
       return;
     }
     Optional<String> instanceId = Optional.ofNullable(request.groupInstanceId());
@@ -46,20 +46,20 @@ public final class MixedJoins {
     String prefix = instanceId.orElse(command.client().id());
     String id = isNewcomer ? prefix + "-" + command.uniquePart() : request.memberId();
     if (isNewcomer && instanceId.isEmpty() && command.needsKnownId()) {
-      step.answer(waiter, GroupStep.refusedJoin(id, Errors.MEMBER_ID_REQUIRED));
+      step.respond(waiter, GroupStep.refusedJoin(id, Errors.MEMBER_ID_REQUIRED));
       return;
     }
     Optional<ConsumerMember> sameInstance = instanceId.flatMap(group::staticMember);
     if (sameInstance.isPresent() && !sameInstance.get().id().equals(id)) {
       if (!isNewcomer) {
-        step.answer(waiter, GroupStep.refusedJoin(id, Errors.FENCED_INSTANCE_ID));
+        step.respond(waiter, GroupStep.refusedJoin(id, Errors.FENCED_INSTANCE_ID));
         return;
       }
       ConsumerGroup replaced = members.replace(step, group, sameInstance.get(), id);
       join(step, replaced, replaced.member(id).orElseThrow(), command, waiter);
       return;
     } else if (instanceId.isPresent() && !isNewcomer && sameInstance.isEmpty()) {
-      step.answer(waiter, GroupStep.refusedJoin(id, Errors.UNKNOWN_MEMBER_ID));
+      step.respond(waiter, GroupStep.refusedJoin(id, Errors.UNKNOWN_MEMBER_ID));
       return;
     }
     join(step, group, group.member(id).orElseGet(() -> ConsumerMember.named(id)), command, waiter);
@@ -139,7 +139,7 @@ public final class MixedJoins {
     step.timer(
         new GroupTimer.Resync(group.id(), member.id()), says.metadata().rebalanceTimeoutMs());
     step.timer(new GroupTimer.Session(group.id(), member.id()), request.sessionTimeoutMs());
-    step.answer(
+    step.respond(
         waiter,
         new JoinGroupResponseData()
             .setMemberId(member.id())

@@ -46,7 +46,7 @@ public final class MixedMembers {
     Errors refusal =
         check(group, request.memberId(), request.groupInstanceId(), request.generationId());
     if (refusal != Errors.NONE) {
-      step.answer(waiter, new SyncGroupResponseData().setErrorCode(refusal.code()));
+      step.respond(waiter, new SyncGroupResponseData().setErrorCode(refusal.code()));
       return;
     }
     ConsumerMember member = group.member(request.memberId()).orElseThrow();
@@ -67,16 +67,16 @@ public final class MixedMembers {
     }
     step.cancel(new GroupTimer.Resync(group.id(), member.id()));
     heard(step, group, member);
-    SyncGroupResponseData answer = new SyncGroupResponseData().setErrorCode(refusal.code());
+    SyncGroupResponseData response = new SyncGroupResponseData().setErrorCode(refusal.code());
     if (refusal == Errors.NONE) {
-      answer
+      response
           .setProtocolType(ConsumerGroup.TYPE)
           .setProtocolName(protocol)
           .setAssignment(
               ClassicSubscription.assignment(member.current().assigned().keySet(), protocols, image)
                   .array());
     }
-    step.answer(waiter, answer);
+    step.respond(waiter, response);
   }
 
   private static boolean differs(@Nullable String said, String is) {
@@ -104,18 +104,18 @@ public final class MixedMembers {
 
   public void heartbeat(
       GroupStep step, ConsumerGroup group, HeartbeatRequestData request, long waiter) {
-    Errors answer =
+    Errors response =
         check(group, request.memberId(), request.groupInstanceId(), request.generationId());
-    if (answer == Errors.NONE) {
+    if (response == Errors.NONE) {
       ConsumerMember member = group.member(request.memberId()).orElseThrow();
       heard(step, group, member);
       if (hasToJoin(group, member)) {
-        answer = Errors.REBALANCE_IN_PROGRESS;
+        response = Errors.REBALANCE_IN_PROGRESS;
         step.timerIfNone(
             new GroupTimer.Rejoin(group.id(), member.id()), member.metadata().rebalanceTimeoutMs());
       }
     }
-    step.answer(waiter, new HeartbeatResponseData().setErrorCode(answer.code()));
+    step.respond(waiter, new HeartbeatResponseData().setErrorCode(response.code()));
   }
 
   private static boolean hasToJoin(ConsumerGroup group, ConsumerMember member) {
@@ -135,7 +135,7 @@ public final class MixedMembers {
   /** Members of either protocol: an administrator removes them with the same request. */
   public void leave(
       GroupStep step, LeaveGroupRequestData request, ConsumerGroup group, long waiter) {
-    List<MemberResponse> answers = new ArrayList<>();
+    List<MemberResponse> responses = new ArrayList<>();
     List<ConsumerMember> gone = new ArrayList<>();
     Map<String, Trigger> why = new HashMap<>();
     for (MemberIdentity identity : request.members()) {
@@ -154,13 +154,13 @@ public final class MixedMembers {
             member.get().id(),
             Trigger.of(GroupCause.MEMBER_LEFT, member.get().name()).withReason(identity.reason()));
       }
-      answers.add(
+      responses.add(
           new MemberResponse()
               .setMemberId(identity.memberId())
               .setGroupInstanceId(identity.groupInstanceId())
               .setErrorCode(error.code()));
     }
     members.remove(step, group, gone, member -> Objects.requireNonNull(why.get(member.id())));
-    step.answer(waiter, new LeaveGroupResponseData().setMembers(answers));
+    step.respond(waiter, new LeaveGroupResponseData().setMembers(responses));
   }
 }

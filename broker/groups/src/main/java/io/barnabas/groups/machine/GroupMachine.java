@@ -224,7 +224,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
             e -> StreamsResult.refusal(Errors.forException(e), ErrorMessages.messageOf(e)));
       }
       case GroupCommand.UpdateTopologyDescription update ->
-          step.answer(waiter, TopologyDescriptions.update(step, update));
+          step.respond(waiter, TopologyDescriptions.update(step, update));
       case GroupCommand.Extension other -> {
         return extension.orElseThrow().decide(step, other, waiter, image);
       }
@@ -259,7 +259,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
     }
     Optional<Group> other = step.state().group(id).filter(it -> !(it instanceof ClassicGroup));
     if (other.isPresent() && !(other.get().isVacant() && other.get().takesOffsets())) {
-      step.answer(waiter, GroupStep.refusedJoin("", Errors.INCONSISTENT_GROUP_PROTOCOL));
+      step.respond(waiter, GroupStep.refusedJoin("", Errors.INCONSISTENT_GROUP_PROTOCOL));
       return;
     }
     other.ifPresent(_ -> step.forget(id));

@@ -59,11 +59,11 @@ public final class OffsetManager {
     GroupsState before = step.state();
     Function<TopicIdPartition, Errors> refusal = checkMember(step, command);
     Predicate<TopicIdPartition> ofDeleted = DeletedCommits.in(request, step.state(), image);
-    OffsetCommitResponseData answer = new OffsetCommitResponseData();
+    OffsetCommitResponseData response = new OffsetCommitResponseData();
     for (OffsetCommitRequestTopic topic : request.topics()) {
       NamedTopic named = new NamedTopic(topic.name(), topic.topicId());
       Errors ofTopic = checkTopic(named, command.version(), image);
-      OffsetCommitResponseTopic answered =
+      OffsetCommitResponseTopic responded =
           new OffsetCommitResponseTopic().setName(topic.name()).setTopicId(topic.topicId());
       for (OffsetCommitRequestPartition partition : topic.partitions()) {
         TopicIdPartition id =
@@ -78,19 +78,19 @@ public final class OffsetManager {
                   ? commit(step, command, topic, partition, Features.release(image))
                   : error;
         }
-        answered
+        responded
             .partitions()
             .add(
                 new OffsetCommitResponsePartition()
                     .setPartitionIndex(partition.partitionIndex())
                     .setErrorCode(error.code()));
       }
-      answer.topics().add(answered);
+      response.topics().add(responded);
     }
     if (command.outsider().isPresent()) {
       OffsetResets.record(step, before, request, command.outsider().get());
     }
-    step.answer(waiter, answer);
+    step.respond(waiter, response);
   }
 
   /** The error of a commit for each partition, or NONE. */
@@ -161,26 +161,26 @@ public final class OffsetManager {
   public void delete(GroupStep step, GroupCommand.DeleteOffsets command, long waiter) {
     OffsetDeleteRequestData request = command.request();
     List<GroupEvent.Offset> lost = new ArrayList<>();
-    OffsetDeleteResponseData answer = new OffsetDeleteResponseData();
+    OffsetDeleteResponseData response = new OffsetDeleteResponseData();
     Optional<Group> group = step.state().group(request.groupId()).filter(Group::takesOffsets);
     Optional<Set<String>> subscribed = group.flatMap(Group::subscribedTopics);
     if (group.isEmpty()) {
-      answer.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code());
+      response.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code());
     } else if (group.get() instanceof ClassicGroup classic
         && !classic.isVacant()
         && !classic.isConsumerGroup()) {
-      answer.setErrorCode(Errors.NON_EMPTY_GROUP.code());
+      response.setErrorCode(Errors.NON_EMPTY_GROUP.code());
     } else {
       for (OffsetDeleteRequestTopic topic : request.topics()) {
         boolean inUse =
             !group.get().isVacant()
                 && subscribed.map(topics -> topics.contains(topic.name())).orElse(true);
-        answer.topics().add(delete(step, request.groupId(), topic, inUse, lost));
+        response.topics().add(delete(step, request.groupId(), topic, inUse, lost));
       }
     }
     step.history(request.groupId())
         .offsetsChanged(Trigger.of(GroupCause.OFFSETS_DELETED, command.client().name()), lost);
-    step.answer(waiter, answer);
+    step.respond(waiter, response);
   }
 
   private static OffsetDeleteResponseTopic delete(
@@ -189,7 +189,7 @@ public final class OffsetManager {
       OffsetDeleteRequestTopic topic,
       boolean inUse,
       List<GroupEvent.Offset> lost) {
-    OffsetDeleteResponseTopic answer = new OffsetDeleteResponseTopic().setName(topic.name());
+    OffsetDeleteResponseTopic response = new OffsetDeleteResponseTopic().setName(topic.name());
     topic
         .partitions()
         .forEach(
@@ -200,14 +200,14 @@ public final class OffsetManager {
                 step.forget(group, partition);
               }
               Errors error = inUse ? Errors.GROUP_SUBSCRIBED_TO_TOPIC : Errors.NONE;
-              answer
+              response
                   .partitions()
                   .add(
                       new OffsetDeleteResponsePartition()
                           .setPartitionIndex(partition.partition())
                           .setErrorCode(error.code()));
             });
-    return answer;
+    return response;
   }
 
   private static boolean has(GroupsState state, String group, TopicPartition partition) {
@@ -218,11 +218,11 @@ public final class OffsetManager {
   /** Forgets a group that has no members, with all its offsets. */
   public void deleteGroup(GroupStep step, String id, long waiter) {
     Optional<Group> group = step.state().group(id);
-    Errors answer = Errors.NONE;
+    Errors response = Errors.NONE;
     if (group.isEmpty()) {
-      answer = Errors.GROUP_ID_NOT_FOUND;
+      response = Errors.GROUP_ID_NOT_FOUND;
     } else if (!group.get().isVacant()) {
-      answer = Errors.NON_EMPTY_GROUP;
+      response = Errors.NON_EMPTY_GROUP;
     } else {
       Set<TopicPartition> partitions = new HashSet<>(partitionsOf(step, id));
       partitions.addAll(step.state().pending().of(id));
@@ -230,7 +230,7 @@ public final class OffsetManager {
       step.forget(id);
       step.history(id).forget();
     }
-    step.answer(waiter, answer);
+    step.respond(waiter, response);
   }
 
   private static List<TopicPartition> partitionsOf(GroupStep step, String group) {

@@ -74,7 +74,7 @@ public final class GroupStep {
   /** Ends the step with the response to a heartbeat, or with its refusal. */
   public CoordinatorDecision<GroupsState, GroupTimer> heartbeat(
       long waiter, Supplier<Object> decide, Function<ApiException, Object> refusal) {
-    return refusable(waiter, () -> answer(waiter, decide.get()), refusal);
+    return refusable(waiter, () -> respond(waiter, decide.get()), refusal);
   }
 
   /** Ends the step with a change whose refusal is answered with the {@code Errors}. */
@@ -91,7 +91,7 @@ public final class GroupStep {
       return decision();
     } catch (ApiException e) {
       GroupStep refused = new GroupStep(before, nowMs);
-      refused.answer(waiter, refusal.apply(e));
+      refused.respond(waiter, refusal.apply(e));
       return refused.decision();
     }
   }
@@ -210,21 +210,21 @@ public final class GroupStep {
     state = state.withHeldNames(names);
   }
 
-  public void answer(long waiter, Object answer) {
-    effects.add(new Effect.Answer<>(waiter, answer));
+  public void respond(long waiter, Object response) {
+    effects.add(new Effect.Response<>(waiter, response));
   }
 
   /** Answers a member that joins, if it waits. */
   public void refuseJoin(ClassicMember member, String memberId, Errors error) {
     if (member.awaitsJoin()) {
-      answer(member.joinWaiter(), refusedJoin(memberId, error));
+      respond(member.joinWaiter(), refusedJoin(memberId, error));
     }
   }
 
   /** Answers a member that waits for its assignment, if it does. */
   public void refuseSync(ClassicMember member, Errors error) {
     if (member.awaitsSync()) {
-      answer(member.syncWaiter(), new SyncGroupResponseData().setErrorCode(error.code()));
+      respond(member.syncWaiter(), new SyncGroupResponseData().setErrorCode(error.code()));
     }
   }
 

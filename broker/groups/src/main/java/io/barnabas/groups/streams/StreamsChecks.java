@@ -140,10 +140,10 @@ public final class StreamsChecks {
    */
   static void checkEpoch(StreamsMember member, int said, Optional<Set<Task>> owned) {
     CurrentAssignment<Task> current = member.current();
-    boolean hasMissedAnswer =
+    boolean hasMissedResponse =
         said == current.previousEpoch()
             && owned.filter(current.assigned().keySet()::containsAll).isPresent();
-    if (said != EpochMember.JOINS && said != current.epoch() && !hasMissedAnswer) {
+    if (said != EpochMember.JOINS && said != current.epoch() && !hasMissedResponse) {
       throw new FencedMemberEpochException(
           "The member is in epoch %s, not in %s: it must give up its tasks and join again."
               .formatted(current.epoch(), said));

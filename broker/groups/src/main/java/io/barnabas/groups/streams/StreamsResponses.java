@@ -46,7 +46,7 @@ record StreamsResponses(
     Topology topology = group.topology().orElseThrow();
     List<Topology.InternalTopic> toCreate =
         plan instanceof TopicPlan.NotReady missing ? missing.toCreate() : List.of();
-    StreamsGroupHeartbeatResponseData answer =
+    StreamsGroupHeartbeatResponseData response =
         new StreamsGroupHeartbeatResponseData()
             .setMemberId(member.id())
             .setMemberEpoch(member.epoch())
@@ -61,15 +61,15 @@ record StreamsResponses(
     if (joins
         || !tasks.equals(before.current().assigned().keySet())
         || owned.filter(running -> !running.equals(tasks)).isPresent()) {
-      answer
+      response
           .setActiveTasks(listed(tasks, Task.Role.ACTIVE))
           .setStandbyTasks(listed(tasks, Task.Role.STANDBY))
           .setWarmupTasks(List.of());
     }
     if (joins || request.endpointInformationEpoch() != endpointsEpoch()) {
-      answer.setPartitionsByUserEndpoint(StreamsEndpoints.of(group, topology, image));
+      response.setPartitionsByUserEndpoint(StreamsEndpoints.of(group, topology, image));
     }
-    return new StreamsResult(answer, toCreate);
+    return new StreamsResult(response, toCreate);
   }
 
   /** The list also changes when an input topic grows that has fewer partitions than its tasks. */

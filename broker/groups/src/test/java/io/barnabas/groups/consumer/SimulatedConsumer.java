@@ -176,7 +176,7 @@ public final class SimulatedConsumer {
                     .flatMap(unknown -> RegexMatches.of(unknown, image))
                     .map(matches -> matches.visible(isVisible)),
                 isVisible));
-    return driver.answered(waiter, ConsumerGroupHeartbeatResponseData.class);
+    return driver.responded(waiter, ConsumerGroupHeartbeatResponseData.class);
   }
 
   /** Reports; the answer does not come if it is lost. */
@@ -186,25 +186,25 @@ public final class SimulatedConsumer {
       // answer; Kafka's coordinators do.
       finishReconciling();
     }
-    ConsumerGroupHeartbeatResponseData answer = ask(request(), image);
+    ConsumerGroupHeartbeatResponseData response = ask(request(), image);
     if (isLost) {
       saysAll = true;
       return Errors.NETWORK_EXCEPTION;
     }
-    Errors error = Errors.forCode(answer.errorCode());
+    Errors error = Errors.forCode(response.errorCode());
     switch (error) {
       case NONE -> {
-        epoch = answer.memberEpoch();
+        epoch = response.memberEpoch();
         saysAll = false;
         hasNews = false;
-        if (answer.assignment() != null) {
-          hear(partitions(answer.assignment().topicPartitions()));
+        if (response.assignment() != null) {
+          hear(partitions(response.assignment().topicPartitions()));
         }
       }
       case FENCED_MEMBER_EPOCH, UNKNOWN_MEMBER_ID, GROUP_ID_NOT_FOUND -> forgetAll();
       case UNRELEASED_INSTANCE_ID, GROUP_MAX_SIZE_REACHED -> saysAll = true;
       case FENCED_INSTANCE_ID -> dead = true;
-      default -> throw new AssertionError(answer.toString());
+      default -> throw new AssertionError(response.toString());
     }
     return error;
   }
@@ -293,7 +293,7 @@ public final class SimulatedConsumer {
     Errors error =
         Errors.forCode(
             driver
-                .answered(waiter, OffsetCommitResponseData.class)
+                .responded(waiter, OffsetCommitResponseData.class)
                 .topics()
                 .getFirst()
                 .partitions()

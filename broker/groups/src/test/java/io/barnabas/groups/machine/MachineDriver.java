@@ -54,7 +54,7 @@ public final class MachineDriver {
   /** What each record of the log does to the state. */
   private final List<UnaryOperator<GroupsState>> log = new ArrayList<>();
 
-  private final Map<Long, Object> answers = new HashMap<>();
+  private final Map<Long, Object> responses = new HashMap<>();
   private final Set<Long> unanswered = new HashSet<>();
   private final Set<String> deleted = new HashSet<>();
   private final List<String> logged = new ArrayList<>();
@@ -165,13 +165,13 @@ public final class MachineDriver {
   }
 
   /** The answer, if there is one yet. */
-  public <A> Optional<A> answer(long waiter, Class<A> type) {
-    return Optional.ofNullable(answers.get(waiter)).map(type::cast);
+  public <A> Optional<A> respond(long waiter, Class<A> type) {
+    return Optional.ofNullable(responses.get(waiter)).map(type::cast);
   }
 
   /** The answer, which must be there. */
-  public <A> A answered(long waiter, Class<A> type) {
-    return answer(waiter, type).orElseThrow(() -> new AssertionError("no answer"));
+  public <A> A responded(long waiter, Class<A> type) {
+    return respond(waiter, type).orElseThrow(() -> new AssertionError("no answer"));
   }
 
   private void take(CoordinatorDecision<GroupsState, GroupTimer> decision) {
@@ -188,9 +188,9 @@ public final class MachineDriver {
     state = decision.state();
     for (Effect<GroupTimer> effect : decision.effects()) {
       switch (effect) {
-        case Effect.Answer<GroupTimer>(long waiter, Object answer) -> {
-          assertThat(unanswered.remove(waiter)).as("answered once: " + answer).isTrue();
-          answers.put(waiter, answer);
+        case Effect.Response<GroupTimer>(long waiter, Object response) -> {
+          assertThat(unanswered.remove(waiter)).as("answered once: " + response).isTrue();
+          responses.put(waiter, response);
         }
         case Effect.SetTimer<GroupTimer>(GroupTimer key, long delayMs) ->
             timers.put(key, nowMs + delayMs);

@@ -77,9 +77,9 @@ final class SimulatedMember {
   /** Does what is due. */
   void poll() {
     if (joining != NONE) {
-      driver.answer(joining, JoinGroupResponseData.class).ifPresent(this::joined);
+      driver.respond(joining, JoinGroupResponseData.class).ifPresent(this::joined);
     } else if (syncing != NONE) {
-      driver.answer(syncing, SyncGroupResponseData.class).ifPresent(this::synced);
+      driver.respond(syncing, SyncGroupResponseData.class).ifPresent(this::synced);
     } else if (owned.isEmpty()) {
       join();
     } else {
@@ -87,22 +87,22 @@ final class SimulatedMember {
     }
   }
 
-  private void joined(JoinGroupResponseData answer) {
+  private void joined(JoinGroupResponseData response) {
     joining = NONE;
-    switch (Errors.forCode(answer.errorCode())) {
+    switch (Errors.forCode(response.errorCode())) {
       case NONE -> {
-        id = answer.memberId();
-        generation = answer.generationId();
-        boolean assigns = answer.leader().equals(id) && !answer.skipAssignment();
-        Map<String, String> shares = assigns ? shares(answer.members()) : Map.of();
+        id = response.memberId();
+        generation = response.generationId();
+        boolean assigns = response.leader().equals(id) && !response.skipAssignment();
+        Map<String, String> shares = assigns ? shares(response.members()) : Map.of();
         syncing = driver.ask(Commands.sync(id, generation, shares));
       }
       case MEMBER_ID_REQUIRED -> {
-        id = answer.memberId();
+        id = response.memberId();
         join();
       }
       case UNKNOWN_MEMBER_ID, REBALANCE_IN_PROGRESS, FENCED_INSTANCE_ID -> joinAnew();
-      default -> throw new AssertionError("refused: " + answer);
+      default -> throw new AssertionError("refused: " + response);
     }
   }
 
@@ -115,17 +115,17 @@ final class SimulatedMember {
     return shares;
   }
 
-  private void synced(SyncGroupResponseData answer) {
+  private void synced(SyncGroupResponseData response) {
     syncing = NONE;
-    if (answer.errorCode() != Errors.NONE.code()) {
-      if (answer.errorCode() != Errors.REBALANCE_IN_PROGRESS.code()) {
+    if (response.errorCode() != Errors.NONE.code()) {
+      if (response.errorCode() != Errors.REBALANCE_IN_PROGRESS.code()) {
         id = "";
       }
       join();
       return;
     }
     Map<TopicPartition, Long> got = new HashMap<>();
-    String text = new String(answer.assignment(), UTF_8);
+    String text = new String(response.assignment(), UTF_8);
     for (String number : text.isEmpty() ? new String[0] : text.split(",", -1)) {
       TopicPartition partition = rules.partitions().get(Integer.parseInt(number));
       got.put(
@@ -138,7 +138,7 @@ final class SimulatedMember {
 
   private void heartbeat() {
     long asked = driver.ask(Commands.heartbeat(id, generation));
-    switch (Errors.forCode(driver.answered(asked, HeartbeatResponseData.class).errorCode())) {
+    switch (Errors.forCode(driver.responded(asked, HeartbeatResponseData.class).errorCode())) {
       case NONE -> {}
       case REBALANCE_IN_PROGRESS -> join();
       default -> joinAnew();
@@ -155,8 +155,8 @@ final class SimulatedMember {
     TopicPartition partition = mine.get(which % mine.size());
     long offset = owned.orElseThrow().merge(partition, 1L, Long::sum);
     long asked = driver.ask(Commands.commit(id, generation, partition, offset, ""));
-    OffsetCommitResponseData answer = driver.answered(asked, OffsetCommitResponseData.class);
-    if (answer.topics().getFirst().partitions().getFirst().errorCode() == Errors.NONE.code()) {
+    OffsetCommitResponseData response = driver.responded(asked, OffsetCommitResponseData.class);
+    if (response.topics().getFirst().partitions().getFirst().errorCode() == Errors.NONE.code()) {
       rules.committed(partition, offset);
     } else {
       joinAnew();

@@ -82,7 +82,7 @@ class DeletedTopicsTest {
     long waiter = driver.ask(commit);
     return Errors.forCode(
         driver
-            .answered(waiter, OffsetCommitResponseData.class)
+            .responded(waiter, OffsetCommitResponseData.class)
             .topics()
             .getFirst()
             .partitions()

@@ -65,8 +65,8 @@ class StreamsGroupTest {
     return Errors.forCode(send(request).errorCode());
   }
 
-  private static List<Status> statuses(StreamsGroupHeartbeatResponseData answer) {
-    return answer.status().stream().map(each -> Status.fromCode(each.statusCode())).toList();
+  private static List<Status> statuses(StreamsGroupHeartbeatResponseData response) {
+    return response.status().stream().map(each -> Status.fromCode(each.statusCode())).toList();
   }
 
   private StreamsGroup group() {
@@ -77,10 +77,10 @@ class StreamsGroupTest {
   private int start(StreamsGroupHeartbeatRequestData join) {
     int epoch = send(join).memberEpoch();
     driver.advance(DELAY_MS);
-    StreamsGroupHeartbeatResponseData answer = send(heartbeat(join.memberId(), epoch));
-    assertThat(tasks(answer)).contains(Set.of(FIRST, SECOND));
+    StreamsGroupHeartbeatResponseData response = send(heartbeat(join.memberId(), epoch));
+    assertThat(tasks(response)).contains(Set.of(FIRST, SECOND));
     driver.advance(MachineDriver.STREAMS.assignmentIntervalMs());
-    return answer.memberEpoch();
+    return response.memberEpoch();
   }
 
   private Errors commit(String member, int epoch, int partition) {
@@ -96,11 +96,11 @@ class StreamsGroupTest {
             .setMemberId(member)
             .setGenerationIdOrMemberEpoch(epoch)
             .setTopics(List.of(topic));
-    OffsetCommitResponseData answer =
-        driver.answered(
+    OffsetCommitResponseData response =
+        driver.responded(
             driver.ask(new GroupCommand.Commit(request, 9, Optional.empty())),
             OffsetCommitResponseData.class);
-    return Errors.forCode(answer.topics().getFirst().partitions().getFirst().errorCode());
+    return Errors.forCode(response.topics().getFirst().partitions().getFirst().errorCode());
   }
 
   @Test
@@ -110,7 +110,7 @@ class StreamsGroupTest {
     Bytes description = Bytes.of(new byte[100]);
     for (Bytes each : List.of(Bytes.of(new byte[7]), description)) {
       long waiter = driver.ask(new GroupCommand.UpdateTopologyDescription(GROUP, "a", 0, each));
-      assertThat(driver.answered(waiter, ApiError.class)).isEqualTo(ApiError.NONE);
+      assertThat(driver.responded(waiter, ApiError.class)).isEqualTo(ApiError.NONE);
     }
     assertThat(group().heapBytes()).isEqualTo(bytesBefore + 100);
     send(heartbeat("a", -1));
@@ -239,9 +239,9 @@ class StreamsGroupTest {
     Subtopology withState = reading("0", "in", "log");
     assertThat(errorOf(join("b", withState))).isEqualTo(Errors.INVALID_REQUEST);
     send(heartbeat("a", -1));
-    StreamsResult answer = StreamsRequests.send(driver, join("b", withState));
-    assertThat(statuses(answer.response())).contains(Status.MISSING_INTERNAL_TOPICS);
-    assertThat(answer.toCreate()).extracting(topic -> topic.name()).containsExactly("log");
+    StreamsResult response = StreamsRequests.send(driver, join("b", withState));
+    assertThat(statuses(response.response())).contains(Status.MISSING_INTERNAL_TOPICS);
+    assertThat(response.toCreate()).extracting(topic -> topic.name()).containsExactly("log");
     assertThat(group().stateText()).isEqualTo("NotReady");
     assertThat(driver.offset(GROUP, new TopicPartition("in", 0))).isPresent();
   }

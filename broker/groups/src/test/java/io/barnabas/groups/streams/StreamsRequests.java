@@ -66,13 +66,13 @@ final class StreamsRequests {
   }
 
   /** The tasks in an answer; empty if it says nothing of them. */
-  static Optional<Set<Task>> tasks(StreamsGroupHeartbeatResponseData answer) {
-    if (answer.activeTasks() == null) {
+  static Optional<Set<Task>> tasks(StreamsGroupHeartbeatResponseData response) {
+    if (response.activeTasks() == null) {
       return Optional.empty();
     }
     Set<Task> tasks = new TreeSet<>();
     for (Task.Role role : Task.Role.values()) {
-      for (var each : role == Task.Role.ACTIVE ? answer.activeTasks() : answer.standbyTasks()) {
+      for (var each : role == Task.Role.ACTIVE ? response.activeTasks() : response.standbyTasks()) {
         each.partitions()
             .forEach(number -> tasks.add(new Task(role, each.subtopologyId(), number)));
       }
@@ -88,8 +88,8 @@ final class StreamsRequests {
             request,
             Optional.ofNullable(request.topology()).map(Topology::of),
             new GroupCommand.Client("client", "/10.0.0.1"));
-    StreamsResult answer = driver.answered(driver.ask(command), StreamsResult.class);
+    StreamsResult response = driver.responded(driver.ask(command), StreamsResult.class);
     driver.checkRecords();
-    return answer;
+    return response;
   }
 }

@@ -51,15 +51,15 @@ class StreamsSequencesTest {
       if (epoch == 0) {
         request = StreamsRequests.join(id, reading("0", "plain"), reading("1", "in", "log"));
       }
-      StreamsGroupHeartbeatResponseData answer = StreamsRequests.send(driver, request).response();
+      StreamsGroupHeartbeatResponseData response = StreamsRequests.send(driver, request).response();
       hasTold = !missesAnswer;
       if (missesAnswer) {
         return;
       }
-      Errors error = Errors.forCode(answer.errorCode());
+      Errors error = Errors.forCode(response.errorCode());
       if (error == Errors.NONE) {
-        epoch = answer.memberEpoch();
-        Set<Task> next = StreamsRequests.tasks(answer).orElse(running);
+        epoch = response.memberEpoch();
+        Set<Task> next = StreamsRequests.tasks(response).orElse(running);
         hasTold = next.equals(running);
         running = next;
       } else {

@@ -46,7 +46,7 @@ public record FollowAcls(
             .decide(image, nowMs);
     for (int i = 0; i < wanted.size(); i++) {
       AclBinding acl = wanted.get(i);
-      created.answer().get(i).message().ifPresent(why -> notes.add(note(acl, why)));
+      created.response().get(i).message().ifPresent(why -> notes.add(note(acl, why)));
     }
     List<MetadataRecord> records = new ArrayList<>(created.records());
     Set<AclBinding> kept = new HashSet<>(wanted);

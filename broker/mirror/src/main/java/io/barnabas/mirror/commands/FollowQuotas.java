@@ -49,7 +49,7 @@ public record FollowQuotas(String mirror, Map<ClientQuotaEntity, Map<String, Dou
     }
     var altered = new AlterClientQuotas(alterations, false).decide(image, nowMs);
     altered
-        .answer()
+        .response()
         .forEach(each -> each.message().ifPresent(why -> notes.add(note(each.entity(), why))));
     List<MetadataRecord> records = new ArrayList<>(altered.records());
     ClusterImage after = image.apply(records);

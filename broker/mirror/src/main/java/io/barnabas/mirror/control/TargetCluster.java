@@ -112,7 +112,7 @@ final class TargetCluster implements AutoCloseable {
   <A> A decide(Command<A> command) throws IOException {
     Decision<A> trial = command.decide(image(), node.world().clock().wallTimeMillis());
     if (trial.records().isEmpty()) {
-      return trial.answer();
+      return trial.response();
     }
     return await(
         node.controller()

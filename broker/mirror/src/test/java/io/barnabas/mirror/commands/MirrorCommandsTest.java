@@ -62,7 +62,7 @@ class MirrorCommandsTest {
     ClusterImage read = ImageCodec.decode(ImageCodec.encode(image));
     assertThat(read.mirrors()).isEqualTo(image.mirrors());
     assertThat(read.digest()).isEqualTo(image.digest());
-    return decision.answer();
+    return decision.response();
   }
 
   private void direct(MirrorRequest request) {

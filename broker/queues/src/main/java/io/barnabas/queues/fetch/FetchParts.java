@@ -85,7 +85,7 @@ public record FetchParts(
                 call.close("The response could not be built");
                 return;
               }
-              call.answerHere(response);
+              call.respondHere(response);
             });
   }
 }

@@ -38,7 +38,7 @@ public final class ShareAcknowledgeHandler extends Handler<ShareAcknowledgeReque
               sessions.admit(request.groupId(), request.memberId(), call),
               request.shareSessionEpoch());
     } catch (ApiException e) {
-      call.answer(
+      call.respond(
           new ShareAcknowledgeResponseData()
               .setErrorCode(Errors.forException(e).code())
               .setErrorMessage(e.getMessage()));

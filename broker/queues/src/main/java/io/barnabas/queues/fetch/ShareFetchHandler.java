@@ -222,7 +222,7 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
             .setErrorCode(error.code())
             .setErrorMessage(reason.getMessage());
     if (error != Errors.SHARE_SESSION_LIMIT_REACHED) {
-      call.answer(response);
+      call.respond(response);
       return;
     }
     CompletableFuture<ApiMessage> later = new CompletableFuture<>();
@@ -234,6 +234,6 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
             .schedule(TimeUnit.MILLISECONDS.toNanos(maxWaitMs), () -> later.complete(response));
     call.onDisconnect(timer::cancel);
     call.onDrain(() -> later.complete(response));
-    Futures.answer(call, later);
+    Futures.respond(call, later);
   }
 }

@@ -34,14 +34,14 @@ final class AlterShareGroupOffsetsHandler extends Handler<AlterShareGroupOffsets
     String id = request.groupId();
     Errors error = groups.check(call, AclOperation.READ, id);
     if (error != Errors.NONE) {
-      call.answer(refusal(error));
+      call.respond(refusal(error));
       return;
     }
     var response = new AlterShareGroupOffsetsResponseData();
     SortedMap<PartitionId, Long> offsets = new TreeMap<>();
     request.topics().forEach(it -> response.responses().add(check(it, call.access(), offsets)));
     if (offsets.isEmpty()) {
-      call.answer(response);
+      call.respond(response);
     } else {
       var command = new ShareCommand.ResetOffsets(id, offsets, groups.clients().apply(call));
       groups.change(call, id, command, response, AlterShareGroupOffsetsHandler::refusal);

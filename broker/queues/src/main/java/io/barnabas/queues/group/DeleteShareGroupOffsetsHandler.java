@@ -32,14 +32,14 @@ final class DeleteShareGroupOffsetsHandler extends Handler<DeleteShareGroupOffse
     String id = request.groupId();
     Errors error = groups.check(call, AclOperation.DELETE, id);
     if (error != Errors.NONE) {
-      call.answer(refusal(error));
+      call.respond(refusal(error));
       return;
     }
     Set<Uuid> stored;
     try {
       stored = groups.coordinator().readNewest(id, state -> ShareReads.topics(state, id).keySet());
     } catch (ApiException e) {
-      call.answer(refusal(Errors.forException(e)));
+      call.respond(refusal(Errors.forException(e)));
       return;
     }
     var results =
@@ -51,7 +51,7 @@ final class DeleteShareGroupOffsetsHandler extends Handler<DeleteShareGroupOffse
     var response = new DeleteShareGroupOffsetsResponseData().setResponses(results);
     if (results.stream()
         .allMatch(it -> it.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code())) {
-      call.answer(response);
+      call.respond(response);
     } else {
       List<Uuid> topics =
           results.stream()

@@ -65,7 +65,7 @@ final class DescribeShareGroupOffsetsHandler extends Handler<DescribeShareGroupO
         drafts.add(draft(asked, call));
       }
     }
-    Futures.answer(
+    Futures.respond(
         call,
         all(drafts)
             .thenCompose(read -> highWatermarks(read).thenApply(ends -> response(read, ends))));

@@ -36,7 +36,7 @@ final class ShareGroupDescribeHandler extends Handler<ShareGroupDescribeRequestD
       }
       response.groups().add(group);
     }
-    call.answer(response);
+    call.respond(response);
   }
 
   /** A group whose members read a topic that the client may not see is not described at all. */

@@ -56,7 +56,7 @@ public final class ShareGroupExtension implements GroupExtension {
           step.change(waiter, () -> ShareOffsets.delete(step, delete, image, waiter));
       case ShareCommand.StateChanged outcome -> {
         members.stateChanged(step, outcome);
-        step.answer(waiter, Errors.NONE);
+        step.respond(waiter, Errors.NONE);
         yield step.decision();
       }
     };

@@ -28,14 +28,14 @@ final class ShareGroupHeartbeatHandler extends Handler<ShareGroupHeartbeatReques
   public void handle(ShareGroupHeartbeatRequestData request, Call call) {
     Errors error = groups.check(call, AclOperation.READ, request.groupId());
     if (error != Errors.NONE) {
-      call.answer(refusal(error == Errors.INVALID_GROUP_ID ? Errors.INVALID_REQUEST : error));
+      call.respond(refusal(error == Errors.INVALID_GROUP_ID ? Errors.INVALID_REQUEST : error));
     } else if (!maySubscribe(request, call.access())) {
-      call.answer(refusal(Errors.TOPIC_AUTHORIZATION_FAILED));
+      call.respond(refusal(Errors.TOPIC_AUTHORIZATION_FAILED));
     } else {
       var command = new ShareCommand.Heartbeat(request, groups.clients().apply(call));
       CompletableFuture<ApiMessage> decided =
           groups.coordinator().submit(request.groupId(), command, call.client().user());
-      Futures.answer(call, decided, response -> response, ShareGroupHeartbeatHandler::refusal);
+      Futures.respond(call, decided, response -> response, ShareGroupHeartbeatHandler::refusal);
     }
   }
 

@@ -63,7 +63,7 @@ public record ShareGroups(
       Function<Errors, ApiMessage> refusal) {
     CompletableFuture<Errors> decided = coordinator.submit(group, command, call.client().user());
     call.onDrain(() -> decided.complete(Errors.COORDINATOR_NOT_AVAILABLE));
-    Futures.answer(
+    Futures.respond(
         call, decided, error -> error == Errors.NONE ? response : refusal.apply(error), refusal);
   }
 }

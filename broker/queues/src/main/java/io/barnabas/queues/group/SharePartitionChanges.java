@@ -102,7 +102,7 @@ final class SharePartitionChanges {
     if (task.changes().isEmpty()) {
       for (long waiter : group.waiters()) {
         step.cancel(new ShareTimer.Wait(group.id(), waiter));
-        step.answer(waiter, Errors.NONE);
+        step.respond(waiter, Errors.NONE);
       }
       group = group.withWaiters(TreePSet.empty());
     }
@@ -126,7 +126,7 @@ final class SharePartitionChanges {
   static void waitTimedOut(GroupStep step, ShareTimer.Wait timer) {
     ShareGroup group = ShareReads.group(step.state(), timer.group());
     step.keep(group.withWaiters(group.waiters().minus(timer.waiter())));
-    step.answer(timer.waiter(), Errors.COORDINATOR_NOT_AVAILABLE);
+    step.respond(timer.waiter(), Errors.COORDINATOR_NOT_AVAILABLE);
   }
 
   /** Resumes the pending changes, and finds the topics that were deleted before the load. */

@@ -40,7 +40,7 @@ final class DeleteShareGroupStateHandler extends Handler<DeleteShareGroupStateRe
         results.add(coordinator.submit(command, result -> fill(partition, result)));
       }
     }
-    ShareCoordinator.answer(call, results, response);
+    ShareCoordinator.respond(call, results, response);
   }
 
   private static void fill(PartitionResult partition, ShareStateResult result) {

@@ -36,7 +36,7 @@ final class InitializeShareGroupStateHandler extends Handler<InitializeShareGrou
         results.add(coordinator.submit(command, result -> fill(partition, result)));
       }
     }
-    ShareCoordinator.answer(call, results, response);
+    ShareCoordinator.respond(call, results, response);
   }
 
   private static void fill(PartitionResult partition, ShareStateResult result) {

@@ -37,7 +37,7 @@ final class ReadShareGroupStateSummaryHandler
         fill(partition, key);
       }
     }
-    call.answer(response);
+    call.respond(response);
   }
 
   private void fill(PartitionResult partition, SharePartitionKey key) {

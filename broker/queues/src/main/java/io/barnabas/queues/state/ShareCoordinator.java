@@ -52,8 +52,8 @@ record ShareCoordinator(Coordinator<ShareStates, ShareStateCommand> runtime, Hea
   }
 
   /** Sends a response when the results of all its partitions are filled in. */
-  static void answer(Call call, List<CompletableFuture<Void>> results, ApiMessage response) {
-    Futures.answer(
+  static void respond(Call call, List<CompletableFuture<Void>> results, ApiMessage response) {
+    Futures.respond(
         call,
         CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
             .thenApply(_ -> response));

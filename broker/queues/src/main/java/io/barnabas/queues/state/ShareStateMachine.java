@@ -138,11 +138,11 @@ public final class ShareStateMachine
       return new CoordinatorDecision<>(
           List.of(change.record()),
           after,
-          List.of(new Effect.Answer<>(waiter, result), checkpoints.schedule(after)));
+          List.of(new Effect.Response<>(waiter, result), checkpoints.schedule(after)));
     } catch (ApiException e) {
       ShareStateResult result = ShareStateResult.refused(e);
       return new CoordinatorDecision<>(
-          List.of(), states, List.of(new Effect.Answer<>(waiter, result)));
+          List.of(), states, List.of(new Effect.Response<>(waiter, result)));
     }
   }
 

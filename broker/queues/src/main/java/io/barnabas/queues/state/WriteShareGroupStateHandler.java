@@ -48,7 +48,7 @@ final class WriteShareGroupStateHandler extends Handler<WriteShareGroupStateRequ
         }
       }
     }
-    ShareCoordinator.answer(call, results, response);
+    ShareCoordinator.respond(call, results, response);
   }
 
   private static StateWrite parse(PartitionData asked) {

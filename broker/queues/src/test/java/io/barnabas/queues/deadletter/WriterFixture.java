@@ -176,7 +176,7 @@ final class WriterFixture {
       }
       ProduceResponseData response = new ProduceResponseData();
       response.responses().add(new TopicProduceResponse().setPartitionResponses(List.of(result)));
-      call.answer(response);
+      call.respond(response);
     }
   }
 }

@@ -42,7 +42,7 @@ final class ShareGroupDriver {
   private final GroupMachine machine;
   private final Map<GroupTimer, Long> timers = new LinkedHashMap<>();
   private final List<CoordinatorRecord> log = new ArrayList<>();
-  private final Map<Long, Object> answers = new HashMap<>();
+  private final Map<Long, Object> responses = new HashMap<>();
   private final Set<Long> unanswered = new HashSet<>();
   private final List<String> logged = new ArrayList<>();
   private ClusterImage image = ClusterImage.empty("c");
@@ -122,12 +122,12 @@ final class ShareGroupDriver {
     return waiter;
   }
 
-  <A> Optional<A> answer(long waiter, Class<A> type) {
-    return Optional.ofNullable(answers.get(waiter)).map(type::cast);
+  <A> Optional<A> respond(long waiter, Class<A> type) {
+    return Optional.ofNullable(responses.get(waiter)).map(type::cast);
   }
 
-  <A> A answered(long waiter, Class<A> type) {
-    return answer(waiter, type).orElseThrow(() -> new AssertionError("no answer"));
+  <A> A responded(long waiter, Class<A> type) {
+    return respond(waiter, type).orElseThrow(() -> new AssertionError("no answer"));
   }
 
   private void take(CoordinatorDecision<GroupsState, GroupTimer> decision) {
@@ -135,9 +135,9 @@ final class ShareGroupDriver {
     state = decision.state();
     for (Effect<GroupTimer> effect : decision.effects()) {
       switch (effect) {
-        case Effect.Answer<GroupTimer>(long waiter, Object answer) -> {
-          assertThat(unanswered.remove(waiter)).as("answered once: " + answer).isTrue();
-          answers.put(waiter, answer);
+        case Effect.Response<GroupTimer>(long waiter, Object response) -> {
+          assertThat(unanswered.remove(waiter)).as("answered once: " + response).isTrue();
+          responses.put(waiter, response);
         }
         case Effect.SetTimer<GroupTimer>(GroupTimer key, long delayMs) ->
             timers.put(key, nowMs + delayMs);

@@ -85,7 +85,7 @@ final class ShareStateDriver {
         .isLessThan(ShareStateMachine.MAX_MESSAGE_BYTES - 100);
     for (Effect<Timer> effect : decision.effects()) {
       switch (effect) {
-        case Effect.Answer<Timer> answer -> result = (ShareStateResult) answer.answer();
+        case Effect.Response<Timer> response -> result = (ShareStateResult) response.response();
         case Effect.SetTimer<Timer> set -> timerMs = set.delayMs();
         case Effect.StartTimer<Timer> start -> timerMs = timerMs < 0 ? start.delayMs() : timerMs;
         case Effect.BeginCheckpoint<Timer> _ -> checkpoint = log.size();

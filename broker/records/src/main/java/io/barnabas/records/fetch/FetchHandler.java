@@ -97,12 +97,12 @@ public final class FetchHandler extends Handler<FetchRequestData> {
       FetchRequestData request, Call call, Function<FetchReader, FetchReader> limit) {
     byte isolation = request.isolationLevel();
     if (isolation < 0 || isolation >= IsolationLevel.values().length) {
-      call.answer(FetchResponseBuilder.refusal(Errors.INVALID_REQUEST, 0));
+      call.respond(FetchResponseBuilder.refusal(Errors.INVALID_REQUEST, 0));
       return;
     }
     switch (sessions.context(RequestedPartitions.of(request, call.version()))) {
       case FetchContext.Refused(Errors error) ->
-          call.answer(FetchResponseBuilder.refusal(error, 0));
+          call.respond(FetchResponseBuilder.refusal(error, 0));
       case FetchContext.Full full ->
           fetch(
               request,
@@ -142,7 +142,7 @@ public final class FetchHandler extends Handler<FetchRequestData> {
           if (!follower) {
             result.noteIn(call.activity());
           }
-          answer(
+          respond(
               call,
               context,
               committedOnly,
@@ -213,7 +213,7 @@ public final class FetchHandler extends Handler<FetchRequestData> {
     return proven ? OptionalInt.of(id) : OptionalInt.empty();
   }
 
-  private void answer(
+  private void respond(
       Call call,
       FetchContext context,
       boolean committedOnly,
@@ -226,6 +226,6 @@ public final class FetchHandler extends Handler<FetchRequestData> {
           case FetchContext.Incremental incremental -> answer.incremental(incremental, result);
           case FetchContext.Refused(Errors error) -> FetchResponseBuilder.refusal(error, 0);
         };
-    call.answerHere(response);
+    call.respondHere(response);
   }
 }

@@ -64,7 +64,7 @@ public final class FetchQuotaHandler extends Handler<FetchRequestData> {
               response.setThrottleTimeMs((int) TimeUnit.NANOSECONDS.toMillis(pauseNanos));
             }
           }
-          call.answer(answer);
+          call.respond(answer);
         });
   }
 

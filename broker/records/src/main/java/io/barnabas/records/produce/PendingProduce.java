@@ -57,13 +57,13 @@ final class PendingProduce {
   }
 
   TopicProduceResponse topic(TopicProduceData topic) {
-    TopicProduceResponse answered =
+    TopicProduceResponse responded =
         new TopicProduceResponse()
             .setName(topic.name())
             .setTopicId(topic.topicId())
             .setPartitionResponses(new ArrayList<>(topic.partitionData().size()));
-    response.responses().add(answered);
-    return answered;
+    response.responses().add(responded);
+    return responded;
   }
 
   /** Begins the part of a partition, which says for now that nothing was appended. */
@@ -111,7 +111,7 @@ final class PendingProduce {
     Errors failed = firstError();
     if (acks == Acks.NONE) {
       if (failed == Errors.NONE) {
-        call.answerNothing();
+        call.respondNothing();
       } else {
         // A producer with acks=0 reads no answers, so only this tells it.
         call.close("A produce request with acks=0 was refused with " + failed);
@@ -124,7 +124,7 @@ final class PendingProduce {
     if (failed != Errors.NONE && call.version() < FIRST_WITH_ALL_ERRORS) {
       translateErrors();
     }
-    call.answer(response);
+    call.respond(response);
   }
 
   private Errors firstError() {

@@ -221,9 +221,9 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
     PendingProduce answer = new PendingProduce(call, leaders, acks, request.topicData().size());
     try {
       for (TopicProduceData topic : request.topicData()) {
-        TopicProduceResponse answered = answer.topic(topic);
+        TopicProduceResponse responded = answer.topic(topic);
         for (PartitionProduceData partition : topic.partitionData()) {
-          PartitionProduceResponse response = answer.partition(answered, partition.index());
+          PartitionProduceResponse response = answer.partition(responded, partition.index());
           if (acks == null) {
             response.setErrorCode(Errors.INVALID_REQUIRED_ACKS.code());
           } else {

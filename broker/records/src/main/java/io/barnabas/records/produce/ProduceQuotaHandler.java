@@ -45,7 +45,7 @@ public final class ProduceQuotaHandler extends Handler<ProduceRequestData> {
               if (answer instanceof ProduceResponseData response) {
                 response.setThrottleTimeMs((int) TimeUnit.NANOSECONDS.toMillis(pauseNanos));
               }
-              call.answer(answer);
+              call.respond(answer);
             }));
   }
 

@@ -154,11 +154,11 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
   /**
    * Notes the refused reports, so that they are not repeated while their partitions stay unchanged.
    */
-  private void setAside(Map<Assignment, Errors> answers) {
-    if (answers.isEmpty()) {
+  private void setAside(Map<Assignment, Errors> responses) {
+    if (responses.isEmpty()) {
       return;
     }
-    answers
+    responses
         .keySet()
         .forEach(
             each ->
@@ -166,12 +166,12 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
                     .partition(each.topicId(), each.partition())
                     .ifPresent(partition -> refused.put(each, partition)));
     elsewhere = elsewhere.stream().filter(each -> !refused.containsKey(each)).toList();
-    warn(answers);
+    warn(responses);
   }
 
-  private void warn(Map<Assignment, Errors> answers) {
+  private void warn(Map<Assignment, Errors> responses) {
     List<String> lost =
-        answers.entrySet().stream()
+        responses.entrySet().stream()
             .filter(each -> each.getValue() == Errors.KAFKA_STORAGE_ERROR)
             .map(each -> name(each.getKey()))
             .sorted()
@@ -187,7 +187,7 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
           lost.size(),
           lost.getFirst());
     }
-    answers.entrySet().stream()
+    responses.entrySet().stream()
         .filter(each -> each.getValue() != Errors.KAFKA_STORAGE_ERROR)
         .findFirst()
         .ifPresent(
@@ -278,18 +278,18 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
     return activeController
         .ask(request(epoch, batch), TIMEOUT_MS)
         .handle(
-            (answer, failure) ->
+            (response, failure) ->
                 failure == null
-                    ? answered((AssignReplicasToDirsResponseData) answer)
+                    ? responded((AssignReplicasToDirsResponseData) response)
                     : Outcome.failed(String.valueOf(FutureFailures.cause(failure).getMessage())));
   }
 
-  private static Outcome answered(AssignReplicasToDirsResponseData answer) {
-    if (answer.errorCode() != 0) {
-      return Outcome.failed(Errors.forCode(answer.errorCode()).message());
+  private static Outcome responded(AssignReplicasToDirsResponseData response) {
+    if (response.errorCode() != 0) {
+      return Outcome.failed(Errors.forCode(response.errorCode()).message());
     }
     Map<Assignment, Errors> refused = new HashMap<>();
-    for (var inDirectory : answer.directories()) {
+    for (var inDirectory : response.directories()) {
       for (var topic : inDirectory.topics()) {
         for (var each : topic.partitions()) {
           if (each.errorCode() != 0) {

@@ -68,17 +68,17 @@ final class LeaderConnection implements LeaderConnector.Line {
   @Override
   public List<Fetched> fetch(FetchOrder order) throws IOException {
     wanted.take(order);
-    boolean answered = false;
+    boolean responded = false;
     try {
       InetSocketAddress to = address();
       FetchRequestData request = session.request(order, Math.max(1, open.size()));
-      FetchResponseData answer =
+      FetchResponseData response =
           (FetchResponseData) line.ask(to, ApiKeys.FETCH, VERSION, request, order.maxWaitMs());
-      List<Fetched> fetched = take(answer);
-      answered = true;
+      List<Fetched> fetched = take(response);
+      responded = true;
       return fetched;
     } finally {
-      if (!answered) {
+      if (!responded) {
         // The leader may have advanced the session without this node, or may lack partitions of it.
         session.forget();
       }
@@ -94,10 +94,10 @@ final class LeaderConnection implements LeaderConnector.Line {
     return endpoint.get().orElseThrow(() -> new IOException("its address is not known"));
   }
 
-  private List<Fetched> take(FetchResponseData answer) throws IOException {
-    Errors error = Errors.forCode(answer.errorCode());
+  private List<Fetched> take(FetchResponseData response) throws IOException {
+    Errors error = Errors.forCode(response.errorCode());
     return switch (error) {
-      case NONE -> session.take(answer);
+      case NONE -> session.take(response);
       case FETCH_SESSION_ID_NOT_FOUND,
           INVALID_FETCH_SESSION_EPOCH,
           FETCH_SESSION_TOPIC_ID_ERROR -> {

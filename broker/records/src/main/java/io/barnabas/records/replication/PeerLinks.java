@@ -37,7 +37,7 @@ public final class PeerLinks implements AutoCloseable {
             self.id(),
             self.peerListener(),
             peers,
-            new BrokerRequests(controller)::answer);
+            new BrokerRequests(controller)::respond);
     reports = new DirectoryReports(world, self, controller, activeController);
     links =
         new ReplicaLinks(

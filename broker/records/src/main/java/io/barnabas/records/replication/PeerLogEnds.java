@@ -59,7 +59,7 @@ final class PeerLogEnds implements LogEnds {
   }
 
   @Override
-  public CompletableFuture<Answer> ask(int broker, TopicIdPartition id) {
+  public CompletableFuture<Response> ask(int broker, TopicIdPartition id) {
     ClusterImage image = images.get();
     if (image.broker(broker).isEmpty()) {
       return CompletableFuture.completedFuture(new Gone());
@@ -69,7 +69,7 @@ final class PeerLogEnds implements LogEnds {
             to ->
                 peers
                     .send(to, ApiKeys.LIST_OFFSETS, VERSION, request(id), TIMEOUT_MS)
-                    .thenCompose(PeerLogEnds::answer))
+                    .thenCompose(PeerLogEnds::respond))
         .orElseGet(() -> failed("its address is not known"));
   }
 
@@ -78,12 +78,12 @@ final class PeerLogEnds implements LogEnds {
       int leader, Collection<TopicIdPartition> ids) {
     return askMany(leader, ListOffsetsRequest.CONSUMER_REPLICA_ID, ids, PeerLogEnds::latest)
         .thenApply(
-            answers -> {
+            responses -> {
               Map<TopicIdPartition, Long> watermarks = new HashMap<>();
-              answers.forEach(
-                  (id, answer) -> {
-                    if (answer.errorCode() == Errors.NONE.code()) {
-                      watermarks.put(id, answer.offset());
+              responses.forEach(
+                  (id, response) -> {
+                    if (response.errorCode() == Errors.NONE.code()) {
+                      watermarks.put(id, response.offset());
                     }
                   });
               return watermarks;
@@ -99,16 +99,16 @@ final class PeerLogEnds implements LogEnds {
             leaderEpochs.keySet(),
             id -> latest(id).setCurrentLeaderEpoch(Objects.requireNonNull(leaderEpochs.get(id))))
         .thenApply(
-            answers ->
-                answers.entrySet().stream()
+            responses ->
+                responses.entrySet().stream()
                     .filter(each -> hasNoNewerEpoch(Errors.forCode(each.getValue().errorCode())))
                     .map(Map.Entry::getKey)
                     .collect(Collectors.toSet()));
   }
 
   /** UNKNOWN_LEADER_EPOCH comes from a broker that has not even heard of the stated epoch. */
-  private static boolean hasNoNewerEpoch(Errors answer) {
-    return answer == Errors.NONE || answer == Errors.UNKNOWN_LEADER_EPOCH;
+  private static boolean hasNoNewerEpoch(Errors response) {
+    return response == Errors.NONE || response == Errors.UNKNOWN_LEADER_EPOCH;
   }
 
   private CompletableFuture<Map<TopicIdPartition, ListOffsetsPartitionResponse>> askMany(
@@ -137,17 +137,17 @@ final class PeerLogEnds implements LogEnds {
 
   private static Map<TopicIdPartition, ListOffsetsPartitionResponse> byId(
       ListOffsetsResponseData reply, Map<TopicPartition, TopicIdPartition> byName) {
-    Map<TopicIdPartition, ListOffsetsPartitionResponse> answers = new HashMap<>();
+    Map<TopicIdPartition, ListOffsetsPartitionResponse> responses = new HashMap<>();
     for (ListOffsetsTopicResponse topic : reply.topics()) {
       for (ListOffsetsPartitionResponse partition : topic.partitions()) {
         TopicIdPartition id =
             byName.get(new TopicPartition(topic.name(), partition.partitionIndex()));
         if (id != null) {
-          answers.put(id, partition);
+          responses.put(id, partition);
         }
       }
     }
-    return answers;
+    return responses;
   }
 
   private static ListOffsetsPartition latest(TopicIdPartition id) {
@@ -168,7 +168,7 @@ final class PeerLogEnds implements LogEnds {
             List.of(new ListOffsetsTopic().setName(id.topic()).setPartitions(List.of(latest(id)))));
   }
 
-  private static CompletableFuture<Answer> answer(ApiMessage reply) {
+  private static CompletableFuture<Response> respond(ApiMessage reply) {
     ListOffsetsPartitionResponse its =
         ((ListOffsetsResponseData) reply).topics().getFirst().partitions().getFirst();
     Errors error = Errors.forCode(its.errorCode());

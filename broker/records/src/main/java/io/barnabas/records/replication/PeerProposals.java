@@ -32,22 +32,23 @@ public final class PeerProposals implements IsrProposals {
   }
 
   @Override
-  public CompletableFuture<List<IsrAnswer>> propose(long brokerEpoch, List<IsrProposal> proposals) {
+  public CompletableFuture<List<IsrResponse>> propose(
+      long brokerEpoch, List<IsrProposal> proposals) {
     return activeController
         .ask(request(brokerEpoch, proposals), TIMEOUT_MS)
         .thenApply(reply -> answers((AlterPartitionResponseData) reply, proposals))
         .exceptionallyCompose(failure -> notCarriedOut(failure, proposals));
   }
 
-  private static List<IsrAnswer> refused(Errors error, List<IsrProposal> proposals) {
-    return proposals.stream().map(each -> IsrAnswer.refused(error)).toList();
+  private static List<IsrResponse> refused(Errors error, List<IsrProposal> proposals) {
+    return proposals.stream().map(each -> IsrResponse.refused(error)).toList();
   }
 
   /**
    * Answers with refusals if the proposals were not sent. Fails otherwise, because the outcome is
    * unknown.
    */
-  private static CompletableFuture<List<IsrAnswer>> notCarriedOut(
+  private static CompletableFuture<List<IsrResponse>> notCarriedOut(
       Throwable failure, List<IsrProposal> proposals) {
     Throwable cause = FutureFailures.cause(failure);
     return cause instanceof NotSentException
@@ -85,12 +86,12 @@ public final class PeerProposals implements IsrProposals {
 
   private record Key(Uuid topicId, int partition) {}
 
-  private static List<IsrAnswer> answers(
+  private static List<IsrResponse> answers(
       AlterPartitionResponseData reply, List<IsrProposal> proposals) {
     if (reply.errorCode() != 0) {
       return refused(Errors.forCode(reply.errorCode()), proposals);
     }
-    Map<Key, IsrAnswer> byPartition = new HashMap<>();
+    Map<Key, IsrResponse> byPartition = new HashMap<>();
     reply
         .topics()
         .forEach(
@@ -101,7 +102,7 @@ public final class PeerProposals implements IsrProposals {
                         each ->
                             byPartition.put(
                                 new Key(topic.topicId(), each.partitionIndex()),
-                                new IsrAnswer(
+                                new IsrResponse(
                                     Errors.forCode(each.errorCode()),
                                     each.leaderEpoch(),
                                     each.isr(),
@@ -111,7 +112,7 @@ public final class PeerProposals implements IsrProposals {
             each ->
                 byPartition.getOrDefault(
                     new Key(each.id().topicId(), each.id().partition()),
-                    IsrAnswer.refused(Errors.UNKNOWN_SERVER_ERROR)))
+                    IsrResponse.refused(Errors.UNKNOWN_SERVER_ERROR)))
         .toList();
   }
 }

@@ -55,10 +55,11 @@ class FetchHandlerTest {
               request.topics().getFirst().setTopic("t");
               FakeCall call = new FakeCall(version);
               node.handler(ApiKeys.FETCH).handle(request, call);
-              FetchResponseData answer = call.await(FetchResponseData.class);
-              PartitionData partition = only(answer);
-              assertThat(answer.responses().getFirst().topic()).isEqualTo(version < 13 ? "t" : "");
-              assertThat(answer.sessionId()).isZero();
+              FetchResponseData response = call.await(FetchResponseData.class);
+              PartitionData partition = only(response);
+              assertThat(response.responses().getFirst().topic())
+                  .isEqualTo(version < 13 ? "t" : "");
+              assertThat(response.sessionId()).isZero();
               assertThat(valuesOf(partition)).containsExactly("a", "b", "c");
               assertThat(partition.highWatermark()).isEqualTo(3);
               assertThat(partition.lastStableOffset()).isEqualTo(3);
@@ -137,12 +138,12 @@ class FetchHandlerTest {
           Uuid id = node.topic("t", 2, Map.of());
           FakeCall poll = node.startFetch(Wire.fetch(id, at(0, 0), at(1, 0)).setMaxWaitMs(60_000));
           node.world.threads().sleep(1_000_000_000);
-          assertThat(poll.isAnswered()).isFalse();
+          assertThat(poll.hasResponded()).isFalse();
           long before = millis(node);
           node.append(id, 1, "at last");
-          List<PartitionData> answer = partitions(poll.await(FetchResponseData.class));
+          List<PartitionData> response = partitions(poll.await(FetchResponseData.class));
           assertThat(millis(node) - before).isLessThan(1_000);
-          assertThat(answer)
+          assertThat(response)
               .extracting(Wire::valuesOf)
               .containsExactly(List.of(), List.of("at last"));
         });
@@ -154,10 +155,10 @@ class FetchHandlerTest {
         node -> {
           Uuid id = node.topic("t", 1, Map.of());
           long before = millis(node);
-          PartitionData answer = only(node.fetch(Wire.fetch(id, at(0, 0)).setMaxWaitMs(700)));
+          PartitionData response = only(node.fetch(Wire.fetch(id, at(0, 0)).setMaxWaitMs(700)));
           assertThat(millis(node) - before).isBetween(700L, 710L);
-          assertThat(valuesOf(answer)).isEmpty();
-          assertThat(answer.highWatermark()).isZero();
+          assertThat(valuesOf(response)).isEmpty();
+          assertThat(response.highWatermark()).isZero();
         });
   }
 
@@ -175,12 +176,12 @@ class FetchHandlerTest {
           node.append(id, 0, "x".repeat(400));
           node.append(id, 1, "y".repeat(300));
           node.world.threads().sleep(1_000_000_000);
-          assertThat(poll.isAnswered()).isFalse();
+          assertThat(poll.hasResponded()).isFalse();
           node.append(id, 0, "z".repeat(400));
           assertThat(partitions(poll.await(FetchResponseData.class)))
               .extracting(p -> valuesOf(p).size())
               .containsExactly(2, 1);
-          assertThat(late.isAnswered()).isFalse();
+          assertThat(late.hasResponded()).isFalse();
           assertThat(partitions(late.await(FetchResponseData.class)))
               .extracting(p -> valuesOf(p).size())
               .containsExactly(2, 1);
@@ -199,7 +200,7 @@ class FetchHandlerTest {
                   .setMinBytes(1_000);
           FakeCall poll = node.startFetch(request);
           node.world.threads().sleep(1_000_000_000);
-          assertThat(poll.isAnswered()).isFalse();
+          assertThat(poll.hasResponded()).isFalse();
           node.append(id, 0, "y".repeat(400));
           node.append(id, 0, "z".repeat(400));
           long before = millis(node);
@@ -218,7 +219,7 @@ class FetchHandlerTest {
           poll.disconnect();
           node.append(id, 0, "nobody listens");
           node.world.threads().sleep(100_000_000_000L);
-          assertThat(poll.isAnswered()).isFalse();
+          assertThat(poll.hasResponded()).isFalse();
         });
   }
 
@@ -261,11 +262,11 @@ class FetchHandlerTest {
               List.of(
                   new MetadataRecord.PartitionChanged(
                       id, 0, DataNode.led(2, 1), Causes.UNRECORDED)));
-          FetchResponseData answer = poll.await(FetchResponseData.class);
-          assertThat(error(only(answer).errorCode())).isEqualTo(Errors.FENCED_LEADER_EPOCH);
-          assertThat(only(answer).currentLeader().leaderId()).isEqualTo(2);
-          assertThat(only(answer).currentLeader().leaderEpoch()).isEqualTo(1);
-          assertThat(answer.nodeEndpoints().find(2).host()).isEqualTo("two");
+          FetchResponseData response = poll.await(FetchResponseData.class);
+          assertThat(error(only(response).errorCode())).isEqualTo(Errors.FENCED_LEADER_EPOCH);
+          assertThat(only(response).currentLeader().leaderId()).isEqualTo(2);
+          assertThat(only(response).currentLeader().leaderEpoch()).isEqualTo(1);
+          assertThat(response.nodeEndpoints().find(2).host()).isEqualTo("two");
         });
   }
 
@@ -307,9 +308,9 @@ class FetchHandlerTest {
           Uuid id = node.topic("t", 1, Map.of());
           node.append(id, 0, "a");
           for (long offset : new long[] {2, -1, Long.MAX_VALUE, Long.MIN_VALUE}) {
-            PartitionData answer = only(node.fetch(Wire.fetch(id, at(0, offset))));
-            assertThat(error(answer.errorCode())).isEqualTo(Errors.OFFSET_OUT_OF_RANGE);
-            assertThat(answer.highWatermark()).isEqualTo(-1);
+            PartitionData response = only(node.fetch(Wire.fetch(id, at(0, offset))));
+            assertThat(error(response.errorCode())).isEqualTo(Errors.OFFSET_OUT_OF_RANGE);
+            assertThat(response.highWatermark()).isEqualTo(-1);
           }
           assertThat(refusal(node, Wire.fetch(id, at(5, 0))))
               .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);

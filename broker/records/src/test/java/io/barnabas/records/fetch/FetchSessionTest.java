@@ -50,9 +50,9 @@ class FetchSessionTest {
   }
 
   private static Errors refusal(DataNode node, FetchRequestData request) {
-    FetchResponseData answer = node.fetch(request);
-    assertThat(answer.responses()).isEmpty();
-    return error(answer.errorCode());
+    FetchResponseData response = node.fetch(request);
+    assertThat(response.responses()).isEmpty();
+    return error(response.errorCode());
   }
 
   @Test
@@ -311,14 +311,14 @@ class FetchSessionTest {
             }
           }
           List<Integer> served = new ArrayList<>();
-          FetchResponseData answer =
+          FetchResponseData response =
               node.fetch(
                   Wire.fetch(id, at(0, 0), at(1, 0), at(2, 0)).setSessionEpoch(0).setMaxBytes(1));
-          int session = answer.sessionId();
+          int session = response.sessionId();
           FetchPartition[] moved = new FetchPartition[0];
           for (int epoch = 1; epoch <= 9; epoch++) {
-            answer = node.fetch(next(session, epoch, id, moved).setMaxBytes(1));
-            PartitionData one = only(answer);
+            response = node.fetch(next(session, epoch, id, moved).setMaxBytes(1));
+            PartitionData one = only(response);
             int partition = one.partitionIndex();
             served.add(partition);
             moved = new FetchPartition[] {at(partition, ++offsets[partition])};

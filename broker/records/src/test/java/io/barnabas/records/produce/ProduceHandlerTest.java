@@ -69,16 +69,16 @@ class ProduceHandlerTest {
           for (int version = 3; version <= 12; version++) {
             TopicProduceData topic =
                 new TopicProduceData().setName("t").setPartitionData(List.of(data(1, batch("a"))));
-            ProduceResponseData answer = node.produce(Wire.produce(topic), version);
-            assertThat(answer.responses().iterator().next().name()).isEqualTo("t");
-            assertThat(only(answer).index()).isEqualTo(1);
-            assertThat(only(answer).baseOffset()).isEqualTo(version - 3);
+            ProduceResponseData response = node.produce(Wire.produce(topic), version);
+            assertThat(response.responses().iterator().next().name()).isEqualTo("t");
+            assertThat(only(response).index()).isEqualTo(1);
+            assertThat(only(response).baseOffset()).isEqualTo(version - 3);
           }
-          ProduceResponseData answer = node.produce(Wire.produce(id, 1, batch("a", "b")), 13);
-          assertThat(answer.responses().iterator().next().topicId()).isEqualTo(id);
-          assertThat(only(answer).baseOffset()).isEqualTo(10);
-          assertThat(only(answer).logAppendTimeMs()).isEqualTo(-1);
-          assertThat(only(answer).logStartOffset()).isZero();
+          ProduceResponseData response = node.produce(Wire.produce(id, 1, batch("a", "b")), 13);
+          assertThat(response.responses().iterator().next().topicId()).isEqualTo(id);
+          assertThat(only(response).baseOffset()).isEqualTo(10);
+          assertThat(only(response).logAppendTimeMs()).isEqualTo(-1);
+          assertThat(only(response).logStartOffset()).isZero();
           assertThat(node.append(id, 1, "c")).isEqualTo(12);
         });
   }
@@ -95,7 +95,7 @@ class ProduceHandlerTest {
             FakeCall call = new FakeCall(13);
             node.handler(ApiKeys.PRODUCE)
                 .handle(Wire.produce(id, 0, batch("x")).setAcks(acks), call);
-            assertThat(call.isAnswered()).isFalse();
+            assertThat(call.hasResponded()).isFalse();
             assertThat(only(call.await(ProduceResponseData.class)).errorCode()).isZero();
             assertThat(node.world.clock().nanoTime() - before)
                 .isGreaterThanOrEqualTo(TimeUnit.SECONDS.toNanos(2));
@@ -115,11 +115,11 @@ class ProduceHandlerTest {
               new TopicProduceData()
                   .setTopicId(id)
                   .setPartitionData(List.of(data(0, batch("late")), data(7, batch("nowhere"))));
-          ProduceResponseData answer =
+          ProduceResponseData response =
               node.produce(Wire.produce(topic).setTimeoutMs(1_500), DataNode.PRODUCE);
           long tookMs = (node.world.clock().nanoTime() - before) / 1_000_000;
           assertThat(tookMs).isBetween(1_500L, 1_600L);
-          assertThat(answer.responses().iterator().next().partitionResponses())
+          assertThat(response.responses().iterator().next().partitionResponses())
               .extracting(p -> error(p.errorCode()))
               .containsExactly(Errors.REQUEST_TIMED_OUT, Errors.UNKNOWN_TOPIC_OR_PARTITION);
           assertThat(node.append(id, 0, "next")).isEqualTo(1);
@@ -264,11 +264,11 @@ class ProduceHandlerTest {
                   Compression.NONE,
                   new SimpleRecord(new byte[1], new byte[1]),
                   new SimpleRecord(new byte[1]));
-          PartitionProduceResponse answer = only(node.produce(Wire.produce(id, 0, records), 13));
-          assertThat(error(answer.errorCode())).isEqualTo(Errors.INVALID_RECORD);
-          assertThat(answer.logStartOffset()).isZero();
-          assertThat(answer.errorMessage()).isNotEmpty();
-          assertThat(answer.recordErrors())
+          PartitionProduceResponse response = only(node.produce(Wire.produce(id, 0, records), 13));
+          assertThat(error(response.errorCode())).isEqualTo(Errors.INVALID_RECORD);
+          assertThat(response.logStartOffset()).isZero();
+          assertThat(response.errorMessage()).isNotEmpty();
+          assertThat(response.recordErrors())
               .singleElement()
               .satisfies(
                   bad -> {
@@ -307,11 +307,11 @@ class ProduceHandlerTest {
               List.of(
                   new MetadataRecord.TopicCreated("t", id),
                   new MetadataRecord.PartitionAdded(id, 0, DataNode.led(2, 6))));
-          ProduceResponseData answer = node.produce(Wire.produce(id, 0, batch("x")), 13);
-          assertThat(error(only(answer).errorCode())).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
-          assertThat(only(answer).currentLeader().leaderId()).isEqualTo(2);
-          assertThat(only(answer).currentLeader().leaderEpoch()).isEqualTo(6);
-          assertThat(answer.nodeEndpoints())
+          ProduceResponseData response = node.produce(Wire.produce(id, 0, batch("x")), 13);
+          assertThat(error(only(response).errorCode())).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+          assertThat(only(response).currentLeader().leaderId()).isEqualTo(2);
+          assertThat(only(response).currentLeader().leaderEpoch()).isEqualTo(6);
+          assertThat(response.nodeEndpoints())
               .singleElement()
               .satisfies(
                   endpoint -> {

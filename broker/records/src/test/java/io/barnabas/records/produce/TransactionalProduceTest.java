@@ -90,8 +90,8 @@ class TransactionalProduceTest {
   }
 
   /** Of the partitions of the only topic. */
-  private static List<Errors> errors(ProduceResponseData answer) {
-    return answer.responses().iterator().next().partitionResponses().stream()
+  private static List<Errors> errors(ProduceResponseData response) {
+    return response.responses().iterator().next().partitionResponses().stream()
         .map(partition -> error(partition.errorCode()))
         .toList();
   }
@@ -142,10 +142,10 @@ class TransactionalProduceTest {
     "CONCURRENT_TRANSACTIONS, NOT_ENOUGH_REPLICAS, CONCURRENT_TRANSACTIONS",
     "OPERATION_NOT_ATTEMPTED, NOT_ENOUGH_REPLICAS, NOT_ENOUGH_REPLICAS"
   })
-  void producersAreToldWhatTheyKnow(Errors answered, Errors toOld, Errors toNew) {
+  void producersAreToldWhatTheyKnow(Errors responded, Errors toOld, Errors toNew) {
     run(
         node -> {
-          node.coordinator.decides = _ -> answered;
+          node.coordinator.decides = _ -> responded;
           assertThat(write(node, OLD, 0, 0)).isEqualTo(toOld);
           assertThat(write(node, NEW, 0, 0)).isEqualTo(toNew);
           assertThat(replica(node).view().logEndOffset()).isZero();
@@ -180,10 +180,10 @@ class TransactionalProduceTest {
   void theFirstRecordsOfTheNextTransactionWaitForTheEndOfTheOneBefore() {
     run(
         node -> {
-          Iterator<Errors> answers =
+          Iterator<Errors> responses =
               List.of(Errors.CONCURRENT_TRANSACTIONS, Errors.CONCURRENT_TRANSACTIONS, Errors.NONE)
                   .iterator();
-          node.coordinator.decides = _ -> answers.next();
+          node.coordinator.decides = _ -> responses.next();
           assertThat(write(node, NEW, 0, 0)).isEqualTo(Errors.NONE);
           assertThat(node.coordinator.requests).hasSize(3);
         });
@@ -199,7 +199,7 @@ class TransactionalProduceTest {
           node.handler(ApiKeys.PRODUCE).handle(request(ID, 0, batch(5, 0, 0)), call);
           sleepMs(node, 10);
           assertThat(call.isHeld()).isTrue();
-          assertThat(call.isAnswered()).isFalse();
+          assertThat(call.hasResponded()).isFalse();
           reply.complete(null);
           assertThat(only(call.await(ProduceResponseData.class)).errorCode()).isZero();
           assertThat(call.isHeld()).isFalse();

@@ -111,7 +111,7 @@ class DirectoryReportsTest {
                             SELF,
                             "PLAINTEXT",
                             peers,
-                            new BrokerRequests(controller)::answer))) {
+                            new BrokerRequests(controller)::respond))) {
                   body.run(machine, controller, reports, quorum);
                 }
               }

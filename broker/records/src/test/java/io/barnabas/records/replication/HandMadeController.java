@@ -15,8 +15,8 @@ import io.barnabas.metadata.partition.AlterPartition.Member;
 import io.barnabas.metadata.partition.AssignReplicasToDirs;
 import io.barnabas.metadata.partition.AssignReplicasToDirs.Assignment;
 import io.barnabas.metadata.partition.ElectLeaders;
-import io.barnabas.replica.link.IsrProposals.IsrAnswer;
 import io.barnabas.replica.link.IsrProposals.IsrProposal;
+import io.barnabas.replica.link.IsrProposals.IsrResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,7 +68,7 @@ final class HandMadeController {
     if (!decision.records().isEmpty()) {
       image = image.apply(decision.records());
     }
-    return decision.answer();
+    return decision.response();
   }
 
   /** Registers a broker and returns its epoch. */
@@ -132,7 +132,7 @@ final class HandMadeController {
     decide(new ElectLeaders(ElectionType.PREFERRED, Optional.empty(), Optional.empty()));
   }
 
-  List<IsrAnswer> alter(int broker, long epoch, List<IsrProposal> proposals) {
+  List<IsrResponse> alter(int broker, long epoch, List<IsrProposal> proposals) {
     List<Change> changes =
         proposals.stream()
             .map(
@@ -150,20 +150,20 @@ final class HandMadeController {
             .toList();
     try {
       return decide(new AlterPartition(broker, epoch, changes)).stream()
-          .map(HandMadeController::answer)
+          .map(HandMadeController::respond)
           .toList();
     } catch (ApiException e) {
-      return proposals.stream().map(each -> IsrAnswer.refused(Errors.forException(e))).toList();
+      return proposals.stream().map(each -> IsrResponse.refused(Errors.forException(e))).toList();
     }
   }
 
-  private static IsrAnswer answer(AlterPartition.Result result) {
+  private static IsrResponse respond(AlterPartition.Result result) {
     return result
         .state()
         .map(
             state ->
-                new IsrAnswer(
+                new IsrResponse(
                     result.error(), state.leaderEpoch(), state.isr(), state.partitionEpoch()))
-        .orElseGet(() -> IsrAnswer.refused(result.error()));
+        .orElseGet(() -> IsrResponse.refused(result.error()));
   }
 }

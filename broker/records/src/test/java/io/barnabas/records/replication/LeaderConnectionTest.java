@@ -89,7 +89,7 @@ class LeaderConnectionTest {
     try (Connection connection = listener.accept()) {
       sayVersions(connection, RequestHeader.parse(request(connection)));
       for (int i = 0; i < fetches; i++) {
-        answer(connection, replyMiB);
+        respond(connection, replyMiB);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -97,7 +97,7 @@ class LeaderConnectionTest {
   }
 
   /** Answers with an empty message and very many further bytes, which the parser ignores. */
-  private void answer(Connection connection, int replyMiB) throws IOException {
+  private void respond(Connection connection, int replyMiB) throws IOException {
     ByteBuffer frame = request(connection);
     RequestHeader header = RequestHeader.parse(frame);
     askedMiB.add(

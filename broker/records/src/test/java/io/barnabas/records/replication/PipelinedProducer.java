@@ -38,7 +38,7 @@ final class PipelinedProducer {
 
   private record Batch(int sequence, List<String> values) {}
 
-  private record Sent(Batch batch, CompletableFuture<ApiMessage> answer) {}
+  private record Sent(Batch batch, CompletableFuture<ApiMessage> response) {}
 
   /** Receives the acknowledged records. */
   interface Acknowledged {
@@ -108,7 +108,7 @@ final class PipelinedProducer {
       }
       if (!isAcknowledged(flight.removeFirst())) {
         // No batch is sent again while another may be under way.
-        flight.forEach(sent -> sent.answer().handle((answer, failure) -> true).join());
+        flight.forEach(sent -> sent.response().handle((answer, failure) -> true).join());
         return;
       }
     }
@@ -157,7 +157,7 @@ final class PipelinedProducer {
   private boolean isAcknowledged(Sent oldest) {
     ProduceResponseData answer;
     try {
-      answer = (ProduceResponseData) oldest.answer().join();
+      answer = (ProduceResponseData) oldest.response().join();
     } catch (CompletionException e) {
       return false;
     }

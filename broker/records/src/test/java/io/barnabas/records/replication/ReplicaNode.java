@@ -173,9 +173,9 @@ final class ReplicaNode {
   }
 
   /** As over a network: a proposal or its answer may arrive late or never. */
-  private CompletableFuture<List<IsrProposals.IsrAnswer>> propose(
+  private CompletableFuture<List<IsrProposals.IsrResponse>> propose(
       long brokerEpoch, List<IsrProposals.IsrProposal> proposals) {
-    CompletableFuture<List<IsrProposals.IsrAnswer>> answer = new CompletableFuture<>();
+    CompletableFuture<List<IsrProposals.IsrResponse>> response = new CompletableFuture<>();
     machine
         .threads()
         .startVirtual(
@@ -185,22 +185,22 @@ final class ReplicaNode {
               int luck = machine.randomness().nextInt(10);
               if (luck == 0) {
                 // The caller gives up. The proposal is carried out much later, or never.
-                answer.completeExceptionally(new IOException("no answer"));
+                response.completeExceptionally(new IOException("no answer"));
                 pause(2_000);
               }
               if (luck == 1) {
-                answer.completeExceptionally(new IOException("it was lost"));
+                response.completeExceptionally(new IOException("it was lost"));
                 return;
               }
-              List<IsrProposals.IsrAnswer> decided = controller.alter(id, brokerEpoch, proposals);
+              List<IsrProposals.IsrResponse> decided = controller.alter(id, brokerEpoch, proposals);
               pause(20);
               if (luck == 2) {
-                answer.completeExceptionally(new IOException("the answer was lost"));
+                response.completeExceptionally(new IOException("the answer was lost"));
               } else {
-                answer.complete(decided);
+                response.complete(decided);
               }
             });
-    return answer;
+    return response;
   }
 
   /** The present replica; empty if it is not served. */

@@ -221,7 +221,7 @@ final class ReplicationRun {
                                     MemoryRecords.withRecords(Compression.NONE, records)))));
         int batch = i;
         ask(peers, controller.partition().leader(), ApiKeys.PRODUCE, 13, request)
-            .ifPresent(answer -> produced((ProduceResponseData) answer, name, batch, count));
+            .ifPresent(response -> produced((ProduceResponseData) response, name, batch, count));
         sleep(random(20));
       }
     }
@@ -270,9 +270,9 @@ final class ReplicationRun {
     return "%s-%s-%s".formatted(producer, batch, record);
   }
 
-  private void produced(ProduceResponseData answer, String name, int batch, int count) {
+  private void produced(ProduceResponseData response, String name, int batch, int count) {
     PartitionProduceResponse partition =
-        answer.responses().iterator().next().partitionResponses().getFirst();
+        response.responses().iterator().next().partitionResponses().getFirst();
     if (Errors.forCode(partition.errorCode()) != Errors.NONE) {
       sleep(random(50));
       return;
@@ -312,9 +312,9 @@ final class ReplicationRun {
                                         .setPartitionMaxBytes(2_000)))));
         // Some consumers read all records from followers.
         int node = random(3) == 0 ? 1 + random(IDS.size()) : partition.leader();
-        Optional<ApiMessage> answer = ask(peers, node, ApiKeys.FETCH, 18, request);
-        if (answer.isPresent()) {
-          next = consumed((FetchResponseData) answer.get(), node, next, partition);
+        Optional<ApiMessage> response = ask(peers, node, ApiKeys.FETCH, 18, request);
+        if (response.isPresent()) {
+          next = consumed((FetchResponseData) response.get(), node, next, partition);
         }
         sleep(random(20));
       }
@@ -322,8 +322,8 @@ final class ReplicationRun {
   }
 
   /** The next offset to read; now and then the beginning. */
-  private long consumed(FetchResponseData answer, int node, long from, PartitionImage asked) {
-    PartitionData data = answer.responses().getFirst().partitions().getFirst();
+  private long consumed(FetchResponseData response, int node, long from, PartitionImage asked) {
+    PartitionData data = response.responses().getFirst().partitions().getFirst();
     boolean leads = node == asked.leader();
     Errors error = Errors.forCode(data.errorCode());
     if (error != Errors.NONE) {

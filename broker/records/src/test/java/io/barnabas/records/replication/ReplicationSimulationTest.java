@@ -30,7 +30,7 @@ class ReplicationSimulationTest {
           .withNetwork(DelayRange.ofMicros(50, 3_000), 1 << 16);
 
   /** Slow forces leave enough time to lose records that a node has reported too early. */
-  private static final SimulationOptions SLOW_FORCES =
+  private static final SimulationOptions SLOW_FSYNCS =
       OPTIONS.withDiskDelays(DelayRange.ofMicros(0, 200), DelayRange.ofMicros(5_000, 60_000));
 
   @Test
@@ -51,7 +51,7 @@ class ReplicationSimulationTest {
   }
 
   private static ReplicationRun.Outcome run(long seed) {
-    SimulatedWorld world = new SimulatedWorld(seed, seed % 2 == 0 ? OPTIONS : SLOW_FORCES);
+    SimulatedWorld world = new SimulatedWorld(seed, seed % 2 == 0 ? OPTIONS : SLOW_FSYNCS);
     AtomicReference<ReplicationRun.Outcome> outcome = new AtomicReference<>();
     RunEnd end = world.run(() -> outcome.set(new ReplicationRun(world).run(FAULTS)));
     assertThat(end).isEqualTo(RunEnd.FINISHED);

@@ -36,12 +36,12 @@ final class AlterUserScramCredentialsHandler extends Handler<AlterUserScramCrede
         request.upsertions().stream().map(AlterUserScramCredentialsHandler::upsertion).toList();
     List<ScramUser> deletions =
         request.deletions().stream().map(d -> user(d.name(), d.mechanism())).toList();
-    Futures.answer(
+    Futures.respond(
         call,
         writer.submit(new AlterScramCredentials(upsertions, deletions)),
-        AlterUserScramCredentialsHandler::answer,
+        AlterUserScramCredentialsHandler::respond,
         error ->
-            answer(
+            respond(
                 Stream.concat(deletions.stream(), upsertions.stream().map(Upsertion::user))
                     .map(ScramUser::name)
                     .distinct()
@@ -62,7 +62,7 @@ final class AlterUserScramCredentialsHandler extends Handler<AlterUserScramCrede
     return new ScramUser(name, ScramMechanism.fromType(mechanism));
   }
 
-  private static AlterUserScramCredentialsResponseData answer(List<UserResult> results) {
+  private static AlterUserScramCredentialsResponseData respond(List<UserResult> results) {
     return new AlterUserScramCredentialsResponseData()
         .setResults(
             results.stream()

@@ -60,12 +60,12 @@ final class CreateAclsHandler extends Handler<CreateAclsRequestData> {
             Optional.of(new CreateAcls.Result(Errors.INVALID_REQUEST, Optional.of(reason))));
       }
     }
-    Futures.answerWithReason(
+    Futures.respondWithReason(
         call,
         writer.submit(new CreateAcls(bindings, this::newId)),
-        results -> answer(refused, results),
+        results -> respond(refused, results),
         (error, reason) ->
-            answer(
+            respond(
                 refused,
                 Collections.nCopies(
                     bindings.size(), new CreateAcls.Result(error, Optional.of(reason)))));
@@ -89,19 +89,19 @@ final class CreateAclsHandler extends Handler<CreateAclsRequestData> {
   }
 
   /** Merges the controller's results with this handler's refusals, in the order of the request. */
-  private static CreateAclsResponseData answer(
+  private static CreateAclsResponseData respond(
       List<Optional<CreateAcls.Result>> refused, List<CreateAcls.Result> decided) {
     Iterator<CreateAcls.Result> next = decided.iterator();
-    CreateAclsResponseData answer = new CreateAclsResponseData();
+    CreateAclsResponseData response = new CreateAclsResponseData();
     for (Optional<CreateAcls.Result> one : refused) {
       CreateAcls.Result result = one.isPresent() ? one.get() : next.next();
-      answer
+      response
           .results()
           .add(
               new AclCreationResult()
                   .setErrorCode(result.error().code())
                   .setErrorMessage(result.message().orElse("")));
     }
-    return answer;
+    return response;
   }
 }

@@ -47,9 +47,9 @@ final class CreateDelegationTokenHandler
     KafkaPrincipal owner = owner(request, call.client());
     if (!owner.equals(call.client().principal())
         && !call.access().allows(AclOperation.CREATE_TOKENS, ResourceType.USER, owner.toString())) {
-      call.answer(refusal(request, call, Errors.DELEGATION_TOKEN_AUTHORIZATION_FAILED));
+      call.respond(refusal(request, call, Errors.DELEGATION_TOKEN_AUTHORIZATION_FAILED));
     } else if (!namesOnlyUsers(request, owner)) {
-      call.answer(refusal(request, call, Errors.INVALID_PRINCIPAL_TYPE));
+      call.respond(refusal(request, call, Errors.INVALID_PRINCIPAL_TYPE));
     } else {
       create(request, call, owner);
     }
@@ -75,7 +75,7 @@ final class CreateDelegationTokenHandler
 
   private void create(CreateDelegationTokenRequestData request, Call call, KafkaPrincipal owner) {
     String id = NewIds.draw(randomness).toString();
-    Futures.answer(
+    Futures.respond(
         call,
         writer.submit(
             new CreateDelegationToken(
@@ -86,7 +86,7 @@ final class CreateDelegationTokenHandler
                 tokens().settings().maxPeriodMs(),
                 tokens().settings().lifetimeMs(request.maxLifetimeMs()))),
         token ->
-            answer(request, call, Errors.NONE)
+            respond(request, call, Errors.NONE)
                 .setIssueTimestampMs(token.issuedMs())
                 .setExpiryTimestampMs(token.expiryMs())
                 .setMaxTimestampMs(token.maxMs())
@@ -97,11 +97,11 @@ final class CreateDelegationTokenHandler
 
   @Override
   ApiMessage refusal(CreateDelegationTokenRequestData request, Call call, Errors error) {
-    return answer(request, call, error);
+    return respond(request, call, error);
   }
 
   /** An answer with the owner and the requester, and without a token. */
-  private static CreateDelegationTokenResponseData answer(
+  private static CreateDelegationTokenResponseData respond(
       CreateDelegationTokenRequestData request, Call call, Errors error) {
     long time = time(error);
     return CreateDelegationTokenResponse.prepareResponse(
@@ -122,13 +122,13 @@ final class CreateDelegationTokenHandler
   Function<ApiMessage, List<Change>> changes(
       CreateDelegationTokenRequestData request, Client client) {
     return message -> {
-      CreateDelegationTokenResponseData answer = (CreateDelegationTokenResponseData) message;
+      CreateDelegationTokenResponseData response = (CreateDelegationTokenResponseData) message;
       return List.of(
           new Change(
               Change.Deed.CREATE,
-              ("delegation token " + answer.tokenId()).strip(),
+              ("delegation token " + response.tokenId()).strip(),
               " for " + owner(request, client),
-              Errors.forCode(answer.errorCode())));
+              Errors.forCode(response.errorCode())));
     };
   }
 }

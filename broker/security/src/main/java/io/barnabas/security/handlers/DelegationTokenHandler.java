@@ -44,7 +44,7 @@ abstract class DelegationTokenHandler<Q extends ApiMessage> extends Handler<Q> {
     if (error == Errors.NONE) {
       carryOut(request, call);
     } else {
-      call.answer(refusal(request, call, error));
+      call.respond(refusal(request, call, error));
     }
   }
 

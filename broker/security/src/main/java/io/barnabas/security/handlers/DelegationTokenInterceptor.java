@@ -56,7 +56,7 @@ final class DelegationTokenInterceptor<Q extends ApiMessage> extends Handler<Q> 
       if (error != Errors.DELEGATION_TOKEN_AUTH_DISABLED && error != Errors.UNSUPPORTED_VERSION) {
         audit.refusedTokenRequest(call.client(), api(), error);
       }
-      call.answer(handler.refusal(request, call, error));
+      call.respond(handler.refusal(request, call, error));
       return;
     }
     Function<ApiMessage, List<Change>> changes = handler.changes(request, call.client());
@@ -64,9 +64,9 @@ final class DelegationTokenInterceptor<Q extends ApiMessage> extends Handler<Q> 
         request,
         new InterceptedCall(
             call,
-            answer -> {
-              audit.answered(call.client(), api(), changes.apply(answer));
-              call.answer(answer);
+            response -> {
+              audit.responded(call.client(), api(), changes.apply(response));
+              call.respond(response);
             }));
   }
 

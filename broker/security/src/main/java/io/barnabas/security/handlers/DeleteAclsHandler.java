@@ -36,12 +36,12 @@ final class DeleteAclsHandler extends Handler<DeleteAclsRequestData> {
   public void handle(DeleteAclsRequestData request, Call call) {
     List<AclBindingFilter> filters =
         request.filters().stream().map(DeleteAclsHandler::filter).toList();
-    Futures.answerWithReason(
+    Futures.respondWithReason(
         call,
         writer.submit(new DeleteAcls(filters)),
-        DeleteAclsHandler::answer,
+        DeleteAclsHandler::respond,
         (error, reason) ->
-            answer(
+            respond(
                 Collections.nCopies(
                     filters.size(), new FilterResult(error, Optional.of(reason), List.of()))));
   }
@@ -57,7 +57,7 @@ final class DeleteAclsHandler extends Handler<DeleteAclsRequestData> {
             filter.permissionType()));
   }
 
-  private static DeleteAclsResponseData answer(List<FilterResult> results) {
+  private static DeleteAclsResponseData respond(List<FilterResult> results) {
     return new DeleteAclsResponseData()
         .setFilterResults(
             results.stream()

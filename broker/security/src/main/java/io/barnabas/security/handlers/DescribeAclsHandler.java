@@ -46,10 +46,10 @@ final class DescribeAclsHandler extends Handler<DescribeAclsRequestData> {
                 request.hostFilter(),
                 request.operation(),
                 request.permissionType()));
-    DescribeAclsResponseData answer = new DescribeAclsResponseData();
+    DescribeAclsResponseData response = new DescribeAclsResponseData();
     if (filter.isUnknown()) {
-      call.answer(
-          answer
+      call.respond(
+          response
               .setErrorCode(Errors.INVALID_REQUEST.code())
               .setErrorMessage("The filter is of a kind that this node does not know."));
       return;
@@ -62,8 +62,8 @@ final class DescribeAclsHandler extends Handler<DescribeAclsRequestData> {
                 found
                     .computeIfAbsent(binding.pattern(), pattern -> new ArrayList<>())
                     .add(description(binding.entry())));
-    found.forEach((pattern, acls) -> answer.resources().add(resource(pattern, acls)));
-    call.answer(answer);
+    found.forEach((pattern, acls) -> response.resources().add(resource(pattern, acls)));
+    call.respond(response);
   }
 
   private static AclDescription description(AccessControlEntry entry) {

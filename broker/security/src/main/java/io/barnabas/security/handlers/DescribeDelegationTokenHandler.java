@@ -59,7 +59,7 @@ final class DescribeDelegationTokenHandler
                 shown.add(described(id, token));
               }
             });
-    call.answer(new DescribeDelegationTokenResponse(call.version(), 0, Errors.NONE, shown).data());
+    call.respond(new DescribeDelegationTokenResponse(call.version(), 0, Errors.NONE, shown).data());
   }
 
   /** As in Kafka, the request's owners also stand for requesters and renewers. */

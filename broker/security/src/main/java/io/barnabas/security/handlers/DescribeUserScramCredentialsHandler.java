@@ -75,7 +75,7 @@ final class DescribeUserScramCredentialsHandler
       }
       results.add(result);
     }
-    call.answer(new DescribeUserScramCredentialsResponseData().setResults(results));
+    call.respond(new DescribeUserScramCredentialsResponseData().setResults(results));
   }
 
   private void addRoles(Message result, String user, Call call) {

@@ -53,7 +53,7 @@ final class ExpireDelegationTokenHandler
     String user = call.client().principal().getName();
     boolean isOperator = isOperatorTool(call) && call.access().allowsOnCluster(AclOperation.ALTER);
     long periodMs = request.expiryTimePeriodMs();
-    Futures.answer(
+    Futures.respond(
         call,
         alter(
             controller,
@@ -76,10 +76,10 @@ final class ExpireDelegationTokenHandler
       ExpireDelegationTokenRequestData request, Client client) {
     String token = tokens().name(controller.image(), request.hmac());
     return message -> {
-      ExpireDelegationTokenResponseData answer = (ExpireDelegationTokenResponseData) message;
-      Errors error = Errors.forCode(answer.errorCode());
+      ExpireDelegationTokenResponseData response = (ExpireDelegationTokenResponseData) message;
+      Errors error = Errors.forCode(response.errorCode());
       String end =
-          error == Errors.NONE ? " to " + Instant.ofEpochMilli(answer.expiryTimestampMs()) : "";
+          error == Errors.NONE ? " to " + Instant.ofEpochMilli(response.expiryTimestampMs()) : "";
       return List.of(new Change(Change.Deed.EXPIRE, token, end, error));
     };
   }

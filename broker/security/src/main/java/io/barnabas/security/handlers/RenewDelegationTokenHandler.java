@@ -44,7 +44,7 @@ final class RenewDelegationTokenHandler
   void carryOut(RenewDelegationTokenRequestData request, Call call) {
     String user = call.client().principal().getName();
     long periodMs = tokens().settings().periodMs(request.renewPeriodMs());
-    Futures.answer(
+    Futures.respond(
         call,
         alter(
             controller, writer, request.hmac(), id -> new RenewDelegationToken(id, user, periodMs)),
@@ -64,10 +64,12 @@ final class RenewDelegationTokenHandler
       RenewDelegationTokenRequestData request, Client client) {
     String token = tokens().name(controller.image(), request.hmac());
     return message -> {
-      RenewDelegationTokenResponseData answer = (RenewDelegationTokenResponseData) message;
-      Errors error = Errors.forCode(answer.errorCode());
+      RenewDelegationTokenResponseData response = (RenewDelegationTokenResponseData) message;
+      Errors error = Errors.forCode(response.errorCode());
       String end =
-          error == Errors.NONE ? " until " + Instant.ofEpochMilli(answer.expiryTimestampMs()) : "";
+          error == Errors.NONE
+              ? " until " + Instant.ofEpochMilli(response.expiryTimestampMs())
+              : "";
       return List.of(new Change(Change.Deed.RENEW, token, end, error));
     };
   }

@@ -20,7 +20,7 @@ public final class SaslAuthenticateHandler extends Handler<SaslAuthenticateReque
 
   @Override
   public void handle(SaslAuthenticateRequestData request, Call call) {
-    call.answer(
+    call.respond(
         new SaslAuthenticateResponseData()
             .setErrorCode(Errors.ILLEGAL_SASL_STATE.code())
             .setErrorMessage("This listener has no SASL authentication"));

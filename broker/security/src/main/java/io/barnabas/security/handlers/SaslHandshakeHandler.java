@@ -20,6 +20,6 @@ public final class SaslHandshakeHandler extends Handler<SaslHandshakeRequestData
 
   @Override
   public void handle(SaslHandshakeRequestData request, Call call) {
-    call.answer(new SaslHandshakeResponseData().setErrorCode(Errors.ILLEGAL_SASL_STATE.code()));
+    call.respond(new SaslHandshakeResponseData().setErrorCode(Errors.ILLEGAL_SASL_STATE.code()));
   }
 }

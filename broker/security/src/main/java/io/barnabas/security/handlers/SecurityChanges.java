@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 /** Lists changed passwords and ACLs for the audit. */
 final class SecurityChanges implements Auditor {
   @Override
-  public Stream<Change> changes(ApiMessage request, ApiMessage answer, ClusterImage before) {
-    return switch (answer) {
+  public Stream<Change> changes(ApiMessage request, ApiMessage response, ClusterImage before) {
+    return switch (response) {
       case AlterUserScramCredentialsResponseData it ->
           passwords((AlterUserScramCredentialsRequestData) request, it);
 
@@ -52,10 +52,11 @@ final class SecurityChanges implements Auditor {
 
   /** One result stands for all changes of one user's passwords. */
   private static Stream<Change> passwords(
-      AlterUserScramCredentialsRequestData request, AlterUserScramCredentialsResponseData answer) {
+      AlterUserScramCredentialsRequestData request,
+      AlterUserScramCredentialsResponseData response) {
     Set<String> given =
         request.upsertions().stream().map(each -> each.name()).collect(Collectors.toSet());
-    return answer.results().stream()
+    return response.results().stream()
         .map(
             each ->
                 new Change(

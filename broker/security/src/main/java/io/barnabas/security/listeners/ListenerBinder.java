@@ -8,7 +8,7 @@ import io.barnabas.net.sasl.ScramCredentials;
 import io.barnabas.net.server.BoundListeners;
 import io.barnabas.net.server.ListenerBinding;
 import io.barnabas.security.settings.SecuritySettings;
-import io.barnabas.security.settings.SecuritySettings.LoneControllerListener;
+import io.barnabas.security.settings.SecuritySettings.StandaloneControllerListener;
 import io.barnabas.settings.ClusterSettings;
 import io.barnabas.settings.ListenerAddress;
 import io.barnabas.settings.NodeSettings;
@@ -41,7 +41,7 @@ public final class ListenerBinder {
     List<ListenerBinding> ofControllers =
         networks.port().isPresent()
             ? networks.port().get().bindings(controllerAddress(settings), credentials)
-            : ofLoneNode(world, networks, credentials);
+            : ofStandaloneNode(world, networks, credentials);
     List<ListenerBinding> bindings = new ArrayList<>();
     for (ListenerAddress listener : settings.listeners()) {
       bindings.add(
@@ -61,12 +61,12 @@ public final class ListenerBinder {
   }
 
   /** A lone node needs no controller listener, so it also starts if that address is not free. */
-  private static List<ListenerBinding> ofLoneNode(
+  private static List<ListenerBinding> ofStandaloneNode(
       World world, ListenerNetworks networks, ScramCredentials credentials) {
     if (networks.lone().isEmpty()) {
       return List.of();
     }
-    LoneControllerListener own = networks.lone().get();
+    StandaloneControllerListener own = networks.lone().get();
     String name = own.address().name();
     try {
       List<ListenerBinding> binding =

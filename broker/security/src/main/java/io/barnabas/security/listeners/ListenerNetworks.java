@@ -9,7 +9,7 @@ import io.barnabas.net.tls.TlsSettings;
 import io.barnabas.security.controller.ControllerPort;
 import io.barnabas.security.credentials.IssuerKeys;
 import io.barnabas.security.settings.SecuritySettings;
-import io.barnabas.security.settings.SecuritySettings.LoneControllerListener;
+import io.barnabas.security.settings.SecuritySettings.StandaloneControllerListener;
 import io.barnabas.settings.ListenerAddress;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingsException;
@@ -38,14 +38,14 @@ public final class ListenerNetworks {
   private final Network amongNodes;
   private final IssuerKeys issuers;
   private final Optional<ControllerPort> port;
-  private final Optional<LoneControllerListener> lone;
+  private final Optional<StandaloneControllerListener> lone;
 
   private ListenerNetworks(
       World world,
       Map<String, Network> byListener,
       NodeSettings settings,
       Optional<ControllerPort> port,
-      Optional<LoneControllerListener> lone) {
+      Optional<StandaloneControllerListener> lone) {
     this.world = world;
     this.lone = lone;
     this.port = port;
@@ -77,9 +77,9 @@ public final class ListenerNetworks {
         throw new StartupException(StartupException.sentence(e), e);
       }
     }
-    Optional<LoneControllerListener> lone;
+    Optional<StandaloneControllerListener> lone;
     try {
-      lone = SecuritySettings.of(settings).loneControllerListener();
+      lone = SecuritySettings.of(settings).standaloneControllerListener();
       if (lone.isPresent()) {
         byListener.put(lone.get().address().name(), load(world, lone.get().tls()));
       }
@@ -98,7 +98,7 @@ public final class ListenerNetworks {
   }
 
   /** The controller listener of a lone node, if it has one that can be protected as it asks. */
-  Optional<LoneControllerListener> lone() {
+  Optional<StandaloneControllerListener> lone() {
     return lone;
   }
 

@@ -36,7 +36,7 @@ public final class SecuritySettings {
    * @param tls empty if its protocol has no TLS
    * @param sasl empty if its protocol has no SASL
    */
-  public record LoneControllerListener(
+  public record StandaloneControllerListener(
       ListenerAddress address, Optional<TlsSettings> tls, Optional<SaslSettings> sasl) {}
 
   private SecuritySettings(NodeSettings node) {
@@ -115,12 +115,14 @@ public final class SecuritySettings {
    * @throws SettingsException if the listener's keys or credentials are incomplete. The node starts
    *     anyway, because it does not need this listener
    */
-  public Optional<LoneControllerListener> loneControllerListener() throws SettingsException {
+  public Optional<StandaloneControllerListener> standaloneControllerListener()
+      throws SettingsException {
     ListenerSettings listeners = node.part(ListenerSettings.class);
     if (node.cluster().hasQuorum() || listeners.quorum().isEmpty()) {
       return Optional.empty();
     }
     ControllerSecurity own = ControllerSecurity.read(node.values(), listeners, true);
-    return Optional.of(new LoneControllerListener(listeners.quorum().get(), own.tls(), own.sasl()));
+    return Optional.of(
+        new StandaloneControllerListener(listeners.quorum().get(), own.tls(), own.sasl()));
   }
 }

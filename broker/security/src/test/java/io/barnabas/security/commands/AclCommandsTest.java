@@ -71,7 +71,7 @@ class AclCommandsTest {
       String refusal) {
     AclBinding binding = rule(type, name, pattern, principal, host);
     Decision<List<CreateAcls.Result>> decision = create(empty, binding);
-    CreateAcls.Result result = decision.answer().getFirst();
+    CreateAcls.Result result = decision.response().getFirst();
     if (refusal == null) {
       assertThat(result).isEqualTo(new CreateAcls.Result(Errors.NONE, Optional.empty()));
       assertThat(empty.apply(decision.records()).security().acls().values())
@@ -90,7 +90,7 @@ class AclCommandsTest {
         List.of(
             new AccessControlEntry("User:a", "*", AclOperation.UNKNOWN, AclPermissionType.ALLOW),
             new AccessControlEntry("User:a", "*", AclOperation.READ, AclPermissionType.UNKNOWN))) {
-      assertThat(create(empty, new AclBinding(topic, entry)).answer().getFirst().error())
+      assertThat(create(empty, new AclBinding(topic, entry)).response().getFirst().error())
           .isEqualTo(Errors.INVALID_REQUEST);
     }
   }
@@ -101,7 +101,7 @@ class AclCommandsTest {
     ClusterImage image = empty.apply(create(empty, one, one).records());
     assertThat(image.security().acls()).hasSize(1);
     Decision<List<CreateAcls.Result>> again = create(image, one, onTopic("y", PatternType.LITERAL));
-    assertThat(again.answer()).extracting(CreateAcls.Result::error).containsOnly(Errors.NONE);
+    assertThat(again.response()).extracting(CreateAcls.Result::error).containsOnly(Errors.NONE);
     assertThat(again.records()).hasSize(1);
   }
 
@@ -124,11 +124,11 @@ class AclCommandsTest {
                     filter("nope", PatternType.LITERAL),
                     filter("x", PatternType.UNKNOWN)))
             .decide(image, 0);
-    assertThat(decision.answer().getFirst().removed()).containsExactlyInAnyOrder(prefix, all);
-    assertThat(decision.answer().get(1).removed()).containsExactly(prefix);
-    assertThat(decision.answer().get(2))
+    assertThat(decision.response().getFirst().removed()).containsExactlyInAnyOrder(prefix, all);
+    assertThat(decision.response().get(1).removed()).containsExactly(prefix);
+    assertThat(decision.response().get(2))
         .isEqualTo(new DeleteAcls.FilterResult(Errors.NONE, Optional.empty(), List.of()));
-    assertThat(decision.answer().get(3).error()).isEqualTo(Errors.INVALID_REQUEST);
+    assertThat(decision.response().get(3).error()).isEqualTo(Errors.INVALID_REQUEST);
     assertThat(image.apply(decision.records()).security().acls().values()).containsExactly(other);
   }
 
@@ -137,7 +137,7 @@ class AclCommandsTest {
     AclBinding longest = onTopic("t".repeat(Short.MAX_VALUE), PatternType.LITERAL);
     ClusterImage image = empty.apply(create(empty, longest).records());
     DeleteAcls few = new DeleteAcls(Collections.nCopies(10, AclBindingFilter.ANY));
-    assertThat(few.decide(image, 0).answer())
+    assertThat(few.decide(image, 0).response())
         .flatExtracting(DeleteAcls.FilterResult::removed)
         .hasSize(10);
     DeleteAcls many = new DeleteAcls(Collections.nCopies(10_000, AclBindingFilter.ANY));

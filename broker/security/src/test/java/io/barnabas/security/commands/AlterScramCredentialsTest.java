@@ -48,7 +48,7 @@ class AlterScramCredentialsTest {
       List<Upsertion> upsertions, List<ScramUser> deletions, Errors error, String message) {
     Decision<List<UserResult>> decision = decide(upsertions, deletions);
     assertThat(decision.records()).isEmpty();
-    assertThat(decision.answer())
+    assertThat(decision.response())
         .singleElement()
         .satisfies(
             result -> {
@@ -98,7 +98,7 @@ class AlterScramCredentialsTest {
   void eachUserIsForItself() {
     Decision<List<UserResult>> decision =
         decide(List.of(upsertion("v", 2, 4096), upsertion("w", 1, 1)), List.of(user("u", 1)));
-    assertThat(decision.answer())
+    assertThat(decision.response())
         .extracting(UserResult::user, UserResult::error)
         .containsExactlyInAnyOrder(
             tuple("u", Errors.NONE),

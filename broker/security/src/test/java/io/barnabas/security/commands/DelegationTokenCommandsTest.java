@@ -73,8 +73,9 @@ class DelegationTokenCommandsTest {
   @Test
   void aNewTokenEndsAfterItsPeriodOrItsLifetime() {
     assertThat(image.security().delegationTokens()).containsEntry(ID, token(1_100, 1_500));
-    assertThat(create(ID, 100, 50).decide(founded, 1_000).answer()).isEqualTo(token(1_050, 1_050));
-    assertThat(create(ID, Long.MAX_VALUE, Long.MAX_VALUE).decide(founded, 1_000).answer())
+    assertThat(create(ID, 100, 50).decide(founded, 1_000).response())
+        .isEqualTo(token(1_050, 1_050));
+    assertThat(create(ID, Long.MAX_VALUE, Long.MAX_VALUE).decide(founded, 1_000).response())
         .isEqualTo(token(Long.MAX_VALUE, Long.MAX_VALUE));
   }
 
@@ -82,7 +83,7 @@ class DelegationTokenCommandsTest {
   void aRenewalCountsFromNowAndEndsWithTheLifetime() {
     assertThat(after(image, renew("owner", 100), 1_099).security().delegationTokens())
         .containsEntry(ID, token(1_199, 1_500));
-    assertThat(renew("renewer", Long.MAX_VALUE).decide(image, 1_050).answer()).isEqualTo(1_500);
+    assertThat(renew("renewer", Long.MAX_VALUE).decide(image, 1_050).response()).isEqualTo(1_500);
     assertRefused(image, renew("owner", 100), 1_100, Errors.DELEGATION_TOKEN_EXPIRED);
   }
 
@@ -92,7 +93,7 @@ class DelegationTokenCommandsTest {
     assertThat(after(image, expire("owner", -1), 9_000).security().delegationTokens()).isEmpty();
     assertThat(after(image, expire("renewer", 5), 1_050).security().delegationTokens())
         .containsEntry(ID, token(1_055, 1_500));
-    assertThat(expire("owner", Long.MAX_VALUE).decide(image, 1_050).answer()).isEqualTo(1_500);
+    assertThat(expire("owner", Long.MAX_VALUE).decide(image, 1_050).response()).isEqualTo(1_500);
     assertRefused(image, expire("owner", 100), 1_100, Errors.DELEGATION_TOKEN_EXPIRED);
   }
 
@@ -197,8 +198,8 @@ class DelegationTokenCommandsTest {
             List.of(
                 new UpdateFeatures.Update(Features.RELEASE, (short) 0, UpgradeType.SAFE_DOWNGRADE)),
             false);
-    assertThat(down.decide(founded, 0).answer().error()).isEqualTo(Errors.NONE);
-    assertThat(down.decide(without, 0).answer().message().orElseThrow())
+    assertThat(down.decide(founded, 0).response().error()).isEqualTo(Errors.NONE);
+    assertThat(down.decide(without, 0).response().message().orElseThrow())
         .contains("The cluster has had delegation tokens");
   }
 

@@ -48,13 +48,13 @@ class SecurityHandlersTest {
                     rule((byte) 99, literal, read)));
     run(
         node -> {
-          CreateAclsResponseData answer =
+          CreateAclsResponseData response =
               ask(
                   new CreateAclsHandler(node.writer(), node.world().randomness()),
                   NEWEST_ACLS,
                   request,
                   CreateAclsResponseData.class);
-          assertThat(answer.results())
+          assertThat(response.results())
               .extracting(AclCreationResult::errorCode)
               .containsExactly(
                   Errors.INVALID_REQUEST.code(),

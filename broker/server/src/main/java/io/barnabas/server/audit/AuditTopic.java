@@ -151,7 +151,7 @@ final class AuditTopic implements AutoCloseable {
       if (partition == null) {
         return Errors.UNKNOWN_TOPIC_OR_PARTITION;
       }
-      ProduceResponseData answer =
+      ProduceResponseData response =
           (ProduceResponseData)
               Futures.within(
                       world,
@@ -164,7 +164,7 @@ final class AuditTopic implements AutoCloseable {
                           TIMEOUT_MS))
                   .join();
       return Errors.forCode(
-          answer.responses().iterator().next().partitionResponses().getFirst().errorCode());
+          response.responses().iterator().next().partitionResponses().getFirst().errorCode());
     } catch (CompletionException e) {
       LOG.debug("The write to the audit topic timed out", e);
       return Errors.REQUEST_TIMED_OUT;

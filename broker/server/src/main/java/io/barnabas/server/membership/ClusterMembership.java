@@ -60,7 +60,7 @@ public final class ClusterMembership implements AutoCloseable {
                 amongNodes, "membership", PeerLimits.forHeartbeats(settings.sessionTimeoutMs())));
     ActiveController activeController =
         new ActiveController(
-            controller, self.id(), self.peerListener(), connections, members::answer);
+            controller, self.id(), self.peerListener(), connections, members::respond);
     if (settings.isController()) {
       lifecycle.add(
           "The controller's registration",

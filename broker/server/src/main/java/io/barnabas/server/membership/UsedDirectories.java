@@ -102,10 +102,10 @@ record UsedDirectories(
   }
 
   @Override
-  public Optional<Set<Uuid>> unforcedTopics() {
+  public Optional<Set<Uuid>> deferredFsyncTopics() {
     Set<Uuid> all = new HashSet<>();
     for (LogDirectory each : directories.all()) {
-      Optional<Set<Uuid>> known = each.unforcedTopics();
+      Optional<Set<Uuid>> known = each.deferredFsyncTopics();
       if (known.isEmpty()) {
         return known;
       }

@@ -54,9 +54,9 @@ final class SegmentMachine implements StateMachine<TieredLogs, SegmentCommand, O
         after = replay(after, record);
       }
       return new CoordinatorDecision<>(
-          records, after, List.of(new Effect.Answer<>(waiter, after.get(key))));
+          records, after, List.of(new Effect.Response<>(waiter, after.get(key))));
     } catch (ApiException e) {
-      return new CoordinatorDecision<>(List.of(), logs, List.of(new Effect.Answer<>(waiter, e)));
+      return new CoordinatorDecision<>(List.of(), logs, List.of(new Effect.Response<>(waiter, e)));
     }
   }
 

@@ -56,7 +56,7 @@ class SegmentMachineTest {
       compacted.remove(record.key());
       record.value().ifPresent(_ -> compacted.put(record.key(), record));
     }
-    return decision.effects().getFirst() instanceof Effect.Answer<?>(_, ApiException refusal)
+    return decision.effects().getFirst() instanceof Effect.Response<?>(_, ApiException refusal)
         ? Errors.forException(refusal)
         : Errors.NONE;
   }

@@ -15,7 +15,7 @@ final class AddPartitions {
     Errors wrong = check(known, asked.producer());
     if (wrong != Errors.NONE) {
       step.confirmRefusal(asked.id(), asked.producer());
-      step.answer(held.waiter(), PartitionsAnswer.refusal(wrong));
+      step.respond(held.waiter(), PartitionsResult.refusal(wrong));
       return;
     }
     Transaction transaction = known.orElseThrow();
@@ -23,14 +23,14 @@ final class AddPartitions {
     if (transaction.status().isEnding() && !asked.onlyVerifies()) {
       DeferredCommands.hold(step, transaction, held);
     } else if (transaction.status().isEnding()) {
-      step.answer(held.waiter(), PartitionsAnswer.refusal(Errors.CONCURRENT_TRANSACTIONS));
+      step.respond(held.waiter(), PartitionsResult.refusal(Errors.CONCURRENT_TRANSACTIONS));
     } else if (asked.onlyVerifies()) {
       // The partitions of the last transaction no longer count.
       TransactionPartitions missing =
           isOpen ? asked.partitions().minus(transaction.partitions()) : asked.partitions();
       // Only clients without own epochs are verified, so a successor may know a later transaction.
       step.confirm(transaction);
-      step.answer(held.waiter(), new PartitionsAnswer(Errors.NONE, missing));
+      step.respond(held.waiter(), new PartitionsResult(Errors.NONE, missing));
     } else {
       TransactionPartitions all = transaction.partitions().plus(asked.partitions().list());
       if (!isOpen || !all.equals(transaction.partitions())) {
@@ -42,7 +42,7 @@ final class AddPartitions {
       if (!isOpen) {
         step.timer(new TransactionTimer.Timeout(asked.id()), transaction.timeoutMs());
       }
-      step.answer(held.waiter(), PartitionsAnswer.ALL);
+      step.respond(held.waiter(), PartitionsResult.ALL);
     }
   }
 

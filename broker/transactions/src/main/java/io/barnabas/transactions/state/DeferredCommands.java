@@ -42,12 +42,12 @@ final class DeferredCommands {
   }
 
   private static void refuse(TransactionStep step, Held asked) {
-    step.answer(
+    step.respond(
         asked.waiter(),
         switch (asked.command()) {
-          case TransactionCommand.Add _ -> PartitionsAnswer.refusal(Errors.CONCURRENT_TRANSACTIONS);
+          case TransactionCommand.Add _ -> PartitionsResult.refusal(Errors.CONCURRENT_TRANSACTIONS);
           case TransactionCommand.Initialise _, TransactionCommand.End _ ->
-              ProducerAnswer.refusal(Errors.CONCURRENT_TRANSACTIONS);
+              ProducerResult.refusal(Errors.CONCURRENT_TRANSACTIONS);
           case TransactionCommand.Marked _ ->
               throw new IllegalStateException("markers wait for nothing");
         });

@@ -42,7 +42,7 @@ final class EndTransaction {
       end(step, asked, held, transaction);
     } else if (!hasOwnEpoch && hasEndedSo(transaction, asked.commits())) {
       step.confirm(transaction);
-      step.answer(held.waiter(), ProducerAnswer.of(transaction.current()));
+      step.respond(held.waiter(), ProducerResult.of(transaction.current()));
     } else {
       refuse(step, asked, held, Errors.INVALID_TXN_STATE);
     }
@@ -52,7 +52,7 @@ final class EndTransaction {
     boolean hasOwnEpoch = asked.version() >= Transaction.WITH_OWN_EPOCH;
     boolean needsId = hasOwnEpoch && transaction.isUsedUp();
     if (needsId && asked.newProducerId().isEmpty()) {
-      step.answer(held.waiter(), ProducerAnswer.NEEDS_PRODUCER_ID);
+      step.respond(held.waiter(), ProducerResult.NEEDS_PRODUCER_ID);
       return;
     }
     long nextId = needsId ? asked.newProducerId().getAsLong() : Transaction.NO_ID;
@@ -62,7 +62,7 @@ final class EndTransaction {
                 asked.commits(), Optional.of(asked.producer()), nextId, step.nowMs())
             : transaction.ending(asked.commits(), step.nowMs());
     store(step, ended);
-    step.answer(held.waiter(), ProducerAnswer.of(ended.current()));
+    step.respond(held.waiter(), ProducerResult.of(ended.current()));
   }
 
   /** Answers a request once more, or one after a time-out. */
@@ -75,14 +75,14 @@ final class EndTransaction {
     } else if (!hasEndedSo(transaction, asked.commits())) {
       refuse(step, asked, held, Errors.INVALID_TXN_STATE);
     } else if (transaction.isUsable()) {
-      step.answer(held.waiter(), ProducerAnswer.of(transaction.current()));
+      step.respond(held.waiter(), ProducerResult.of(transaction.current()));
     } else if (asked.newProducerId().isEmpty()) {
-      step.answer(held.waiter(), ProducerAnswer.NEEDS_PRODUCER_ID);
+      step.respond(held.waiter(), ProducerResult.NEEDS_PRODUCER_ID);
     } else {
       Transaction renewed =
           transaction.withProducerId(asked.newProducerId().getAsLong(), step.nowMs());
       step.store(renewed);
-      step.answer(held.waiter(), ProducerAnswer.of(renewed.current()));
+      step.respond(held.waiter(), ProducerResult.of(renewed.current()));
     }
   }
 
@@ -93,7 +93,7 @@ final class EndTransaction {
 
   private static void refuse(TransactionStep step, End asked, Held held, Errors error) {
     step.confirmRefusal(asked.id(), asked.producer());
-    step.answer(held.waiter(), ProducerAnswer.refusal(error));
+    step.respond(held.waiter(), ProducerResult.refusal(error));
   }
 
   private static void store(TransactionStep step, Transaction ended) {

@@ -50,7 +50,7 @@ final class InitProducer {
       EndTransaction.abort(step, transaction, has);
       initialise(step, asked, held, step.state().find(asked.id()).orElseThrow(), image);
     } else if (repeats && transaction.isUsable()) {
-      step.answer(held.waiter(), ProducerAnswer.of(transaction.current()));
+      step.respond(held.waiter(), ProducerResult.of(transaction.current()));
     } else if (has.isEmpty() && SkippedEpochsAndIds.isSkipped(transaction.current().id(), image)) {
       // Another cluster's producer may have this id, or a living client a later epoch of it.
       give(step, asked, held, Optional.empty());
@@ -63,7 +63,7 @@ final class InitProducer {
       TransactionStep step, Initialise asked, Held held, Optional<Transaction> known) {
     boolean needsId = known.map(Transaction::isUsedUp).orElse(true);
     if (needsId && asked.newProducerId().isEmpty()) {
-      step.answer(held.waiter(), ProducerAnswer.NEEDS_PRODUCER_ID);
+      step.respond(held.waiter(), ProducerResult.NEEDS_PRODUCER_ID);
       return;
     }
     Producer producer =
@@ -73,7 +73,7 @@ final class InitProducer {
     step.store(
         Transaction.initialised(
             asked.id(), producer, asked.has(), asked.timeoutMs(), step.nowMs()));
-    step.answer(held.waiter(), ProducerAnswer.of(producer));
+    step.respond(held.waiter(), ProducerResult.of(producer));
   }
 
   private static Producer next(Producer producer) {
@@ -81,6 +81,6 @@ final class InitProducer {
   }
 
   private static void refuse(TransactionStep step, Held held, Errors error) {
-    step.answer(held.waiter(), ProducerAnswer.refusal(error));
+    step.respond(held.waiter(), ProducerResult.refusal(error));
   }
 }

@@ -136,7 +136,8 @@ public final class MarkerQueues {
     }
     if (!batch.isEmpty()) {
       CompletableFuture<WriteTxnMarkersResponseData> _ =
-          send(broker, batch).whenComplete((answer, failure) -> answered(broker, batch, answer));
+          send(broker, batch)
+              .whenComplete((response, failure) -> responded(broker, batch, response));
     }
   }
 
@@ -152,8 +153,8 @@ public final class MarkerQueues {
     }
   }
 
-  private void answered(
-      int broker, List<Waiting> batch, @Nullable WriteTxnMarkersResponseData answer) {
+  private void responded(
+      int broker, List<Waiting> batch, @Nullable WriteTxnMarkersResponseData response) {
     lock.lock();
     try {
       Queue queue = queues.get(broker);
@@ -165,8 +166,8 @@ public final class MarkerQueues {
     }
     // A producer has one transaction at a time.
     Map<Long, WritableTxnMarkerResult> results = new HashMap<>();
-    if (answer != null) {
-      answer.markers().forEach(result -> results.put(result.producerId(), result));
+    if (response != null) {
+      response.markers().forEach(result -> results.put(result.producerId(), result));
     }
     batch.forEach(marker -> marker.complete(results.get(marker.marker().producerId())));
     sendNext(broker);

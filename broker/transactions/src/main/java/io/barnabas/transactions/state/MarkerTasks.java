@@ -94,9 +94,9 @@ public final class MarkerTasks
         byLeader.computeIfAbsent(found.get().leader(), _ -> new ArrayList<>()).add(partition);
       }
     }
-    Map<TopicPartition, Errors> answers = write(ending, leaderEpoch, byLeader);
+    Map<TopicPartition, Errors> responses = write(ending, leaderEpoch, byLeader);
     List<TopicPartition> done = new ArrayList<>(deleted(missing));
-    answers.forEach(
+    responses.forEach(
         (partition, error) -> {
           if (needsNoMarker(error)) {
             done.add(partition);
@@ -104,9 +104,9 @@ public final class MarkerTasks
         });
     // Kafka's log may have an end without partitions. Nothing was written in that transaction.
     if (done.isEmpty() && !ending.partitions().isEmpty()) {
-      remind(ending, answers);
+      remind(ending, responses);
       throw new NotLeaderOrFollowerException(
-          "No partition has accepted its transaction marker: " + answers);
+          "No partition has accepted its transaction marker: " + responses);
     }
     status.succeeded(subject(ending));
     return new TransactionCommand.Marked(ending, TransactionPartitions.of(done));
@@ -146,9 +146,9 @@ public final class MarkerTasks
     byLeader.forEach(
         (leader, partitions) ->
             sent.add(queues.write(leader, marker(ending, leaderEpoch, partitions))));
-    Map<TopicPartition, Errors> answers = new HashMap<>();
-    sent.forEach(outcome -> answers.putAll(outcome.join()));
-    return answers;
+    Map<TopicPartition, Errors> responses = new HashMap<>();
+    sent.forEach(outcome -> responses.putAll(outcome.join()));
+    return responses;
   }
 
   private static WritableTxnMarker marker(
@@ -178,7 +178,7 @@ public final class MarkerTasks
     return error == Errors.NONE || error == Errors.INVALID_PRODUCER_EPOCH;
   }
 
-  private void remind(PendingMarkers ending, Map<TopicPartition, Errors> answers) {
+  private void remind(PendingMarkers ending, Map<TopicPartition, Errors> responses) {
     long sinceMs = world.clock().wallTimeMillis() - ending.decidedMs();
     if (sinceMs >= LONG_MS) {
       status.failed(subject(ending), "%s have no marker.".formatted(ending.partitions().list()));
@@ -190,7 +190,7 @@ public final class MarkerTasks
           ending.id(),
           TimeUnit.MILLISECONDS.toSeconds(sinceMs),
           ending.partitions(),
-          answers);
+          responses);
     }
   }
 }

@@ -13,7 +13,7 @@ public sealed interface TransactionCommand {
 
   /**
    * Gives a producer an id and an epoch, and aborts the open transaction. Answered with a {@link
-   * ProducerAnswer}.
+   * ProducerResult}.
    *
    * @param has the client's id and epoch if it goes on with them. Without them it fences all other
    *     clients with this transactional id
@@ -24,7 +24,7 @@ public sealed interface TransactionCommand {
 
   /**
    * Adds partitions to the transaction, which begins if none is open. Answered with a {@link
-   * PartitionsAnswer}.
+   * PartitionsResult}.
    *
    * @param onlyVerifies whether it only asks which partitions were not added
    * @param isOfClient false if a broker asks. Its command waits less long for the end of the last
@@ -41,7 +41,7 @@ public sealed interface TransactionCommand {
       implements TransactionCommand {}
 
   /**
-   * Ends the transaction. Answered with a {@link ProducerAnswer} once that is decided for good.
+   * Ends the transaction. Answered with a {@link ProducerResult} once that is decided for good.
    *
    * @param version the client's {@code transaction.version}
    * @param newProducerId an unused producer id; empty as long as none was needed

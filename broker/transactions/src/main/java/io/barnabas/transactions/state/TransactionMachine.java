@@ -101,7 +101,7 @@ public final class TransactionMachine
       case TransactionCommand.End end -> EndTransaction.end(step, end, asked);
       case TransactionCommand.Marked marked -> {
         boolean isOver = EndTransaction.marked(step, marked);
-        step.answer(asked.waiter(), marked.ending());
+        step.respond(asked.waiter(), marked.ending());
         if (isOver) {
           step.release(marked.id()).forEach(held -> decide(step, held, image));
         }

@@ -88,8 +88,8 @@ final class TransactionStep {
     return waiting;
   }
 
-  void answer(long waiter, Object answer) {
-    effects.add(new Effect.Answer<>(waiter, answer));
+  void respond(long waiter, Object response) {
+    effects.add(new Effect.Response<>(waiter, response));
   }
 
   /** Sets a timer, in place of the same one. */

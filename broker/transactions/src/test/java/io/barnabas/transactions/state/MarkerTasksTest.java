@@ -38,12 +38,12 @@ class MarkerTasksTest {
   private record Asked(
       int broker,
       WriteTxnMarkersRequestData request,
-      CompletableFuture<WriteTxnMarkersResponseData> answer) {
+      CompletableFuture<WriteTxnMarkersResponseData> response) {
     List<Long> producers() {
       return request.markers().stream().map(WritableTxnMarker::producerId).toList();
     }
 
-    void answer(Errors error) {
+    void respond(Errors error) {
       WriteTxnMarkersResponseData all = new WriteTxnMarkersResponseData();
       for (WritableTxnMarker marker : request.markers()) {
         WritableTxnMarkerResult result =
@@ -51,7 +51,7 @@ class MarkerTasksTest {
         marker.topics().forEach(topic -> result.topics().add(result(topic, error)));
         all.markers().add(result);
       }
-      answer.complete(all);
+      response.complete(all);
     }
 
     private static WritableTxnMarkerTopicResult result(WritableTxnMarkerTopic topic, Errors error) {
@@ -82,8 +82,8 @@ class MarkerTasksTest {
     }
     Asked next = new Asked(broker, request, new CompletableFuture<>());
     asked.add(next);
-    answeredAtOnce.ifPresent(next::answer);
-    return next.answer();
+    answeredAtOnce.ifPresent(next::respond);
+    return next.response();
   }
 
   private CompletableFuture<Map<TopicPartition, Errors>> write(int broker, long producerId) {
@@ -137,14 +137,14 @@ class MarkerTasksTest {
     var third = write(1, 12);
     var other = write(2, 13);
     assertThat(asked).extracting(Asked::broker).containsExactly(1, 2);
-    asked.get(1).answer(Errors.NONE);
+    asked.get(1).respond(Errors.NONE);
     assertThat(other).isCompletedWithValue(Map.of(new TopicPartition("a", 0), Errors.NONE));
     assertThat(first).isNotDone();
-    asked.getFirst().answer(Errors.NOT_ENOUGH_REPLICAS);
+    asked.getFirst().respond(Errors.NOT_ENOUGH_REPLICAS);
     assertThat(first)
         .isCompletedWithValue(Map.of(new TopicPartition("a", 0), Errors.NOT_ENOUGH_REPLICAS));
     assertThat(asked.get(2).producers()).containsExactly(11L, 12L);
-    asked.get(2).answer().completeExceptionally(new IllegalStateException("the broker is gone"));
+    asked.get(2).response().completeExceptionally(new IllegalStateException("the broker is gone"));
     assertThat(second).isCompletedWithValue(Map.of());
     assertThat(third).isCompletedWithValue(Map.of());
   }
@@ -155,7 +155,7 @@ class MarkerTasksTest {
     assertThat(write(1, 10)).isCompletedWithValue(Map.of());
     fails = false;
     var next = write(1, 11);
-    asked.getLast().answer(Errors.NONE);
+    asked.getLast().respond(Errors.NONE);
     assertThat(next).isCompletedWithValue(Map.of(new TopicPartition("a", 0), Errors.NONE));
   }
 
@@ -168,10 +168,10 @@ class MarkerTasksTest {
     queues.accept(image(true));
     assertThat(underWay).isCompletedWithValue(Map.of());
     assertThat(waiting).isCompletedWithValue(Map.of());
-    asked.getFirst().answer(Errors.NONE);
+    asked.getFirst().respond(Errors.NONE);
     assertThat(asked).hasSize(1);
     var next = write(1, 12);
-    asked.getLast().answer(Errors.NONE);
+    asked.getLast().respond(Errors.NONE);
     assertThat(next).isDone();
   }
 

@@ -33,7 +33,7 @@ final class TransactionDriver {
   private final TransactionMachine machine = new TransactionMachine(LIMITS);
   private final Map<TransactionTimer, Long> timers = new LinkedHashMap<>();
   private final List<CoordinatorRecord> log = new ArrayList<>();
-  private final Map<Long, Object> answers = new HashMap<>();
+  private final Map<Long, Object> responses = new HashMap<>();
   private final Set<Long> unanswered = new HashSet<>();
   private TransactionsState state = machine.initial();
   private long nowMs = 1_000_000;
@@ -88,12 +88,12 @@ final class TransactionDriver {
   }
 
   /** The answer, if there is one yet. */
-  <A> Optional<A> answer(long waiter, Class<A> type) {
-    return Optional.ofNullable(answers.get(waiter)).map(type::cast);
+  <A> Optional<A> respond(long waiter, Class<A> type) {
+    return Optional.ofNullable(responses.get(waiter)).map(type::cast);
   }
 
   private <A> A ask(TransactionCommand command, Class<A> type) {
-    return answer(begin(command), type).orElseThrow(() -> new AssertionError("no answer"));
+    return respond(begin(command), type).orElseThrow(() -> new AssertionError("no answer"));
   }
 
   OptionalLong newProducerId() {
@@ -101,10 +101,10 @@ final class TransactionDriver {
   }
 
   /** Brings a producer id if one is needed, as the handlers do. */
-  ProducerAnswer initialise(Optional<Producer> has) {
-    ProducerAnswer first = ask(initialise(has, OptionalLong.empty()), ProducerAnswer.class);
+  ProducerResult initialise(Optional<Producer> has) {
+    ProducerResult first = ask(initialise(has, OptionalLong.empty()), ProducerResult.class);
     return first.needsProducerId()
-        ? ask(initialise(has, newProducerId()), ProducerAnswer.class)
+        ? ask(initialise(has, newProducerId()), ProducerResult.class)
         : first;
   }
 
@@ -118,13 +118,13 @@ final class TransactionDriver {
   }
 
   Errors open(Producer producer, int version, int... numbers) {
-    return ask(add(producer, version, numbers), PartitionsAnswer.class).error();
+    return ask(add(producer, version, numbers), PartitionsResult.class).error();
   }
 
-  PartitionsAnswer verify(Producer producer, int... numbers) {
+  PartitionsResult verify(Producer producer, int... numbers) {
     return ask(
         new TransactionCommand.Add(ID, producer, partitions(numbers), true, false, (short) 0),
-        PartitionsAnswer.class);
+        PartitionsResult.class);
   }
 
   static TransactionCommand end(
@@ -133,11 +133,11 @@ final class TransactionDriver {
   }
 
   /** Brings a producer id if one is needed, as the handlers do. */
-  ProducerAnswer end(Producer producer, boolean commits, int version) {
-    ProducerAnswer first =
-        ask(end(producer, commits, version, OptionalLong.empty()), ProducerAnswer.class);
+  ProducerResult end(Producer producer, boolean commits, int version) {
+    ProducerResult first =
+        ask(end(producer, commits, version, OptionalLong.empty()), ProducerResult.class);
     return first.needsProducerId()
-        ? ask(end(producer, commits, version, newProducerId()), ProducerAnswer.class)
+        ? ask(end(producer, commits, version, newProducerId()), ProducerResult.class)
         : first;
   }
 
@@ -164,9 +164,9 @@ final class TransactionDriver {
     state = decision.state();
     for (Effect<TransactionTimer> effect : decision.effects()) {
       switch (effect) {
-        case Effect.Answer<TransactionTimer>(long waiter, Object answer) -> {
-          assertThat(unanswered.remove(waiter)).as("answered once: " + answer).isTrue();
-          answers.put(waiter, answer);
+        case Effect.Response<TransactionTimer>(long waiter, Object response) -> {
+          assertThat(unanswered.remove(waiter)).as("answered once: " + response).isTrue();
+          responses.put(waiter, response);
         }
         case Effect.SetTimer<TransactionTimer>(TransactionTimer key, long delayMs) ->
             timers.put(key, nowMs + delayMs);

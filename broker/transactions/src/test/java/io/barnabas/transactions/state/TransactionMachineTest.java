@@ -27,15 +27,15 @@ class TransactionMachineTest {
   private final TransactionDriver driver = new TransactionDriver();
 
   private Producer initialised(Optional<Producer> has) {
-    ProducerAnswer answer = driver.initialise(has);
-    assertThat(answer.error()).isEqualTo(Errors.NONE);
-    return answer.producer();
+    ProducerResult response = driver.initialise(has);
+    assertThat(response.error()).isEqualTo(Errors.NONE);
+    return response.producer();
   }
 
   private Producer ended(Producer producer, boolean commits) {
-    ProducerAnswer answer = driver.end(producer, commits, OWN_EPOCHS);
-    assertThat(answer.error()).isEqualTo(Errors.NONE);
-    return answer.producer();
+    ProducerResult response = driver.end(producer, commits, OWN_EPOCHS);
+    assertThat(response.error()).isEqualTo(Errors.NONE);
+    return response.producer();
   }
 
   private void opened(Producer producer, int... numbers) {
@@ -85,11 +85,11 @@ class TransactionMachineTest {
     opened(old, 0);
     long waiter =
         driver.begin(TransactionDriver.initialise(Optional.empty(), OptionalLong.empty()));
-    assertThat(driver.answer(waiter, ProducerAnswer.class)).isEmpty();
+    assertThat(driver.respond(waiter, ProducerResult.class)).isEmpty();
     PendingMarkers ending = driver.mark();
     assertThat(ending.commits()).isFalse();
     assertThat(ending.producer()).isEqualTo(producer(100, 1));
-    assertThat(driver.answer(waiter, ProducerAnswer.class).orElseThrow().producer())
+    assertThat(driver.respond(waiter, ProducerResult.class).orElseThrow().producer())
         .isEqualTo(producer(100, 2));
     assertThat(driver.initialise(Optional.of(old)).error()).isEqualTo(Errors.PRODUCER_FENCED);
     assertThat(driver.end(old, true, OWN_EPOCHS).error()).isEqualTo(Errors.PRODUCER_FENCED);
@@ -157,10 +157,10 @@ class TransactionMachineTest {
     opened(producer, 0);
     Producer next = ended(producer, true);
     long added = driver.begin(add(next, OWN_EPOCHS, 1));
-    assertThat(driver.answer(added, PartitionsAnswer.class)).isEmpty();
+    assertThat(driver.respond(added, PartitionsResult.class)).isEmpty();
     driver.advance(DeferredCommands.HOLD_MS - 1);
     driver.mark();
-    assertThat(driver.answer(added, PartitionsAnswer.class)).contains(PartitionsAnswer.ALL);
+    assertThat(driver.respond(added, PartitionsResult.class)).contains(PartitionsResult.ALL);
     assertThat(driver.transaction().partitions()).isEqualTo(partitions(1));
   }
 
@@ -175,9 +175,9 @@ class TransactionMachineTest {
     opened(producer, 0);
     long added = driver.begin(addOfBroker(ended(producer, true)));
     driver.advance(19);
-    assertThat(driver.answer(added, PartitionsAnswer.class)).isEmpty();
+    assertThat(driver.respond(added, PartitionsResult.class)).isEmpty();
     driver.mark();
-    assertThat(driver.answer(added, PartitionsAnswer.class)).contains(PartitionsAnswer.ALL);
+    assertThat(driver.respond(added, PartitionsResult.class)).contains(PartitionsResult.ALL);
     assertThat(driver.transaction().partitions()).isEqualTo(partitions(1));
   }
 
@@ -186,12 +186,12 @@ class TransactionMachineTest {
     Producer producer = initialised(Optional.empty());
     opened(producer, 0);
     Producer next = ended(producer, true);
-    PartitionsAnswer refusal = PartitionsAnswer.refusal(Errors.CONCURRENT_TRANSACTIONS);
+    PartitionsResult refusal = PartitionsResult.refusal(Errors.CONCURRENT_TRANSACTIONS);
     long first = driver.begin(addOfBroker(next));
     driver.advance(20);
-    assertThat(driver.answer(first, PartitionsAnswer.class)).contains(refusal);
+    assertThat(driver.respond(first, PartitionsResult.class)).contains(refusal);
     long second = driver.begin(addOfBroker(next));
-    assertThat(driver.answer(second, PartitionsAnswer.class)).contains(refusal);
+    assertThat(driver.respond(second, PartitionsResult.class)).contains(refusal);
   }
 
   @Test
@@ -201,7 +201,7 @@ class TransactionMachineTest {
     Producer next = ended(producer, true);
     long held = driver.begin(end(next, false, OWN_EPOCHS, OptionalLong.empty()));
     driver.advance(DeferredCommands.HOLD_MS);
-    assertThat(driver.answer(held, ProducerAnswer.class).orElseThrow().error())
+    assertThat(driver.respond(held, ProducerResult.class).orElseThrow().error())
         .isEqualTo(Errors.CONCURRENT_TRANSACTIONS);
     assertThat(driver.open(next, OWN_EPOCHS, 0)).isEqualTo(Errors.CONCURRENT_TRANSACTIONS);
     assertThat(driver.initialise(Optional.empty()).error())
@@ -246,8 +246,8 @@ class TransactionMachineTest {
     Producer next = ended(producer, true);
     long aborted = driver.begin(end(next, false, OWN_EPOCHS, OptionalLong.empty()));
     driver.mark();
-    assertThat(driver.answer(aborted, ProducerAnswer.class))
-        .contains(ProducerAnswer.of(producer(100, 2)));
+    assertThat(driver.respond(aborted, ProducerResult.class))
+        .contains(ProducerResult.of(producer(100, 2)));
     opened(producer(100, 2), 0);
   }
 
@@ -326,8 +326,8 @@ class TransactionMachineTest {
     long added = driver.begin(add(next, OWN_EPOCHS, 1));
     long repeated = driver.begin(end(last, true, OWN_EPOCHS, OptionalLong.empty()));
     driver.mark();
-    assertThat(driver.answer(added, PartitionsAnswer.class)).contains(PartitionsAnswer.ALL);
-    assertThat(driver.answer(repeated, ProducerAnswer.class).orElseThrow().error())
+    assertThat(driver.respond(added, PartitionsResult.class)).contains(PartitionsResult.ALL);
+    assertThat(driver.respond(repeated, ProducerResult.class).orElseThrow().error())
         .isEqualTo(Errors.INVALID_PRODUCER_ID_MAPPING);
     assertThat(driver.transaction().producer()).isEqualTo(next);
   }
@@ -364,8 +364,8 @@ class TransactionMachineTest {
     long waiter =
         driver.begin(TransactionDriver.initialise(Optional.empty(), OptionalLong.empty()));
     driver.mark();
-    assertThat(driver.answer(waiter, ProducerAnswer.class))
-        .contains(ProducerAnswer.NEEDS_PRODUCER_ID);
+    assertThat(driver.respond(waiter, ProducerResult.class))
+        .contains(ProducerResult.NEEDS_PRODUCER_ID);
     assertThat(initialised(Optional.empty())).isEqualTo(producer(101, 0));
     assertThat(driver.initialise(Optional.of(last)).error()).isEqualTo(Errors.PRODUCER_FENCED);
   }
@@ -408,7 +408,7 @@ class TransactionMachineTest {
     long waiter =
         driver.begin(
             new TransactionCommand.Initialise(ID, timeoutMs, Optional.empty(), OptionalLong.of(1)));
-    assertThat(driver.answer(waiter, ProducerAnswer.class).orElseThrow().error())
+    assertThat(driver.respond(waiter, ProducerResult.class).orElseThrow().error())
         .isEqualTo(Errors.INVALID_TRANSACTION_TIMEOUT);
   }
 

@@ -84,12 +84,12 @@ class TransactionSequencesTest {
   private void start(int version) {
     long waiter =
         driver.begin(TransactionDriver.initialise(Optional.empty(), driver.newProducerId()));
-    Optional<ProducerAnswer> answer = driver.answer(waiter, ProducerAnswer.class);
-    if (answer.isPresent() && answer.get().error() == Errors.NONE) {
+    Optional<ProducerResult> response = driver.respond(waiter, ProducerResult.class);
+    if (response.isPresent() && response.get().error() == Errors.NONE) {
       clients.forEach(client -> client.isFenced = true);
-      Client client = new Client(version, answer.get().producer());
+      Client client = new Client(version, response.get().producer());
       clients.add(client);
-      take(client, answer.get().producer());
+      take(client, response.get().producer());
       if (clients.size() > MAX_CLIENTS) {
         clients.removeFirst();
       }
@@ -113,8 +113,8 @@ class TransactionSequencesTest {
       long waiter =
           driver.begin(TransactionDriver.add(client.producer, client.version, random.nextInt(3)));
       driver
-          .answer(waiter, PartitionsAnswer.class)
-          .ifPresent(answer -> checkFenced(client, answer.error()));
+          .respond(waiter, PartitionsResult.class)
+          .ifPresent(response -> checkFenced(client, response.error()));
     } else {
       end(client, random.nextBoolean(), random.nextInt(4) == 0);
     }
@@ -126,12 +126,12 @@ class TransactionSequencesTest {
         driver.begin(
             TransactionDriver.initialise(Optional.of(client.producer), driver.newProducerId()));
     driver
-        .answer(waiter, ProducerAnswer.class)
+        .respond(waiter, ProducerResult.class)
         .ifPresent(
-            answer -> {
-              checkFenced(client, answer.error());
-              if (answer.error() == Errors.NONE) {
-                take(client, answer.producer());
+            response -> {
+              checkFenced(client, response.error());
+              if (response.error() == Errors.NONE) {
+                take(client, response.producer());
               }
             });
   }
@@ -141,22 +141,22 @@ class TransactionSequencesTest {
         driver.begin(
             TransactionDriver.end(
                 client.producer, commits, client.version, driver.newProducerId()));
-    Optional<ProducerAnswer> answer = driver.answer(waiter, ProducerAnswer.class);
-    if (answer.isEmpty() || losesAnswer) {
+    Optional<ProducerResult> response = driver.respond(waiter, ProducerResult.class);
+    if (response.isEmpty() || losesAnswer) {
       client.lost = Optional.of(commits);
       return;
     }
-    checkFenced(client, answer.get().error());
-    if (answer.get().error() != Errors.CONCURRENT_TRANSACTIONS) {
+    checkFenced(client, response.get().error());
+    if (response.get().error() != Errors.CONCURRENT_TRANSACTIONS) {
       client.lost = Optional.empty();
     }
-    if (answer.get().error() == Errors.NONE) {
+    if (response.get().error() == Errors.NONE) {
       assertThat(driver.status())
           .isIn(
               commits
                   ? List.of(TransactionStatus.PREPARE_COMMIT, TransactionStatus.COMPLETE_COMMIT)
                   : List.of(TransactionStatus.PREPARE_ABORT, TransactionStatus.COMPLETE_ABORT));
-      take(client, answer.get().producer());
+      take(client, response.get().producer());
     }
   }
 

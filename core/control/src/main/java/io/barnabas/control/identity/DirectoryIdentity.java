@@ -28,7 +28,7 @@ public record DirectoryIdentity(Optional<String> clusterId, int nodeId, Uuid dir
   public static DirectoryIdentity establish(
       World world, Path directory, int nodeId, Optional<String> clusterId)
       throws IOException, ForeignDirectoryException {
-    Optional<MetaProperties> found = findForced(world.disk(), directory, nodeId, clusterId);
+    Optional<MetaProperties> found = findFsynced(world.disk(), directory, nodeId, clusterId);
     if (found.flatMap(MetaProperties::clusterId).isEmpty()
         && world.disk().exists(directory.resolve("quorum"))) {
       throw MetaProperties.damaged(
@@ -49,7 +49,7 @@ public record DirectoryIdentity(Optional<String> clusterId, int nodeId, Uuid dir
   public static DirectoryIdentity establishMember(
       World world, Path directory, int nodeId, Optional<String> clusterId)
       throws IOException, ForeignDirectoryException {
-    Optional<MetaProperties> found = findForced(world.disk(), directory, nodeId, clusterId);
+    Optional<MetaProperties> found = findFsynced(world.disk(), directory, nodeId, clusterId);
     return keep(world, directory, nodeId, found, found.flatMap(MetaProperties::clusterId));
   }
 
@@ -84,11 +84,11 @@ public record DirectoryIdentity(Optional<String> clusterId, int nodeId, Uuid dir
     return disk.exists(directory.resolve(MetaProperties.NAME));
   }
 
-  private static Optional<MetaProperties> findForced(
+  private static Optional<MetaProperties> findFsynced(
       Disk disk, Path directory, int nodeId, Optional<String> clusterId)
       throws IOException, ForeignDirectoryException {
     // After a crash the file may be visible but not yet durable.
-    disk.forceDirectory(directory);
+    disk.fsyncDirectory(directory);
     return find(disk, directory, nodeId, clusterId);
   }
 

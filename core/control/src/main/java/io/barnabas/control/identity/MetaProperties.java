@@ -144,10 +144,10 @@ record MetaProperties(
     disk.delete(temporary);
     try (DiskFile file = disk.openForAppend(temporary)) {
       file.append(ByteBuffer.wrap(content().getBytes(StandardCharsets.ISO_8859_1)));
-      file.force();
+      file.fsync();
     }
     disk.rename(temporary, directory.resolve(NAME));
-    disk.forceDirectory(directory);
+    disk.fsyncDirectory(directory);
   }
 
   /** The lines in order, without the date that the JDK adds. */

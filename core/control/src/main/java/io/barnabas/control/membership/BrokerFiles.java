@@ -38,7 +38,7 @@ public interface BrokerFiles {
   void beginRegistration(Uuid incarnation) throws IOException;
 
   /** The topics that may have lost acknowledged records in a crash; empty if any topic may. */
-  Optional<Set<Uuid>> unforcedTopics();
+  Optional<Set<Uuid>> deferredFsyncTopics();
 
   /**
    * Notes that a broker with this epoch uses the files from now on. Survives a power loss. May wait

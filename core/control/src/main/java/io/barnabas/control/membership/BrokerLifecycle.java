@@ -83,7 +83,7 @@ public final class BrokerLifecycle implements AutoCloseable {
   private final BrokerFiles files;
   private final Supplier<Health> health;
   private final Signal signal;
-  private final ControllerResponses answers;
+  private final ControllerResponses responses;
   private final RareLog repeated;
   private final CompletableFuture<Optional<String>> joined = new CompletableFuture<>();
   private final CompletableFuture<Void> released = new CompletableFuture<>();
@@ -99,7 +99,7 @@ public final class BrokerLifecycle implements AutoCloseable {
 
   // Only the thread uses these.
   private long previousEpoch;
-  private long lastAnswerNanos;
+  private long lastResponseNanos;
   private boolean waitsForSession;
   private final long beganNanos;
 
@@ -127,10 +127,10 @@ public final class BrokerLifecycle implements AutoCloseable {
     this.health = health;
     this.activeController = activeController;
     signal = new Signal(world);
-    answers = new ControllerResponses(signal, timeoutMs() * MILLISECOND_NANOS);
-    lastAnswerNanos = world.clock().nanoTime();
+    responses = new ControllerResponses(signal, timeoutMs() * MILLISECOND_NANOS);
+    lastResponseNanos = world.clock().nanoTime();
     repeated = new RareLog(world.clock(), REPEAT_LOG_NANOS, 1);
-    beganNanos = lastAnswerNanos;
+    beganNanos = lastResponseNanos;
     controller.onImage(this::see);
     controller.onLeadership(leadership -> signal.abandon());
     thread = world.threads().startPlatform("barnabas-broker-lifecycle", this::run);
@@ -196,11 +196,11 @@ public final class BrokerLifecycle implements AutoCloseable {
     if (!isNoted(() -> files.beginRegistration(self.incarnation()))) {
       return;
     }
-    Optional<BrokerRegistrationResponseData> answer =
+    Optional<BrokerRegistrationResponseData> response =
         ask(registration(), BrokerRegistrationResponseData.class);
-    Errors error = answer.map(a -> Errors.forCode(a.errorCode())).orElse(Errors.NOT_CONTROLLER);
+    Errors error = response.map(a -> Errors.forCode(a.errorCode())).orElse(Errors.NOT_CONTROLLER);
     switch (error) {
-      case NONE -> registered(answer.orElseThrow().brokerEpoch());
+      case NONE -> registered(response.orElseThrow().brokerEpoch());
       case INCONSISTENT_CLUSTER_ID ->
           refused("this node belongs to cluster %s, and they do not".formatted(self.clusterId()));
       case UNSUPPORTED_VERSION ->
@@ -215,7 +215,7 @@ public final class BrokerLifecycle implements AutoCloseable {
         if (world.clock().nanoTime() - beganNanos >= PATIENCE_NANOS) {
           logNowAndThen(
               "This broker cannot register: "
-                  + answer.map(told -> error.message()).orElseGet(answers::failure));
+                  + response.map(told -> error.message()).orElseGet(responses::failure));
         }
         signal.pause(RETRY_NANOS);
       }
@@ -310,7 +310,7 @@ public final class BrokerLifecycle implements AutoCloseable {
             .setPreviousBrokerEpoch(previousEpoch);
     MembershipFields.addUsedEpoch(request, files.usedWithEpoch(), files.begunRegistrations());
     files
-        .unforcedTopics()
+        .deferredFsyncTopics()
         .ifPresent(topics -> MembershipFields.addUnflushedTopics(request, topics));
     StaleDirectories.in(request, files.usedEarlier());
     if (files.restored().isAny()) {
@@ -340,12 +340,12 @@ public final class BrokerLifecycle implements AutoCloseable {
     if (files.restored().isAny()) {
       TaggedField.RESTORED.mark(report);
     }
-    Optional<BrokerHeartbeatResponseData> answer = ask(report, BrokerHeartbeatResponseData.class);
-    Errors error = answer.map(a -> Errors.forCode(a.errorCode())).orElse(Errors.NOT_CONTROLLER);
+    Optional<BrokerHeartbeatResponseData> response = ask(report, BrokerHeartbeatResponseData.class);
+    Errors error = response.map(a -> Errors.forCode(a.errorCode())).orElse(Errors.NOT_CONTROLLER);
     switch (error) {
       case NONE -> {
-        lastAnswerNanos = world.clock().nanoTime();
-        signal.pause(heard(answer.orElseThrow(), now));
+        lastResponseNanos = world.clock().nanoTime();
+        signal.pause(heard(response.orElseThrow(), now));
       }
       case STALE_BROKER_EPOCH, BROKER_ID_NOT_REGISTERED -> {
         LOG.info(
@@ -362,24 +362,24 @@ public final class BrokerLifecycle implements AutoCloseable {
   }
 
   /** Returns the pause before the next heartbeat. */
-  private long heard(BrokerHeartbeatResponseData answer, Health reported) {
-    if (answer.shouldShutDown()) {
+  private long heard(BrokerHeartbeatResponseData response, Health reported) {
+    if (response.shouldShutDown()) {
       released.complete(null);
     }
     boolean wantsIn = !reported.isHung() && !wantShutDown;
-    boolean waits = wantsIn ? answer.isFenced() : wantShutDown && !answer.shouldShutDown();
+    boolean waits = wantsIn ? response.isFenced() : wantShutDown && !response.shouldShutDown();
     return waits ? IMPATIENT_NANOS : settings.heartbeatIntervalMs() * MILLISECOND_NANOS;
   }
 
   private void checkUnanswered() {
-    long dueNanos = lastAnswerNanos + settings.heartbeatIntervalMs() * MILLISECOND_NANOS;
+    long dueNanos = lastResponseNanos + settings.heartbeatIntervalMs() * MILLISECOND_NANOS;
     if (wantShutDown && world.clock().nanoTime() - dueNanos > UNANSWERED_NANOS) {
       released.complete(null);
     }
   }
 
-  private <A> Optional<A> ask(ApiMessage request, Class<A> answer) {
-    return answers.await(() -> activeController.ask(request, timeoutMs()), answer);
+  private <A> Optional<A> ask(ApiMessage request, Class<A> response) {
+    return responses.await(() -> activeController.ask(request, timeoutMs()), response);
   }
 
   private int timeoutMs() {

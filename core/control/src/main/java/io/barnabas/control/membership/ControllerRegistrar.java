@@ -66,9 +66,9 @@ public final class ControllerRegistrar implements AutoCloseable {
 
   private void register() {
     signal.begin();
-    Optional<? extends ApiMessage> answer =
+    Optional<? extends ApiMessage> response =
         signal.await(activeController.ask(request(), TIMEOUT_MS), TIMEOUT_MS * MILLISECOND_NANOS);
-    if (answer.isPresent() && answer.get() instanceof ControllerRegistrationResponseData told) {
+    if (response.isPresent() && response.get() instanceof ControllerRegistrationResponseData told) {
       Errors error = Errors.forCode(told.errorCode());
       if (error == Errors.NONE) {
         // The image with the registration arrives later.

@@ -30,11 +30,11 @@ final class ControllerResponses {
    * @return empty if there is no response; see {@link #failure}
    */
   <A> Optional<A> await(
-      Supplier<CompletableFuture<? extends ApiMessage>> request, Class<A> answer) {
+      Supplier<CompletableFuture<? extends ApiMessage>> request, Class<A> response) {
     signal.begin();
     CompletableFuture<? extends ApiMessage> asked = request.get();
     Optional<A> told =
-        signal.await(asked, timeoutNanos).filter(answer::isInstance).map(answer::cast);
+        signal.await(asked, timeoutNanos).filter(response::isInstance).map(response::cast);
     failure = asked.state() == Future.State.FAILED ? message(asked.exceptionNow()) : SILENCE;
     return told;
   }

@@ -81,7 +81,7 @@ public final class MembershipRequests {
   }
 
   /** Answers any of the requests below for this node itself. */
-  public CompletableFuture<? extends ApiMessage> answer(ApiMessage request) {
+  public CompletableFuture<? extends ApiMessage> respond(ApiMessage request) {
     return switch (request) {
       case BrokerRegistrationRequestData registration -> register(registration);
       case BrokerHeartbeatRequestData beat -> heartbeat(beat, OptionalLong.empty());

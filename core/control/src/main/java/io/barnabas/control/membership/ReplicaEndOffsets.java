@@ -91,25 +91,25 @@ public final class ReplicaEndOffsets {
         ofBrokers.computeIfAbsent(broker, each -> new ArrayList<>()).add(partition);
       }
     }
-    Map<Integer, CompletableFuture<Optional<ListOffsetsResponseData>>> answers = new HashMap<>();
+    Map<Integer, CompletableFuture<Optional<ListOffsetsResponseData>>> responses = new HashMap<>();
     ofBrokers.forEach(
         (broker, its) ->
             self.brokerAddress(image, broker)
                 .ifPresent(
                     to ->
-                        answers.put(
+                        responses.put(
                             broker,
                             peers
                                 .send(to, ApiKeys.LIST_OFFSETS, VERSION, request(its), timeoutMs)
                                 .handle(
-                                    (answer, failure) ->
-                                        Optional.ofNullable((ListOffsetsResponseData) answer)))));
-    return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
+                                    (response, failure) ->
+                                        Optional.ofNullable((ListOffsetsResponseData) response)))));
+    return CompletableFuture.allOf(responses.values().toArray(CompletableFuture[]::new))
         .thenApply(
             all -> {
               Map<TopicPartition, Map<Integer, EpochEnd>> ends = new HashMap<>();
-              answers.forEach(
-                  (broker, answer) -> answer.join().ifPresent(said -> add(broker, said, ends)));
+              responses.forEach(
+                  (broker, response) -> response.join().ifPresent(said -> add(broker, said, ends)));
               return ends;
             });
   }
@@ -172,9 +172,9 @@ public final class ReplicaEndOffsets {
 
   private static void add(
       int broker,
-      ListOffsetsResponseData answer,
+      ListOffsetsResponseData response,
       Map<TopicPartition, Map<Integer, EpochEnd>> ends) {
-    for (ListOffsetsTopicResponse topic : answer.topics()) {
+    for (ListOffsetsTopicResponse topic : response.topics()) {
       for (ListOffsetsPartitionResponse its : topic.partitions()) {
         if (isKnown(its)) {
           ends.computeIfAbsent(

@@ -45,17 +45,17 @@ public enum RestoreMark {
     disk.delete(temporary);
     try (DiskFile written = disk.openForAppend(temporary)) {
       written.append(ByteBuffer.wrap(now.getBytes(StandardCharsets.US_ASCII)));
-      written.force();
+      written.fsync();
     }
     disk.rename(temporary, directory.resolve(file));
-    disk.forceDirectory(directory);
+    disk.fsyncDirectory(directory);
   }
 
   /** Removes the mark durably, if there is one. */
   public void remove(Disk disk, Path directory) throws IOException {
     if (isIn(disk, directory)) {
       disk.delete(directory.resolve(file));
-      disk.forceDirectory(directory);
+      disk.fsyncDirectory(directory);
     }
   }
 }

@@ -207,7 +207,7 @@ class DirectoryIdentityTest {
     if (live(seed, fresh, reported) == RunEnd.FINISHED) {
       return false;
     }
-    fresh.crashAtOperation(fresh.operations() + next, CrashMode.LOSE_UNFORCED);
+    fresh.crashAtOperation(fresh.operations() + next, CrashMode.LOSE_UNFLUSHED);
     live(seed + 1, fresh, reported);
     fresh.crashAtOperation(-1, mode);
     assertThat(live(seed + 2, fresh, reported)).isEqualTo(RunEnd.FINISHED);

@@ -19,24 +19,24 @@ class ControllerResponsesTest {
     RunEnd end =
         world.run(
             () -> {
-              ControllerResponses answers = new ControllerResponses(new Signal(world), 1_000_000);
+              ControllerResponses responses = new ControllerResponses(new Signal(world), 1_000_000);
               String reason = "log2:9093: the node there does not serve BROKER_REGISTRATION";
               assertThat(
-                      answers.await(
+                      responses.await(
                           () -> CompletableFuture.failedFuture(new NotSentException(reason)),
                           BrokerRegistrationResponseData.class))
                   .isEmpty();
-              assertThat(answers.failure()).isEqualTo(reason);
+              assertThat(responses.failure()).isEqualTo(reason);
               assertThat(
-                      answers.await(CompletableFuture::new, BrokerRegistrationResponseData.class))
+                      responses.await(CompletableFuture::new, BrokerRegistrationResponseData.class))
                   .isEmpty();
-              assertThat(answers.failure()).isEqualTo("no active controller responds");
-              BrokerHeartbeatResponseData answer = new BrokerHeartbeatResponseData();
+              assertThat(responses.failure()).isEqualTo("no active controller responds");
+              BrokerHeartbeatResponseData response = new BrokerHeartbeatResponseData();
               assertThat(
-                      answers.await(
-                          () -> CompletableFuture.completedFuture(answer),
+                      responses.await(
+                          () -> CompletableFuture.completedFuture(response),
                           BrokerHeartbeatResponseData.class))
-                  .contains(answer);
+                  .contains(response);
             });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }

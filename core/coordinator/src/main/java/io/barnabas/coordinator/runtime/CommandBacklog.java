@@ -49,7 +49,7 @@ final class CommandBacklog {
       return CompletableFuture.failedFuture(
           new CoordinatorNotAvailableException("Too many long requests wait for the coordinator"));
     }
-    CompletableFuture<Object> answer = new CompletableFuture<>();
+    CompletableFuture<Object> response = new CompletableFuture<>();
     var _ =
         partition
             .apply(command)
@@ -57,12 +57,12 @@ final class CommandBacklog {
                 (outcome, failure) -> {
                   leave(entry);
                   if (failure == null) {
-                    answer.complete(outcome);
+                    response.complete(outcome);
                   } else {
-                    answer.completeExceptionally(failure);
+                    response.completeExceptionally(failure);
                   }
                 });
-    return answer;
+    return response;
   }
 
   private boolean enter(Object command, Entry entry) {

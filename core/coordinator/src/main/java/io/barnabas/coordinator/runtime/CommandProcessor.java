@@ -234,14 +234,14 @@ final class CommandProcessor<S, C, T> {
     Attempt attempt = new Attempt();
     for (QueuedRequest<C> request : requests) {
       switch (request) {
-        case QueuedRequest.Command<C>(C command, var user, CompletableFuture<Object> answer) -> {
+        case QueuedRequest.Command<C>(C command, var user, CompletableFuture<Object> response) -> {
           Asked<C> asked = new Asked<>(command, user, nextWaiter++, image);
-          waiting.put(asked.waiter(), answer);
+          waiting.put(asked.waiter(), response);
           attempt = decideAfter(attempt, asked);
         }
-        case QueuedRequest.Marker<C>(TransactionEnd end, CompletableFuture<Object> answer) -> {
+        case QueuedRequest.Marker<C>(TransactionEnd end, CompletableFuture<Object> response) -> {
           carryOutOrSplit(attempt);
-          endTransaction(end, answer);
+          endTransaction(end, response);
           attempt = new Attempt();
         }
       }
@@ -294,7 +294,7 @@ final class CommandProcessor<S, C, T> {
     private final List<Asked<C>> asked = new ArrayList<>();
     private final List<CoordinatorRecord> records = new ArrayList<>();
     private final List<Effect<T>> effects = new ArrayList<>();
-    private final Set<Long> answered = new HashSet<>();
+    private final Set<Long> responded = new HashSet<>();
     private Optional<OpenTransaction> transaction = Optional.empty();
     private S state = CommandProcessor.this.state;
     private long bytes;
@@ -313,20 +313,20 @@ final class CommandProcessor<S, C, T> {
 
     /** Refuses a decision that answers a client twice, before anything of it is appended. */
     Set<Long> check(CoordinatorDecision<S, T> decision) {
-      Set<Long> answers = new HashSet<>();
+      Set<Long> responses = new HashSet<>();
       for (Effect<T> effect : decision.effects()) {
-        if (effect instanceof Effect.Answer<T>(long waiter, Object answer)
+        if (effect instanceof Effect.Response<T>(long waiter, Object response)
             && (!waiting.containsKey(waiter)
-                || answered.contains(waiter)
-                || !answers.add(waiter))) {
-          throw new IllegalStateException("two responses to one command: " + answer);
+                || responded.contains(waiter)
+                || !responses.add(waiter))) {
+          throw new IllegalStateException("two responses to one command: " + response);
         }
       }
-      return answers;
+      return responses;
     }
 
     void add(CoordinatorDecision<S, T> decision) {
-      answered.addAll(check(decision));
+      responded.addAll(check(decision));
       records.addAll(decision.records());
       transaction = decision.records().isEmpty() ? transaction : decision.transaction();
       effects.addAll(decision.effects());
@@ -372,10 +372,10 @@ final class CommandProcessor<S, C, T> {
       }
     }
     state = attempt.state;
-    List<UnreplicatedStates.Answer> answers = new ArrayList<>();
-    attempt.effects.forEach(effect -> carryOut(effect, answers));
+    List<UnreplicatedStates.Response> responses = new ArrayList<>();
+    attempt.effects.forEach(effect -> carryOut(effect, responses));
     // A response without records of its own may rest on some that are not replicated.
-    unreplicated.add(end, state, answers, answerDeadline());
+    unreplicated.add(end, state, responses, responseDeadline());
     for (Effect<T> effect : attempt.effects) {
       if (effect instanceof Effect.Log<T> log) {
         unreplicated.whenReplicated(
@@ -389,7 +389,7 @@ final class CommandProcessor<S, C, T> {
     return Optional.empty();
   }
 
-  private long answerDeadline() {
+  private long responseDeadline() {
     return world.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(options.appendTimeoutMs());
   }
 
@@ -408,19 +408,20 @@ final class CommandProcessor<S, C, T> {
     try {
       long offset = partition.endTransaction(end);
       state = ended;
-      List<UnreplicatedStates.Answer> answers = new ArrayList<>();
-      answers.add(new UnreplicatedStates.Answer(client, end));
-      unreplicated.add(OptionalLong.of(offset), ended, answers, answerDeadline());
+      List<UnreplicatedStates.Response> responses = new ArrayList<>();
+      responses.add(new UnreplicatedStates.Response(client, end));
+      unreplicated.add(OptionalLong.of(offset), ended, responses, responseDeadline());
     } catch (ApiException e) {
       client.completeExceptionally(forClients(e));
     }
   }
 
-  private void carryOut(Effect<T> effect, List<UnreplicatedStates.Answer> answers) {
+  private void carryOut(Effect<T> effect, List<UnreplicatedStates.Response> responses) {
     switch (effect) {
-      case Effect.Answer<T>(long waiter, Object answer) ->
+      case Effect.Response<T>(long waiter, Object response) ->
           Optional.ofNullable(waiting.remove(waiter))
-              .ifPresent(client -> answers.add(new UnreplicatedStates.Answer(client, answer)));
+              .ifPresent(
+                  client -> responses.add(new UnreplicatedStates.Response(client, response)));
       case Effect.SetTimer<T> set -> setTimer(set.timer(), set.delayMs());
       case Effect.StartTimer<T> start -> {
         if (!timers.isSet(start.timer())) {

@@ -395,24 +395,25 @@ final class PartitionCoordinator<S, C> {
 
   /** Has a command decided; the response fails with an {@link ApiException} if it cannot be. */
   CompletableFuture<Object> submit(C asked, Optional<String> user) {
-    return submit(answer -> new QueuedRequest.Command<>(asked, user, answer), options.maxQueued());
+    return submit(
+        response -> new QueuedRequest.Command<>(asked, user, response), options.maxQueued());
   }
 
   /** Writes the marker that ends a transaction here. Fails as {@link #submit}. */
   CompletableFuture<Object> endTransaction(TransactionEnd end) {
-    return submit(answer -> new QueuedRequest.Marker<>(end, answer), options.maxQueued());
+    return submit(response -> new QueuedRequest.Marker<>(end, response), options.maxQueued());
   }
 
   /** Has the outcome of a task decided. The number of tasks bounds how many wait. */
   private CompletableFuture<Object> submitOutcome(C outcome) {
     return submit(
-        answer -> new QueuedRequest.Command<>(outcome, Optional.empty(), answer),
+        response -> new QueuedRequest.Command<>(outcome, Optional.empty(), response),
         Integer.MAX_VALUE);
   }
 
   private CompletableFuture<Object> submit(
       Function<CompletableFuture<Object>, QueuedRequest<C>> request, int maxQueued) {
-    CompletableFuture<Object> answer = new CompletableFuture<>();
+    CompletableFuture<Object> response = new CompletableFuture<>();
     Optional<ApiException> refusal = Optional.empty();
     monitor.lock();
     try {
@@ -424,14 +425,14 @@ final class PartitionCoordinator<S, C> {
         // Kafka says the same when a command waits for too long.
         refusal = Optional.of(new CoordinatorNotAvailableException(partition + " is overloaded"));
       } else {
-        queue.add(request.apply(answer));
+        queue.add(request.apply(response));
         monitor.signal();
       }
     } finally {
       monitor.unlock();
     }
-    refusal.ifPresent(answer::completeExceptionally);
-    return answer;
+    refusal.ifPresent(response::completeExceptionally);
+    return response;
   }
 
   /**
@@ -536,7 +537,7 @@ final class PartitionCoordinator<S, C> {
   }
 
   private void fail(List<QueuedRequest<C>> requests, Supplier<ApiException> reason) {
-    requests.forEach(request -> request.answer().completeExceptionally(reason.get()));
+    requests.forEach(request -> request.response().completeExceptionally(reason.get()));
   }
 
   private NotCoordinatorException notCoordinator() {

@@ -7,13 +7,13 @@ import java.util.concurrent.CompletableFuture;
 /** A request to a partition. */
 sealed interface QueuedRequest<C> {
   /** Completed once. */
-  CompletableFuture<Object> answer();
+  CompletableFuture<Object> response();
 
   /** To decide a command, perhaps for a user. */
-  record Command<C>(C command, Optional<String> user, CompletableFuture<Object> answer)
+  record Command<C>(C command, Optional<String> user, CompletableFuture<Object> response)
       implements QueuedRequest<C> {}
 
   /** To write the marker that ends a transaction. */
-  record Marker<C>(TransactionEnd end, CompletableFuture<Object> answer)
+  record Marker<C>(TransactionEnd end, CompletableFuture<Object> response)
       implements QueuedRequest<C> {}
 }

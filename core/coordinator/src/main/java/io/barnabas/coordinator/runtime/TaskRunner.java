@@ -108,7 +108,7 @@ final class TaskRunner<S, C, T> {
       }
       // If the outcome is refused, the task is still due.
       CompletableFuture<Object> _ =
-          submit.apply(outcome).whenComplete((answer, refusal) -> over(task, RETRY_NANOS));
+          submit.apply(outcome).whenComplete((response, refusal) -> over(task, RETRY_NANOS));
     } catch (ApiException e) {
       LOG.debug("{} is tried again", task, e);
       over(task, RETRY_NANOS);

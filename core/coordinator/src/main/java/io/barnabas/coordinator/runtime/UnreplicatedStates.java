@@ -15,9 +15,9 @@ import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
  */
 final class UnreplicatedStates<S> {
   /** A response, and the future in which its client waits. */
-  record Answer(CompletableFuture<Object> client, Object answer) {
+  record Response(CompletableFuture<Object> client, Object response) {
     void send() {
-      client.complete(answer);
+      client.complete(response);
     }
   }
 
@@ -25,10 +25,11 @@ final class UnreplicatedStates<S> {
    * A state that waits.
    *
    * @param endOffset replicated up to here, it counts
-   * @param answers cleared when they were given up
+   * @param responses cleared when they were given up
    * @param deadlineNanos when the responses are given up
    */
-  private record Waiting<S>(long endOffset, S state, List<Answer> answers, long deadlineNanos) {}
+  private record Waiting<S>(
+      long endOffset, S state, List<Response> responses, long deadlineNanos) {}
 
   /** An action that runs when all below an offset is replicated, however late that is. */
   private record Later(long endOffset, Runnable action) {}
@@ -57,21 +58,21 @@ final class UnreplicatedStates<S> {
    * Adds the newest state.
    *
    * @param endOffset after its records; empty if it has none, and waits for those before it
-   * @param answers a list that may be changed
+   * @param responses a list that may be changed
    */
-  void add(OptionalLong endOffset, S state, List<Answer> answers, long deadlineNanos) {
+  void add(OptionalLong endOffset, S state, List<Response> responses, long deadlineNanos) {
     if (endOffset.isPresent()) {
-      waiting.addLast(new Waiting<>(endOffset.getAsLong(), state, answers, deadlineNanos));
+      waiting.addLast(new Waiting<>(endOffset.getAsLong(), state, responses, deadlineNanos));
     } else if (waiting.isEmpty()) {
       count(state);
-      answers.forEach(Answer::send);
+      responses.forEach(Response::send);
     } else {
       Waiting<S> last = waiting.getLast();
-      if (last.answers().isEmpty()) {
+      if (last.responses().isEmpty()) {
         // So that states without answers do not pile up.
         waiting.removeLast();
       }
-      waiting.addLast(new Waiting<>(last.endOffset(), state, answers, deadlineNanos));
+      waiting.addLast(new Waiting<>(last.endOffset(), state, responses, deadlineNanos));
     }
   }
 
@@ -92,7 +93,7 @@ final class UnreplicatedStates<S> {
     while (!waiting.isEmpty() && waiting.peekFirst().endOffset() <= highWatermark) {
       Waiting<S> done = waiting.removeFirst();
       count(done.state());
-      done.answers().forEach(Answer::send);
+      done.responses().forEach(Response::send);
     }
   }
 
@@ -106,7 +107,7 @@ final class UnreplicatedStates<S> {
     for (Waiting<S> each : waiting) {
       if (each.deadlineNanos() <= nowNanos) {
         fail(
-            each.answers(),
+            each.responses(),
             new CoordinatorNotAvailableException("The decision is not replicated yet"));
       }
     }
@@ -115,20 +116,20 @@ final class UnreplicatedStates<S> {
   /** When {@link #giveUpLate} has something to do. */
   OptionalLong nextDeadlineNanos() {
     return waiting.stream()
-        .filter(each -> !each.answers().isEmpty())
+        .filter(each -> !each.responses().isEmpty())
         .mapToLong(Waiting::deadlineNanos)
         .min();
   }
 
   /** Gives up all answers. */
   void end(ApiException reason) {
-    waiting.forEach(each -> fail(each.answers(), reason));
+    waiting.forEach(each -> fail(each.responses(), reason));
     waiting.clear();
     actions.clear();
   }
 
-  private static void fail(List<Answer> answers, ApiException reason) {
-    answers.forEach(answer -> answer.client().completeExceptionally(reason));
-    answers.clear();
+  private static void fail(List<Response> responses, ApiException reason) {
+    responses.forEach(response -> response.client().completeExceptionally(reason));
+    responses.clear();
   }
 }

@@ -25,7 +25,7 @@ class CommandBacklogTest {
         _ -> {
           queue.add(
               new QueuedRequest.Command<>(command, Optional.empty(), new CompletableFuture<>()));
-          return queue.getLast().answer();
+          return queue.getLast().response();
         });
   }
 
@@ -38,11 +38,11 @@ class CommandBacklogTest {
 
     backlog.decided(queue);
     CompletableFuture<Object> second = submit("second", 200_000);
-    queue.getFirst().answer().complete("done");
+    queue.getFirst().response().complete("done");
     assertThat(first).isCompletedWithValue("done");
     assertThat(submit("refused", 10_000)).isCompletedExceptionally();
 
-    queue.getLast().answer().completeExceptionally(new NotCoordinatorException("moved"));
+    queue.getLast().response().completeExceptionally(new NotCoordinatorException("moved"));
     assertThat(second.exceptionNow()).isInstanceOf(NotCoordinatorException.class);
     assertThat(submit("third", 10_000)).isNotDone();
   }

@@ -256,15 +256,15 @@ class CoordinatorTest {
     run(
         SLOW_DISK,
         node -> {
-          List<CompletableFuture<String>> answers = new ArrayList<>();
+          List<CompletableFuture<String>> responses = new ArrayList<>();
           for (int i = 0; i < 1_000; i++) {
-            answers.add(node.write("a", Integer.toString(i)));
+            responses.add(node.write("a", Integer.toString(i)));
           }
           int refused = 0;
           String last = "";
-          for (int i = 0; i < answers.size(); i++) {
+          for (int i = 0; i < responses.size(); i++) {
             try {
-              answers.get(i).join();
+              responses.get(i).join();
               last = Integer.toString(i);
             } catch (RuntimeException e) {
               assertThat(e).hasCauseInstanceOf(CoordinatorNotAvailableException.class);
@@ -281,7 +281,7 @@ class CoordinatorTest {
   void whatWasAnsweredSurvivesACrash(long seed) {
     SimulationOptions options = SimulationOptions.defaults();
     SimulatedWorld world = new SimulatedWorld(seed, options);
-    Map<String, Integer> answered = new HashMap<>();
+    Map<String, Integer> responded = new HashMap<>();
     Map<String, Integer> sent = new HashMap<>();
     RunEnd end =
         world.run(
@@ -298,7 +298,7 @@ class CoordinatorTest {
                 sent.put(name, text);
                 CompletableFuture<Void> _ =
                     node.write(name, Integer.toString(i))
-                        .thenAccept(before -> answered.merge(name, text, Math::max));
+                        .thenAccept(before -> responded.merge(name, text, Math::max));
                 node.sleepMs(1);
               }
             });
@@ -307,13 +307,13 @@ class CoordinatorTest {
     next.run(
         () -> {
           try (ExampleMachineNode node = new ExampleMachineNode(next).leading(1)) {
-            answered.forEach(
+            responded.forEach(
                 (name, text) -> {
                   int found = Integer.parseInt(node.read(name));
                   assertThat(found).isBetween(text, sent.getOrDefault(name, 0));
                 });
           }
         });
-    assertThat(answered).isNotEmpty();
+    assertThat(responded).isNotEmpty();
   }
 }

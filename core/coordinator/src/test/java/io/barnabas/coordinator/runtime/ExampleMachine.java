@@ -6,7 +6,7 @@ import io.barnabas.coordinator.Bytes;
 import io.barnabas.coordinator.CoordinatorDecision;
 import io.barnabas.coordinator.CoordinatorRecord;
 import io.barnabas.coordinator.Effect;
-import io.barnabas.coordinator.Effect.Answer;
+import io.barnabas.coordinator.Effect.Response;
 import io.barnabas.coordinator.Effect.SetTimer;
 import io.barnabas.coordinator.HeapGrowth;
 import io.barnabas.coordinator.NamedTopic;
@@ -150,7 +150,7 @@ final class ExampleMachine
     List<Effect<String>> all = new ArrayList<>(effects);
     Long waiter = state.waiting().get(name);
     if (waiter != null) {
-      all.add(new Answer<>(waiter, text));
+      all.add(new Response<>(waiter, text));
     }
     return new CoordinatorDecision<>(
         List.of(record(name, text)),
@@ -176,22 +176,25 @@ final class ExampleMachine
               state,
               name,
               text,
-              List.of(new Answer<>(waiter, state.texts().getOrDefault(name, ""))));
+              List.of(new Response<>(waiter, state.texts().getOrDefault(name, ""))));
       case Command.Await(String name) ->
           new CoordinatorDecision<>(
               List.of(), state.withWaiting(state.waiting().plus(name, waiter)), List.of());
       case Command.WriteLater(String name, long delayMs) ->
           new CoordinatorDecision<>(
-              List.of(), state, List.of(new SetTimer<>(name, delayMs), new Answer<>(waiter, name)));
+              List.of(),
+              state,
+              List.of(new SetTimer<>(name, delayMs), new Response<>(waiter, name)));
       case Command.WriteIn(OpenTransaction transaction, String name, String text) ->
           new CoordinatorDecision<>(
               List.of(record(name, text)),
               Optional.of(transaction),
               replay(state, record(name, text), transaction.producer()),
-              List.of(new Answer<>(waiter, name)));
+              List.of(new Response<>(waiter, name)));
       case Command.Fail _ -> throw new IllegalStateException("a defect");
       case Command.AnswerTwice(String name) ->
-          write(state, name, "twice", List.of(new Answer<>(waiter, 1), new Answer<>(waiter, 2)));
+          write(
+              state, name, "twice", List.of(new Response<>(waiter, 1), new Response<>(waiter, 2)));
     };
   }
 

@@ -10,8 +10,8 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.replica.link.IsrProposals;
-import io.barnabas.replica.link.IsrProposals.IsrAnswer;
 import io.barnabas.replica.link.IsrProposals.IsrProposal;
+import io.barnabas.replica.link.IsrProposals.IsrResponse;
 import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.heap.HeapShare;
@@ -184,8 +184,8 @@ final class ExampleMachineNode implements AutoCloseable {
         nobody.throttles());
   }
 
-  private static IsrAnswer agreement(IsrProposal proposal) {
-    return new IsrAnswer(
+  private static IsrResponse agreement(IsrProposal proposal) {
+    return new IsrResponse(
         Errors.NONE,
         proposal.leaderEpoch(),
         proposal.isr().stream().map(IsrProposals.IsrMember::broker).toList(),

@@ -130,7 +130,7 @@ class RemoteTasksTest {
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
   void whatWasToBePostedIsPostedAfterACrash(long seed) {
     SimulatedWorld world = new SimulatedWorld(seed, SimulationOptions.defaults());
-    List<String> answered = new ArrayList<>();
+    List<String> responded = new ArrayList<>();
     RunEnd end =
         world.run(
             () -> {
@@ -145,7 +145,7 @@ class RemoteTasksTest {
                 String name = "n" + i;
                 CompletableFuture<Void> _ =
                     node.write(name, ExampleMachine.TO_POST)
-                        .thenAccept(before -> answered.add(name));
+                        .thenAccept(before -> responded.add(name));
                 node.sleepMs(1);
               }
             });
@@ -155,8 +155,8 @@ class RemoteTasksTest {
         () -> {
           try (ExampleMachineNode node = new ExampleMachineNode(next).leading(1)) {
             node.sleepMs(10_000);
-            assertThat(answered).isNotEmpty();
-            assertThat(answered).allMatch(name -> node.read(name).equals(ExampleMachine.POSTED));
+            assertThat(responded).isNotEmpty();
+            assertThat(responded).allMatch(name -> node.read(name).equals(ExampleMachine.POSTED));
           }
         });
   }

@@ -62,7 +62,7 @@ public final class BrokerEpochs {
     begun = readBegun();
     if (left.isPresent()) {
       disk.delete(directory.resolve(LEFT));
-      disk.forceDirectory(directory);
+      disk.fsyncDirectory(directory);
     }
   }
 

@@ -144,10 +144,10 @@ public final class DeferredFsyncTopics {
    *
    * @throws NotWrittenException if the disk is full; the file keeps all topics
    */
-  public void retain(Set<Uuid> unforced) throws IOException {
+  public void retain(Set<Uuid> unflushed) throws IOException {
     lock.lock();
     try {
-      Set<Uuid> fewer = new HashSet<>(unforced);
+      Set<Uuid> fewer = new HashSet<>(unflushed);
       if (!all) {
         fewer.retainAll(topics);
       }

@@ -9,7 +9,7 @@ import java.nio.file.Path;
  *
  * @param bounds the starts and recovery points of the logs
  * @param cleaned the offsets below which logs are compacted
- * @param unforced the topics that may have lost acknowledged records in a crash
+ * @param unflushed the topics that may have lost acknowledged records in a crash
  * @param failure whether the directory failed when it was last used
  */
 public record DirectoryFiles(
@@ -18,7 +18,7 @@ public record DirectoryFiles(
     OffsetCheckpoints bounds,
     HighWatermarkCheckpoint watermarks,
     CleanerCheckpoint cleaned,
-    DeferredFsyncTopics unforced,
+    DeferredFsyncTopics unflushed,
     FailureMarker failure) {
   public static DirectoryFiles read(Disk disk, Path path, boolean wasCleanlyClosed)
       throws IOException {

@@ -180,7 +180,7 @@ public final class DirectoryServices {
    */
   public void noteSettings(TopicIdPartition id, LogConfig config) {
     try {
-      files.unforced().note(id.topicId(), config);
+      files.unflushed().note(id.topicId(), config);
     } catch (NotWrittenException e) {
       throw new KafkaStorageException("The disk is too full for flush.messages of " + id, e);
     } catch (IOException e) {

@@ -49,12 +49,12 @@ public final class AtomicFiles {
       disk.delete(temporary);
       try (DiskFile file = open(disk, temporary)) {
         append(disk, temporary, file, entry.getValue());
-        file.force();
+        file.fsync();
       }
       disk.rename(temporary, target);
       folder = target.getParent();
     }
-    forceDirectory(disk, Objects.requireNonNull(folder, "a file in a directory"));
+    fsyncDirectory(disk, Objects.requireNonNull(folder, "a file in a directory"));
   }
 
   private static DiskFile open(Disk disk, Path temporary) throws IOException {
@@ -65,9 +65,9 @@ public final class AtomicFiles {
     }
   }
 
-  private static void forceDirectory(Disk disk, Path folder) throws IOException {
+  private static void fsyncDirectory(Disk disk, Path folder) throws IOException {
     try {
-      disk.forceDirectory(folder);
+      disk.fsyncDirectory(folder);
     } catch (TooManyFilesException e) {
       throw new NotWrittenException(folder, e);
     }

@@ -53,7 +53,7 @@ public final class Flusher {
   private final Deque<Flushable> queue = new ArrayDeque<>();
   private final List<WorldThread> threads = new ArrayList<>();
   private int idle;
-  private int forcing;
+  private int fsyncing;
   private boolean stopped;
 
   private Flusher(World world, String name, int mostInTurn) {
@@ -116,7 +116,7 @@ public final class Flusher {
   }
 
   private boolean mayBegin() {
-    return queue.size() > (forcing == 0 ? 0 : mostInTurn);
+    return queue.size() > (fsyncing == 0 ? 0 : mostInTurn);
   }
 
   private void run() {
@@ -139,7 +139,7 @@ public final class Flusher {
   private @Nullable Flushable take(int ended) {
     monitor.lock();
     try {
-      forcing -= ended;
+      fsyncing -= ended;
       idle++;
       while (!mayBegin() && !stopped) {
         monitor.await();
@@ -148,7 +148,7 @@ public final class Flusher {
       if (!mayBegin()) {
         return null;
       }
-      forcing++;
+      fsyncing++;
       return queue.poll();
     } finally {
       monitor.unlock();

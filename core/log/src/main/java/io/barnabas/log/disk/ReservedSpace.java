@@ -116,7 +116,7 @@ public final class ReservedSpace {
         }
         made.append(chunk.flip().limit((int) Math.min(left, CHUNK_BYTES)));
       }
-      made.force();
+      made.fsync();
     } catch (DiskFullException | TooManyFilesException e) {
       disk.delete(file);
       throw new NotWrittenException(file, e);

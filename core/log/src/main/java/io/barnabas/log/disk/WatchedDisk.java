@@ -143,10 +143,10 @@ public final class WatchedDisk implements Disk {
   }
 
   @Override
-  public void forceDirectory(Path directory) throws IOException {
+  public void fsyncDirectory(Path directory) throws IOException {
     int begun = calls.begin();
     try {
-      disk.forceDirectory(directory);
+      disk.fsyncDirectory(directory);
     } finally {
       calls.end(begun);
     }
@@ -251,10 +251,10 @@ public final class WatchedDisk implements Disk {
     }
 
     @Override
-    public void force() throws IOException {
+    public void fsync() throws IOException {
       int begun = calls.begin();
       try {
-        file.force();
+        file.fsync();
       } finally {
         calls.end(begun);
       }

@@ -309,15 +309,15 @@ public final class Journal {
    *
    * @param entry from {@link JournalledLog#newestEntry} before the files were fsynced
    */
-  public void forced(JournalledLog log, long entry) {
-    log.forced(entry);
+  public void fsynced(JournalledLog log, long entry) {
+    log.fsynced(entry);
     keeper.hasFsynced();
   }
 
   /**
    * Keeps a replay from writing a log's entries for segments and positions before these. Call it
    * before anything but an append changes the log's files. When it returns, a crash does not change
-   * that. The caller must hold no lock that fsyncing needs, unless {@link #forced} was told of all
+   * that. The caller must hold no lock that fsyncing needs, unless {@link #fsynced} was told of all
    * entries of this log.
    *
    * @throws IOException if the journal has failed
@@ -343,7 +343,7 @@ public final class Journal {
    */
   public void settle(JournalledLog closed) throws IOException {
     if (!closed.isFsynced()) {
-      files.force(closed);
+      files.fsync(closed);
       keeper.hasFsynced();
     }
     forget(closed, Long.MAX_VALUE, 0);
@@ -370,7 +370,7 @@ public final class Journal {
     }
   }
 
-  /** Notes that a log is closed. Its entries are needed until {@link #forced}. */
+  /** Notes that a log is closed. Its entries are needed until {@link #fsynced}. */
   public void close(JournalledLog log) {
     log.close();
     long oldest = ring.oldestRound();

@@ -90,12 +90,12 @@ final class JournalFiles {
     for (Path file : spare) {
       disk.rename(file, file.resolveSibling(file.getFileName() + GIVEN_UP));
     }
-    disk.forceDirectory(directory);
+    disk.fsyncDirectory(directory);
     // Also those of a start that was interrupted.
     for (Path name : givenUp(disk, directory)) {
       try (DiskFile opened = disk.openForAppend(directory.resolve(name))) {
         opened.truncate(0);
-        opened.force();
+        opened.fsync();
       }
     }
   }
@@ -130,7 +130,7 @@ final class JournalFiles {
     if (!replayed.isEmpty()) {
       // Else a crash could leave old entries without the later ones that make them void.
       disk.rename(replayed.getFirst(), spent);
-      disk.forceDirectory(directory);
+      disk.fsyncDirectory(directory);
     }
     List<Path> gone = new ArrayList<>(all(disk, directory));
     disk.list(directory).stream()
@@ -143,11 +143,11 @@ final class JournalFiles {
       disk.delete(file);
     }
     if (!gone.isEmpty()) {
-      disk.forceDirectory(directory);
+      disk.fsyncDirectory(directory);
     }
     if (disk.exists(spent)) {
       disk.delete(spent);
-      disk.forceDirectory(directory);
+      disk.fsyncDirectory(directory);
     }
   }
 
@@ -160,7 +160,7 @@ final class JournalFiles {
     aside.begin();
     // As for a removal, no crash may leave a part of the files to be replayed.
     disk.openForAppend(directory.resolve(SPENT)).close();
-    disk.forceDirectory(directory);
+    disk.fsyncDirectory(directory);
     for (Path file : replayed) {
       aside.move(file);
     }
@@ -173,29 +173,29 @@ final class JournalFiles {
   }
 
   /** Fsyncs the files of a log that is closed. */
-  void force(JournalledLog log) throws IOException {
-    force(log, disk);
+  void fsync(JournalledLog log) throws IOException {
+    fsync(log, disk);
   }
 
   /** The same when nothing waits for it, so that a slow disk does not count as hung. */
   void fsyncInBackground(JournalledLog log) throws IOException {
-    force(log, disk.unwatched());
+    fsync(log, disk.unwatched());
   }
 
-  private void force(JournalledLog log, Disk disk) throws IOException {
+  private void fsync(JournalledLog log, Disk disk) throws IOException {
     long newest = log.newestEntry();
     Path folder = directory.resolve(log.folder);
     List<Path> names = disk.isDirectory(folder) ? disk.list(folder) : List.of();
     for (Path name : names) {
       if (name.toString().endsWith(".log")) {
         try (DiskFile file = disk.openForRead(folder.resolve(name))) {
-          file.force();
+          file.fsync();
         }
       }
     }
     if (!names.isEmpty()) {
-      disk.forceDirectory(folder);
+      disk.fsyncDirectory(folder);
     }
-    log.forced(newest);
+    log.fsynced(newest);
   }
 }

@@ -33,10 +33,10 @@ public final class JournalReplay {
    * What a replay has found and done.
    *
    * @param isWhole false if the journal is corrupt, so that any log may lack acknowledged records
-   * @param forced by folder, the segments' files that are on the disk with all their bytes, and
+   * @param fsynced by folder, the segments' files that are on the disk with all their bytes, and
    *     with their names
    */
-  public record Outcome(boolean isWhole, Map<Path, List<Path>> forced) {}
+  public record Outcome(boolean isWhole, Map<Path, List<Path>> fsynced) {}
 
   /** An entry after which earlier ones of its log may not be needed. */
   private record Forgetting(long sequence, int index, JournalEntry entry) {}

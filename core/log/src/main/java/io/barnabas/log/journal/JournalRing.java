@@ -168,7 +168,7 @@ final class JournalRing {
   }
 
   private boolean wouldFsyncMany() {
-    return used.size() > mostUsed() && used.getFirst().unforced().size() > MANY_LOGS;
+    return used.size() > mostUsed() && used.getFirst().unflushed().size() > MANY_LOGS;
   }
 
   private int mostUsed() {
@@ -186,7 +186,7 @@ final class JournalRing {
             if (over-- <= 0) {
               break;
             }
-            logs.addAll(file.unforced());
+            logs.addAll(file.unflushed());
           }
           return logs;
         });

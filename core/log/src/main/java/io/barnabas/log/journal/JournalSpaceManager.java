@@ -109,12 +109,12 @@ final class JournalSpaceManager {
     while (!work.isClosed()) {
       work.pause(Math.max(0, idleNanos - world.clock().nanoTime()));
       if (idleNanos - world.clock().nanoTime() <= 0) {
-        logs.get().stream().filter(JournalledLog::isIdle).forEach(this::force);
+        logs.get().stream().filter(JournalledLog::isIdle).forEach(this::fsync);
         checkpoint();
         idleNanos = world.clock().nanoTime() + IDLE_NANOS;
       }
       grow();
-      ring.toFsync().forEach(this::force);
+      ring.toFsync().forEach(this::fsync);
     }
   }
 
@@ -127,7 +127,7 @@ final class JournalSpaceManager {
     }
   }
 
-  private void force(JournalledLog log) {
+  private void fsync(JournalledLog log) {
     if (work.isClosed()) {
       return;
     }

@@ -74,7 +74,7 @@ public final class JournalledLog {
   }
 
   /** The log's own files have this entry and all before on the disk, or they are not wanted. */
-  void forced(long entry) {
+  void fsynced(long entry) {
     if (entry > fsyncedEntry) {
       fsyncedEntry = entry;
     }

@@ -57,7 +57,7 @@ final class ReplayWriter {
    * @return the files that are now on the disk with all their bytes, and with their names
    */
   List<Path> write(Path folder, Map<Long, ReplayedBytes> segments) throws IOException {
-    List<Path> forced = new ArrayList<>(1);
+    List<Path> fsynced = new ArrayList<>(1);
     hasChanged = false;
     for (Map.Entry<Long, ReplayedBytes> segment : segments.entrySet()) {
       path = folder.resolve(Segment.name(segment.getKey(), ".log"));
@@ -69,15 +69,15 @@ final class ReplayWriter {
                         .anyMatch(name -> name.compareTo(path.getFileName()) > 0));
         try (DiskFile file = disk.openForAppend(path)) {
           write(segment.getValue(), file, isFollowed);
-          file.force();
+          file.fsync();
         }
-        forced.add(path);
+        fsynced.add(path);
       }
     }
-    if (!forced.isEmpty()) {
-      disk.forceDirectory(folder);
+    if (!fsynced.isEmpty()) {
+      disk.fsyncDirectory(folder);
     }
-    return forced;
+    return fsynced;
   }
 
   /**

@@ -35,7 +35,7 @@ final class ReplayedLogs {
   private final Path directory;
   private final FolderOwners owners;
   private final Map<String, Log> logs = new LinkedHashMap<>();
-  private final Map<Path, List<Path>> forced = new ConcurrentHashMap<>();
+  private final Map<Path, List<Path>> fsynced = new ConcurrentHashMap<>();
   private final Queue<IOException> failures = new ConcurrentLinkedQueue<>();
 
   ReplayedLogs(Disk disk, Path directory, FolderOwners owners) {
@@ -83,7 +83,7 @@ final class ReplayedLogs {
     if (worst.isPresent()) {
       throw worst.get();
     }
-    return forced;
+    return fsynced;
   }
 
   private void write(Queue<Log> left, ReplayWriter writer) {
@@ -91,7 +91,7 @@ final class ReplayedLogs {
       for (Log log = left.poll(); log != null && failures.isEmpty(); log = left.poll()) {
         Path folder = directory.resolve(log.folder);
         if (owners.isOf(folder, log.topicId)) {
-          forced.put(folder, writer.write(folder, log.segments));
+          fsynced.put(folder, writer.write(folder, log.segments));
         }
       }
     } catch (TooManyFilesException e) {

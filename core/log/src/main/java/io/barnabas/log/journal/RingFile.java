@@ -73,7 +73,7 @@ final class RingFile {
   }
 
   /** The logs that are to be fsynced. */
-  List<JournalledLog> unforced() {
+  List<JournalledLog> unflushed() {
     return needed.entrySet().stream()
         .filter(need -> !need.getKey().isFsynced(need.getValue()))
         .map(Map.Entry::getKey)

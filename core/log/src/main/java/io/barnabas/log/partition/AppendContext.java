@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param origin the source of the batches
  * @param transactionVersion Kafka's transaction.version by which transactions were ended whose
  *     markers are among them
- * @param forced whether another thread is to fsync them soon, if the topic asks for that
+ * @param fsynced whether another thread is to fsync them soon, if the topic asks for that
  * @param guard for a batch that begins a transaction here: from before its coordinator confirmed
  *     it. For a marker: if the transaction must have been silent since
  */
@@ -19,7 +19,7 @@ public record AppendContext(
     int leaderEpoch,
     Origin origin,
     int transactionVersion,
-    boolean forced,
+    boolean fsynced,
     Optional<VerificationGuard> guard) {
   /** For batches without markers that are fsynced soon. */
   public AppendContext(int leaderEpoch, Origin origin) {
@@ -37,12 +37,12 @@ public record AppendContext(
   }
 
   /** For a caller that fsyncs the log itself, with {@code PartitionLog.flush} for example. */
-  public static AppendContext unforced(int leaderEpoch, Origin origin) {
-    return unforced(leaderEpoch, origin, Optional.empty());
+  public static AppendContext unflushed(int leaderEpoch, Origin origin) {
+    return unflushed(leaderEpoch, origin, Optional.empty());
   }
 
   /** The same for a batch that may begin a transaction. */
-  public static AppendContext unforced(
+  public static AppendContext unflushed(
       int leaderEpoch, Origin origin, Optional<VerificationGuard> guard) {
     return new AppendContext(leaderEpoch, origin, 0, false, guard);
   }

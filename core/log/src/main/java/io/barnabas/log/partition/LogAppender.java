@@ -105,7 +105,7 @@ public final class LogAppender {
       appended = duplicate == null ? write(batches, context, settings, nowMs) : duplicate;
       if (duplicate == null) {
         int position = segments.state().activeBytes() - batches.remaining();
-        way = flushes.appended(batches, position, segments.state().endOffset(), context.forced());
+        way = flushes.appended(batches, position, segments.state().endOffset(), context.fsynced());
       }
     } finally {
       log.lock.unlock();
@@ -113,7 +113,7 @@ public final class LogAppender {
     if (appended.duplicate()) {
       return settings.logAppendTime() ? withFirstTime(appended) : appended;
     }
-    if (way != LogFlushes.Way.FSYNC || context.forced()) {
+    if (way != LogFlushes.Way.FSYNC || context.fsynced()) {
       flushes.appended(way);
     }
     return appended;

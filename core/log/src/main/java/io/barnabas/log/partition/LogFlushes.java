@@ -268,8 +268,8 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
 
   private void flushAlone() {
     Taken taken = take();
-    if (taken != null && force(taken)) {
-      journal.forced(taken.journalled());
+    if (taken != null && fsync(taken)) {
+      journal.fsynced(taken.journalled());
       flushed(taken);
     }
   }
@@ -277,11 +277,11 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
   /** Under all locks, when the log closes: fsyncs the rest; whether all is on disk. */
   boolean fsyncAlone() {
     Taken taken = take();
-    if (taken == null || !force(taken)) {
+    if (taken == null || !fsync(taken)) {
       return false;
     }
     durableEnd = taken.end();
-    journal.forced(taken.journalled());
+    journal.fsynced(taken.journalled());
     saveEpochs();
     return true;
   }
@@ -311,7 +311,7 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
     } catch (IOException e) {
       lifecycle.fail(e);
       // This log can no longer be fsynced, so the journal need not wait for it.
-      journal.forced(journal.newestEntry());
+      journal.fsynced(journal.newestEntry());
       return null;
     }
   }
@@ -360,13 +360,13 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
   }
 
   /** Whether the fsync succeeded. If not, the directory has failed, or the fsync is tried again. */
-  private boolean force(Taken taken) {
+  private boolean fsync(Taken taken) {
     try {
       for (Segment segment : taken.dirty) {
-        segment.file.force(taken.isAwaited);
+        segment.file.fsync(taken.isAwaited);
       }
       if (taken.folder) {
-        (taken.isAwaited ? log.disk : log.disk.unwatched()).forceDirectory(log.folder);
+        (taken.isAwaited ? log.disk : log.disk.unwatched()).fsyncDirectory(log.folder);
       }
     } catch (TooManyFilesException e) {
       // Only the folder had to be opened. To fsync a fsynced file again costs nothing.

@@ -185,8 +185,8 @@ final class LogJournal {
   }
 
   /** The files have all up to this entry on the disk. */
-  void forced(long entry) {
-    journal.forced(entries, entry);
+  void fsynced(long entry) {
+    journal.fsynced(entries, entry);
   }
 
   /**
@@ -199,7 +199,7 @@ final class LogJournal {
 
   /** Like {@link #forgetBefore}, for all segments; under all locks. */
   void forgetAll() throws IOException {
-    journal.forced(entries, entries.newestEntry());
+    journal.fsynced(entries, entries.newestEntry());
     journal.forget(entries, ALL, 0);
   }
 

@@ -85,14 +85,14 @@ public final class LogLoader {
    *     entries
    * @param endIsDoubtful whether the data above the recovery point may be in memory only and has to
    *     be written anew: see {@link FailureMarker}
-   * @param forced segments' files that were fsynced since their last change, with their names
+   * @param fsynced segments' files that were fsynced since their last change, with their names
    */
   public record Known(
       Evidence evidence,
       Opening opening,
       boolean readAll,
       boolean endIsDoubtful,
-      List<Path> forced) {}
+      List<Path> fsynced) {}
 
   /**
    * A recovered log.
@@ -414,7 +414,7 @@ public final class LogLoader {
   }
 
   private boolean isOnDisk(Segment segment) {
-    return !segment.isDirty() || known.forced().contains(segment.path(".log"));
+    return !segment.isDirty() || known.fsynced().contains(segment.path(".log"));
   }
 
   private void removeAll() throws IOException {

@@ -55,7 +55,7 @@ public record LogParts(
     try {
       found = producers.load(loaded.names());
       if (found.misleading() || loaded.misleading()) {
-        log.disk.forceDirectory(folder);
+        log.disk.fsyncDirectory(folder);
       }
       segments.recovered(found.removed());
     } catch (IOException | RuntimeException e) {
@@ -66,7 +66,7 @@ public record LogParts(
     long end = loaded.endOffset();
     long recoveryPoint = known.evidence().recoveryPoint();
     // A replay may have fsynced the files. The flusher still has to raise the recovery point.
-    boolean dirty = segments.isFolderDirty() || (!known.forced().isEmpty() && end > recoveryPoint);
+    boolean dirty = segments.isFolderDirty() || (!known.fsynced().isEmpty() && end > recoveryPoint);
     // Not raised to the start: the files may not be on disk yet.
     long durable = dirty ? Math.min(recoveryPoint, end) : end;
     LogParts parts = of(log, segments, epochs, producers, durable);

@@ -86,7 +86,7 @@ public final class LogProducers {
     states.restore(times, loaded.snapshot());
     states.timesUnsaved();
     if (loaded.removed()) {
-      log.disk.forceDirectory(log.folder);
+      log.disk.fsyncDirectory(log.folder);
     }
     publish();
   }

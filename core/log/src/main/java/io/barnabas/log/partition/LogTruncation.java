@@ -184,7 +184,7 @@ public final class LogTruncation {
   private void leaveJournal(LogState old, int keep) throws IOException {
     fsyncBefore(old, keep + 1);
     if (segments.isFolderDirty()) {
-      log.disk.forceDirectory(log.folder);
+      log.disk.fsyncDirectory(log.folder);
     }
     flushes.journal().forgetAll();
   }
@@ -238,7 +238,7 @@ public final class LogTruncation {
     // It would make new producers at the same offsets look like forgotten ones.
     log.disk.delete(log.folder.resolve(ProducerTimes.FILE));
     segments.cancelSealingFrom(index - 1);
-    log.disk.forceDirectory(log.folder);
+    log.disk.fsyncDirectory(log.folder);
   }
 
   /**
@@ -324,8 +324,8 @@ public final class LogTruncation {
       writeSnapshot(offset, snapshot.get());
     }
     Segment fresh = new Segment(log.disk, log.folder, offset, log.nowMs());
-    fresh.file.force();
-    log.disk.forceDirectory(log.folder);
+    fresh.file.fsync();
+    log.disk.fsyncDirectory(log.folder);
     fresh.file.settle(log.directory.openFiles());
     epochs.clear();
     producers.reset(snapshot);

@@ -92,7 +92,7 @@ public final class LogSalvage {
     } finally {
       active.retire();
     }
-    disk.forceDirectory(folder);
+    disk.fsyncDirectory(folder);
     return endOffset;
   }
 
@@ -214,7 +214,7 @@ public final class LogSalvage {
     }
     aside.finish();
     SegmentFiles.deleteIndexes(disk, folder, segment.baseOffset);
-    disk.forceDirectory(folder);
+    disk.fsyncDirectory(folder);
     disk.rename(rewritten, segment.path(".log"));
   }
 }

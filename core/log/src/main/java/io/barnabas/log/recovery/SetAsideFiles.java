@@ -101,7 +101,7 @@ public final class SetAsideFiles {
           file.append(chunk.flip());
         }
       }
-      file.force();
+      file.fsync();
     }
   }
 
@@ -132,7 +132,7 @@ public final class SetAsideFiles {
 
   /** Makes the moves durable. Must come before the fsync of the folder that the files have left. */
   public void finish() throws IOException {
-    disk.forceDirectory(folder);
+    disk.fsyncDirectory(folder);
     listener.complete(folder);
   }
 

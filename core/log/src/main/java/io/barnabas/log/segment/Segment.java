@@ -148,7 +148,7 @@ public final class Segment {
 
   /** Fsyncs the file on this thread. Nothing may be appended meanwhile. */
   public void fsync() throws IOException {
-    file.force();
+    file.fsync();
     dirty = false;
   }
 
@@ -222,7 +222,7 @@ public final class Segment {
       if (end - from > BatchFormat.size(batches, from)) {
         // The part may have whole batches. A power loss must not put them back in the place of
         // later ones, where the next segment could fit them. Only followers append several.
-        file.force();
+        file.fsync();
       }
       throw new NotWrittenException(path(".log"), e);
     } finally {

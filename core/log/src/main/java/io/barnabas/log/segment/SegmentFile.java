@@ -38,7 +38,7 @@ public final class SegmentFile implements DiskFile {
   /** Whether the file was used since its last check. */
   private volatile boolean used;
 
-  private volatile boolean unforced;
+  private volatile boolean unflushed;
 
   private volatile long bytes;
 
@@ -150,13 +150,13 @@ public final class SegmentFile implements DiskFile {
       return false;
     }
     try {
-      boolean idle = !used && !unforced;
+      boolean idle = !used && !unflushed;
       used = false;
       if (retired || !idle || !users.compareAndSet(1, 0)) {
         return retired;
       }
       // No thread can begin to use it now, but one may have written to it a moment ago.
-      if (unforced) {
+      if (unflushed) {
         users.set(1);
         return false;
       }
@@ -193,7 +193,7 @@ public final class SegmentFile implements DiskFile {
 
   /** After a write, because an fsync may have begun and ended during it. */
   private void changed(DiskFile held) throws IOException {
-    unforced = true;
+    unflushed = true;
     bytes = held.size();
     release();
   }
@@ -264,22 +264,22 @@ public final class SegmentFile implements DiskFile {
   }
 
   @Override
-  public void force() throws IOException {
-    force(true);
+  public void fsync() throws IOException {
+    fsync(true);
   }
 
   /**
-   * As {@link #force()}.
+   * As {@link #fsync()}.
    *
    * @param isAwaited whether a disk that does not answer for long counts as hung
    */
-  public void force(boolean isAwaited) throws IOException {
+  public void fsync(boolean isAwaited) throws IOException {
     DiskFile held = held(isAwaited);
     try {
-      unforced = false;
-      held.force();
+      unflushed = false;
+      held.fsync();
     } catch (IOException e) {
-      unforced = true;
+      unflushed = true;
       throw e;
     } finally {
       release();

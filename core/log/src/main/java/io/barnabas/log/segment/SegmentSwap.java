@@ -54,15 +54,15 @@ public final class SegmentSwap {
     }
     Path swap = cleaned.path(SWAP);
     disk.rename(cleaned.path(CLEANED), swap);
-    disk.forceDirectory(folder);
+    disk.fsyncDirectory(folder);
     SegmentFiles.markReplaced(disk, folder, cleaned.baseOffset);
     for (Segment segment : old.subList(1, old.size())) {
       SegmentFiles.markDeleted(disk, folder, segment.baseOffset);
     }
     // Else a crash could leave the old indexes beside the new file.
-    disk.forceDirectory(folder);
+    disk.fsyncDirectory(folder);
     disk.rename(swap, cleaned.path(".log"));
-    disk.forceDirectory(folder);
+    disk.fsyncDirectory(folder);
   }
 
   /** Whether a folder with these files has anything for {@link #complete} to do. */
@@ -102,9 +102,9 @@ public final class SegmentSwap {
         SegmentFiles.delete(disk, folder, replaced);
       }
       SegmentFiles.deleteIndexes(disk, folder, base);
-      disk.forceDirectory(folder);
+      disk.fsyncDirectory(folder);
       disk.rename(swap.getValue(), folder.resolve(Segment.name(base, ".log")));
-      disk.forceDirectory(folder);
+      disk.fsyncDirectory(folder);
     }
   }
 

@@ -329,7 +329,7 @@ public final class TransactionIndex {
     boolean isSaved = false;
     try {
       // Without the lock, which appends to the log need.
-      force();
+      fsync();
       isSaved = true;
       return written;
     } catch (TooManyFilesException e) {
@@ -345,7 +345,7 @@ public final class TransactionIndex {
     if (disk.exists(path(SUFFIX))) {
       disk.delete(path(SUFFIX));
       try {
-        disk.forceDirectory(folder);
+        disk.fsyncDirectory(folder);
       } catch (TooManyFilesException e) {
         throw new NotWrittenException(folder, e);
       }
@@ -355,9 +355,9 @@ public final class TransactionIndex {
     return Checksum.NONE;
   }
 
-  private void force() throws IOException {
+  private void fsync() throws IOException {
     try (DiskFile file = disk.openForAppend(path(suffix))) {
-      file.force();
+      file.fsync();
     }
     writing.lock();
     try {
@@ -368,7 +368,7 @@ public final class TransactionIndex {
     } finally {
       writing.unlock();
     }
-    disk.forceDirectory(folder);
+    disk.fsyncDirectory(folder);
   }
 
   private void saveLater() {

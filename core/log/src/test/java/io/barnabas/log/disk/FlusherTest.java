@@ -16,9 +16,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class FlusherTest {
   private final SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
-  private int forcing;
+  private int fsyncing;
   private int mostForcing;
-  private int forced;
+  private int fsynced;
 
   private final class SlowLog implements Flusher.Flushable {
     private final AtomicReference<Flusher.Turn> turn = new AtomicReference<>(Flusher.Turn.NONE);
@@ -30,11 +30,11 @@ class FlusherTest {
 
     @Override
     public void flush() {
-      forcing++;
-      mostForcing = Math.max(mostForcing, forcing);
+      fsyncing++;
+      mostForcing = Math.max(mostForcing, fsyncing);
       world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
-      forcing--;
-      forced++;
+      fsyncing--;
+      fsynced++;
     }
   }
 
@@ -50,7 +50,7 @@ class FlusherTest {
               flusher.stop();
             });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
-    assertThat(forced).isEqualTo(logs);
+    assertThat(fsynced).isEqualTo(logs);
     return mostForcing;
   }
 

@@ -95,7 +95,7 @@ class JournalMemoryTest {
       int rounds = 2 * (FILE_BLOCKS - 1);
       for (int offset = 2; offset <= rounds + 1; offset++) {
         if (offset > rounds) {
-          journal.forced(log, log.newestEntry());
+          journal.fsynced(log, log.newestEntry());
         }
         assertThat(add(offset, 1)).isTrue();
         journal.write();

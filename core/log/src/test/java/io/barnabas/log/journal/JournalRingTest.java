@@ -49,7 +49,7 @@ class JournalRingTest {
     assertThat(write()).isTrue();
     assertThat(write()).isFalse();
     assertThat(ring.placeForAnnouncement()).isEmpty();
-    log.forced(1);
+    log.fsynced(1);
     assertThat(write()).isFalse();
     assertThat(ring.placeForAnnouncement()).isPresent();
     ring.written(new JournalRound(BLOCK), ++rounds);
@@ -87,7 +87,7 @@ class JournalRingTest {
     ring.add(file());
     assertThat(write()).isTrue();
     assertThat(write()).isTrue();
-    log.forced(2);
+    log.fsynced(2);
     assertThat(ring.toFsync()).isEmpty();
     assertThat(ring.oldestRound()).isEqualTo(1);
     assertThat(log.isInJournalSince(ring.oldestRound())).isTrue();

@@ -47,7 +47,7 @@ class SegmentFileTest {
           open = Math.min(open, disk.openFiles());
           Thread.onSpinWait();
         }
-        file.force();
+        file.fsync();
       }
       assertThat(open).isEqualTo(1);
     } finally {

@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  * @param files the state of its files, compared to its last run in the cluster
  * @param old its log directories whose files are not as the broker had them last, with the epoch of
  *     the registration with which they were used last; -1 if there is none
- * @param unforced the topics that may have lost acknowledged records in a crash; empty if any topic
- *     may have
+ * @param unflushed the topics that may have lost acknowledged records in a crash; empty if any
+ *     topic may have
  * @param earlierIsAlive whether the broker of this id is known to be still there
  * @param alone whether it is the only one, so that it takes part at once
  */
@@ -54,7 +54,7 @@ public record RegisterBroker(
     List<FeatureRange> features,
     Files files,
     Map<Uuid, Long> old,
-    Optional<Set<Uuid>> unforced,
+    Optional<Set<Uuid>> unflushed,
     boolean earlierIsAlive,
     boolean alone)
     implements Command<RegisterBroker.Registered> {
@@ -76,7 +76,7 @@ public record RegisterBroker(
     directories = List.copyOf(directories);
     features = List.copyOf(features);
     old = Map.copyOf(old);
-    unforced = unforced.map(Set::copyOf);
+    unflushed = unflushed.map(Set::copyOf);
   }
 
   /** The only broker of a cluster of one, which takes part at once. */
@@ -161,7 +161,7 @@ public record RegisterBroker(
                   directories,
                   directory -> isOld(directory) && !restored.contains(directory),
                   files != Files.AS_LEFT,
-                  unforced));
+                  unflushed));
       records.addAll(RebootstrappedBrokers.withoutHope(image, id, image.apply(records)));
     }
     return new Decision<>(records, new Registered(broker.epoch()));

@@ -21,7 +21,7 @@ public record UpgradeProgress(short level, short newest, OptionalLong leftMs, St
   private static final int BYTES = 2 * Short.BYTES + Long.BYTES;
   private static final long NONE = -1;
 
-  public void addTo(ApiMessage answer) {
+  public void addTo(ApiMessage response) {
     byte[] sentence = obstacle.getBytes(StandardCharsets.UTF_8);
     byte[] bytes =
         ByteBuffer.allocate(BYTES + sentence.length)
@@ -30,13 +30,13 @@ public record UpgradeProgress(short level, short newest, OptionalLong leftMs, St
             .putLong(leftMs.orElse(NONE))
             .put(sentence)
             .array();
-    TaggedField.UPGRADE_PROGRESS.put(answer, bytes);
+    TaggedField.UPGRADE_PROGRESS.put(response, bytes);
   }
 
   /** The progress in a response; empty if the response is from the first release. */
-  public static Optional<UpgradeProgress> in(ApiMessage answer) {
+  public static Optional<UpgradeProgress> in(ApiMessage response) {
     return TaggedField.UPGRADE_PROGRESS
-        .find(answer)
+        .find(response)
         .filter(bytes -> bytes.length >= BYTES)
         .map(bytes -> read(ByteBuffer.wrap(bytes)));
   }

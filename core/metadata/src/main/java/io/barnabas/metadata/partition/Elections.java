@@ -148,14 +148,14 @@ public final class Elections {
    * @param directories the directories that it still has; empty if that is not known
    * @param isOld whether the files in a directory are older than the broker's last run
    * @param crashed whether the files may lack data that was only in memory
-   * @param unforced the topics that may have acknowledged such data; empty if any topic may have
+   * @param unflushed the topics that may have acknowledged such data; empty if any topic may have
    */
   public List<MetadataRecord> withDoubtsAbout(
       Cause start,
       List<Uuid> directories,
       Predicate<Uuid> isOld,
       boolean crashed,
-      Optional<Set<Uuid>> unforced) {
+      Optional<Set<Uuid>> unflushed) {
     int broker = start.node();
     Causes trigger = Causes.of(start);
     List<MetadataRecord> records = new ArrayList<>();
@@ -168,7 +168,7 @@ public final class Elections {
           }
           PartitionChange change = new PartitionChange(this, topic, number, trigger);
           boolean torn =
-              crashed && unforced.map(topics -> topics.contains(topic.id())).orElse(true);
+              crashed && unflushed.map(topics -> topics.contains(topic.id())).orElse(true);
           boolean gone = isGone(partition.directoryOf(broker), directories);
           if (torn || gone) {
             change.doubting(broker);

@@ -46,7 +46,7 @@ public record PresetTopic(String name, Uuid id, List<Integer> leaderEpochs) {
     var decision =
         new CreateTopics(List.of(topic), false, defaults, () -> id, PartitionQuota.UNLIMITED)
             .decide(image, 0);
-    var result = decision.answer().getFirst();
+    var result = decision.response().getFirst();
     return withEpochs(decision.records(), result.error(), result.message());
   }
 
@@ -55,7 +55,7 @@ public record PresetTopic(String name, Uuid id, List<Integer> leaderEpochs) {
     var growth = new CreatePartitions.Growth(name, leaderEpochs.size(), Optional.empty());
     var command = new CreatePartitions(List.of(growth), false, PartitionQuota.UNLIMITED);
     var decision = new PartitionCreation(image, command, /* isOfClient= */ false).decide();
-    var result = decision.answer().getFirst();
+    var result = decision.response().getFirst();
     return withEpochs(decision.records(), result.error(), result.message());
   }
 

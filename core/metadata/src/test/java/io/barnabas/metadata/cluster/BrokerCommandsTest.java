@@ -40,9 +40,9 @@ class BrokerCommandsTest {
     ClusterImage image = ofBrokers(1);
     AllocateProducerIds command = new AllocateProducerIds(1, 1);
     Decision<Block> first = command.decide(image, 0);
-    assertThat(first.answer()).isEqualTo(new Block(Errors.NONE, Optional.empty(), 0, 1000));
+    assertThat(first.response()).isEqualTo(new Block(Errors.NONE, Optional.empty(), 0, 1000));
     Decision<Block> second = command.decide(image.apply(first.records()), 0);
-    assertThat(second.answer().firstId()).isEqualTo(1000);
+    assertThat(second.response().firstId()).isEqualTo(1000);
   }
 
   @Test
@@ -51,8 +51,8 @@ class BrokerCommandsTest {
         List.of(new AllocateProducerIds(2, 1), new AllocateProducerIds(1, 0))) {
       Decision<Block> decision = stranger.decide(ofBrokers(1), 0);
       assertThat(decision.records()).isEmpty();
-      assertThat(decision.answer().error()).isEqualTo(Errors.STALE_BROKER_EPOCH);
-      assertThat(decision.answer().length()).isZero();
+      assertThat(decision.response().error()).isEqualTo(Errors.STALE_BROKER_EPOCH);
+      assertThat(decision.response().length()).isZero();
     }
   }
 
@@ -62,9 +62,9 @@ class BrokerCommandsTest {
     ClusterImage image = ofBrokers(1).apply(List.of(new MetadataRecord.ProducerIdsAllocated(last)));
     AllocateProducerIds command = new AllocateProducerIds(1, 1);
     Decision<Block> decision = command.decide(image, 0);
-    assertThat(decision.answer().firstId()).isEqualTo(last);
+    assertThat(decision.response().firstId()).isEqualTo(last);
     Decision<Block> after = command.decide(image.apply(decision.records()), 0);
-    assertThat(after.answer().error()).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);
+    assertThat(after.response().error()).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);
     assertThat(after.records()).isEmpty();
   }
 
@@ -75,13 +75,13 @@ class BrokerCommandsTest {
     ClusterImage joined = empty.apply(first.records());
     Decision<Registered> again = register(joined, new Uuid(1, 1));
     assertThat(again.records()).isEmpty();
-    assertThat(again.answer()).isEqualTo(first.answer());
+    assertThat(again.response()).isEqualTo(first.response());
     Decision<Registered> restarted = register(joined, new Uuid(2, 2));
-    assertThat(restarted.answer().epoch()).isGreaterThan(first.answer().epoch());
+    assertThat(restarted.response().epoch()).isGreaterThan(first.response().epoch());
     assertThat(joined.apply(restarted.records()).brokers().get(3))
         .isEqualTo(
             new MetadataRecord.BrokerImage(
-                3, restarted.answer().epoch(), new Uuid(2, 2), Optional.of("r"), List.of()));
+                3, restarted.response().epoch(), new Uuid(2, 2), Optional.of("r"), List.of()));
   }
 
   @Test
@@ -90,10 +90,10 @@ class BrokerCommandsTest {
     Decision<Registered> decision = joining(1, 9, false, List.of()).decide(image, 0);
     ClusterImage next = image.apply(decision.records());
     assertThat(next.broker(1).orElseThrow().fenced()).isTrue();
-    assertThat(next.broker(1).orElseThrow().epoch()).isEqualTo(decision.answer().epoch());
+    assertThat(next.broker(1).orElseThrow().epoch()).isEqualTo(decision.response().epoch());
     assertThat(Partitions.show(next)).isEqualTo("123 isr 23 led by 2");
     Decision<Registered> again = joining(1, 9, true, List.of()).decide(next, 0);
-    assertThat(again).isEqualTo(new Decision<>(List.of(), decision.answer()));
+    assertThat(again).isEqualTo(new Decision<>(List.of(), decision.response()));
   }
 
   @Test
@@ -105,9 +105,9 @@ class BrokerCommandsTest {
       ClusterImage together = image.apply(first.records());
       Decision<Registered> second = joining(1, 100 + i, false, List.of()).decide(together, 0);
       together = together.apply(second.records());
-      assertThat(first.answer().epoch()).isGreaterThan(last);
-      assertThat(second.answer().epoch()).isGreaterThan(first.answer().epoch());
-      last = second.answer().epoch();
+      assertThat(first.response().epoch()).isGreaterThan(last);
+      assertThat(second.response().epoch()).isGreaterThan(first.response().epoch());
+      last = second.response().epoch();
       // All of it may be one entry of the log, and so one version.
       image =
           together
@@ -148,7 +148,7 @@ class BrokerCommandsTest {
     "none, CRASHED, 12 isr 1 led by 1, 12 isr 1 led by -",
   })
   void whoeverCrashedIsEligibleOnlyForWhatWasForcedAndWithOldFilesForNothing(
-      String unforced, RegisterBroker.Files files, String before, String after) {
+      String unflushed, RegisterBroker.Files files, String before, String after) {
     ClusterImage image = Partitions.cluster("aaaa", before, Map.of("min.insync.replicas", "3"));
     Map<String, Set<Uuid>> known = Map.of("none", Set.of(), "it", Set.of(Partitions.TOPIC));
     RegisterBroker command =
@@ -161,7 +161,7 @@ class BrokerCommandsTest {
             List.of(),
             files,
             Map.of(),
-            Optional.ofNullable(known.get(unforced)),
+            Optional.ofNullable(known.get(unflushed)),
             false,
             false);
     assertThat(Partitions.show(image.apply(command.decide(image, 0).records()))).isEqualTo(after);
@@ -220,7 +220,7 @@ class BrokerCommandsTest {
                 false)
             .decide(image, 0);
     ClusterImage next = image.apply(joined.records());
-    long epoch = joined.answer().epoch();
+    long epoch = joined.response().epoch();
     return next.apply(heartbeat(1, epoch, Long.MAX_VALUE).decide(next, 0).records());
   }
 
@@ -313,12 +313,12 @@ class BrokerCommandsTest {
     ClusterImage image = ofBrokers(2);
     Decision<Registered> joined = joining(3, 1, false, List.of()).decide(image, 0);
     ClusterImage next = image.apply(joined.records());
-    long epoch = joined.answer().epoch();
+    long epoch = joined.response().epoch();
     Decision<BrokerHeartbeat.Heard> early = heartbeat(3, epoch, image.version()).decide(next, 0);
     assertThat(early)
         .isEqualTo(new Decision<>(List.of(), new BrokerHeartbeat.Heard(false, true, false)));
     Decision<BrokerHeartbeat.Heard> late = heartbeat(3, epoch, next.version()).decide(next, 0);
-    assertThat(late.answer()).isEqualTo(new BrokerHeartbeat.Heard(true, false, false));
+    assertThat(late.response()).isEqualTo(new BrokerHeartbeat.Heard(true, false, false));
     assertThat(next.apply(late.records()).broker(3).orElseThrow().isActive()).isTrue();
   }
 

@@ -84,7 +84,7 @@ class RebootstrappedBrokersTest {
     BrokerHeartbeat heartbeat =
         new BrokerHeartbeat(
             broker,
-            registered.answer().epoch(),
+            registered.response().epoch(),
             Long.MAX_VALUE,
             false,
             false,

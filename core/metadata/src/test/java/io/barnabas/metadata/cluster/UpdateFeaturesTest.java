@@ -94,8 +94,8 @@ class UpdateFeaturesTest {
     Decision<Result> decision =
         decide(founded, update(ELR, 1, UPGRADE), update(feature, level, type));
     assertThat(decision.records()).isEmpty();
-    assertThat(decision.answer().error()).isEqualTo(Errors.INVALID_UPDATE_VERSION);
-    assertThat(decision.answer().message())
+    assertThat(decision.response().error()).isEqualTo(Errors.INVALID_UPDATE_VERSION);
+    assertThat(decision.response().message())
         .get()
         .asString()
         .startsWith("Invalid update version %s for feature %s. ".formatted(level, feature))
@@ -106,7 +106,7 @@ class UpdateFeaturesTest {
   void levelsGoDownOnlyIfThatIsSaid() {
     ClusterImage higher =
         founded.apply(List.of(new MetadataRecord.FeatureLevelSet(ELR, (short) 2)));
-    assertThat(decide(higher, update(ELR, 1, UPGRADE)).answer().message())
+    assertThat(decide(higher, update(ELR, 1, UPGRADE)).response().message())
         .get()
         .asString()
         .contains("Can't downgrade the version of this feature without");
@@ -117,7 +117,7 @@ class UpdateFeaturesTest {
     assertThat(decide(higher, update(ELR, 1, UNKNOWN)).records()).isEmpty();
     ClusterImage without =
         founded.apply(List.of(new MetadataRecord.FeatureLevelSet(ELR, (short) 0)));
-    assertThat(decide(without, update(ELR, 1, SAFE_DOWNGRADE)).answer().message())
+    assertThat(decide(without, update(ELR, 1, SAFE_DOWNGRADE)).response().message())
         .get()
         .asString()
         .contains("Can't downgrade to a newer version.");
@@ -131,7 +131,7 @@ class UpdateFeaturesTest {
         founded.apply(List.of(new MetadataRecord.FeatureLevelSet(ELR, (short) 0)));
     Decision<Result> asked =
         new UpdateFeatures(SELF, List.of(update(ELR, 1, UPGRADE)), true).decide(without, 0);
-    assertThat(asked.answer()).isEqualTo(new Result(Errors.NONE, Optional.empty()));
+    assertThat(asked.response()).isEqualTo(new Result(Errors.NONE, Optional.empty()));
     assertThat(asked.records()).isEmpty();
     assertThat(decide(founded, update(ELR, 1, UPGRADE)).records()).isEmpty();
   }
@@ -145,7 +145,7 @@ class UpdateFeaturesTest {
     ClusterImage without =
         founded.apply(List.of(new MetadataRecord.FeatureLevelSet(ELR, (short) 0)));
     ClusterImage withBroker = without.apply(List.of(new MetadataRecord.BrokerRegistered(old)));
-    assertThat(decide(withBroker, update(ELR, 1, UPGRADE)).answer().message())
+    assertThat(decide(withBroker, update(ELR, 1, UPGRADE)).response().message())
         .get()
         .asString()
         .contains("Broker 2 does not support this feature.");
@@ -158,7 +158,7 @@ class UpdateFeaturesTest {
                         new Uuid(1, 3),
                         List.of(),
                         List.of(new FeatureRange(ELR, (short) 2, (short) 3))))));
-    assertThat(decide(withController, update(ELR, 1, UPGRADE)).answer().message())
+    assertThat(decide(withController, update(ELR, 1, UPGRADE)).response().message())
         .get()
         .asString()
         .contains("Controller 3 only supports versions 2-3");
@@ -175,7 +175,7 @@ class UpdateFeaturesTest {
                 new MetadataRecord.TopicCreated("t", new Uuid(1, 2)),
                 new MetadataRecord.ConfigChanged(
                     topic, "remote.storage.enable", Optional.of("false"))));
-    assertThat(decide(newer, down).answer().message().orElseThrow())
+    assertThat(decide(newer, down).response().message().orElseThrow())
         .contains("of the topic t first: nodes of level 0 do not know them");
     ClusterImage back = upgraded.apply(decide(upgraded, down).records());
     assertThat(Features.release(back)).isZero();
@@ -191,7 +191,7 @@ class UpdateFeaturesTest {
     Update down = update(Features.RELEASE, 0, SAFE_DOWNGRADE);
     ClusterImage back = atLevelOne.apply(decide(atLevelOne, down).records());
     assertThat(back.features()).doesNotContainKeys(feature, Features.STREAMS_VERSION);
-    assertThat(decide(back, update(feature, 2, UPGRADE)).answer().message().orElseThrow())
+    assertThat(decide(back, update(feature, 2, UPGRADE)).response().message().orElseThrow())
         .contains("Raise barnabas.version to 1 before transaction.version");
     assertThat(decide(back, up, update(feature, 1, UPGRADE)).records())
         .containsExactlyInAnyOrder(
@@ -204,7 +204,7 @@ class UpdateFeaturesTest {
   @Test
   void shareGroupsNeedTheirReleaseAndStayOffIfSwitchedOff() {
     String feature = Features.SHARE_VERSION;
-    assertThat(decide(atLevelOne, update(feature, 1, UPGRADE)).answer().message())
+    assertThat(decide(atLevelOne, update(feature, 1, UPGRADE)).response().message())
         .contains("Raise barnabas.version to 2 before share.version.");
     ClusterImage off = founded.apply(decide(founded, update(feature, 0, SAFE_DOWNGRADE)).records());
     assertThat(Features.shareVersion(off)).isZero();
@@ -218,7 +218,7 @@ class UpdateFeaturesTest {
             new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) 2),
             new MetadataRecord.FeatureLevelSet(Features.SHARE_VERSION, (short) 2),
             new BalancerChange.Marked(Mark.UPGRADED, true).record());
-    assertThat(decide(founded, update(Features.RELEASE, 1, SAFE_DOWNGRADE)).answer().message())
+    assertThat(decide(founded, update(Features.RELEASE, 1, SAFE_DOWNGRADE)).response().message())
         .get()
         .asString()
         .contains("may have records that nodes of level 1 cannot read");
@@ -231,14 +231,14 @@ class UpdateFeaturesTest {
         atLevelOne.apply(
             List.of(new MetadataRecord.TopicCreated(TransactionTopic.NAME, new Uuid(1, 2))));
     assertThat(TransactionTopic.isInTheWay(unfit)).isTrue();
-    assertThat(decide(unfit, down).answer().error()).isEqualTo(Errors.NONE);
+    assertThat(decide(unfit, down).response().error()).isEqualTo(Errors.NONE);
     ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, TransactionTopic.NAME);
     ClusterImage used =
         unfit.apply(
             List.of(
                 new MetadataRecord.ConfigChanged(topic, "cleanup.policy", Optional.of("compact"))));
     assertThat(TransactionTopic.find(used)).isPresent();
-    assertThat(decide(used, down).answer().message().orElseThrow())
+    assertThat(decide(used, down).response().message().orElseThrow())
         .contains("nodes of level 0 would take the offsets of aborted ones as committed");
   }
 
@@ -256,7 +256,7 @@ class UpdateFeaturesTest {
                             List.of(),
                             List.of(
                                 new FeatureRange("metadata.version", (short) 33, (short) 33))))));
-    assertThat(decide(old, update(Features.RELEASE, 1, UPGRADE)).answer().message().orElseThrow())
+    assertThat(decide(old, update(Features.RELEASE, 1, UPGRADE)).response().message().orElseThrow())
         .contains("Controller 2 does not support this feature.");
   }
 
@@ -278,17 +278,17 @@ class UpdateFeaturesTest {
             List.of(
                 new MetadataRecord.BrokerChanged(
                     3, epoch(three, 3), true, false, false, Cause.UNRECORDED)));
-    assertThat(decide(fenced, up).answer().message().orElseThrow()).contains("Controller 3");
+    assertThat(decide(fenced, up).response().message().orElseThrow()).contains("Controller 3");
     ClusterImage without = fenced.apply(new UnregisterBroker(3).decide(fenced, 0).records());
-    assertThat(decide(without, up).answer().message().orElseThrow()).contains("Controller 4");
+    assertThat(decide(without, up).response().message().orElseThrow()).contains("Controller 4");
     ClusterImage none = without.apply(new UnregisterBroker(4).decide(without, 0).records());
-    assertThat(decide(none, up).answer().error()).isEqualTo(Errors.NONE);
+    assertThat(decide(none, up).response().error()).isEqualTo(Errors.NONE);
   }
 
   @Test
   void aBrokerThatWasAControllerIsNotWaitedFor() {
     ClusterImage image = ofBrokers(2).apply(List.of(oldController(2)));
-    assertThat(decide(image, update(Features.RELEASE, 1, UPGRADE)).answer().error())
+    assertThat(decide(image, update(Features.RELEASE, 1, UPGRADE)).response().error())
         .isEqualTo(Errors.NONE);
   }
 

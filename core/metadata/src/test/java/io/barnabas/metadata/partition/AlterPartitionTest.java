@@ -41,7 +41,7 @@ class AlterPartitionTest {
     Decision<List<Result>> decision = decide(image, change(5, 7, isr));
     ClusterImage next = image.apply(decision.records());
     assertThat(Partitions.show(next)).isEqualTo(after);
-    assertThat(decision.answer())
+    assertThat(decision.response())
         .containsExactly(
             new Result(Partitions.TOPIC, 0, Errors.NONE, Optional.of(Partitions.of(next))));
     assertThat(Partitions.of(next).partitionEpoch()).isEqualTo(8);
@@ -76,7 +76,7 @@ class AlterPartitionTest {
     ClusterImage after = before.apply(setting).apply(Elections.afterSettings(before, setting));
 
     assertThat(Partitions.show(after)).isEqualTo("123 isr 1 elr 3 led by 1");
-    assertThat(decide(after, change(5, 7, "12")).answer())
+    assertThat(decide(after, change(5, 7, "12")).response())
         .extracting(Result::error)
         .containsExactly(error);
   }
@@ -93,7 +93,7 @@ class AlterPartitionTest {
     ClusterImage image =
         Partitions.cluster("aaaa", "3412 isr 12 adding 34 removing 12 led by 1", Map.of());
     Decision<List<Result>> decision = decide(image, change(5, 7, "1234"));
-    assertThat(decision.answer())
+    assertThat(decision.response())
         .extracting(Result::error)
         .containsExactly(Errors.NEW_LEADER_ELECTED);
     ClusterImage next = image.apply(decision.records());
@@ -118,14 +118,14 @@ class AlterPartitionTest {
     ClusterImage image = Partitions.cluster(brokers, "123 isr 1 led by 1", Map.of());
     Decision<List<Result>> decision = decide(image, change(leaderEpoch, partitionEpoch, isr));
     assertThat(decision.records()).isEmpty();
-    assertThat(decision.answer()).extracting(Result::error).containsExactly(error);
+    assertThat(decision.response()).extracting(Result::error).containsExactly(error);
   }
 
   @Test
   void othersThanTheLeaderAndStaleBrokersAreRefused() {
     ClusterImage image = Partitions.cluster("aaaa", "123 isr 1 led by 1", Map.of());
     List<Change> changes = List.of(change(5, 7, "12"));
-    assertThat(new AlterPartition(2, 1, changes).decide(image, 0).answer())
+    assertThat(new AlterPartition(2, 1, changes).decide(image, 0).response())
         .extracting(Result::error)
         .containsExactly(Errors.INVALID_REQUEST);
     for (AlterPartition stale :
@@ -133,17 +133,17 @@ class AlterPartitionTest {
       assertThatThrownBy(() -> stale.decide(image, 0))
           .isInstanceOf(StaleBrokerEpochException.class);
     }
-    assertThat(decide(image, member(2)).answer())
+    assertThat(decide(image, member(2)).response())
         .extracting(Result::error)
         .containsExactly(Errors.INELIGIBLE_REPLICA);
-    assertThat(decide(image, member(1)).answer())
+    assertThat(decide(image, member(1)).response())
         .extracting(Result::error)
         .containsExactly(Errors.NONE);
     assertThat(
             decide(
                     image,
                     new Change(Partitions.TOPIC, 0, 5, 7, change(5, 7, "1").isr(), true, List.of()))
-                .answer())
+                .response())
         .extracting(Result::error)
         .containsExactly(Errors.INVALID_REQUEST);
   }
@@ -159,7 +159,7 @@ class AlterPartitionTest {
             new Change(Partitions.TOPIC, 1, 5, 7, good.isr(), false, List.of()),
             good,
             change(5, 7, "13"));
-    assertThat(decision.answer())
+    assertThat(decision.response())
         .extracting(Result::error)
         .containsExactly(
             Errors.UNKNOWN_TOPIC_ID,
@@ -178,8 +178,8 @@ class AlterPartitionTest {
     assertThat(Partitions.show(next)).isEqualTo("123 isr 1 led by 1");
     assertThat(Partitions.of(next).partitionEpoch()).isEqualTo(8);
     assertThat(Partitions.of(next).leaderEpoch()).isEqualTo(5);
-    assertThat(decision.answer().getFirst().state()).contains(Partitions.of(next));
-    assertThat(decide(next, change(5, 7, "12")).answer())
+    assertThat(decision.response().getFirst().state()).contains(Partitions.of(next));
+    assertThat(decide(next, change(5, 7, "12")).response())
         .extracting(Result::error)
         .containsExactly(Errors.INVALID_UPDATE_VERSION);
   }

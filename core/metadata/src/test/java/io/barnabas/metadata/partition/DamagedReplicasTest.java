@@ -32,7 +32,7 @@ class DamagedReplicasTest {
     var decision =
         new AssignReplicasToDirs(broker, 1, List.of(new Assignment(Partitions.TOPIC, 0, directory)))
             .decide(image, 0);
-    assertThat(decision.answer().getFirst().error()).isEqualTo(Errors.NONE);
+    assertThat(decision.response().getFirst().error()).isEqualTo(Errors.NONE);
     return image.apply(decision.records());
   }
 
@@ -113,7 +113,7 @@ class DamagedReplicasTest {
             List.of(new Member(1, 1), new Member(3, 1), new Member(2, 1)),
             false,
             List.of());
-    return new AlterPartition(1, 1, List.of(change)).decide(image, 0).answer().getFirst().error();
+    return new AlterPartition(1, 1, List.of(change)).decide(image, 0).response().getFirst().error();
   }
 
   @Test
@@ -151,7 +151,7 @@ class DamagedReplicasTest {
     var unclean =
         new ElectLeaders(ElectionType.UNCLEAN, Optional.empty(), Optional.empty()).decide(lost, 0);
 
-    assertThat(unclean.answer().getFirst().error()).isEqualTo(Errors.NONE);
+    assertThat(unclean.response().getFirst().error()).isEqualTo(Errors.NONE);
     assertThat(UncleanElections.among(unclean.records(), lost)).isOne();
     PartitionImage elected =
         ((MetadataRecord.PartitionChanged) unclean.records().getFirst()).state();

@@ -49,10 +49,10 @@ class ElectLeadersTest {
       Decision<List<Result>> decision =
           new ElectLeaders(type, which, Optional.empty()).decide(image, 0);
       if (which.isPresent() || error != Errors.ELECTION_NOT_NEEDED) {
-        assertThat(decision.answer()).hasSize(1);
-        assertThat(decision.answer().getFirst().error()).isEqualTo(error);
+        assertThat(decision.response()).hasSize(1);
+        assertThat(decision.response().getFirst().error()).isEqualTo(error);
       } else {
-        assertThat(decision.answer()).isEmpty();
+        assertThat(decision.response()).isEmpty();
       }
       assertThat(decision.records()).hasSize(error == Errors.NONE ? 1 : 0);
       assertThat(Partitions.show(image.apply(decision.records()))).isEqualTo(after);
@@ -66,7 +66,7 @@ class ElectLeadersTest {
     Decision<List<Result>> decision = electAfter(compared, 2);
 
     assertThat(decision.records()).isEmpty();
-    assertThat(decision.answer())
+    assertThat(decision.response())
         .extracting(Result::error)
         .containsExactly(Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE);
   }
@@ -110,7 +110,7 @@ class ElectLeadersTest {
     assertThat(
             new ElectLeaders(ElectionType.PREFERRED, Optional.of(which), Optional.empty())
                 .decide(image, 0)
-                .answer())
+                .response())
         .containsExactly(
             new Result(
                 which.get(0),
@@ -149,7 +149,7 @@ class ElectLeadersTest {
                     Causes.UNRECORDED)));
     var decision = new RestorePreferredLeaders(candidates).decide(image, 0);
     image = image.apply(decision.records());
-    assertThat(decision.answer()).isEqualTo(4);
+    assertThat(decision.response()).isEqualTo(4);
     assertThat(image.partition(Partitions.TOPIC, 2).orElseThrow().leader()).isEqualTo(1);
     assertThat(image.partition(Partitions.TOPIC, 5).orElseThrow())
         .isEqualTo(new PartitionImage(List.of(3, 1), List.of(1, 3), 3, 3, 3));
@@ -185,7 +185,7 @@ class ElectLeadersTest {
                         new Assignment(new Uuid(9, 9), 0, directory),
                         new Assignment(Partitions.TOPIC, 0, directory)))
                 .decide(image, 0)
-                .answer())
+                .response())
         .extracting(AssignReplicasToDirs.Result::error)
         .containsExactly(
             Errors.NOT_LEADER_OR_FOLLOWER,
@@ -198,7 +198,7 @@ class ElectLeadersTest {
     var decision =
         new AssignReplicasToDirs(1, 1, List.of(new Assignment(Partitions.TOPIC, 0, directory)))
             .decide(image, 0);
-    assertThat(decision.answer().getFirst().error()).isEqualTo(error);
+    assertThat(decision.response().getFirst().error()).isEqualTo(error);
     return image.apply(decision.records());
   }
 

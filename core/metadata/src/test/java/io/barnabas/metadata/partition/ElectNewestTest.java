@@ -38,7 +38,7 @@ class ElectNewestTest {
       ClusterImage image, int broker, int partitionEpoch, Set<Integer> restored) {
     Newest newest = new Newest(Partitions.TOPIC, 0, partitionEpoch, broker, 9);
     Decision<Integer> decision = new ElectNewest(restored, List.of(newest)).decide(image, 0);
-    assertThat(decision.answer()).isEqualTo(decision.records().size());
+    assertThat(decision.response()).isEqualTo(decision.records().size());
     return image.apply(decision.records());
   }
 

@@ -316,7 +316,7 @@ class ElectionsTest {
     var said =
         new AssignReplicasToDirs(1, 1, List.of(new Assignment(Partitions.TOPIC, 0, second)))
             .decide(registered, 0);
-    assertThat(said.answer().getFirst().error()).isEqualTo(Errors.NONE);
+    assertThat(said.response().getFirst().error()).isEqualTo(Errors.NONE);
     ClusterImage after = registered.apply(said.records());
     assertThat(Partitions.of(after).directoryOf(1)).isEqualTo(second);
     assertThat(Partitions.of(after).isr()).containsExactly(inSync);
@@ -387,7 +387,7 @@ class ElectionsTest {
         new BrokerHeartbeat(
                 broker, 1, 1, wantFence, wantShutDown, List.of(), Optional.empty(), List.of())
             .decide(image, 0);
-    return new Step(image.apply(decision.records()), decision.answer());
+    return new Step(image.apply(decision.records()), decision.response());
   }
 
   /** They grow by one with each change, and the leader's with each change of the leader. */

@@ -123,13 +123,13 @@ class FullDirectoriesTest {
         new ElectLeaders(ElectionType.PREFERRED, Optional.empty(), Optional.empty())
             .decide(image, 0);
     assertThat(elected.records()).isEmpty();
-    assertThat(elected.answer())
+    assertThat(elected.response())
         .extracting(ElectLeaders.Result::error)
         .containsExactly(Errors.PREFERRED_LEADER_NOT_AVAILABLE);
     ClusterImage room = full(image, 1);
     Decision<Integer> restored =
         new RestorePreferredLeaders(RestorePreferredLeaders.candidatesIn(room)).decide(room, 0);
-    assertThat(restored.answer()).isEqualTo(1);
+    assertThat(restored.response()).isEqualTo(1);
     assertThat(Partitions.show(room.apply(restored.records()))).isEqualTo(ALL_IN_SYNC);
   }
 
@@ -147,7 +147,7 @@ class FullDirectoriesTest {
             false,
             List.of());
     var decision = new AlterPartition(1, 1, List.of(change)).decide(image, 0);
-    assertThat(decision.answer())
+    assertThat(decision.response())
         .extracting(AlterPartition.Result::error)
         .containsExactly(Errors.NEW_LEADER_ELECTED);
     assertThat(Partitions.show(image.apply(decision.records()))).isEqualTo("123 isr 13 led by 3");

@@ -68,7 +68,7 @@ class GoneDirectoriesTest {
             .decide(image, 0);
     image = image.apply(said.records());
     assertThat(ImageCodec.decode(ImageCodec.encode(image))).isEqualTo(image);
-    return said.answer().getFirst().error();
+    return said.response().getFirst().error();
   }
 
   private void leads(boolean leads) {

@@ -83,7 +83,7 @@ class AlterClientQuotasTest {
       })
   void whatCanBe(String parts, String key, double value, String refusal) {
     Decision<List<EntityResult>> decision = decide(empty, set(parts, key, value));
-    EntityResult result = decision.answer().getFirst();
+    EntityResult result = decision.response().getFirst();
     if (refusal == null) {
       assertThat(result.error()).as(result.toString()).isEqualTo(Errors.NONE);
       assertThat(decision.records())
@@ -102,7 +102,7 @@ class AlterClientQuotasTest {
             entity("user=b"),
             List.of(new Op(PRODUCED, Optional.of(1.0)), new Op("nope", Optional.of(1.0))));
     Decision<List<EntityResult>> decision = decide(empty, half, set("user=a", PRODUCED, 1));
-    assertThat(decision.answer())
+    assertThat(decision.response())
         .extracting(EntityResult::error)
         .containsExactly(Errors.INVALID_REQUEST, Errors.NONE);
     assertThat(decision.records()).hasSize(1);
@@ -113,7 +113,7 @@ class AlterClientQuotasTest {
     Decision<List<EntityResult>> decision =
         decide(empty, set("user=a", PRODUCED, 1), set("user=a", "consumer_byte_rate", 1));
     assertThat(decision.records()).isEmpty();
-    assertThat(decision.answer())
+    assertThat(decision.response())
         .singleElement()
         .satisfies(result -> assertThat(result.error()).isEqualTo(Errors.INVALID_REQUEST));
   }

@@ -60,7 +60,7 @@ class AlterPartitionReassignmentsTest {
     Decision<List<Result>> decision =
         new AlterPartitionReassignments(List.of(targets), allowFactorChange).decide(image, 0);
     apply(decision.records());
-    return decision.answer();
+    return decision.response();
   }
 
   private void move(Integer... replicas) {
@@ -283,7 +283,7 @@ class AlterPartitionReassignmentsTest {
     Decision<List<Result>> decision =
         new AlterPartitionReassignments(targets, false).decide(image, 0);
     assertThat(decision.records()).hasSize(10_000);
-    assertThat(decision.answer())
+    assertThat(decision.response())
         .filteredOn(result -> result.error() == Errors.POLICY_VIOLATION)
         .hasSize(1);
   }

@@ -35,7 +35,7 @@ class ChangeTopicsTest {
 
   @Test
   void topicsAreDeletedByNameOrId() {
-    assertThat(delete(Named.byName("a"), Named.byId(idOfB)).answer())
+    assertThat(delete(Named.byName("a"), Named.byId(idOfB)).response())
         .containsExactly(
             new TopicResult(Optional.of("a"), idOfA, Errors.NONE, Optional.empty()),
             new TopicResult(Optional.of("b"), idOfB, Errors.NONE, Optional.empty()));
@@ -45,7 +45,7 @@ class ChangeTopicsTest {
 
   @Test
   void whatIsNotThereIsSaidByWhatItWasAskedBy() {
-    assertThat(delete(Named.byName("no"), Named.byId(UNKNOWN), Named.byName("a")).answer())
+    assertThat(delete(Named.byName("no"), Named.byId(UNKNOWN), Named.byName("a")).response())
         .extracting(TopicResult::name, TopicResult::id, TopicResult::error)
         .containsExactlyInAnyOrder(
             tuple(Optional.of("no"), Uuid.ZERO_UUID, Errors.UNKNOWN_TOPIC_OR_PARTITION),
@@ -73,15 +73,15 @@ class ChangeTopicsTest {
   void aTopicNamedInTwoWaysIsNotDeleted() {
     Decision<List<TopicResult>> decision = delete(Named.byName("a"), Named.byId(idOfA));
     isRefused(decision, "maps to an ID that was already supplied");
-    assertThat(decision.answer().getFirst().name()).contains("a");
-    assertThat(decision.answer().getFirst().id()).isEqualTo(idOfA);
+    assertThat(decision.response().getFirst().name()).contains("a");
+    assertThat(decision.response().getFirst().id()).isEqualTo(idOfA);
   }
 
   private static void isRefused(Decision<List<TopicResult>> decision, String message) {
     assertThat(decision.records()).isEmpty();
-    assertThat(decision.answer()).hasSize(1);
-    assertThat(decision.answer().getFirst().error()).isEqualTo(Errors.INVALID_REQUEST);
-    assertThat(decision.answer().getFirst().message())
+    assertThat(decision.response()).hasSize(1);
+    assertThat(decision.response().getFirst().error()).isEqualTo(Errors.INVALID_REQUEST);
+    assertThat(decision.response().getFirst().message())
         .hasValueSatisfying(text -> assertThat(text).contains(message));
   }
 
@@ -124,10 +124,10 @@ class ChangeTopicsTest {
   @MethodSource("noGrowth")
   void whatIsNoGrowthIsRefused(Growth growth, Errors error, String message) {
     Decision<List<CreatePartitions.TopicResult>> decision = grow(false, growth, grow("b", 4));
-    assertThat(decision.answer().getFirst().error()).isEqualTo(error);
-    assertThat(decision.answer().getFirst().message())
+    assertThat(decision.response().getFirst().error()).isEqualTo(error);
+    assertThat(decision.response().getFirst().message())
         .hasValueSatisfying(text -> assertThat(text).contains(message));
-    assertThat(decision.answer().getLast().error()).isEqualTo(Errors.NONE);
+    assertThat(decision.response().getLast().error()).isEqualTo(Errors.NONE);
     assertThat(decision.records()).hasSize(1);
   }
 
@@ -157,7 +157,7 @@ class ChangeTopicsTest {
   void aTopicGrownTwiceAtOnceDoesNotGrow() {
     Decision<List<CreatePartitions.TopicResult>> decision = grow(false, grow("a", 3), grow("a", 4));
     assertThat(decision.records()).isEmpty();
-    assertThat(decision.answer())
+    assertThat(decision.response())
         .containsExactly(
             new CreatePartitions.TopicResult(
                 "a", Errors.INVALID_REQUEST, Optional.of("Duplicate topic name.")));
@@ -176,14 +176,14 @@ class ChangeTopicsTest {
                 List.of(grow(TransactionTopic.NAME, 3)), false, PartitionQuota.UNLIMITED)
             .decide(used, 0);
     assertThat(decision.records()).isEmpty();
-    assertThat(decision.answer().getFirst().error()).isEqualTo(Errors.INVALID_PARTITIONS);
+    assertThat(decision.response().getFirst().error()).isEqualTo(Errors.INVALID_PARTITIONS);
   }
 
   @Test
   void validatingGrowsNothing() {
     Decision<List<CreatePartitions.TopicResult>> decision = grow(true, grow("a", 3));
     assertThat(decision.records()).isEmpty();
-    assertThat(decision.answer().getFirst().error()).isEqualTo(Errors.NONE);
+    assertThat(decision.response().getFirst().error()).isEqualTo(Errors.NONE);
   }
 
   private Decision<List<CreatePartitions.TopicResult>> grow(

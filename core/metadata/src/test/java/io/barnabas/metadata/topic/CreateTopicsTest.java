@@ -104,13 +104,13 @@ class CreateTopicsTest {
   @MethodSource("refusals")
   void whatCannotBeIsRefusedAndDoesNotSpoilTheOthers(NewTopic topic, Errors error, String message) {
     Decision<List<TopicResult>> decision = create(false, topic, topic("good", 1, 1));
-    TopicResult refused = decision.answer().getFirst();
+    TopicResult refused = decision.response().getFirst();
     assertThat(refused.name()).isEqualTo(topic.name());
     assertThat(refused.error()).isEqualTo(error);
     assertThat(refused.message()).hasValueSatisfying(text -> assertThat(text).contains(message));
     assertThat(refused.id()).isEmpty();
     assertThat(refused.configs()).isEmpty();
-    assertThat(decision.answer().getLast().error()).isEqualTo(Errors.NONE);
+    assertThat(decision.response().getLast().error()).isEqualTo(Errors.NONE);
     assertThat(image.apply(decision.records()).topicIds().keySet())
         .containsExactlyInAnyOrder("taken", "with.dot", "good");
   }
@@ -118,7 +118,7 @@ class CreateTopicsTest {
   @Test
   void aReasonThatRepeatsTheRequestIsCut() {
     TopicResult result =
-        create(false, topic("\uD83D\uDE00".repeat(8_000), 1, 1)).answer().getFirst();
+        create(false, topic("\uD83D\uDE00".repeat(8_000), 1, 1)).response().getFirst();
     assertThat(result.error()).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
     assertThat(result.message())
         .hasValueSatisfying(
@@ -134,7 +134,7 @@ class CreateTopicsTest {
   @Test
   void aValueOfNullIsNotADefault() {
     TopicResult refused =
-        create(false, withSetting("t", "retention.ms", Optional.empty())).answer().getFirst();
+        create(false, withSetting("t", "retention.ms", Optional.empty())).response().getFirst();
     assertThat(refused.error()).isEqualTo(Errors.INVALID_CONFIG);
     assertThat(refused.message())
         .contains("Null value not supported for topic configs: retention.ms");
@@ -145,7 +145,7 @@ class CreateTopicsTest {
     Decision<List<TopicResult>> decision =
         create(
             false, new NewTopic("t", -1, -1, List.of(), Map.of("segment.ms", Optional.of("77"))));
-    TopicResult created = decision.answer().getFirst();
+    TopicResult created = decision.response().getFirst();
     assertThat(created.partitions()).isEqualTo(2);
     assertThat(created.replicationFactor()).isEqualTo(1);
     assertThat(created.configs())
@@ -168,7 +168,7 @@ class CreateTopicsTest {
   void assignmentsAreFollowedInWhateverOrderTheyCome() {
     NewTopic assigned = new NewTopic("t", -1, -1, List.of(at(1, 3, 1), at(0, 2, 3)), Map.of());
     Decision<List<TopicResult>> decision = create(false, assigned);
-    assertThat(decision.answer().getFirst().replicationFactor()).isEqualTo(2);
+    assertThat(decision.response().getFirst().replicationFactor()).isEqualTo(2);
     assertThat(image.apply(decision.records()).topicByName("t").orElseThrow().partitions())
         .isEqualTo(
             Map.of(
@@ -180,15 +180,15 @@ class CreateTopicsTest {
   void aNameGivenTwiceIsRefusedOnce() {
     Decision<List<TopicResult>> decision =
         create(false, topic("twice", 1, 1), topic("once", 1, 1), topic("twice", 2, 1));
-    assertThat(decision.answer()).extracting(TopicResult::name).containsExactly("twice", "once");
-    assertThat(decision.answer())
+    assertThat(decision.response()).extracting(TopicResult::name).containsExactly("twice", "once");
+    assertThat(decision.response())
         .extracting(TopicResult::error)
         .containsExactly(Errors.INVALID_REQUEST, Errors.NONE);
   }
 
   @Test
   void namesOfOneRequestMayNotCollideEither() {
-    assertThat(create(false, topic("p.q", 1, 1), topic("p_q", 1, 1)).answer())
+    assertThat(create(false, topic("p.q", 1, 1), topic("p_q", 1, 1)).response())
         .extracting(TopicResult::error)
         .containsExactly(Errors.NONE, Errors.INVALID_TOPIC_EXCEPTION);
   }
@@ -198,7 +198,7 @@ class CreateTopicsTest {
     assertThat(create(false, topic("a", 6_000, 1), topic("b", 6_000, 1), topic("c", 4_000, 1)))
         .satisfies(
             decision -> {
-              assertThat(decision.answer())
+              assertThat(decision.response())
                   .extracting(TopicResult::error)
                   .containsExactly(Errors.NONE, Errors.POLICY_VIOLATION, Errors.NONE);
               assertThat(decision.records()).hasSize(10_002);
@@ -209,11 +209,11 @@ class CreateTopicsTest {
   void validatingChangesNothing() {
     Decision<List<TopicResult>> decision = create(true, topic("t", 3, 2), topic("taken", 1, 1));
     assertThat(decision.records()).isEmpty();
-    assertThat(decision.answer())
+    assertThat(decision.response())
         .extracting(TopicResult::error)
         .containsExactly(Errors.NONE, Errors.TOPIC_ALREADY_EXISTS);
-    assertThat(decision.answer().getFirst().partitions()).isEqualTo(3);
-    assertThat(decision.answer().getFirst().id()).isEmpty();
+    assertThat(decision.response().getFirst().partitions()).isEqualTo(3);
+    assertThat(decision.response().getFirst().id()).isEmpty();
   }
 
   @Test
@@ -231,7 +231,7 @@ class CreateTopicsTest {
                     drawn::next,
                     PartitionQuota.UNLIMITED)
                 .decide(image, 0)
-                .answer())
+                .response())
         .extracting(TopicResult::id)
         .containsExactly(Optional.of(free), Optional.of(new Uuid(6, 6)));
   }

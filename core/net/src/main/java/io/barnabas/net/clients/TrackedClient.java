@@ -149,7 +149,7 @@ public final class TrackedClient implements ClientActivity {
   }
 
   /** Counts a request that is neither a Produce nor a consumer's Fetch. */
-  public void answered() {
+  public void responded() {
     lock.lock();
     try {
       traffic.add(lastRequestNanos, REQUESTS, 1);
@@ -159,7 +159,7 @@ public final class TrackedClient implements ClientActivity {
   }
 
   /** Counts a Produce or a consumer's Fetch, with the parts of its time. */
-  public void answered(
+  public void responded(
       ApiKeys api, long localNanos, long waitNanos, long sendNanos, long throttleNanos) {
     lock.lock();
     try {

@@ -7,7 +7,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /** Requests on a new connection that no other thread uses yet, one at a time. */
 final class FirstRequests {
-  private static final int MAX_ANSWER_BYTES = 64 * 1024;
+  private static final int MAX_RESPONSE_BYTES = 64 * 1024;
 
   private FirstRequests() {}
 
@@ -19,7 +19,7 @@ final class FirstRequests {
   static ApiMessage ask(Connection open, Exchange exchange) throws IOException {
     open.write(exchange.frame());
     int bytes = read(open, Integer.BYTES).getInt();
-    if (bytes < Integer.BYTES || bytes > MAX_ANSWER_BYTES) {
+    if (bytes < Integer.BYTES || bytes > MAX_RESPONSE_BYTES) {
       throw new IOException("a response to %s of %s bytes".formatted(exchange, bytes));
     }
     ByteBuffer body = read(open, bytes);

@@ -23,8 +23,8 @@ public final class PeerVersions {
 
   private final Map<ApiKeys, Range> served = new EnumMap<>(ApiKeys.class);
 
-  private PeerVersions(ApiVersionsResponseData answer) {
-    for (ApiVersion each : answer.apiKeys()) {
+  private PeerVersions(ApiVersionsResponseData response) {
+    for (ApiVersion each : response.apiKeys()) {
       if (ApiKeys.hasId(each.apiKey())) {
         served.put(ApiKeys.forId(each.apiKey()), new Range(each.minVersion(), each.maxVersion()));
       }
@@ -41,12 +41,12 @@ public final class PeerVersions {
   static PeerVersions ask(Connection open, String purpose) throws IOException {
     Exchange exchange =
         Exchange.of(ApiKeys.API_VERSIONS, VERSION, purpose, new ApiVersionsRequestData());
-    ApiVersionsResponseData answer = (ApiVersionsResponseData) FirstRequests.ask(open, exchange);
-    if (answer.errorCode() != Errors.NONE.code()) {
+    ApiVersionsResponseData response = (ApiVersionsResponseData) FirstRequests.ask(open, exchange);
+    if (response.errorCode() != Errors.NONE.code()) {
       throw new IOException(
-          "it does not say which versions it serves: " + Errors.forCode(answer.errorCode()));
+          "it does not say which versions it serves: " + Errors.forCode(response.errorCode()));
     }
-    return new PeerVersions(answer);
+    return new PeerVersions(response);
   }
 
   /**

@@ -114,26 +114,26 @@ public final class SaslNetwork implements Network {
                   String.join(", ", begun.mechanisms())));
     }
     // All mechanisms of SaslUser begin with a token of the client.
-    SaslAuthenticateResponseData answer = send(open, client.evaluateChallenge(new byte[0]));
+    SaslAuthenticateResponseData response = send(open, client.evaluateChallenge(new byte[0]));
     while (!client.isComplete()) {
-      byte[] token = client.evaluateChallenge(answer.authBytes());
+      byte[] token = client.evaluateChallenge(response.authBytes());
       if (!client.isComplete()) {
-        answer = send(open, token);
+        response = send(open, token);
       }
     }
-    return answer.sessionLifetimeMs();
+    return response.sessionLifetimeMs();
   }
 
   private static SaslAuthenticateResponseData send(Connection open, byte[] token)
       throws IOException {
     SaslAuthenticateRequestData request = new SaslAuthenticateRequestData().setAuthBytes(token);
-    SaslAuthenticateResponseData answer =
+    SaslAuthenticateResponseData response =
         (SaslAuthenticateResponseData)
             FirstRequests.ask(
                 open, Exchange.of(ApiKeys.SASL_AUTHENTICATE, VERSION, CLIENT_ID, request));
-    if (answer.errorCode() != Errors.NONE.code()) {
-      throw new SaslException(String.valueOf(answer.errorMessage()));
+    if (response.errorCode() != Errors.NONE.code()) {
+      throw new SaslException(String.valueOf(response.errorMessage()));
     }
-    return answer;
+    return response;
   }
 }

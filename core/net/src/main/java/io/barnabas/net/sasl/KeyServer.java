@@ -55,11 +55,11 @@ final class KeyServer implements KeySource {
   private String read(HttpClient client) throws IOException, InterruptedException {
     HttpRequest request =
         HttpRequest.newBuilder(settings.address()).header("Accept", "application/json").build();
-    HttpResponse<InputStream> answer =
+    HttpResponse<InputStream> response =
         client.send(request, HttpResponse.BodyHandlers.ofInputStream());
-    try (InputStream body = answer.body()) {
-      if (answer.statusCode() != OK) {
-        throw new IOException("the server responds with the status " + answer.statusCode());
+    try (InputStream body = response.body()) {
+      if (response.statusCode() != OK) {
+        throw new IOException("the server responds with the status " + response.statusCode());
       }
       byte[] content = body.readNBytes(MAX_BYTES + 1);
       if (content.length > MAX_BYTES) {

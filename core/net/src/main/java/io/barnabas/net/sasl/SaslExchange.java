@@ -29,16 +29,16 @@ public final class SaslExchange {
    * @param requestBytes the length of the whole request
    * @return the token for the client, which may be empty
    */
-  public byte[] answer(byte[] token, int requestBytes) throws RefusedLoginException {
+  public byte[] respond(byte[] token, int requestBytes) throws RefusedLoginException {
     check.begin(requestBytes);
     try {
-      byte[] answer = server.evaluateResponse(token);
+      byte[] response = server.evaluateResponse(token);
       if (mechanism().equals(SaslServers.OAUTHBEARER) && !isComplete()) {
         // Fails at once. Otherwise the client would have to ask for the error, and some clients
         // hang up instead.
-        throw new SaslAuthenticationException(new String(answer, StandardCharsets.UTF_8));
+        throw new SaslAuthenticationException(new String(response, StandardCharsets.UTF_8));
       }
-      return answer == null ? new byte[0] : answer;
+      return response == null ? new byte[0] : response;
     } catch (SaslAuthenticationException e) {
       throw refused(String.valueOf(e.getMessage()), e);
     } catch (SaslException | RuntimeException e) {

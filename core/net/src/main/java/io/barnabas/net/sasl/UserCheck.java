@@ -33,7 +33,7 @@ final class UserCheck implements LoginCheck {
         case NameCallback name -> user = String.valueOf(name.getDefaultName());
         case PlainAuthenticateCallback plain ->
             plain.authenticated(isPassword(new String(plain.password())));
-        case ScramCredentialCallback scram -> answer(scram);
+        case ScramCredentialCallback scram -> respond(scram);
         default -> throw new UnsupportedCallbackException(callback);
       }
     }
@@ -66,7 +66,7 @@ final class UserCheck implements LoginCheck {
     return found;
   }
 
-  private void answer(ScramCredentialCallback asked) {
+  private void respond(ScramCredentialCallback asked) {
     if (asked
         instanceof
         org.apache.kafka.common.security.token.delegation.internals

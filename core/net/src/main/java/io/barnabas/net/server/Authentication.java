@@ -140,13 +140,13 @@ final class Authentication {
   }
 
   private void begin(SaslHandshakeRequestData request, PendingCall call) {
-    SaslHandshakeResponseData answer =
+    SaslHandshakeResponseData response =
         new SaslHandshakeResponseData().setMechanisms(servers.mechanisms());
     Optional<SaslExchange> begun = servers.begin(request.mechanism());
     if (begun.isEmpty()) {
       refuse(
           call,
-          answer.setErrorCode(Errors.UNSUPPORTED_SASL_MECHANISM.code()),
+          response.setErrorCode(Errors.UNSUPPORTED_SASL_MECHANISM.code()),
           "it asks for a SASL mechanism that is not enabled; this listener has "
               + String.join(" and ", servers.mechanisms()));
       return;
@@ -159,38 +159,38 @@ final class Authentication {
     }
     exchange = begun.get();
     bare = call.version() == 0;
-    call.answer(answer);
+    call.respond(response);
   }
 
   private void goOn(byte[] token, PendingCall call) {
-    SaslAuthenticateResponseData answer = new SaslAuthenticateResponseData();
+    SaslAuthenticateResponseData response = new SaslAuthenticateResponseData();
     SaslExchange current = exchange;
     if (current == null) {
-      call.answer(
-          answer
+      call.respond(
+          response
               .setErrorCode(Errors.ILLEGAL_SASL_STATE.code())
               .setErrorMessage("A SaslHandshake request must come before SaslAuthenticate"));
       return;
     }
     try {
-      byte[] reply = answer(current, token);
-      call.answer(
-          answer
+      byte[] reply = respond(current, token);
+      call.respond(
+          response
               .setAuthBytes(reply)
               .setSessionLifetimeMs(current.isComplete() ? current.sessionMs() : 0));
     } catch (RefusedLoginException e) {
       refuse(
           call,
-          answer
+          response
               .setErrorCode(Errors.SASL_AUTHENTICATION_FAILED.code())
               .setErrorMessage(e.getMessage()),
           sentence(e));
     }
   }
 
-  private void refuse(PendingCall call, ApiMessage answer, String reason) {
+  private void refuse(PendingCall call, ApiMessage response, String reason) {
     fail(reason);
-    call.answerAndClose(answer, reason);
+    call.respondAndClose(response, reason);
   }
 
   private void fail(String reason) {
@@ -208,28 +208,28 @@ final class Authentication {
    *
    * @return the answer, which has no response around it either
    */
-  byte[] answerBare(byte[] token) throws CloseException {
+  byte[] respondBare(byte[] token) throws CloseException {
     requestBytes = token.length;
     SaslExchange current = exchange;
     if (current == null) {
       throw new IllegalStateException("No authentication is in progress");
     }
     try {
-      return answer(current, token);
+      return respond(current, token);
     } catch (RefusedLoginException e) {
       fail(sentence(e));
       throw new CloseException(sentence(e));
     }
   }
 
-  private byte[] answer(SaslExchange current, byte[] token) throws RefusedLoginException {
+  private byte[] respond(SaslExchange current, byte[] token) throws RefusedLoginException {
     if (principal != null && !current.mechanism().equals(mechanism)) {
       throw refused(
           "SASL mechanism '%s' requested by client is not supported for re-authentication of"
               + " mechanism '%s'",
           current.mechanism(), mechanism);
     }
-    byte[] reply = longTokens.check(token.length, () -> current.answer(token, requestBytes));
+    byte[] reply = longTokens.check(token.length, () -> current.respond(token, requestBytes));
     if (current.isComplete()) {
       complete(current);
     }

@@ -48,7 +48,7 @@ final class ClientConnection {
   private final Connection connection;
   private final FrameReader frames;
   private final ResponseWriter writer;
-  private final ResponseQueue answers;
+  private final ResponseQueue responses;
   private final ReadPauses holds;
   private final Burst burst;
   private final WaitingMemory.Account memory;
@@ -79,20 +79,20 @@ final class ClientConnection {
     this.serving = serving;
     this.connection = connection;
     writer = new ResponseWriter(connection, shared.pool());
-    answers = new ResponseQueue(shared.world().threads().newMonitor(), writer, new Answering());
+    responses = new ResponseQueue(shared.world().threads().newMonitor(), writer, new Responding());
     holds = new ReadPauses(shared.world());
     burst = new Burst(this::tell);
     memory = shared.waiting().open(() -> end("it has waited longest, and the heap is scarce"));
     tracker = shared.clients().track();
     login = serving.newLogin(shared, this::credentialsRefused).orElse(null);
-    session = new Session(client, answers, holds, burst, shared.admission(), shared.counters());
+    session = new Session(client, responses, holds, burst, shared.admission(), shared.counters());
     frames =
         new FrameReader(
             connection,
             shared.memory(),
             shared.limits().maxRequestBytes(),
             this::beforeWaiting,
-            answers::isEnded);
+            responses::isEnded);
     if (login != null) {
       frames.expect(false, login.maxTokenBytes(), false);
     }
@@ -158,19 +158,19 @@ final class ClientConnection {
   void drain() {
     draining = true;
     holds.endPauses();
-    answers.drain();
+    responses.drain();
     endIfDrained();
   }
 
   private void endIfDrained() {
-    if (draining && !busy && answers.size() == 0) {
+    if (draining && !busy && responses.size() == 0) {
       end();
     }
   }
 
   /** Ends the connection; its threads return soon. Safe to repeat. */
   void end() {
-    List<Runnable> actions = answers.end();
+    List<Runnable> actions = responses.end();
     if (actions == null) {
       return;
     }
@@ -182,7 +182,7 @@ final class ClientConnection {
   }
 
   void end(String reason) {
-    if (answers.isEnded()) {
+    if (responses.isEnded()) {
       return;
     }
     if (login == null || !login.hasFailed()) {
@@ -247,13 +247,13 @@ final class ClientConnection {
   }
 
   /** The number of answers that are ready and wait for their turn. */
-  int waitingAnswers() {
-    return answers.count(state -> state == PendingCall.State.DONE);
+  int waitingResponses() {
+    return responses.count(state -> state == PendingCall.State.DONE);
   }
 
   /** Whether the client waits for this node's answer. */
   boolean isOwing() {
-    return answers.isOwing();
+    return responses.isOwing();
   }
 
   /** The request whose handler is running; null if none is. */
@@ -263,7 +263,7 @@ final class ClientConnection {
 
   /** See {@link ResponseQueue#writesWhilePinning}. */
   long writesWhilePinning() {
-    return answers.writesWhilePinning();
+    return responses.writesWhilePinning();
   }
 
   /** See {@link FrameReader#frameInWant}. */
@@ -307,12 +307,12 @@ final class ClientConnection {
       session = session.as(node.principal());
     }
     try {
-      while (!draining && !answers.isEnded() && frames.next()) {
+      while (!draining && !responses.isEnded() && frames.next()) {
         awaitRelease();
         busy = true;
         // The draining thread sets draining before it reads busy, and this thread sets busy before
         // it reads draining: at least one of them sees the other.
-        if (draining || answers.isEnded()) {
+        if (draining || responses.isEnded()) {
           break;
         }
         carryOut();
@@ -321,7 +321,7 @@ final class ClientConnection {
         }
       }
       if (draining) {
-        finishAnswers();
+        finishResponses();
       }
     } catch (MalformedRequestException e) {
       if (login == null || !login.hasFailed()) {
@@ -329,7 +329,7 @@ final class ClientConnection {
       }
       // The requests before the malformed one are answered, as if the client had sent them one at a
       // time.
-      finishAnswers();
+      finishResponses();
       end(e.reason());
     }
   }
@@ -339,14 +339,14 @@ final class ClientConnection {
     ByteBuffer frame = frames.bytes().duplicate().limit(frames.frameEnd());
     if (login != null) {
       if (login.takesBareToken()) {
-        answerBareToken(login, frame);
+        respondToBareToken(login, frame);
         return;
       }
       login.check(frame);
     }
     if (connection instanceof NodeConnection node && NodeConnection.isHandOver(frame)) {
-      answers.flush();
-      answers.awaitEmpty();
+      responses.flush();
+      responses.awaitEmpty();
       node.handOver(client(), frame);
       end();
       return;
@@ -373,13 +373,13 @@ final class ClientConnection {
     boolean inUse = handled && holds.areBytesInUse();
     try {
       if (!handled) {
-        finishAnswers();
+        finishResponses();
         end();
       } else if (!inUse) {
         frames.handled();
       }
     } finally {
-      answers.handled(incoming.call());
+      responses.handled(incoming.call());
     }
     if (inUse) {
       beforeWaiting();
@@ -425,19 +425,19 @@ final class ClientConnection {
         isLoggedIn());
   }
 
-  private void answerBareToken(Authentication open, ByteBuffer frame)
+  private void respondToBareToken(Authentication open, ByteBuffer frame)
       throws IOException, CloseException {
     byte[] token = new byte[frame.remaining()];
     frame.get(token);
-    byte[] answer = open.answerBare(token);
+    byte[] response = open.respondBare(token);
     frames.handled();
     adopt(open);
-    answers.flush();
-    answers.awaitEmpty();
+    responses.flush();
+    responses.awaitEmpty();
     connection.write(
-        ByteBuffer.allocate(Integer.BYTES + answer.length)
-            .putInt(answer.length)
-            .put(answer)
+        ByteBuffer.allocate(Integer.BYTES + response.length)
+            .putInt(response.length)
+            .put(response)
             .flip());
   }
 
@@ -467,7 +467,7 @@ final class ClientConnection {
     shared.counters().refused(call.api());
     ByteBuffer request = frames.bytes().duplicate().limit(frames.frameEnd());
     ErrorResponses.of(request, error)
-        .ifPresentOrElse(call::answer, () -> call.close(error.message()));
+        .ifPresentOrElse(call::respond, () -> call.close(error.message()));
     return true;
   }
 
@@ -489,17 +489,17 @@ final class ClientConnection {
   }
 
   /** Stops reading, then waits until all answers are sent. */
-  private void finishAnswers() throws IOException {
+  private void finishResponses() throws IOException {
     burst.end();
-    answers.flush();
+    responses.flush();
     holds.await();
     frames.close();
-    answers.awaitEmpty();
+    responses.awaitEmpty();
   }
 
   private void beforeWaiting() throws IOException {
     burst.end();
-    answers.flush();
+    responses.flush();
     busy = false;
     endIfDrained();
   }
@@ -510,9 +510,9 @@ final class ClientConnection {
     void run() throws IOException, CloseException;
   }
 
-  private void write(Writing answers) {
+  private void write(Writing responses) {
     try {
-      answers.run();
+      responses.run();
     } catch (CloseException e) {
       end(e.reason());
     } catch (IOException e) {
@@ -528,7 +528,7 @@ final class ClientConnection {
   }
 
   private void broken(IOException e) {
-    if (answers.isEnded()) {
+    if (responses.isEnded()) {
       return;
     }
     switch (e) {
@@ -552,10 +552,10 @@ final class ClientConnection {
   }
 
   /** The answer queue's access to this connection. */
-  private final class Answering implements ResponseQueue.Owner {
+  private final class Responding implements ResponseQueue.Owner {
     @Override
     public void startWriter() {
-      start("net-write-", () -> write(answers::writeLoop));
+      start("net-write-", () -> write(responses::writeLoop));
     }
 
     @Override
@@ -566,7 +566,7 @@ final class ClientConnection {
     @Override
     public void guestWrites(PendingCall call) {
       try {
-        runWithin(() -> write(() -> answers.writeAsGuest(call)));
+        runWithin(() -> write(() -> responses.writeAsGuest(call)));
       } finally {
         leave();
       }

@@ -259,8 +259,8 @@ public final class ClientServer implements Closeable {
   }
 
   /** The number of answers that are ready and wait for their turn, in all connections. */
-  public int waitingAnswers() {
-    return open().stream().mapToInt(ClientConnection::waitingAnswers).sum();
+  public int waitingResponses() {
+    return open().stream().mapToInt(ClientConnection::waitingResponses).sum();
   }
 
   public long usedBufferBytes() {

@@ -191,7 +191,7 @@ final class PendingCall implements Call {
     Optional<MemoryFile> pinned = ResponseRecords.pinnedFile(message);
     pinsCache = pinned.isPresent();
     if (pinsCache) {
-      session.answers().pin(pinned.orElseThrow());
+      session.responses().pin(pinned.orElseThrow());
     }
     closeReason = reasonToClose;
     onDisconnect = null;
@@ -274,7 +274,7 @@ final class PendingCall implements Call {
 
   /** Writes the response, if there is one, and releases its stored records. */
   void writeTo(ResponseWriter writer) throws IOException {
-    long beganNanos = answered();
+    long beganNanos = responded();
     long writesBefore = writer.writesSeen();
     try {
       if (response != null) {
@@ -295,21 +295,21 @@ final class PendingCall implements Call {
       return;
     }
     if (api != ApiKeys.PRODUCE && (api != ApiKeys.FETCH || isOfFollower)) {
-      tracked.answered();
+      tracked.responded();
       return;
     }
     long workNanos = readyNanos - receivedNanos;
     long handlerNanos = handledNanos - receivedNanos;
     long localNanos = handlerNanos == 0 ? workNanos : Math.min(handlerNanos, workNanos);
     long waitNanos = beganNanos - receivedNanos - localNanos;
-    tracked.answered(api, localNanos, waitNanos, sentNanos - beganNanos, throttleNanos);
+    tracked.responded(api, localNanos, waitNanos, sentNanos - beganNanos, throttleNanos);
   }
 
   void releaseRecords() {
     ResponseRecords.close(response);
     if (pinsCache) {
       pinsCache = false;
-      session.answers().unpin();
+      session.responses().unpin();
     }
   }
 
@@ -326,9 +326,9 @@ final class PendingCall implements Call {
    *
    * @return the time
    */
-  private long answered() {
+  private long responded() {
     long nowNanos =
-        session.counters().answered(api, isOfFollower, receivedNanos, handledNanos, readyNanos);
+        session.counters().responded(api, isOfFollower, receivedNanos, handledNanos, readyNanos);
     if (response != null) {
       session.counters().countErrors(api, response, activity());
     }
@@ -385,15 +385,15 @@ final class PendingCall implements Call {
   }
 
   @Override
-  public void answer(ApiMessage message) {
+  public void respond(ApiMessage message) {
     leave();
-    session.answers().done(this, message, null);
+    session.responses().done(this, message, null);
   }
 
   @Override
-  public void answerHere(ApiMessage message) {
+  public void respondHere(ApiMessage message) {
     leave();
-    session.answers().answerHere(this, message);
+    session.responses().respondHere(this, message);
   }
 
   @Override
@@ -402,27 +402,27 @@ final class PendingCall implements Call {
   }
 
   @Override
-  public void answerNothing() {
+  public void respondNothing() {
     leave();
-    session.answers().done(this, null, null);
+    session.responses().done(this, null, null);
   }
 
   @Override
   public void close(String reason) {
     leave();
-    session.answers().done(this, null, reason);
+    session.responses().done(this, null, reason);
   }
 
-  void answerAndClose(ApiMessage message, String reason) {
+  void respondAndClose(ApiMessage message, String reason) {
     leave();
-    session.answers().done(this, message, reason);
+    session.responses().done(this, message, reason);
   }
 
   @Override
   public void onDisconnect(Runnable action) {
     // A handler that hears of the disconnect need not answer.
     session
-        .answers()
+        .responses()
         .onDisconnect(
             this,
             () -> {
@@ -433,7 +433,7 @@ final class PendingCall implements Call {
 
   @Override
   public void onDrain(Runnable action) {
-    session.answers().onDrain(this, action);
+    session.responses().onDrain(this, action);
   }
 
   @Override

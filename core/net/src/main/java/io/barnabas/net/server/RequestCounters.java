@@ -104,8 +104,8 @@ final class RequestCounters {
     of(api).refused.increment();
   }
 
-  void countErrors(ApiKeys api, ApiMessage answer, ClientActivity client) {
-    of(api).errors.count(answer, client);
+  void countErrors(ApiKeys api, ApiMessage response, ClientActivity client) {
+    of(api).errors.count(response, client);
   }
 
   long nanoTime() {
@@ -119,7 +119,7 @@ final class RequestCounters {
    * @param readyNanos when the handler gave the answer
    * @return the time
    */
-  long answered(
+  long responded(
       ApiKeys api, boolean isOfFollower, long receivedNanos, long handledNanos, long readyNanos) {
     long now = nanoTime();
     long nanos = now - receivedNanos;

@@ -80,9 +80,10 @@ final class RequestDispatcher {
       int correlationId = frame.getInt(start + Integer.BYTES);
       frame.position(start + CLIENT_ID_LENGTH_AT);
       String clientId = readClientId(frame);
-      short answered = served ? version : 0;
+      short responded = served ? version : 0;
       PendingCall call =
-          new PendingCall(session, handler.api(), answered, correlationId, clientId, receivedNanos);
+          new PendingCall(
+              session, handler.api(), responded, correlationId, clientId, receivedNanos);
       if (!served) {
         return new UnknownVersion(handler, call);
       }
@@ -167,7 +168,7 @@ final class RequestDispatcher {
               .setApiKey(handler.api().id)
               .setMinVersion(handler.oldestVersion())
               .setMaxVersion(handler.newestVersion()));
-      call.answer(
+      call.respond(
           new ApiVersionsResponseData()
               .setErrorCode(Errors.UNSUPPORTED_VERSION.code())
               .setApiKeys(served));

@@ -52,18 +52,18 @@ final class ResponseErrors {
     this.api = api;
   }
 
-  void count(ApiMessage answer, ClientActivity client) {
-    if (api == ApiKeys.PRODUCE && answer instanceof ProduceResponseData produce) {
+  void count(ApiMessage response, ClientActivity client) {
+    if (api == ApiKeys.PRODUCE && response instanceof ProduceResponseData produce) {
       countOfProduce(produce);
-    } else if (api == ApiKeys.FETCH && answer instanceof FetchResponseData fetch) {
+    } else if (api == ApiKeys.FETCH && response instanceof FetchResponseData fetch) {
       countOfFetch(fetch);
     } else {
-      countWithin(answer, api == ApiKeys.API_VERSIONS ? ClientActivity.NONE : client);
+      countWithin(response, api == ApiKeys.API_VERSIONS ? ClientActivity.NONE : client);
     }
   }
 
-  private void countOfProduce(ProduceResponseData answer) {
-    for (var topic : answer.responses()) {
+  private void countOfProduce(ProduceResponseData response) {
+    for (var topic : response.responses()) {
       var partitions = topic.partitionResponses();
       for (int i = 0; i < partitions.size(); i++) {
         countCode(partitions.get(i).errorCode());
@@ -71,10 +71,10 @@ final class ResponseErrors {
     }
   }
 
-  private void countOfFetch(FetchResponseData answer) {
-    countCode(answer.errorCode());
-    for (int topic = 0; topic < answer.responses().size(); topic++) {
-      var partitions = answer.responses().get(topic).partitions();
+  private void countOfFetch(FetchResponseData response) {
+    countCode(response.errorCode());
+    for (int topic = 0; topic < response.responses().size(); topic++) {
+      var partitions = response.responses().get(topic).partitions();
       for (int i = 0; i < partitions.size(); i++) {
         countCode(partitions.get(i).errorCode());
       }

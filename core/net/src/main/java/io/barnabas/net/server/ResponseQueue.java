@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The answers of one connection, in the order of their requests. The reading thread writes an
  * answer that is ready at once if the queue is empty. The writing thread writes all others; it
- * starts with the first call that is queued. {@link Call#answerHere} lets a third thread write the
+ * starts with the first call that is queued. {@link Call#respondHere} lets a third thread write the
  * oldest answer. Thread-safe.
  *
  * <p>A call begins as OPEN. Only the thread that makes it TAKEN writes its answer.
@@ -112,8 +112,8 @@ final class ResponseQueue {
     ResponseRecords.close(response);
   }
 
-  /** See {@link Call#answerHere}. */
-  void answerHere(PendingCall call, ApiMessage response) {
+  /** See {@link Call#respondHere}. */
+  void respondHere(PendingCall call, ApiMessage response) {
     boolean here;
     monitor.lock();
     try {

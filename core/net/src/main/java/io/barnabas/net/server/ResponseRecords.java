@@ -15,12 +15,12 @@ public final class ResponseRecords {
   private ResponseRecords() {}
 
   /** Closes the stored records of an answer that was sent or will never be sent. */
-  public static void close(@Nullable ApiMessage answer) {
-    if (answer instanceof FetchResponseData fetch) {
+  public static void close(@Nullable ApiMessage response) {
+    if (response instanceof FetchResponseData fetch) {
       for (var topic : fetch.responses()) {
         topic.partitions().forEach(partition -> close(partition.records()));
       }
-    } else if (answer instanceof ShareFetchResponseData fetch) {
+    } else if (response instanceof ShareFetchResponseData fetch) {
       for (var topic : fetch.responses()) {
         topic.partitions().forEach(partition -> close(partition.records()));
       }
@@ -34,15 +34,15 @@ public final class ResponseRecords {
   }
 
   /** One of the files that a response keeps in the cache of tiered storage until it is closed. */
-  static Optional<MemoryFile> pinnedFile(@Nullable ApiMessage answer) {
+  static Optional<MemoryFile> pinnedFile(@Nullable ApiMessage response) {
     Optional<MemoryFile> found = Optional.empty();
-    if (answer instanceof FetchResponseData fetch) {
+    if (response instanceof FetchResponseData fetch) {
       for (var topic : fetch.responses()) {
         for (var partition : topic.partitions()) {
           found = found.isPresent() ? found : cachedFile(partition.records());
         }
       }
-    } else if (answer instanceof ShareFetchResponseData fetch) {
+    } else if (response instanceof ShareFetchResponseData fetch) {
       for (var topic : fetch.responses()) {
         for (var partition : topic.partitions()) {
           found = found.isPresent() ? found : cachedFile(partition.records());

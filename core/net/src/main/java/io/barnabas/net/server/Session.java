@@ -13,7 +13,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
  */
 record Session(
     Client client,
-    ResponseQueue answers,
+    ResponseQueue responses,
     ReadPauses holds,
     Burst burst,
     Admission admission,
@@ -21,16 +21,16 @@ record Session(
 
   /** The same session with the client's proven identity. */
   Session as(KafkaPrincipal principal) {
-    return new Session(client.as(principal), answers, holds, burst, admission, counters);
+    return new Session(client.as(principal), responses, holds, burst, admission, counters);
   }
 
   /** The same session after the client has given its id. */
   Session named(String clientId) {
-    return new Session(client.named(clientId), answers, holds, burst, admission, counters);
+    return new Session(client.named(clientId), responses, holds, burst, admission, counters);
   }
 
   /** The same session after the client has named its library. */
   Session with(ClientSoftware software) {
-    return new Session(client.with(software), answers, holds, burst, admission, counters);
+    return new Session(client.with(software), responses, holds, burst, admission, counters);
   }
 }

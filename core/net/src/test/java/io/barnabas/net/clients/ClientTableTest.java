@@ -107,7 +107,7 @@ class ClientTableTest {
       row.produced("in", 100);
       row.fetched("out", 3, i, 50, false);
       row.waited(1, 3);
-      row.answered(ApiKeys.PRODUCE, 1_000_000, 8_000_000, 0, 0);
+      row.responded(ApiKeys.PRODUCE, 1_000_000, 8_000_000, 0, 0);
       nowMs += 100;
     }
     assertThat(only().rates().requestsPerSecond()).isCloseTo(10, within(0.1));

@@ -27,7 +27,7 @@ final class FakePeer {
   /** Answers one request. */
   @FunctionalInterface
   interface Script {
-    void answer(FakePeer peer, Connection connection, RequestHeader header, String asked)
+    void respond(FakePeer peer, Connection connection, RequestHeader header, String asked)
         throws IOException;
   }
 
@@ -87,7 +87,7 @@ final class FakePeer {
             new MetadataRequestData(new ByteBufferAccessor(frame), header.apiVersion());
         String asked = request.topics().getFirst().name();
         received.add(asked);
-        script.answer(this, connection, header, asked);
+        script.respond(this, connection, header, asked);
       }
     } catch (IOException e) {
       connection.close();
@@ -116,11 +116,11 @@ final class FakePeer {
   }
 
   private ApiVersionsResponseData versions() {
-    ApiVersionsResponseData answer = new ApiVersionsResponseData();
-    answer
+    ApiVersionsResponseData response = new ApiVersionsResponseData();
+    response
         .apiKeys()
         .add(new ApiVersion().setApiKey(ApiKeys.METADATA.id).setMaxVersion(newestVersion));
-    return answer;
+    return response;
   }
 
   static ByteBuffer reply(RequestHeader header, String asked) {

@@ -24,7 +24,7 @@ class KeyServerTest {
         TimeUnit.MINUTES.toNanos(10));
   }
 
-  private static void answer(HttpServer server, String path, int status, int bytes) {
+  private static void respond(HttpServer server, String path, int status, int bytes) {
     server.createContext(
         path,
         exchange -> {
@@ -38,9 +38,9 @@ class KeyServerTest {
   void itsAnswersAreReadUpToABound() throws Exception {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    answer(server, "/keys", 200, KeySource.MAX_BYTES);
-    answer(server, "/long", 200, KeySource.MAX_BYTES + 1);
-    answer(server, "/gone", 404, 1);
+    respond(server, "/keys", 200, KeySource.MAX_BYTES);
+    respond(server, "/long", 200, KeySource.MAX_BYTES + 1);
+    respond(server, "/gone", 404, 1);
     server.start();
     try {
       assertThat(at(server, "/keys").read()).hasSize(KeySource.MAX_BYTES);

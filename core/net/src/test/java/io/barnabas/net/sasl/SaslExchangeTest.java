@@ -26,10 +26,10 @@ class SaslExchangeTest {
             .begin("SCRAM-SHA-256")
             .orElseThrow();
     byte[] greeting = ("n,,n=alice,r=" + NONCE).getBytes(UTF_8);
-    String first = new String(exchange.answer(greeting, greeting.length), UTF_8);
+    String first = new String(exchange.respond(greeting, greeting.length), UTF_8);
     String nonce = first.substring("r=".length(), first.indexOf(','));
     String last = "c=biws,r=%s%s,p=bm8gcHJvb2Y=".formatted(NONCE, nonce);
-    assertThatThrownBy(() -> exchange.answer(last.getBytes(UTF_8), last.length()))
+    assertThatThrownBy(() -> exchange.respond(last.getBytes(UTF_8), last.length()))
         .isInstanceOfSatisfying(
             RefusedLoginException.class,
             refusal -> assertThat(refusal.reason()).contains("as librdkafka has before 2.6.1"));

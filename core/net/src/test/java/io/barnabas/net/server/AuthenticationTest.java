@@ -128,15 +128,15 @@ class AuthenticationTest {
   }
 
   private static TestHandler<ApiVersionsRequestData> versions() {
-    ApiVersionsResponseData answer = new ApiVersionsResponseData();
-    answer
+    ApiVersionsResponseData response = new ApiVersionsResponseData();
+    response
         .apiKeys()
         .add(
             new ApiVersionsResponseData.ApiVersion()
                 .setApiKey(ApiKeys.LIST_GROUPS.id)
                 .setMaxVersion((short) 0));
     return new TestHandler<>(
-        ApiKeys.API_VERSIONS, 0, 0, (request, call) -> call.answer(answer.duplicate()));
+        ApiKeys.API_VERSIONS, 0, 0, (request, call) -> call.respond(response.duplicate()));
   }
 
   /** A listener without SASL answers these requests; here the login does. */
@@ -152,7 +152,7 @@ class AuthenticationTest {
         0,
         (request, call) -> {
           served.add(call.client().principal().toString());
-          var _ = goOn.thenRun(() -> call.answer(new ListGroupsResponseData()));
+          var _ = goOn.thenRun(() -> call.respond(new ListGroupsResponseData()));
         });
   }
 
@@ -175,7 +175,7 @@ class AuthenticationTest {
   }
 
   /** The correlation id of the next answer. */
-  private static int answered(Connection connection) throws IOException {
+  private static int responded(Connection connection) throws IOException {
     return receive(connection, receive(connection, Integer.BYTES).getInt()).getInt();
   }
 
@@ -186,7 +186,7 @@ class AuthenticationTest {
         server -> {
           try (Connection connection = logIn(mechanism, "alice", PASSWORD.value())) {
             connection.write(listGroups(7));
-            assertThat(answered(connection)).isEqualTo(7);
+            assertThat(responded(connection)).isEqualTo(7);
           }
         });
     assertThat(served).containsExactly("User:alice");
@@ -251,9 +251,9 @@ class AuthenticationTest {
         server -> {
           try (TestClient client = new TestClient(world, SERVER)) {
             client.send(handshake("GSSAPI", 1));
-            ByteBuffer answer = client.receive().position(Integer.BYTES);
+            ByteBuffer response = client.receive().position(Integer.BYTES);
             SaslHandshakeResponseData refusal =
-                new SaslHandshakeResponseData(TestClient.body(answer), (short) 1);
+                new SaslHandshakeResponseData(TestClient.body(response), (short) 1);
             assertThat(refusal.errorCode()).isEqualTo(Errors.UNSUPPORTED_SASL_MECHANISM.code());
             assertThat(refusal.mechanisms()).contains("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512");
             assertThat(client.isClosedByServer()).isTrue();
@@ -305,7 +305,7 @@ class AuthenticationTest {
             world.threads().sleep(20 * SECOND_NANOS);
             assertThat(server.connectionCount()).isEqualTo(1);
             connection.write(listGroups(1));
-            assertThat(answered(connection)).isEqualTo(1);
+            assertThat(responded(connection)).isEqualTo(1);
           }
           clients.forEach(TestClient::close);
         });
@@ -327,7 +327,7 @@ class AuthenticationTest {
             ByteBuffer padded = ByteBuffer.allocate(40_000).put(request).clear();
             long began = world.clock().nanoTime();
             connection.write(padded.putInt(0, padded.capacity() - Integer.BYTES));
-            assertThat(answered(connection)).isEqualTo(1);
+            assertThat(responded(connection)).isEqualTo(1);
             assertThat(world.clock().nanoTime() - began).isLessThan(SECOND_NANOS / 10);
           }
           strangers.forEach(TestClient::close);
@@ -349,7 +349,7 @@ class AuthenticationTest {
             }
             world.threads().sleep(15 * SECOND_NANOS);
             connection.write(padded.limit(padded.capacity()));
-            assertThat(answered(connection)).isEqualTo(1);
+            assertThat(responded(connection)).isEqualTo(1);
           }
           strangers.forEach(TestClient::close);
         });
@@ -401,9 +401,9 @@ class AuthenticationTest {
             (short) 1,
             9,
             new SaslAuthenticateRequestData().setAuthBytes(token)));
-    ByteBuffer answer = client.receive();
-    assertThat(answer.getInt()).isEqualTo(9);
-    return new SaslAuthenticateResponseData(TestClient.body(answer), (short) 1);
+    ByteBuffer response = client.receive();
+    assertThat(response.getInt()).isEqualTo(9);
+    return new SaslAuthenticateResponseData(TestClient.body(response), (short) 1);
   }
 
   @Test

@@ -94,14 +94,15 @@ class BurstTest {
           events.append('!');
           machine
               .clock()
-              .schedule(ROUND_MS * MILLISECOND_NANOS, () -> call.answer(new ProduceResponseData()));
+              .schedule(
+                  ROUND_MS * MILLISECOND_NANOS, () -> call.respond(new ProduceResponseData()));
         });
     inHandler.accept(call);
   }
 
   private void handleMetadata(MetadataRequestData unused, Call call) {
     events.append('M');
-    call.answer(new MetadataResponseData());
+    call.respond(new MetadataResponseData());
   }
 
   private static ByteBuffer produce() {
@@ -198,7 +199,7 @@ class BurstTest {
 
   @Test
   void aBurstOfRequestsWithoutResponsesIsLimitedToo() {
-    inHandler = Call::answerNothing;
+    inHandler = Call::respondNothing;
     int most = ResponseQueue.MAX_WAITING;
 
     assertThat(eventsOf(produces(most + 1))).isEqualTo("P".repeat(most) + "!".repeat(most) + "P!");

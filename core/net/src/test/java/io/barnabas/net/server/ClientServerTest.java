@@ -62,15 +62,15 @@ class ClientServerTest {
   }
 
   private static void echo(MetadataRequestData request, Call call) {
-    MetadataResponseData answer = new MetadataResponseData().setClusterId(call.clientId());
+    MetadataResponseData response = new MetadataResponseData().setClusterId(call.clientId());
     request
         .topics()
         .forEach(
             topic ->
-                answer
+                response
                     .topics()
                     .add(new MetadataResponseData.MetadataResponseTopic().setName(topic.name())));
-    call.answer(answer);
+    call.respond(response);
   }
 
   private ClientServer start(ApiHandler<?>... handlers) throws IOException {
@@ -102,10 +102,10 @@ class ClientServerTest {
     return TestClient.frame(ApiKeys.METADATA, METADATA_VERSION, correlationId, request);
   }
 
-  private static MetadataResponseData metadataAnswer(ByteBuffer answer, int correlationId) {
-    assertThat(answer.getInt()).isEqualTo(correlationId);
-    assertThat(answer.get()).as("no tagged fields").isZero();
-    return new MetadataResponseData(TestClient.body(answer), METADATA_VERSION);
+  private static MetadataResponseData metadataAnswer(ByteBuffer response, int correlationId) {
+    assertThat(response.getInt()).isEqualTo(correlationId);
+    assertThat(response.get()).as("no tagged fields").isZero();
+    return new MetadataResponseData(TestClient.body(response), METADATA_VERSION);
   }
 
   /** Requests for either topic are handled until the test releases them. */
@@ -316,14 +316,14 @@ class ClientServerTest {
                   .setClientSoftwareVersion("1"));
       frame.putShort(6, (short) 99);
       client.send(frame);
-      ByteBuffer answer = client.receive();
-      assertThat(answer.getInt()).isEqualTo(7);
+      ByteBuffer response = client.receive();
+      assertThat(response.getInt()).isEqualTo(7);
       ApiVersionsResponseData data =
-          new ApiVersionsResponseData(TestClient.body(answer), (short) 0);
+          new ApiVersionsResponseData(TestClient.body(response), (short) 0);
       assertThat(data.errorCode()).isEqualTo(Errors.UNSUPPORTED_VERSION.code());
       assertThat(data.apiKeys()).hasSize(1);
       assertThat(data.apiKeys().find(ApiKeys.API_VERSIONS.id).maxVersion()).isEqualTo((short) 4);
-      assertThat(answer.hasRemaining()).isFalse();
+      assertThat(response.hasRemaining()).isFalse();
     }
   }
 

@@ -101,7 +101,7 @@ class ConnectionEndsTest {
 
   private void metadata(MetadataRequestData request, Call call) {
     handled.incrementAndGet();
-    call.answer(new MetadataResponseData().setControllerId(request.topics().size()));
+    call.respond(new MetadataResponseData().setControllerId(request.topics().size()));
   }
 
   private void alterPartition(AlterPartitionRequestData request, Call call) {
@@ -113,7 +113,7 @@ class ConnectionEndsTest {
   private void produce(ProduceRequestData request, Call call) {
     handled.incrementAndGet();
     if (request.acks() == 1) {
-      call.answer(new ProduceResponseData());
+      call.respond(new ProduceResponseData());
     }
   }
 
@@ -145,16 +145,16 @@ class ConnectionEndsTest {
     return TestClient.frame(ApiKeys.FETCH, (short) 4, 2, new FetchRequestData().setReplicaId(-1));
   }
 
-  private static FetchResponseData answer(Runnable release) {
+  private static FetchResponseData respond(Runnable release) {
     var topic = new FetchResponseData.FetchableTopicResponse().setTopic("t");
     topic
         .partitions()
         .add(
             new FetchResponseData.PartitionData()
                 .setRecords(new StoredRecords(List.of(), 0, release)));
-    FetchResponseData answer = new FetchResponseData();
-    answer.responses().add(topic);
-    return answer;
+    FetchResponseData response = new FetchResponseData();
+    response.responses().add(topic);
+    return response;
   }
 
   @Test
@@ -169,7 +169,7 @@ class ConnectionEndsTest {
     assertThat(handled).hasValue(2);
     assertThat(fetchesDisconnected).hasValue(1);
     AtomicInteger released = new AtomicInteger();
-    Objects.requireNonNull(fetch.get()).answer(answer(released::incrementAndGet));
+    Objects.requireNonNull(fetch.get()).respond(respond(released::incrementAndGet));
     assertThat(released).as("an answer that comes too late").hasValue(1);
   }
 
@@ -179,7 +179,7 @@ class ConnectionEndsTest {
     AtomicInteger released = new AtomicInteger();
     script.writing =
         () -> {
-          Objects.requireNonNull(fetch.get()).answer(answer(released::incrementAndGet));
+          Objects.requireNonNull(fetch.get()).respond(respond(released::incrementAndGet));
           throw new IOException("broken, as the test wants");
         };
     connection(script).start(ConnectionThrottle.Entry.AT_ONCE);
@@ -263,7 +263,7 @@ class ConnectionEndsTest {
     while (fetchesDrained.get() == 0) {
       Thread.onSpinWait();
     }
-    Objects.requireNonNull(fetch.get()).answer(answer(() -> {}));
+    Objects.requireNonNull(fetch.get()).respond(respond(() -> {}));
   }
 
   @Test

@@ -88,7 +88,7 @@ class ConnectionThrottleTest {
     return Map.of(
         ApiKeys.METADATA,
         new TestHandler<MetadataRequestData>(
-            ApiKeys.METADATA, 4, 12, (request, call) -> call.answer(new MetadataResponseData())));
+            ApiKeys.METADATA, 4, 12, (request, call) -> call.respond(new MetadataResponseData())));
   }
 
   private TestClient atController(String host) throws IOException {

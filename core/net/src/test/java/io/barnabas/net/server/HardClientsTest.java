@@ -97,20 +97,20 @@ class HardClientsTest {
     } else if (topic.equals("memory")) {
       throw new OutOfMemoryError("of direct buffers, as the test wants");
     } else if (topic.equals("long")) {
-      call.answer(answer(1).setClusterId("x".repeat(30_000)));
+      call.respond(respond(1).setClusterId("x".repeat(30_000)));
     } else if (topic.startsWith("heavy")) {
       heavy.incrementAndGet();
       heavyHeld.join();
-      call.answer(answer(1));
+      call.respond(respond(1));
     } else if (topic.equals("poll")) {
-      call.onDrain(() -> call.answer(answer(1)));
+      call.onDrain(() -> call.respond(respond(1)));
       waiting.add(call);
     } else {
-      call.answer(answer(request.topics().size()));
+      call.respond(respond(request.topics().size()));
     }
   }
 
-  private static MetadataResponseData answer(int controllerId) {
+  private static MetadataResponseData respond(int controllerId) {
     return new MetadataResponseData().setControllerId(controllerId);
   }
 
@@ -128,9 +128,9 @@ class HardClientsTest {
             () -> slicesOpen.addAndGet(-open.getAndSet(0)));
     var topic = new FetchResponseData.FetchableTopicResponse().setTopic("t");
     topic.partitions().add(new FetchResponseData.PartitionData().setRecords(records));
-    FetchResponseData answer = new FetchResponseData();
-    answer.responses().add(topic);
-    call.answer(answer);
+    FetchResponseData response = new FetchResponseData();
+    response.responses().add(topic);
+    call.respond(response);
   }
 
   private TestClient connect() throws IOException {
@@ -230,11 +230,11 @@ class HardClientsTest {
       expect(other, 1);
       assertThat(waiting).isEmpty();
       for (Call call : held.reversed()) {
-        call.answer(answer(1));
+        call.respond(respond(1));
       }
       for (int i = 0; i < requests; i++) {
         if (i >= ResponseQueue.MAX_WAITING) {
-          waiting.take().answer(answer(1));
+          waiting.take().respond(respond(1));
         }
         expect(client, i);
       }
@@ -259,7 +259,7 @@ class HardClientsTest {
         expect(other, i);
       }
       assertThat(handled.get()).isEqualTo(most + 100);
-      waiting.take().answer(answer(1));
+      waiting.take().respond(respond(1));
       for (int i = 0; i < ResponseQueue.MAX_WAITING; i++) {
         expect(client, i);
       }
@@ -324,11 +324,11 @@ class HardClientsTest {
       Thread.onSpinWait();
     }
 
-    calls.getFirst().answer(answer(1));
+    calls.getFirst().respond(respond(1));
     while (server.connectionCount() > 0) {
       Thread.onSpinWait();
     }
-    calls.getLast().answer(answer(1));
+    calls.getLast().respond(respond(1));
 
     assertThat(disconnected).hasValue(2);
   }
@@ -359,10 +359,10 @@ class HardClientsTest {
         String[] names = new String[topics];
         Arrays.fill(names, "abcdefghi");
         client.send(metadataFrame(sent, names), metadataFrame(sent + 1, "x"));
-        ByteBuffer answer = client.receive();
-        assertThat(answer.getInt()).isEqualTo(sent);
+        ByteBuffer response = client.receive();
+        assertThat(response.getInt()).isEqualTo(sent);
         MetadataResponseData data =
-            new MetadataResponseData(TestClient.body(answer), METADATA_VERSION);
+            new MetadataResponseData(TestClient.body(response), METADATA_VERSION);
         assertThat(data.controllerId()).isEqualTo(topics);
         expect(client, sent + 1);
         sent += 2;
@@ -393,7 +393,7 @@ class HardClientsTest {
     for (int i = 0; i < 20; i++) {
       try (TestClient client = connect()) {
         client.send(metadataFrame(1, LATER), unserved.duplicate());
-        waiting.take().answer(answer(1));
+        waiting.take().respond(respond(1));
         expect(client, 1);
         assertThat(client.isClosedByServer()).isTrue();
       }
@@ -457,8 +457,8 @@ class HardClientsTest {
       Call first = waiting.take();
       Call second = waiting.take();
       var closing = world.threads().startVirtual("closing", server::close);
-      second.answer(answer(2));
-      first.answer(answer(1));
+      second.respond(respond(2));
+      first.respond(respond(1));
       expect(client, 1);
       expect(client, 2);
       assertThat(client.isClosedByServer()).isTrue();

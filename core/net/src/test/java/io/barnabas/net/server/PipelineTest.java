@@ -111,7 +111,7 @@ class PipelineTest {
           call.holdUntil(
               other.thenRun(
                   () ->
-                      call.answer(
+                      call.respond(
                           new EnvelopeResponseData()
                               .setErrorCode(
                                   consistsOf(request.requestData(), content)
@@ -121,10 +121,11 @@ class PipelineTest {
   }
 
   private static Errors readError(TestClient client) throws IOException {
-    ByteBuffer answer = client.receive();
-    answer.getInt();
-    answer.get();
-    return Errors.forCode(new EnvelopeResponseData(TestClient.body(answer), (short) 0).errorCode());
+    ByteBuffer response = client.receive();
+    response.getInt();
+    response.get();
+    return Errors.forCode(
+        new EnvelopeResponseData(TestClient.body(response), (short) 0).errorCode());
   }
 
   @Test
@@ -183,7 +184,7 @@ class PipelineTest {
         (request, call) -> {
           noteHandled();
           call.holdFor(nanos);
-          call.answer(new ListGroupsResponseData());
+          call.respond(new ListGroupsResponseData());
         });
   }
 
@@ -241,9 +242,9 @@ class PipelineTest {
         server -> {
           try (TestClient client = client()) {
             client.send(listGroups(7));
-            ByteBuffer answer = client.receive();
-            assertThat(answer.getInt()).isEqualTo(7);
-            assertThat(new ListGroupsResponseData(TestClient.body(answer), (short) 0).errorCode())
+            ByteBuffer response = client.receive();
+            assertThat(response.getInt()).isEqualTo(7);
+            assertThat(new ListGroupsResponseData(TestClient.body(response), (short) 0).errorCode())
                 .isEqualTo(Errors.CLUSTER_AUTHORIZATION_FAILED.code());
             client.send(envelope(1, 1));
             assertThat(readError(client)).isEqualTo(Errors.NONE);
@@ -251,7 +252,7 @@ class PipelineTest {
         },
         slowingDown(0),
         new TestHandler<EnvelopeRequestData>(
-            ApiKeys.ENVELOPE, 0, 0, (request, call) -> call.answer(new EnvelopeResponseData())));
+            ApiKeys.ENVELOPE, 0, 0, (request, call) -> call.respond(new EnvelopeResponseData())));
     assertThat(handledNanos).isEmpty();
     Map<Counters.Name, Long> counts = world.counters().counts();
     assertThat(counts)
@@ -283,7 +284,7 @@ class PipelineTest {
             4,
             (request, call) -> {
               world.threads().sleep(SECOND_NANOS);
-              world.clock().schedule(2 * SECOND_NANOS, () -> call.answer(new FetchResponseData()));
+              world.clock().schedule(2 * SECOND_NANOS, () -> call.respond(new FetchResponseData()));
             }));
     assertThat(seconds("request-time", "Fetch")).isEqualTo(3);
     assertThat(seconds("request-local-time", "FetchFollower")).isEqualTo(1);
@@ -317,7 +318,7 @@ class PipelineTest {
             0,
             (request, call) -> {
               world.threads().sleep(5 * SECOND_NANOS);
-              call.answer(new EnvelopeResponseData());
+              call.respond(new EnvelopeResponseData());
             }));
     assertThat(world.counters().count("queued-requests").sum()).isZero();
     assertThat(seconds("request-queue-time", "Envelope")).isEqualTo(5);
@@ -336,7 +337,7 @@ class PipelineTest {
           }
         },
         new TestHandler<EnvelopeRequestData>(
-            ApiKeys.ENVELOPE, 0, 0, (request, call) -> call.answer(new EnvelopeResponseData())));
+            ApiKeys.ENVELOPE, 0, 0, (request, call) -> call.respond(new EnvelopeResponseData())));
     assertThat(world.counters().durations("request-time", "Envelope").count()).isEqualTo(9);
     assertThat(world.counters().durations("answer-send-time", "Envelope").count()).isEqualTo(3);
   }

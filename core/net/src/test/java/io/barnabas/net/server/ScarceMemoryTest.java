@@ -210,7 +210,7 @@ class ScarceMemoryTest {
         new FetchResponseData.PartitionData()
             .setRecords(new StoredRecords(List.of(cached), bytes, () -> {}));
     var topic = new FetchResponseData.FetchableTopicResponse().setPartitions(List.of(partition));
-    call.answer(new FetchResponseData().setResponses(List.of(topic)));
+    call.respond(new FetchResponseData().setResponses(List.of(topic)));
   }
 
   /** Answers after an hour if the request asks for that, and at once otherwise. */
@@ -223,10 +223,10 @@ class ScarceMemoryTest {
                 "late",
                 () -> {
                   machine.threads().sleep(3_600 * SECOND_NANOS);
-                  call.answer(new MetadataResponseData());
+                  call.respond(new MetadataResponseData());
                 });
       } else {
-        call.answer(new MetadataResponseData());
+        call.respond(new MetadataResponseData());
       }
     };
   }

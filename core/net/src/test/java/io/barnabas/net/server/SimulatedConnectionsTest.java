@@ -54,7 +54,7 @@ class SimulatedConnectionsTest {
   private static final class Seen {
     int slicesMade;
     int slicesClosed;
-    int answered;
+    int responded;
     int disconnected;
     int handled;
     int answersReceived;
@@ -107,7 +107,7 @@ class SimulatedConnectionsTest {
     private final SimulatedMachine machine;
     private final boolean faults;
     private final Random random;
-    private final List<WorldThread> answering = new ArrayList<>();
+    private final List<WorldThread> responding = new ArrayList<>();
     private DiskFile file;
 
     Run(long seed, boolean faults) {
@@ -152,11 +152,11 @@ class SimulatedConnectionsTest {
       WorldThread closer = machine.threads().startVirtual("closer", server::close);
       closer.join();
       clients.forEach(WorldThread::join);
-      answering.forEach(WorldThread::join);
+      responding.forEach(WorldThread::join);
       assertThat(server.usedBufferBytes()).isZero();
       assertThat(server.connectionCount()).isZero();
       assertThat(seen.slicesClosed).as("slices closed").isEqualTo(seen.slicesMade);
-      assertThat(seen.answered).isEqualTo(seen.handled);
+      assertThat(seen.responded).isEqualTo(seen.handled);
     }
 
     private ClientServer machineCall(Callable<ClientServer> body) {
@@ -177,19 +177,19 @@ class SimulatedConnectionsTest {
     }
 
     private void metadata(MetadataRequestData request, Call call) {
-      MetadataResponseData answer = new MetadataResponseData();
+      MetadataResponseData response = new MetadataResponseData();
       request
           .topics()
           .forEach(
               topic ->
-                  answer
+                  response
                       .topics()
                       .add(new MetadataResponseData.MetadataResponseTopic().setName(topic.name())));
-      answer(call, answer);
+      respond(call, response);
     }
 
     private void fetch(FetchRequestData request, Call call) {
-      FetchResponseData answer = new FetchResponseData().setSessionId(request.sessionId());
+      FetchResponseData response = new FetchResponseData().setSessionId(request.sessionId());
       var topic = new FetchResponseData.FetchableTopicResponse().setTopic("t");
       int partitions = 1 + random.nextInt(3);
       for (int i = 0; i < partitions; i++) {
@@ -200,8 +200,8 @@ class SimulatedConnectionsTest {
                 : stored());
         topic.partitions().add(partition);
       }
-      answer.responses().add(topic);
-      answer(call, answer);
+      response.responses().add(topic);
+      respond(call, response);
     }
 
     private StoredRecords stored() {
@@ -222,28 +222,28 @@ class SimulatedConnectionsTest {
           });
     }
 
-    private void answer(Call call, ApiMessage answer) {
+    private void respond(Call call, ApiMessage response) {
       seen.handled++;
       call.onDisconnect(() -> seen.disconnected++);
       if (random.nextInt(2) == 0) {
-        seen.answered++;
-        call.answer(answer);
+        seen.responded++;
+        call.respond(response);
         return;
       }
       long delayNanos = random.nextInt(5_000_000);
       boolean here = random.nextInt(2) == 0;
-      answering.add(
+      responding.add(
           machine
               .threads()
               .startVirtual(
                   "answering",
                   () -> {
                     machine.threads().sleep(delayNanos);
-                    seen.answered++;
+                    seen.responded++;
                     if (here) {
-                      call.answerHere(answer);
+                      call.respondHere(response);
                     } else {
-                      call.answer(answer);
+                      call.respond(response);
                     }
                   }));
     }
@@ -340,16 +340,16 @@ class SimulatedConnectionsTest {
 
     private void receiveAll(TestClient client) throws IOException {
       for (int i = 0; i < requests; i++) {
-        ByteBuffer answer = client.receive();
-        assertThat(answer.getInt()).isEqualTo(i);
-        assertThat(answer.get()).isZero();
+        ByteBuffer response = client.receive();
+        assertThat(response.getInt()).isEqualTo(i);
+        assertThat(response.get()).isZero();
         if (isFetch.get(i)) {
-          checkFetch(new FetchResponseData(TestClient.body(answer), FETCH_VERSION), i);
+          checkFetch(new FetchResponseData(TestClient.body(response), FETCH_VERSION), i);
         } else {
-          var data = new MetadataResponseData(TestClient.body(answer), METADATA_VERSION);
+          var data = new MetadataResponseData(TestClient.body(response), METADATA_VERSION);
           assertThat(data.topics().find(i + "-0")).isNotNull();
         }
-        assertThat(answer.hasRemaining()).isFalse();
+        assertThat(response.hasRemaining()).isFalse();
         run.seen.answersReceived++;
       }
     }

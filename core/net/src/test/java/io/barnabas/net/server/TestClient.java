@@ -44,8 +44,9 @@ final class TestClient implements Closeable {
 
   /** The next answer, without its length. */
   ByteBuffer receive() throws IOException {
-    ByteBuffer answer = ByteBuffer.allocate(readFully(ByteBuffer.allocate(Integer.BYTES)).getInt());
-    return readFully(answer);
+    ByteBuffer response =
+        ByteBuffer.allocate(readFully(ByteBuffer.allocate(Integer.BYTES)).getInt());
+    return readFully(response);
   }
 
   private ByteBuffer readFully(ByteBuffer target) throws IOException {
@@ -66,8 +67,8 @@ final class TestClient implements Closeable {
     }
   }
 
-  static ByteBufferAccessor body(ByteBuffer answer) {
-    return new ByteBufferAccessor(answer);
+  static ByteBufferAccessor body(ByteBuffer response) {
+    return new ByteBufferAccessor(response);
   }
 
   @Override

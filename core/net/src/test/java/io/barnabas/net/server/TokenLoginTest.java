@@ -99,7 +99,7 @@ class TokenLoginTest {
         0,
         (request, call) -> {
           served.add(call.client().principal().toString());
-          call.answer(new ListGroupsResponseData());
+          call.respond(new ListGroupsResponseData());
         });
   }
 
@@ -127,8 +127,8 @@ class TokenLoginTest {
         TestClient.frame(
             new RequestHeader(ApiKeys.SASL_AUTHENTICATE, (short) 1, clientId, 2),
             new SaslAuthenticateRequestData().setAuthBytes(first)));
-    ByteBuffer answer = client.receive().position(Integer.BYTES);
-    return new SaslAuthenticateResponseData(TestClient.body(answer), (short) 1);
+    ByteBuffer response = client.receive().position(Integer.BYTES);
+    return new SaslAuthenticateResponseData(TestClient.body(response), (short) 1);
   }
 
   private Errors result(String token) throws IOException {
@@ -164,9 +164,9 @@ class TokenLoginTest {
         () -> {
           issuer.publish(world, KEYS);
           try (TestClient client = new TestClient(world, SERVER)) {
-            SaslAuthenticateResponseData answer = logIn(client, issuer.token(claims()));
-            assertThat(answer.errorCode()).isZero();
-            assertThat(answer.sessionLifetimeMs()).isBetween(50_000L, 61_000L);
+            SaslAuthenticateResponseData response = logIn(client, issuer.token(claims()));
+            assertThat(response.errorCode()).isZero();
+            assertThat(response.sessionLifetimeMs()).isBetween(50_000L, 61_000L);
             client.send(listGroups());
             client.receive();
             world.threads().sleep(40 * SECOND_NANOS);

@@ -52,7 +52,7 @@ class TrackedConnectionsTest {
                 List.of(new FetchableTopicResponse().setTopic("t").setPartitions(List.of(data))));
     sleepMs(100);
     call.holdFor(TimeUnit.MILLISECONDS.toNanos(700));
-    world.clock().schedule(TimeUnit.MILLISECONDS.toNanos(400), () -> call.answer(response));
+    world.clock().schedule(TimeUnit.MILLISECONDS.toNanos(400), () -> call.respond(response));
   }
 
   private static ByteBuffer fetchFrame() {

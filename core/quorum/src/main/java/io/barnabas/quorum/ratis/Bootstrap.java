@@ -6,9 +6,9 @@ import io.barnabas.quorum.ratis.config.RatisOptions;
 import io.barnabas.quorum.ratis.config.RatisOptions.Voter;
 import io.barnabas.quorum.ratis.group.NewGroup;
 import io.barnabas.quorum.ratis.rpc.ControllerDiscovery;
-import io.barnabas.quorum.ratis.rpc.MembershipMessage.Answer;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
 import io.barnabas.quorum.ratis.rpc.MembershipRpc;
 import io.barnabas.quorum.ratis.rpc.MembershipStatus;
 import io.barnabas.quorum.ratis.storage.ClusterFile;
@@ -114,22 +114,22 @@ final class Bootstrap {
       return grow(alone.get());
     }
     Question question = new Question(Kind.GREET, Optional.empty(), self, false);
-    Map<Voter, Answer> answers = greetings.greet(question, greetings.named()).join();
+    Map<Voter, Response> responses = greetings.greet(question, greetings.named()).join();
     List<UUID> clusters =
-        answers.values().stream()
-            .flatMap(answer -> answer.clusterId().stream())
+        responses.values().stream()
+            .flatMap(response -> response.clusterId().stream())
             .distinct()
             .toList();
     if (clusters.size() > 1) {
       throw new IOException(
           "The voters of %s belong to different clusters: %s"
-              .formatted(options.votersSetting(), describe(answers)));
+              .formatted(options.votersSetting(), describe(responses)));
     }
     if (clusters.size() == 1) {
       checkClusterId(clusters.get(0));
-      return join(clusters.get(0), newest(answers.values()).orElseThrow());
+      return join(clusters.get(0), newest(responses.values()).orElseThrow());
     }
-    return foundIfAllAgree(answers, veto.get());
+    return foundIfAllAgree(responses, veto.get());
   }
 
   /**
@@ -153,19 +153,19 @@ final class Bootstrap {
         .orElse("");
   }
 
-  private Optional<String> objection(Map<Voter, Answer> answers) {
-    return Stream.concat(Stream.of(objection()), answers.values().stream().map(Answer::refusal))
+  private Optional<String> objection(Map<Voter, Response> responses) {
+    return Stream.concat(Stream.of(objection()), responses.values().stream().map(Response::refusal))
         .filter(text -> !text.isEmpty())
         .findFirst();
   }
 
   /** Goes on with the answers of voters of which none belongs to a cluster. */
-  Round foundIfAllAgree(Map<Voter, Answer> answers, Optional<String> veto) throws IOException {
-    Optional<String> objection = objection(answers);
+  Round foundIfAllAgree(Map<Voter, Response> responses, Optional<String> veto) throws IOException {
+    Optional<String> objection = objection(responses);
     if (objection.isPresent()) {
       return new Round(Optional.empty(), objection.get());
     }
-    List<Voter> missing = missing(answers);
+    List<Voter> missing = missing(responses);
     if (!missing.isEmpty()) {
       return new Round(
           Optional.empty(),
@@ -174,8 +174,8 @@ final class Bootstrap {
               + " do not respond yet. A new cluster begins once all voters run");
     }
     Optional<Voter> differing =
-        answers.entrySet().stream()
-            .filter(answer -> !namesSameVoters(answer.getValue()))
+        responses.entrySet().stream()
+            .filter(response -> !namesSameVoters(response.getValue()))
             .map(Map.Entry::getKey)
             .findFirst();
     if (differing.isPresent()) {
@@ -185,7 +185,7 @@ final class Bootstrap {
               .formatted(
                   differing.get(),
                   options.votersSetting(),
-                  ids(Objects.requireNonNull(answers.get(differing.get())).voters()),
+                  ids(Objects.requireNonNull(responses.get(differing.get())).voters()),
                   ids(greetings.namedMembers())));
     }
     if (greetings.named().isEmpty()) {
@@ -195,7 +195,7 @@ final class Bootstrap {
     if (lowest != self.nodeId()) {
       return new Round(Optional.empty(), "voter %s bootstraps the cluster".formatted(lowest));
     }
-    Optional<Voter> shared = answers.isEmpty() ? greetings.sharedServer() : Optional.empty();
+    Optional<Voter> shared = responses.isEmpty() ? greetings.sharedServer() : Optional.empty();
     if (shared.isPresent()) {
       return new Round(
           Optional.empty(),
@@ -208,15 +208,15 @@ final class Bootstrap {
     }
     List<QuorumMember> founders = new ArrayList<>();
     founders.add(self);
-    answers.values().forEach(answer -> founders.add(answer.self()));
+    responses.values().forEach(response -> founders.add(response.self()));
     founders.sort(Comparator.comparingInt(QuorumMember::nodeId));
     UUID clusterId = options.clusterId().orElseGet(options.newClusterId());
     return written(new ClusterFile(clusterId, self, founders, false));
   }
 
-  private List<Voter> missing(Map<Voter, Answer> answers) {
+  private List<Voter> missing(Map<Voter, Response> responses) {
     return Stream.concat(greetings.named().stream(), greetings.unidentified().stream())
-        .filter(voter -> voter.nodeId() != self.nodeId() && !answers.containsKey(voter))
+        .filter(voter -> voter.nodeId() != self.nodeId() && !responses.containsKey(voter))
         .toList();
   }
 
@@ -234,32 +234,32 @@ final class Bootstrap {
               + ", so controller.quorum.voters has to name it as well");
     }
     Question question = new Question(Kind.GREET, Optional.of(clusterId), self, false);
-    Map<Voter, Answer> answers = greetings.greetPatiently(question, greetings.named()).join();
-    for (var answer : answers.entrySet()) {
-      if (answer.getValue().clusterId().isPresent()) {
-        UUID other = answer.getValue().clusterId().get();
+    Map<Voter, Response> responses = greetings.greetPatiently(question, greetings.named()).join();
+    for (var response : responses.entrySet()) {
+      if (response.getValue().clusterId().isPresent()) {
+        UUID other = response.getValue().clusterId().get();
         throw new IOException(
             other.equals(clusterId)
                 ? "Voter "
-                    + answer.getKey()
+                    + response.getKey()
                     + " belongs to this cluster already, so this node's metadata is an old copy,"
                     + " from when it was alone; to have it join the others, empty its data"
                     + " directory"
                 : "This node has the data of the cluster "
                     + ClusterIds.text(clusterId)
                     + ", but voter "
-                    + answer.getKey()
+                    + response.getKey()
                     + " that of "
                     + ClusterIds.text(other)
                     + "; two clusters cannot become one: a node that is to join another one's"
                     + " cluster needs an empty data directory");
       }
     }
-    Optional<String> objection = objection(answers);
+    Optional<String> objection = objection(responses);
     if (objection.isPresent()) {
       return new Round(Optional.empty(), objection.get());
     }
-    List<Voter> missing = missing(answers);
+    List<Voter> missing = missing(responses);
     if (!missing.isEmpty()) {
       return new Round(
           Optional.empty(),
@@ -282,7 +282,7 @@ final class Bootstrap {
    * Founders are in what the others wrote down. Another node waits until one of these takes part,
    * as they may be about to found the cluster anew.
    */
-  private Round join(UUID clusterId, Answer member) throws IOException {
+  private Round join(UUID clusterId, Response member) throws IOException {
     MembershipStatus standing =
         member.standing().orElseGet(() -> MembershipStatus.usual(clusterId));
     boolean founder = member.voters().stream().anyMatch(voter -> PeerNames.same(voter, self));
@@ -302,8 +302,8 @@ final class Bootstrap {
             false));
   }
 
-  private boolean namesSameVoters(Answer answer) {
-    return ids(answer.voters()).equals(ids(greetings.namedMembers()));
+  private boolean namesSameVoters(Response response) {
+    return ids(response.voters()).equals(ids(greetings.namedMembers()));
   }
 
   /** Not the addresses: one node may well reach another in its own way. */
@@ -321,13 +321,13 @@ final class Bootstrap {
    * it is there. A founding that only waits does not count yet: it may have been made by mistake,
    * while the other controllers could not be reached and went on.
    */
-  static Optional<Answer> newest(Collection<Answer> answers) {
-    return answers.stream()
-        .filter(answer -> answer.standing().isPresent())
+  static Optional<Response> newest(Collection<Response> responses) {
+    return responses.stream()
+        .filter(response -> response.standing().isPresent())
         .max(
-            Comparator.comparing(Answer::isSettled)
+            Comparator.comparing(Response::isSettled)
                 .thenComparingInt(Bootstrap::number)
-                .thenComparing(Answer::leads));
+                .thenComparing(Response::leads));
   }
 
   /**
@@ -337,13 +337,15 @@ final class Bootstrap {
    * @param more one that takes part besides those that answer
    */
   static boolean isServed(
-      Generation founding, Collection<Answer> answers, Optional<QuorumMember> more) {
-    List<Answer> there =
-        answers.stream().filter(answer -> answer.isSettled() && answer.isOf(founding)).toList();
+      Generation founding, Collection<Response> responses, Optional<QuorumMember> more) {
+    List<Response> there =
+        responses.stream()
+            .filter(response -> response.isSettled() && response.isOf(founding))
+            .toList();
     List<QuorumMember> members =
-        Stream.concat(there.stream().map(Answer::self), more.stream()).toList();
+        Stream.concat(there.stream().map(Response::self), more.stream()).toList();
     return there.stream()
-        .map(Answer::voters)
+        .map(Response::voters)
         .anyMatch(
             voters ->
                 2 * voters.stream().filter(voter -> PeerNames.isIn(members, voter)).count()
@@ -354,21 +356,21 @@ final class Bootstrap {
    * A controller that goes on with an earlier founding than this node's, as most of its voters do.
    * They could not be reached when this node founded the cluster anew, which was a mistake.
    */
-  static Optional<Answer> overruling(ClusterFile own, Collection<Answer> answers) {
-    return answers.stream()
-        .filter(answer -> answer.clusterId().equals(Optional.of(own.clusterId())))
-        .filter(Answer::isSettled)
+  static Optional<Response> overruling(ClusterFile own, Collection<Response> responses) {
+    return responses.stream()
+        .filter(response -> response.clusterId().equals(Optional.of(own.clusterId())))
+        .filter(Response::isSettled)
         .filter(
-            answer -> {
-              Generation other = answer.standing().orElseThrow().generation();
+            response -> {
+              Generation other = response.standing().orElseThrow().generation();
               return own.generation().isLaterThan(other)
-                  && isServed(other, answers, Optional.empty());
+                  && isServed(other, responses, Optional.empty());
             })
         .findFirst();
   }
 
-  private static int number(Answer answer) {
-    return answer.standing().orElseThrow().generation().number();
+  private static int number(Response response) {
+    return response.standing().orElseThrow().generation().number();
   }
 
   /**
@@ -377,11 +379,11 @@ final class Bootstrap {
    * @return what they say, if any does
    * @throws IOException if most of all voters do
    */
-  Optional<String> disagreement(ClusterFile cluster, Map<Voter, Answer> answers)
+  Optional<String> disagreement(ClusterFile cluster, Map<Voter, Response> responses)
       throws IOException {
     long others =
-        answers.values().stream()
-            .flatMap(answer -> answer.clusterId().stream())
+        responses.values().stream()
+            .flatMap(response -> response.clusterId().stream())
             .filter(id -> !id.equals(cluster.clusterId()))
             .count();
     if (others == 0) {
@@ -390,7 +392,7 @@ final class Bootstrap {
     String text =
         "The quorum's directory %s is of the cluster %s, but voters belong to another one: %s"
             .formatted(
-                options.directory(), ClusterIds.text(cluster.clusterId()), describe(answers));
+                options.directory(), ClusterIds.text(cluster.clusterId()), describe(responses));
     if (2 * others > options.voters().size()) {
       throw new IOException(
           text
@@ -402,11 +404,11 @@ final class Bootstrap {
     return Optional.of(text);
   }
 
-  private static String describe(Map<Voter, Answer> answers) {
+  private static String describe(Map<Voter, Response> responses) {
     List<String> texts = new ArrayList<>();
-    answers.forEach(
-        (voter, answer) ->
-            texts.add(voter + " to " + answer.clusterId().map(ClusterIds::text).orElse("none")));
+    responses.forEach(
+        (voter, response) ->
+            texts.add(voter + " to " + response.clusterId().map(ClusterIds::text).orElse("none")));
     return String.join(", ", texts);
   }
 }

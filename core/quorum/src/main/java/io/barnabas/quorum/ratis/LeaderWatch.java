@@ -3,9 +3,9 @@ package io.barnabas.quorum.ratis;
 import io.barnabas.quorum.QuorumLogger;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.ratis.group.RatisGroup;
-import io.barnabas.quorum.ratis.rpc.MembershipMessage.Answer;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
 import io.barnabas.quorum.ratis.rpc.MembershipRpc;
 import io.barnabas.quorum.ratis.storage.LogEnd;
 import io.barnabas.quorum.ratis.transport.PeerNames;
@@ -46,7 +46,7 @@ final class LeaderWatch {
   private final QuorumMember self;
   private final MembershipRpc rpc;
   private final Clock clock;
-  private final long answerTimeoutMs;
+  private final long responseTimeoutMs;
 
   private enum End {
     NONE,
@@ -86,13 +86,13 @@ final class LeaderWatch {
   /**
    * Watches no leader yet.
    *
-   * @param answerTimeoutMs another voter that is silent for longer is not expected to stand
+   * @param responseTimeoutMs another voter that is silent for longer is not expected to stand
    */
-  LeaderWatch(QuorumMember self, MembershipRpc rpc, Clock clock, long answerTimeoutMs) {
+  LeaderWatch(QuorumMember self, MembershipRpc rpc, Clock clock, long responseTimeoutMs) {
     this.self = self;
     this.rpc = rpc;
     this.clock = clock;
-    this.answerTimeoutMs = answerTimeoutMs;
+    this.responseTimeoutMs = responseTimeoutMs;
   }
 
   /** To be called every now and then, and whenever the group has news. */
@@ -154,7 +154,7 @@ final class LeaderWatch {
     var _ =
         rpc.ask(member.host(), member.port(), greeting(kept), REACHABLE_TIMEOUT_MS)
             .whenComplete(
-                (answer, failure) -> {
+                (response, failure) -> {
                   if (failure == null) {
                     ended(kept, broken, End.BROKEN);
                   } else if (MembershipRpc.isRefusedConnection(failure)) {
@@ -186,8 +186,8 @@ final class LeaderWatch {
         rpc.addresses().of(PeerNames.members(division.getRaftConf().getCurrentPeers()))) {
       if (voter.nodeId() != self.nodeId() && !PeerNames.peerId(voter).equals(gone)) {
         CompletableFuture<Boolean> afterThis =
-            rpc.ask(voter.host(), voter.port(), greeting(kept), answerTimeoutMs)
-                .handle((answer, failure) -> !goesFirst(voter, answer, failure, own));
+            rpc.ask(voter.host(), voter.port(), greeting(kept), responseTimeoutMs)
+                .handle((response, failure) -> !goesFirst(voter, response, failure, own));
         first = first.thenCombine(afterThis, Boolean::logicalAnd);
       }
     }
@@ -196,12 +196,12 @@ final class LeaderWatch {
 
   /** A voter whose answer is lost counts as if its log ended where this node's does. */
   private boolean goesFirst(
-      QuorumMember other, @Nullable Answer answer, @Nullable Throwable failure, LogEnd own) {
+      QuorumMember other, @Nullable Response response, @Nullable Throwable failure, LogEnd own) {
     if (failure != null
         && (MembershipRpc.isRefusedConnection(failure) || MembershipRpc.isLate(failure))) {
       return false;
     }
-    int order = answer == null ? 0 : answer.logEnd().compareTo(own);
+    int order = response == null ? 0 : response.logEnd().compareTo(own);
     return order > 0 || (order == 0 && other.nodeId() < self.nodeId());
   }
 

@@ -6,9 +6,9 @@ import io.barnabas.quorum.ratis.config.RatisOptions.Voter;
 import io.barnabas.quorum.ratis.group.NewGroup;
 import io.barnabas.quorum.ratis.group.StoredGroup;
 import io.barnabas.quorum.ratis.rpc.ControllerDiscovery;
-import io.barnabas.quorum.ratis.rpc.MembershipMessage.Answer;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
 import io.barnabas.quorum.ratis.rpc.MembershipRpc;
 import io.barnabas.quorum.ratis.storage.ClusterFile;
 import io.barnabas.quorum.ratis.transport.RatisGlobals;
@@ -85,20 +85,20 @@ public final class LostMajority {
         .forEach(each -> byNode.put(each.nodeId(), each));
     byNode.remove(options.nodeId());
     List<Voter> voters = List.copyOf(byNode.values());
-    Map<Voter, Answer> answers;
+    Map<Voter, Response> responses;
     try (MembershipRpc rpc = new MembershipRpc(options)) {
-      answers =
+      responses =
           new ControllerDiscovery(options, rpc)
               .greetPatiently(Question.of(Kind.GREET, cluster, options.self()), voters)
               .join();
     }
     List<Other> others = new ArrayList<>();
     for (Voter voter : voters) {
-      Answer answer = answers.get(voter);
+      Response response = responses.get(voter);
       State state =
-          answer == null
+          response == null
               ? (listens(voter) ? State.RUNNING : State.SILENT)
-              : (answer.clusterId().isEmpty() ? State.EMPTY : State.RUNNING);
+              : (response.clusterId().isEmpty() ? State.EMPTY : State.RUNNING);
       others.add(new Other(voter.nodeId(), voter.host(), voter.port(), state));
     }
     return others;

@@ -4,9 +4,9 @@ import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.ratis.config.RatisOptions;
 import io.barnabas.quorum.ratis.group.PeerAddresses;
 import io.barnabas.quorum.ratis.group.RatisGroup;
-import io.barnabas.quorum.ratis.rpc.MembershipMessage.Answer;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
 import io.barnabas.quorum.ratis.rpc.MembershipRpc;
 import io.barnabas.quorum.ratis.storage.ClusterFile;
 import io.barnabas.quorum.ratis.storage.Generation;
@@ -46,7 +46,7 @@ final class MembershipTasks {
   private final MembershipRpc rpc;
   private final Bootstrap founding;
 
-  private @Nullable CompletableFuture<Map<RatisOptions.Voter, Answer>> greetings;
+  private @Nullable CompletableFuture<Map<RatisOptions.Voter, Response>> greetings;
   private long greetedNanos;
   private long remindedNanos;
   private @Nullable CompletableFuture<String> joining;
@@ -80,7 +80,7 @@ final class MembershipTasks {
    */
   Optional<String> checkAgreement(ClusterFile cluster, boolean led, boolean abandoned)
       throws IOException {
-    CompletableFuture<Map<RatisOptions.Voter, Answer>> asked = greetings;
+    CompletableFuture<Map<RatisOptions.Voter, Response>> asked = greetings;
     long nowNanos = world.clock().nanoTime();
     if (asked == null) {
       if (nowNanos - greetedNanos >= AGAIN_NANOS) {
@@ -96,21 +96,21 @@ final class MembershipTasks {
       return Optional.empty();
     }
     greetings = null;
-    Map<RatisOptions.Voter, Answer> answers = asked.join();
-    refuseIfOverruled(cluster, answers);
+    Map<RatisOptions.Voter, Response> responses = asked.join();
+    refuseIfOverruled(cluster, responses);
     if (abandoned) {
-      refuseIfFoundedAnew(cluster, answers);
+      refuseIfFoundedAnew(cluster, responses);
     }
-    return led ? Optional.empty() : founding.disagreement(cluster, answers);
+    return led ? Optional.empty() : founding.disagreement(cluster, responses);
   }
 
   /**
    * Marks this founding as overruled on disk, so that it stays overruled while the other nodes are
    * down.
    */
-  private void refuseIfOverruled(ClusterFile cluster, Map<RatisOptions.Voter, Answer> answers)
+  private void refuseIfOverruled(ClusterFile cluster, Map<RatisOptions.Voter, Response> responses)
       throws IOException {
-    Optional<Answer> earlier = Bootstrap.overruling(cluster, answers.values());
+    Optional<Response> earlier = Bootstrap.overruling(cluster, responses.values());
     if (earlier.isPresent()) {
       ClusterFile.declareRestored(options.directory());
       throw new IOException(Rejoin.earlierOneServes(earlier.get().self().nodeId()));
@@ -119,14 +119,14 @@ final class MembershipTasks {
 
   /** What this node has told its listener may not be in the new founding's state. */
   private static void refuseIfFoundedAnew(
-      ClusterFile cluster, Map<RatisOptions.Voter, Answer> answers) throws IOException {
-    for (Answer answer : answers.values()) {
-      if (answer.clusterId().equals(Optional.of(cluster.clusterId()))
-          && answer.isSettled()
-          && answer.standing().orElseThrow().generation().isLaterThan(cluster.generation())) {
+      ClusterFile cluster, Map<RatisOptions.Voter, Response> responses) throws IOException {
+    for (Response response : responses.values()) {
+      if (response.clusterId().equals(Optional.of(cluster.clusterId()))
+          && response.isSettled()
+          && response.standing().orElseThrow().generation().isLaterThan(cluster.generation())) {
         throw new IOException(
             "The cluster was re-bootstrapped on node "
-                + answer.self().nodeId()
+                + response.self().nodeId()
                 + " while this node ran; start this one again, so that it joins");
       }
     }
@@ -228,21 +228,23 @@ final class MembershipTasks {
         .greet(
             Question.of(Kind.GREET, cluster, self),
             possibleVoters(members).stream().map(RatisOptions.Voter::of).distinct().toList())
-        .thenApply(answers -> whyUnled(cluster.generation(), answers.values()));
+        .thenApply(responses -> whyUnled(cluster.generation(), responses.values()));
   }
 
-  private Optional<String> whyUnled(Generation generation, Collection<Answer> answers) {
-    Optional<Answer> leader =
-        answers.stream().filter(answer -> answer.leads() && answer.isOf(generation)).findFirst();
+  private Optional<String> whyUnled(Generation generation, Collection<Response> responses) {
+    Optional<Response> leader =
+        responses.stream()
+            .filter(response -> response.leads() && response.isOf(generation))
+            .findFirst();
     if (leader.isPresent()) {
       return leader
-          .filter(answer -> PeerNames.isIn(answer.voters(), self))
+          .filter(response -> PeerNames.isIn(response.voters(), self))
           .map(
-              answer ->
+              response ->
                   "Node %s leads the controllers, but does not reach this node at %s:%s"
-                      .formatted(answer.self().nodeId(), self.host(), self.port()));
+                      .formatted(response.self().nodeId(), self.host(), self.port()));
     }
-    return Bootstrap.isServed(generation, answers, Optional.of(self))
+    return Bootstrap.isServed(generation, responses, Optional.of(self))
         ? Optional.of("Most controllers run, but elect no leader")
         : Optional.empty();
   }
@@ -253,20 +255,20 @@ final class MembershipTasks {
    */
   CompletableFuture<String> askLeader(@Nullable RaftConfiguration members, Question question) {
     CompletableFuture<String> outcome = new CompletableFuture<>();
-    Map<Integer, CompletableFuture<Optional<Answer>>> asked = new LinkedHashMap<>();
+    Map<Integer, CompletableFuture<Optional<Response>>> asked = new LinkedHashMap<>();
     List<QuorumMember> voters = possibleVoters(members);
     for (QuorumMember voter : voters) {
       asked.computeIfAbsent(
           voter.nodeId(),
           id ->
               rpc.ask(voter.host(), voter.port(), question, ASK_TIMEOUT_MS)
-                  .handle((answer, failure) -> Optional.ofNullable(answer)));
+                  .handle((response, failure) -> Optional.ofNullable(response)));
     }
-    for (CompletableFuture<Optional<Answer>> pending : asked.values()) {
+    for (CompletableFuture<Optional<Response>> pending : asked.values()) {
       var _ =
           pending.thenAccept(
-              answer -> {
-                if (answer.isPresent() && answer.get().refusal().isEmpty()) {
+              response -> {
+                if (response.isPresent() && response.get().refusal().isEmpty()) {
                   outcome.complete("");
                 }
               });
@@ -281,12 +283,13 @@ final class MembershipTasks {
   }
 
   /** The leader's refusal if the leader answered, otherwise that of another node. */
-  private static Optional<String> refusal(Iterable<CompletableFuture<Optional<Answer>>> answers) {
+  private static Optional<String> refusal(
+      Iterable<CompletableFuture<Optional<Response>>> responses) {
     Optional<String> refusal = Optional.empty();
-    for (CompletableFuture<Optional<Answer>> pending : answers) {
-      Optional<Answer> answer = pending.join();
-      if (answer.isPresent() && (refusal.isEmpty() || answer.get().leads())) {
-        refusal = answer.map(Answer::refusal);
+    for (CompletableFuture<Optional<Response>> pending : responses) {
+      Optional<Response> response = pending.join();
+      if (response.isPresent() && (refusal.isEmpty() || response.get().leads())) {
+        refusal = response.map(Response::refusal);
       }
     }
     return refusal;

@@ -7,9 +7,9 @@ import io.barnabas.quorum.ratis.config.RatisOptions;
 import io.barnabas.quorum.ratis.group.LeaderSilence;
 import io.barnabas.quorum.ratis.group.RatisGroup;
 import io.barnabas.quorum.ratis.group.ReplicationProgress;
-import io.barnabas.quorum.ratis.rpc.MembershipMessage.Answer;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
 import io.barnabas.quorum.ratis.rpc.MembershipRpc;
 import io.barnabas.quorum.ratis.rpc.MembershipStatus;
 import io.barnabas.quorum.ratis.storage.ClusterFile;
@@ -457,7 +457,7 @@ final class QuorumSupervisor {
    * @throws IllegalStateException while it must not be taken for one without a cluster, nor for a
    *     member of one
    */
-  Answer describe(
+  Response describe(
       @Nullable RatisGroup running,
       @Nullable RaftConfiguration members,
       boolean asksWithCluster,
@@ -481,7 +481,7 @@ final class QuorumSupervisor {
       voters = PeerNames.members(members.getCurrentPeers());
       listeners = PeerNames.members(members.getCurrentPeers(RaftPeerRole.LISTENER));
     }
-    return new Answer(
+    return new Response(
         clusterId,
         self,
         running != null && running.node().isReadyLeader(),

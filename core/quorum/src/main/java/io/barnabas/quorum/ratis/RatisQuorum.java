@@ -19,8 +19,8 @@ import io.barnabas.quorum.ratis.group.RatisGroup;
 import io.barnabas.quorum.ratis.group.ReplicationProgress;
 import io.barnabas.quorum.ratis.group.StoredGroup;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage;
-import io.barnabas.quorum.ratis.rpc.MembershipMessage.Answer;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
 import io.barnabas.quorum.ratis.rpc.MembershipRpc;
 import io.barnabas.quorum.ratis.storage.ClusterFile;
 import io.barnabas.quorum.ratis.transport.LeadershipCheck;
@@ -148,7 +148,7 @@ public final class RatisQuorum implements Quorum {
             traffic.counting(
                 MembershipRpc.service(
                     PeerNames.peerId(self),
-                    new MembershipRpc.Answers(this::answer, this::answerReadIndex),
+                    new MembershipRpc.Responses(this::respond, this::respondToReadIndex),
                     gate,
                     () -> node().votes())),
             gate,
@@ -344,25 +344,25 @@ public final class RatisQuorum implements Quorum {
   }
 
   /** On threads of gRPC, which may be held up. */
-  private Answer answer(Question question) {
+  private Response respond(Question question) {
     supervisor.heard(question);
     String refusal = "";
     if (question.kind() != MembershipMessage.Kind.GREET) {
       refusal = carryOut(question);
     }
-    Answer answer =
+    Response response =
         supervisor.describe(
             group,
             node == null ? null : node.configuration(),
             question.clusterId().isPresent(),
             refusal);
     if (question.kind() != MembershipMessage.Kind.REMOVE) {
-      rpc.addresses().heardFrom(question.member(), answer.voters());
+      rpc.addresses().heardFrom(question.member(), response.voters());
     }
-    return answer;
+    return response;
   }
 
-  private CompletableFuture<Long> answerReadIndex(Question question) {
+  private CompletableFuture<Long> respondToReadIndex(Question question) {
     try {
       return readIndex.findAsLeader(groupOf(question));
     } catch (IOException e) {

@@ -8,9 +8,9 @@ import io.barnabas.quorum.ratis.config.RatisOptions.Voter;
 import io.barnabas.quorum.ratis.group.NewGroup;
 import io.barnabas.quorum.ratis.group.RaftNode;
 import io.barnabas.quorum.ratis.group.StoredGroup;
-import io.barnabas.quorum.ratis.rpc.MembershipMessage.Answer;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
 import io.barnabas.quorum.ratis.rpc.MembershipRpc;
 import io.barnabas.quorum.ratis.storage.ClusterFile;
 import io.barnabas.quorum.ratis.storage.Generation;
@@ -104,14 +104,14 @@ final class Rejoin {
       // The start refuses: what this node promised is gone.
       return new Round(Optional.of(own), "");
     }
-    Map<Voter, Answer> answers = hear(own);
-    Optional<String> disagreement = founding.disagreement(own, answers);
-    List<Answer> ours =
-        answers.values().stream()
-            .filter(answer -> answer.clusterId().equals(Optional.of(own.clusterId())))
-            .filter(answer -> answer.standing().isPresent())
+    Map<Voter, Response> responses = hear(own);
+    Optional<String> disagreement = founding.disagreement(own, responses);
+    List<Response> ours =
+        responses.values().stream()
+            .filter(response -> response.clusterId().equals(Optional.of(own.clusterId())))
+            .filter(response -> response.standing().isPresent())
             .toList();
-    Optional<Answer> newest = Bootstrap.newest(ours);
+    Optional<Response> newest = Bootstrap.newest(ours);
     if (newest.isPresent() && !newest.get().isOf(own.generation())) {
       Generation other = newest.get().standing().orElseThrow().generation();
       if (other.isLaterThan(own.generation()) && mayOverrule(newest.get(), own, ours)) {
@@ -136,22 +136,22 @@ final class Rejoin {
   }
 
   /** A founding that was overruled itself is marked as a copy: these count among copies only. */
-  private boolean mayOverrule(Answer later, ClusterFile own, List<Answer> ours) {
+  private boolean mayOverrule(Response later, ClusterFile own, List<Response> ours) {
     return (own.restored() || !later.isRestored())
         && !Bootstrap.isServed(own.generation(), ours, Optional.of(self));
   }
 
   /** Before a majority goes on without a leader: a node that is slow may know that it must not. */
-  private Map<Voter, Answer> hear(ClusterFile own) {
+  private Map<Voter, Response> hear(ClusterFile own) {
     Question question = Question.of(Kind.GREET, own, self);
     List<Voter> others = controllers(own);
-    Map<Voter, Answer> answers = founding.greetings().greet(question, others).join();
+    Map<Voter, Response> responses = founding.greetings().greet(question, others).join();
     boolean mayGoOn =
-        2 * (answers.size() + 1) > others.size() + 1
-            && answers.values().stream().noneMatch(Answer::leads);
-    return mayGoOn && answers.size() < others.size()
+        2 * (responses.size() + 1) > others.size() + 1
+            && responses.values().stream().noneMatch(Response::leads);
+    return mayGoOn && responses.size() < others.size()
         ? founding.greetings().greetPatiently(question, others).join()
-        : answers;
+        : responses;
   }
 
   private static Round waiting(String obstacle) {
@@ -188,7 +188,7 @@ final class Rejoin {
   }
 
   /** All that answered belong to the same founding. */
-  private Round takePart(ClusterFile own, List<Answer> answers) throws IOException {
+  private Round takePart(ClusterFile own, List<Response> responses) throws IOException {
     List<QuorumMember> voters = voters(own);
     boolean votes = PeerNames.isIn(voters, self);
     boolean restored = votes && own.restored();
@@ -196,21 +196,22 @@ final class Rejoin {
       return goOn(own);
     }
     long sound =
-        answers.stream()
-                .filter(answer -> PeerNames.isIn(voters, answer.self()) && !answer.isRestored())
+        responses.stream()
+                .filter(
+                    response -> PeerNames.isIn(voters, response.self()) && !response.isRestored())
                 .count()
             + (votes && !restored ? 1 : 0);
-    if (2 * sound > voters.size() || answers.stream().anyMatch(Answer::leads)) {
+    if (2 * sound > voters.size() || responses.stream().anyMatch(Response::leads)) {
       boolean isUnusable = restored || stored.map(StoredGroup::lacksMembers).orElse(true);
-      return isUnusable ? joinAnew(own, own.generation(), answers) : goOn(own);
+      return isUnusable ? joinAnew(own, own.generation(), responses) : goOn(own);
     }
     List<Voter> silent =
-        controllers(own).stream().filter(each -> !isHeard(each, voters, answers)).toList();
+        controllers(own).stream().filter(each -> !isHeard(each, voters, responses)).toList();
     if (!silent.isEmpty()) {
       return missing(silent, restored);
     }
     return votes
-        ? compareCopies(own, answers)
+        ? compareCopies(own, responses)
         : waiting("the controllers have not agreed yet whose metadata is the newest");
   }
 
@@ -224,9 +225,9 @@ final class Rejoin {
   }
 
   /** A voter counts with the disk that it voted with. */
-  private static boolean isHeard(Voter each, List<QuorumMember> voters, List<Answer> answers) {
-    return answers.stream()
-        .map(Answer::self)
+  private static boolean isHeard(Voter each, List<QuorumMember> voters, List<Response> responses) {
+    return responses.stream()
+        .map(Response::self)
         .filter(member -> member.nodeId() == each.nodeId())
         .anyMatch(
             member ->
@@ -254,11 +255,12 @@ final class Rejoin {
   }
 
   /** Every voter was heard, and too few of them can go on: the newest metadata counts. */
-  private Round compareCopies(ClusterFile own, List<Answer> answers) throws IOException {
-    Optional<Answer> newer =
-        answers.stream()
-            .filter(answer -> PeerNames.isIn(answer.voters(), answer.self()) && isNewer(answer))
-            .max(Comparator.comparing(Answer::logEnd));
+  private Round compareCopies(ClusterFile own, List<Response> responses) throws IOException {
+    Optional<Response> newer =
+        responses.stream()
+            .filter(
+                response -> PeerNames.isIn(response.voters(), response.self()) && isNewer(response))
+            .max(Comparator.comparing(Response::logEnd));
     if (newer.isEmpty()) {
       StoredGroup newest =
           stored.orElseThrow(
@@ -278,7 +280,7 @@ final class Rejoin {
   }
 
   /** Of equal ones that of the lowest node counts. */
-  private boolean isNewer(Answer other) {
+  private boolean isNewer(Response other) {
     int order = other.logEnd().compareTo(end());
     return order > 0 || (order == 0 && other.self().nodeId() < self.nodeId());
   }
@@ -287,12 +289,12 @@ final class Rejoin {
    * Joins as one that has promised nothing. While its former vote counts there, it cannot: others
    * may rely on what it promised with files that are not here.
    */
-  private Round joinAnew(ClusterFile own, Generation generation, List<Answer> ours)
+  private Round joinAnew(ClusterFile own, Generation generation, List<Response> ours)
       throws IOException {
-    Answer member =
+    Response member =
         ours.stream()
-            .filter(answer -> answer.isOf(generation))
-            .max(Comparator.comparing(Answer::leads))
+            .filter(response -> response.isOf(generation))
+            .max(Comparator.comparing(Response::leads))
             .orElseThrow();
     if (!PeerNames.isIn(member.voters(), self)) {
       List<Integer> invited = new ArrayList<>(member.standing().orElseThrow().invited());
@@ -316,8 +318,8 @@ final class Rejoin {
                 Question.of(Kind.REMOVE, own, self).as(generation),
                 ASK_TIMEOUT_MS)
             .handle(
-                (answer, failure) ->
-                    failure == null ? answer.refusal() : String.valueOf(failure.getMessage()))
+                (response, failure) ->
+                    failure == null ? response.refusal() : String.valueOf(failure.getMessage()))
             .join();
     return waiting(
         refusal.isEmpty()

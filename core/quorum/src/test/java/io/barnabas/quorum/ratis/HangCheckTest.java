@@ -13,7 +13,7 @@ class HangCheckTest {
 
   private final ManualClock clock = new ManualClock();
   private final HangCheck check = new HangCheck(clock, 500);
-  private CompletableFuture<Optional<String>> answer = CompletableFuture.completedFuture(REASON);
+  private CompletableFuture<Optional<String>> response = CompletableFuture.completedFuture(REASON);
   private long term;
   private long ledNanos = clock.nanoTime();
 
@@ -22,7 +22,7 @@ class HangCheckTest {
     for (int round = 1; round <= most; round++) {
       clock.advance(ROUND_NANOS);
       check.look(false, term, 0, clock.nanoTime() - ledNanos);
-      if (check.find(() -> answer).isPresent()) {
+      if (check.find(() -> response).isPresent()) {
         ledNanos = clock.nanoTime();
         return round;
       }
@@ -47,18 +47,18 @@ class HangCheckTest {
   @Test
   void anAnswerCountsOnlyForTheSilenceInWhichItWasAskedFor() {
     CompletableFuture<Optional<String>> late = new CompletableFuture<>();
-    answer = late;
+    response = late;
     assertThat(roundsUntilRestart(130)).isEqualTo(130);
     ledNanos = clock.nanoTime();
     check.look(true, term, 0, 0);
     late.complete(REASON);
-    answer = new CompletableFuture<>();
+    response = new CompletableFuture<>();
     assertThat(roundsUntilRestart(130)).isEqualTo(130);
   }
 
   @Test
   void aServerThatIsBusyForLongHangsWhateverTheOthersSay() {
-    answer = CompletableFuture.completedFuture(Optional.empty());
+    response = CompletableFuture.completedFuture(Optional.empty());
     assertThat(busyRoundsUntilRestart()).isBetween(100, 130);
     assertThat(busyRoundsUntilRestart()).as("after a restart in vain").isBetween(200, 230);
   }
@@ -78,7 +78,7 @@ class HangCheckTest {
       clock.advance(ROUND_NANOS);
       rounds++;
       check.look(true, term, rounds * ROUND_NANOS, 0);
-    } while (check.find(() -> answer).isEmpty());
+    } while (check.find(() -> response).isEmpty());
     return rounds;
   }
 }

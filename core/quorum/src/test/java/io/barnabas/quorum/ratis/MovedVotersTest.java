@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.QuorumStatus;
-import io.barnabas.quorum.ratis.rpc.MembershipMessage.Answer;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
 import io.barnabas.quorum.ratis.rpc.VoterAddresses;
 import io.barnabas.quorum.ratis.storage.LogEnd;
 import java.io.IOException;
@@ -70,8 +70,8 @@ class MovedVotersTest {
       nodes.changePort(2);
       QuorumMember copy = nodes.options(2).self();
       List<QuorumMember> voters = List.of(original);
-      Answer runs =
-          new Answer(
+      Response runs =
+          new Response(
               Optional.empty(),
               original,
               false,

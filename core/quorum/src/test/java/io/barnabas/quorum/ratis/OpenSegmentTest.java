@@ -26,7 +26,7 @@ class OpenSegmentTest {
     FileTime longAgo = FileTime.fromMillis(0);
     Files.setLastModifiedTime(segment, longAgo);
 
-    cluster.forceOpenSegment(directory);
+    cluster.fsyncOpenSegment(directory);
 
     assertThat(Files.getLastModifiedTime(segment)).isGreaterThan(longAgo);
     assertThat(segment).hasContent("entries");

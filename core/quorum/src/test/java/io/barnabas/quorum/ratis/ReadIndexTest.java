@@ -73,7 +73,7 @@ class ReadIndexTest {
       assertThat(old.readIndex().join()).isEqualTo(3);
       Reader reader = new Reader(nodes.world, old, 3);
       try (reader) {
-        reader.awaitAnswer();
+        reader.awaitResponse();
         isolate("1-");
         elect(nodes, 3);
         assertThat(nodes.get(3).quorum().propose(3, new byte[] {'b'}).join()).isTrue();
@@ -88,11 +88,11 @@ class ReadIndexTest {
   }
 
   /** A question for the index, and the last entry that was acknowledged before it. */
-  private record Read(long acknowledged, CompletableFuture<Long> answer) {
+  private record Read(long acknowledged, CompletableFuture<Long> response) {
     void assertNotStale() {
-      Throwable failure = catchThrowable(answer::join);
+      Throwable failure = catchThrowable(response::join);
       if (failure == null) {
-        assertThat(answer.join()).isGreaterThanOrEqualTo(acknowledged);
+        assertThat(response.join()).isGreaterThanOrEqualTo(acknowledged);
       } else {
         assertThat(failure).hasCauseInstanceOf(IOException.class);
       }
@@ -119,12 +119,12 @@ class ReadIndexTest {
       while (!closed) {
         Read read = new Read(acknowledged, quorum.readIndex());
         reads.add(read);
-        var _ = read.answer().thenAccept(firstAnswer::complete);
+        var _ = read.response().thenAccept(firstAnswer::complete);
         world.threads().sleep(PAUSE_NANOS);
       }
     }
 
-    void awaitAnswer() {
+    void awaitResponse() {
       firstAnswer.join();
     }
 

@@ -101,7 +101,7 @@ final class FetchPlan {
   }
 
   /** The partition that the last round has fetched; null if it has not. */
-  @Nullable FollowedPartition answered(TopicIdPartition id) {
+  @Nullable FollowedPartition responded(TopicIdPartition id) {
     Asked last = asked.get(id);
     if (last == null) {
       return null;

@@ -415,6 +415,6 @@ final class FollowedPartition {
       leaderStart = Math.max(leaderStart, view.logStartOffset());
       restartAt(first);
     }
-    log.append(batches, AppendContext.unforced(leaderEpoch, Origin.FOLLOWER));
+    log.append(batches, AppendContext.unflushed(leaderEpoch, Origin.FOLLOWER));
   }
 }

@@ -50,7 +50,7 @@ final class LeaderFetcher {
 
   // Under the monitor.
   private final FetchPlan plan;
-  private final RecentValues answeredFetches;
+  private final RecentValues completedFetches;
   private int flushing;
   private boolean fetching;
   private boolean interrupted;
@@ -89,7 +89,7 @@ final class LeaderFetcher {
     this.starts = starts;
     fetchedBytes = world.counters().count(TrafficCounters.REPLICATION_IN);
     plan = new FetchPlan(links.fetchWaitMaxMs(), now());
-    answeredFetches = new RecentValues(now());
+    completedFetches = new RecentValues(now());
     failureLog = new FetchFailureLog(leader);
     line = links.leaders().line(leader);
     monitor = world.threads().newMonitor();
@@ -185,7 +185,7 @@ final class LeaderFetcher {
 
   FetcherStats following() {
     return monitor.locked(
-        () -> new FetcherStats(plan.maxLagRecords(), answeredFetches.perSecond(now())));
+        () -> new FetcherStats(plan.maxLagRecords(), completedFetches.perSecond(now())));
   }
 
   private void flushed() {
@@ -206,11 +206,11 @@ final class LeaderFetcher {
 
   private void round(FetchOrder order) {
     starts.persist(raised);
-    List<Fetched> answer = fetch(order);
-    if (answer != null) {
+    List<Fetched> response = fetch(order);
+    if (response != null) {
       failures = 0;
-      List<PartitionLog> changed = new ArrayList<>(answer.size());
-      answer.forEach(fetched -> take(fetched, changed));
+      List<PartitionLog> changed = new ArrayList<>(response.size());
+      response.forEach(fetched -> take(fetched, changed));
       PartitionLog.makeSafe(changed);
       failureLog.lasting(this::isFollowed, now()).ifPresent(LOG::warn);
     }
@@ -231,9 +231,9 @@ final class LeaderFetcher {
   /** The response to a fetch; null if it failed. */
   private @Nullable List<Fetched> fetch(FetchOrder order) {
     try {
-      List<Fetched> answer = line.fetch(order);
+      List<Fetched> response = line.fetch(order);
       endFetch(false);
-      return answer;
+      return response;
     } catch (IOException e) {
       if (!endFetch(true)) {
         if (failures == 0) {
@@ -254,7 +254,7 @@ final class LeaderFetcher {
     monitor.lock();
     try {
       fetching = false;
-      answeredFetches.add(now(), failed ? 0 : 1);
+      completedFetches.add(now(), failed ? 0 : 1);
       boolean expected = interrupted || stopped;
       interrupted &= !failed;
       return expected;
@@ -282,7 +282,7 @@ final class LeaderFetcher {
     monitor.lock();
     try {
       // A response from an earlier leader epoch of the partition is ignored.
-      partition = plan.answered(fetched.id());
+      partition = plan.responded(fetched.id());
       if (partition == null) {
         return;
       }

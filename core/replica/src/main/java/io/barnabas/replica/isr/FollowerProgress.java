@@ -78,11 +78,11 @@ final class FollowerProgress {
    * Whether the follower repeats a request whose response had records. Must be called before {@link
    * #fetched}.
    *
-   * @param answered whether it gets records now
+   * @param responded whether it gets records now
    */
-  boolean asksAgain(long offset, boolean answered, long nowNanos) {
+  boolean asksAgain(long offset, boolean responded, long nowNanos) {
     boolean again = sent && offset == flushedEnd();
-    sent = answered;
+    sent = responded;
     if (again && !stuck) {
       stuckSinceNanos = nowNanos;
     }

@@ -1,9 +1,9 @@
 package io.barnabas.replica.isr;
 
 import io.barnabas.metadata.Cause;
-import io.barnabas.replica.link.IsrProposals.IsrAnswer;
 import io.barnabas.replica.link.IsrProposals.IsrMember;
 import io.barnabas.replica.link.IsrProposals.IsrProposal;
+import io.barnabas.replica.link.IsrProposals.IsrResponse;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -156,9 +156,9 @@ public final class LeaderState {
   }
 
   /** As {@link FollowerProgress#asksAgain}. */
-  public boolean asksAgain(int replica, long offset, boolean answered, long nowNanos) {
+  public boolean asksAgain(int replica, long offset, boolean responded, long nowNanos) {
     FollowerProgress follower = followers.get(replica);
-    return follower != null && follower.asksAgain(offset, answered, nowNanos);
+    return follower != null && follower.asksAgain(offset, responded, nowNanos);
   }
 
   /** Notes a follower's fetch. Returns false if the broker is no follower. */
@@ -332,45 +332,45 @@ public final class LeaderState {
    * Takes the outcome of a proposal. An accepted proposal that removes a replica only takes effect
    * with {@link #changed}.
    *
-   * @param answer null if the outcome is unknown
+   * @param response null if the outcome is unknown
    */
-  public void answered(IsrProposal proposal, @Nullable IsrAnswer answer, long nowNanos) {
+  public void responded(IsrProposal proposal, @Nullable IsrResponse response, long nowNanos) {
     if (!proposal.equals(proposed)) {
       return;
     }
-    if (answer != null && isCarriedOut(answer) && !answer.isr().containsAll(role.isr())) {
+    if (response != null && isCarriedOut(response) && !response.isr().containsAll(role.isr())) {
       // The image with this change also has the settings under which it was decided. With an older
       // min.insync.replicas, too few replicas might suffice for an acknowledgement.
       return;
     }
     proposed = null;
-    if (answer != null && isCarriedOut(answer)) {
+    if (response != null && isCarriedOut(response)) {
       changed(
           new Role.Leader(
               role.leaderEpoch(),
-              answer.partitionEpoch(),
-              answer.isr(),
+              response.partitionEpoch(),
+              response.isr(),
               role.replicas(),
               role.adding()),
           nowNanos);
       return;
     }
-    doubtful |= answer == null || isOutdated(answer);
+    doubtful |= response == null || isOutdated(response);
     if (!doubtful) {
       perhapsAdded.clear();
     }
     notBeforeNanos = nowNanos + (FIRST_PAUSE_NANOS << Math.min(refusals++, MOST_DOUBLINGS));
   }
 
-  private boolean isCarriedOut(IsrAnswer answer) {
-    return answer.error() == Errors.NONE
-        && answer.leaderEpoch() == role.leaderEpoch()
-        && answer.partitionEpoch() > role.partitionEpoch();
+  private boolean isCarriedOut(IsrResponse response) {
+    return response.error() == Errors.NONE
+        && response.leaderEpoch() == role.leaderEpoch()
+        && response.partitionEpoch() > role.partitionEpoch();
   }
 
   /** Whether the partition has changed since, perhaps by a proposal of unknown outcome. */
-  private static boolean isOutdated(IsrAnswer answer) {
-    return switch (answer.error()) {
+  private static boolean isOutdated(IsrResponse response) {
+    return switch (response.error()) {
       case INELIGIBLE_REPLICA,
           OPERATION_NOT_ATTEMPTED,
           THROTTLING_QUOTA_EXCEEDED,

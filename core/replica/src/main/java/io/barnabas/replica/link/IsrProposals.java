@@ -15,7 +15,7 @@ public interface IsrProposals {
    * @param brokerEpoch the epoch of this node's registration
    * @return one response for each proposal, in order; fails if the outcome is unknown
    */
-  CompletableFuture<List<IsrAnswer>> propose(long brokerEpoch, List<IsrProposal> proposals);
+  CompletableFuture<List<IsrResponse>> propose(long brokerEpoch, List<IsrProposal> proposals);
 
   /**
    * The in-sync replicas that a leader proposes for one partition.
@@ -47,10 +47,10 @@ public interface IsrProposals {
    * @param error NONE, or the reason for which nothing has changed; the other fields are then
    *     without meaning
    */
-  record IsrAnswer(Errors error, int leaderEpoch, List<Integer> isr, int partitionEpoch) {
+  record IsrResponse(Errors error, int leaderEpoch, List<Integer> isr, int partitionEpoch) {
     /** A refused proposal, which has changed nothing. */
-    public static IsrAnswer refused(Errors error) {
-      return new IsrAnswer(error, -1, List.of(), -1);
+    public static IsrResponse refused(Errors error) {
+      return new IsrResponse(error, -1, List.of(), -1);
     }
   }
 }

@@ -11,7 +11,7 @@ import org.apache.kafka.common.TopicIdPartition;
 /** Asks other brokers how much of a partition they can read. Thread-safe; must not block. */
 public interface LogEnds {
   /** Fails while the broker cannot be reached or has not opened the partition. */
-  CompletableFuture<Answer> ask(int broker, TopicIdPartition id);
+  CompletableFuture<Response> ask(int broker, TopicIdPartition id);
 
   /**
    * The epoch of a broker's newest registration; -1 if there is none. Answers from before it are
@@ -41,7 +41,7 @@ public interface LogEnds {
   static LogEnds none() {
     return new LogEnds() {
       @Override
-      public CompletableFuture<Answer> ask(int broker, TopicIdPartition id) {
+      public CompletableFuture<Response> ask(int broker, TopicIdPartition id) {
         return CompletableFuture.failedFuture(
             new IOException("this node has no connections to others"));
       }
@@ -53,16 +53,16 @@ public interface LogEnds {
     };
   }
 
-  sealed interface Answer {}
+  sealed interface Response {}
 
   /** The broker serves the partition, so it has all records that it ever had. */
-  record Whole() implements Answer {}
+  record Whole() implements Response {}
 
   /**
    * The broker can read up to this end. The records behind it may have been torn by a power loss.
    */
-  record Torn(EpochEnd end) implements Answer {}
+  record Torn(EpochEnd end) implements Response {}
 
   /** The cluster has no such broker any more, so there is no reason to wait for it. */
-  record Gone() implements Answer {}
+  record Gone() implements Response {}
 }

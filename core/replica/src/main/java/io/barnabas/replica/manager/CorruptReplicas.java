@@ -72,9 +72,10 @@ final class CorruptReplicas {
   }
 
   /** A request to the leader of an epoch for its log end offset. */
-  private record Asked(int leaderEpoch, CompletableFuture<LogEnds.Answer> answer) {
+  private record Asked(int leaderEpoch, CompletableFuture<LogEnds.Response> response) {
     boolean isServed() {
-      return answer.state() == Future.State.SUCCESS && answer.resultNow() instanceof LogEnds.Whole;
+      return response.state() == Future.State.SUCCESS
+          && response.resultNow() instanceof LogEnds.Whole;
     }
   }
 
@@ -352,7 +353,7 @@ final class CorruptReplicas {
     Asked asked = questions.get(id);
     if (asked == null
         || asked.leaderEpoch() != known.leaderEpoch()
-        || (asked.answer().isDone() && !asked.isServed())) {
+        || (asked.response().isDone() && !asked.isServed())) {
       asked = new Asked(known.leaderEpoch(), others.ask(known.leader(), id));
       questions.put(id, asked);
     }

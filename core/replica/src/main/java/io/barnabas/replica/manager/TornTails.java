@@ -52,7 +52,7 @@ final class TornTails {
   private record Doubt(
       CorruptLogException corruption,
       EpochEnd end,
-      Map<Asked, CompletableFuture<LogEnds.Answer>> answers) {}
+      Map<Asked, CompletableFuture<LogEnds.Response>> responses) {}
 
   private final LogEnds others;
   private final Map<TopicIdPartition, Doubt> doubts = new ConcurrentHashMap<>();
@@ -89,26 +89,26 @@ final class TornTails {
     Doubt doubt = Objects.requireNonNull(doubts.get(id), "a log in doubt");
     Verdict verdict = Verdict.TORN;
     for (int broker : brokers) {
-      CompletableFuture<LogEnds.Answer> answer =
+      CompletableFuture<LogEnds.Response> response =
           doubt
-              .answers()
+              .responses()
               .compute(
                   new Asked(broker, others.brokerEpoch(broker)),
                   (_, before) ->
                       before == null || before.isCompletedExceptionally()
                           ? others.ask(broker, id)
                           : before);
-      if (!answer.isDone() || answer.isCompletedExceptionally()) {
+      if (!response.isDone() || response.isCompletedExceptionally()) {
         verdict = Verdict.OPEN;
-      } else if (hasMore(answer.join(), doubt.end())) {
+      } else if (hasMore(response.join(), doubt.end())) {
         return Verdict.CORRUPT;
       }
     }
     return verdict;
   }
 
-  private static boolean hasMore(LogEnds.Answer answer, EpochEnd own) {
-    return switch (answer) {
+  private static boolean hasMore(LogEnds.Response response, EpochEnd own) {
+    return switch (response) {
       case LogEnds.Whole _ -> true;
       case LogEnds.Torn(EpochEnd end) -> BY_LENGTH.compare(end, own) > 0;
       case LogEnds.Gone _ -> false;

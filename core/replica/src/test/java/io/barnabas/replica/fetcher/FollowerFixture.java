@@ -147,9 +147,9 @@ abstract class FollowerFixture {
   }
 
   /** Answers, and returns the follower's next request. */
-  FetchOrder afterAnswer(Fetched... answer) {
+  FetchOrder afterAnswer(Fetched... response) {
     int before = line.orders().size();
-    line.respond(List.of(answer));
+    line.respond(List.of(response));
     for (int i = 0; i < 1_000 && line.orders().size() == before; i++) {
       world.threads().sleep(SECOND_NANOS / 1_000);
     }
@@ -160,8 +160,8 @@ abstract class FollowerFixture {
   /**
    * As {@link #afterAnswer}, after the follower had time to write the start offsets of its logs.
    */
-  FetchOrder afterCheckpoint(Fetched... answer) {
-    afterAnswer(answer);
+  FetchOrder afterCheckpoint(Fetched... response) {
+    afterAnswer(response);
     world.threads().sleep(SECOND_NANOS);
     return afterAnswer();
   }

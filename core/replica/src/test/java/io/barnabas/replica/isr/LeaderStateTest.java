@@ -3,8 +3,8 @@ package io.barnabas.replica.isr;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.Cause;
-import io.barnabas.replica.link.IsrProposals.IsrAnswer;
 import io.barnabas.replica.link.IsrProposals.IsrProposal;
+import io.barnabas.replica.link.IsrProposals.IsrResponse;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.TopicIdPartition;
@@ -62,7 +62,7 @@ public class LeaderStateTest {
   @Test
   void whoIsPutOutCountsUntilTheImageSaysSo() {
     IsrProposal proposal = shrinking();
-    leading.answered(proposal, new IsrAnswer(Errors.NONE, 5, List.of(1), 8), LATE_NANOS);
+    leading.responded(proposal, new IsrResponse(Errors.NONE, 5, List.of(1), 8), LATE_NANOS);
     assertThat(leading.replicatedEnd(10)).isEqualTo(3);
     assertThat(leading.shrinking(10, 2 * LATE_NANOS, LAG_NANOS, broker -> 1)).isEmpty();
     leading.changed(leader(8, List.of(1)), 2 * LATE_NANOS);
@@ -116,7 +116,7 @@ public class LeaderStateTest {
   @Test
   void afterARefusalItIsProposedAgain() {
     IsrProposal proposal = shrinking();
-    leading.answered(proposal, IsrAnswer.refused(Errors.THROTTLING_QUOTA_EXCEEDED), LATE_NANOS);
+    leading.responded(proposal, IsrResponse.refused(Errors.THROTTLING_QUOTA_EXCEEDED), LATE_NANOS);
     long later = LATE_NANOS + 1_000_000_000;
     assertThat(leading.shrinking(10, later, LAG_NANOS, broker -> 1))
         .get()
@@ -143,13 +143,13 @@ public class LeaderStateTest {
         leading
             .expansion(2, new LogBounds(0, 10), 0, (broker, epoch) -> true, broker -> 1)
             .orElseThrow();
-    leading.answered(joining, null, 0);
+    leading.responded(joining, null, 0);
     assertThat(leading.replicatedEnd(12)).isEqualTo(10);
     IsrProposal barrier =
         leading.shrinking(12, LATER_NANOS, 2 * LATER_NANOS, broker -> 1).orElseThrow();
     assertThat(barrier.brokers()).containsExactly(1);
     assertThat(leading.replicatedEnd(12)).isEqualTo(10);
-    leading.answered(barrier, new IsrAnswer(Errors.NONE, 5, List.of(1), 9), LATER_NANOS);
+    leading.responded(barrier, new IsrResponse(Errors.NONE, 5, List.of(1), 9), LATER_NANOS);
     assertThat(leading.replicatedEnd(12)).isEqualTo(12);
     assertThat(leading.isInDoubt()).isFalse();
   }

@@ -133,7 +133,7 @@ class FoundReplicaTest {
                   (first, replicas) -> {
                     replicas.reconcile(in(FIRST)).join();
                     assertThat(replicas.require(PARTITION).log().directory()).isNotEqualTo(first);
-                    world.disk().failAlways(DiskOperation.FORCE, path -> path.startsWith("/a"));
+                    world.disk().failAlways(DiskOperation.FSYNC, path -> path.startsWith("/a"));
                     assertThatThrownBy(() -> first.useWithEpoch(1))
                         .isInstanceOf(KafkaStorageException.class);
                     assertThat(replicas.failedDirectories(in(FIRST))).isEmpty();

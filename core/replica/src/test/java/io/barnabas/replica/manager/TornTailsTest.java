@@ -42,20 +42,20 @@ class TornTailsTest {
   private static final EpochEnd OWN = new EpochEnd(3, 100);
   private static final List<Integer> OTHERS = List.of(2, 3);
 
-  private final Answers answers = new Answers();
-  private final TornTails ends = new TornTails(answers);
+  private final Responses responses = new Responses();
+  private final TornTails ends = new TornTails(responses);
 
   /** The next answer of each broker. A broker without one cannot be reached. */
-  private static final class Answers implements LogEnds {
-    final Map<Integer, Answer> next = new HashMap<>();
+  private static final class Responses implements LogEnds {
+    final Map<Integer, Response> next = new HashMap<>();
     final Map<Integer, Long> epochs = new HashMap<>();
 
     @Override
-    public CompletableFuture<Answer> ask(int broker, TopicIdPartition id) {
-      Answer answer = next.get(broker);
-      return answer == null
+    public CompletableFuture<Response> ask(int broker, TopicIdPartition id) {
+      Response response = next.get(broker);
+      return response == null
           ? CompletableFuture.failedFuture(new IOException("it is not there"))
-          : CompletableFuture.completedFuture(answer);
+          : CompletableFuture.completedFuture(response);
     }
 
     @Override
@@ -117,28 +117,28 @@ class TornTailsTest {
 
   @Test
   void itEndsThereIfNobodyHasMore() {
-    answers.next.put(2, new Torn(OWN));
-    answers.next.put(3, new Torn(new EpochEnd(2, 200)));
+    responses.next.put(2, new Torn(OWN));
+    responses.next.put(3, new Torn(new EpochEnd(2, 200)));
     assertThat(judge()).isEqualTo(Verdict.TORN);
   }
 
   @Test
   void itIsDamagedIfSomebodyHasMoreWhateverTheOthersSay() {
-    answers.next.put(3, new Torn(new EpochEnd(3, 101)));
+    responses.next.put(3, new Torn(new EpochEnd(3, 101)));
     assertThat(judge()).isEqualTo(Verdict.CORRUPT);
   }
 
   @Test
   void itIsDamagedIfSomebodyHasLostNothing() {
-    answers.next.put(3, new Whole());
+    responses.next.put(3, new Whole());
     assertThat(judge()).isEqualTo(Verdict.CORRUPT);
   }
 
   @Test
   void whoCannotBeReachedIsAskedAgain() {
-    answers.next.put(2, new Torn(OWN));
+    responses.next.put(2, new Torn(OWN));
     assertThat(judge()).isEqualTo(Verdict.OPEN);
-    answers.next.put(3, new Torn(OWN));
+    responses.next.put(3, new Torn(OWN));
     assertThat(judge()).isEqualTo(Verdict.TORN);
   }
 
@@ -148,27 +148,27 @@ class TornTailsTest {
    */
   @Test
   void whoHasAnsweredIsNotAskedAgain() {
-    answers.next.put(2, new Torn(OWN));
+    responses.next.put(2, new Torn(OWN));
     assertThat(judge()).isEqualTo(Verdict.OPEN);
-    answers.next.put(2, new Whole());
-    answers.next.put(3, new Torn(OWN));
+    responses.next.put(2, new Whole());
+    responses.next.put(3, new Torn(OWN));
     assertThat(judge()).isEqualTo(Verdict.TORN);
   }
 
   /** The operator may have put its files back. */
   @Test
   void whoHasStartedSinceIsAskedAgain() {
-    answers.next.put(2, new Torn(OWN));
+    responses.next.put(2, new Torn(OWN));
     assertThat(judge()).isEqualTo(Verdict.OPEN);
-    answers.next.put(2, new Whole());
-    answers.epochs.put(2, 2L);
+    responses.next.put(2, new Whole());
+    responses.epochs.put(2, 2L);
     assertThat(judge()).isEqualTo(Verdict.CORRUPT);
   }
 
   @Test
   void whoIsUnregisteredIsNotWaitedFor() {
-    answers.next.put(2, new Torn(OWN));
-    answers.next.put(3, new Gone());
+    responses.next.put(2, new Torn(OWN));
+    responses.next.put(3, new Gone());
     assertThat(judge()).isEqualTo(Verdict.TORN);
   }
 }

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 final class RealDisk implements Disk {
   private final Carriers carriers = Carriers.ofProcess();
   private final ShortSlices slices = new ShortSlices();
-  private final SharedFsyncs directories = new SharedFsyncs(this::forceNow);
+  private final SharedFsyncs directories = new SharedFsyncs(this::fsyncNow);
 
   @Override
   public DiskFile openForRead(Path path) throws IOException {
@@ -77,7 +77,7 @@ final class RealDisk implements Disk {
             RealWriteThroughFile.create(path, bytes);
             return path;
           });
-      forceDirectory(path.toAbsolutePath().resolveSibling(""));
+      fsyncDirectory(path.toAbsolutePath().resolveSibling(""));
     }
     return opened(path, () -> RealWriteThroughFile.open(path, slices));
   }
@@ -100,7 +100,7 @@ final class RealDisk implements Disk {
       }
     }
     if (parent != null) {
-      forceDirectory(parent);
+      fsyncDirectory(parent);
     }
   }
 
@@ -164,11 +164,11 @@ final class RealDisk implements Disk {
   }
 
   @Override
-  public void forceDirectory(Path directory) throws IOException {
-    directories.force(directory);
+  public void fsyncDirectory(Path directory) throws IOException {
+    directories.fsync(directory);
   }
 
-  private void forceNow(Path directory) throws IOException {
+  private void fsyncNow(Path directory) throws IOException {
     try (FileChannel channel = opened(directory, () -> FileChannel.open(directory, READ))) {
       channel.force(true);
     }

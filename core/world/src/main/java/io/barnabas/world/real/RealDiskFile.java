@@ -219,7 +219,7 @@ final class RealDiskFile implements DiskFile {
   }
 
   @Override
-  public void force() throws IOException {
+  public void fsync() throws IOException {
     slices.beforeFsync();
     try {
       channel.force(false);

@@ -29,11 +29,11 @@ final class RealWriteThroughFile implements WriteThroughFile {
    * Whether {@code O_DSYNC} is not known to flush the drive's cache. On macOS only {@code
    * F_FULLFSYNC} does, which the JDK uses for a force.
    */
-  private final boolean forcesEachWrite;
+  private final boolean fsyncsEachWrite;
 
-  private RealWriteThroughFile(FileChannel channel, ShortSlices slices, boolean forcesEachWrite) {
+  private RealWriteThroughFile(FileChannel channel, ShortSlices slices, boolean fsyncsEachWrite) {
     this.slices = slices;
-    this.forcesEachWrite = forcesEachWrite;
+    this.fsyncsEachWrite = fsyncsEachWrite;
     this.channel = channel;
   }
 
@@ -113,7 +113,7 @@ final class RealWriteThroughFile implements WriteThroughFile {
     while (source.hasRemaining()) {
       at += channel.write(source, at);
     }
-    if (forcesEachWrite) {
+    if (fsyncsEachWrite) {
       channel.force(false);
     }
   }

@@ -20,12 +20,12 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 final class SharedFsyncs {
   /** Forces a directory now. */
-  interface Force {
+  interface Fsync {
     void run(Path directory) throws IOException;
   }
 
   /** The state of one directory, kept while a caller uses it. */
-  private static final class Forces {
+  private static final class Fsyncs {
     final ReentrantLock lock = new ReentrantLock();
 
     /** The number of forces that have begun. */
@@ -38,51 +38,51 @@ final class SharedFsyncs {
     int users;
   }
 
-  private final Force force;
-  private final Map<Path, Forces> all = new ConcurrentHashMap<>();
+  private final Fsync fsync;
+  private final Map<Path, Fsyncs> all = new ConcurrentHashMap<>();
 
   private final Map<Path, IOException> failed = new ConcurrentHashMap<>();
 
-  SharedFsyncs(Force force) {
-    this.force = force;
+  SharedFsyncs(Fsync fsync) {
+    this.fsync = fsync;
   }
 
   /** Returns after a successful force that began after this call. */
-  void force(Path directory) throws IOException {
-    Forces forces = all.compute(directory, (path, its) -> joined(its == null ? new Forces() : its));
+  void fsync(Path directory) throws IOException {
+    Fsyncs fsyncs = all.compute(directory, (path, its) -> joined(its == null ? new Fsyncs() : its));
     try {
-      force(directory, forces);
+      fsync(directory, fsyncs);
     } finally {
       all.computeIfPresent(directory, (path, its) -> --its.users == 0 ? null : its);
     }
   }
 
-  private static Forces joined(Forces forces) {
-    forces.users++;
-    return forces;
+  private static Fsyncs joined(Fsyncs fsyncs) {
+    fsyncs.users++;
+    return fsyncs;
   }
 
-  private void force(Path directory, Forces forces) throws IOException {
-    long before = forces.begun.get();
-    forces.lock.lock();
+  private void fsync(Path directory, Fsyncs fsyncs) throws IOException {
+    long before = fsyncs.begun.get();
+    fsyncs.lock.lock();
     try {
-      if (forces.succeeded <= before) {
-        long number = forces.begun.incrementAndGet();
-        forceOnce(directory);
-        forces.succeeded = number;
+      if (fsyncs.succeeded <= before) {
+        long number = fsyncs.begun.incrementAndGet();
+        fsyncOnce(directory);
+        fsyncs.succeeded = number;
       }
     } finally {
-      forces.lock.unlock();
+      fsyncs.lock.unlock();
     }
   }
 
-  private void forceOnce(Path directory) throws IOException {
+  private void fsyncOnce(Path directory) throws IOException {
     IOException earlier = failed.get(directory);
     if (earlier != null) {
       throw new IOException(earlier.getMessage(), earlier);
     }
     try {
-      force.run(directory);
+      fsync.run(directory);
     } catch (FileSystemException | TooManyFilesException | ClosedChannelException e) {
       // The directory was not open, so there was no fsync.
       throw e;
@@ -94,7 +94,7 @@ final class SharedFsyncs {
 
   /** The number of callers that wait for the present force. */
   int waiting(Path directory) {
-    Forces forces = all.get(directory);
-    return forces == null ? 0 : forces.lock.getQueueLength();
+    Fsyncs fsyncs = all.get(directory);
+    return fsyncs == null ? 0 : fsyncs.lock.getQueueLength();
   }
 }

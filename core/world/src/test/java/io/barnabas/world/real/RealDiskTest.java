@@ -35,7 +35,7 @@ class RealDiskTest {
     Path path = directory.resolve("file");
     try (DiskFile file = disk.openForAppend(path)) {
       file.append(bytes("one"), bytes(""), bytes("two"));
-      file.force();
+      file.fsync();
       assertThat(file.size()).isEqualTo(6);
     }
     try (DiskFile file = disk.openForAppend(path)) {
@@ -152,7 +152,7 @@ class RealDiskTest {
       file.append(bytes(text));
       file.rewrite(3);
       file.rewrite(text.length());
-      file.force();
+      file.fsync();
       assertThat(text(file, 0, text.length() + 1)).isEqualTo(text);
       file.append(bytes("x"));
       assertThat(text(file, text.length(), 5)).isEqualTo("x");
@@ -212,7 +212,7 @@ class RealDiskTest {
     Path a = write("a", "new");
     Path b = write("b", "old");
     disk.rename(a, b);
-    disk.forceDirectory(directory);
+    disk.fsyncDirectory(directory);
     assertThat(disk.list(directory)).containsExactly(Path.of("b"));
     assertThat(Files.readString(b)).isEqualTo("new");
     disk.delete(b);

@@ -18,75 +18,75 @@ import org.junit.jupiter.api.Test;
 class SharedFsyncsTest {
   private static final Path DIRECTORY = Path.of("directory");
 
-  private final AtomicInteger forced = new AtomicInteger();
+  private final AtomicInteger fsynced = new AtomicInteger();
 
   @Test
   void whoComesWhileOneIsUnderWaySharesTheNext() throws Exception {
     CountDownLatch begun = new CountDownLatch(1);
     CountDownLatch goOn = new CountDownLatch(1);
-    SharedFsyncs forces =
+    SharedFsyncs fsyncs =
         new SharedFsyncs(
             directory -> {
-              if (forced.incrementAndGet() == 1) {
+              if (fsynced.incrementAndGet() == 1) {
                 begun.countDown();
                 await(goOn);
               }
             });
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
       List<CompletableFuture<Void>> done = new ArrayList<>();
-      done.add(CompletableFuture.runAsync(() -> force(forces), threads));
+      done.add(CompletableFuture.runAsync(() -> fsync(fsyncs), threads));
       begun.await();
       for (int i = 0; i < 3; i++) {
-        done.add(CompletableFuture.runAsync(() -> force(forces), threads));
+        done.add(CompletableFuture.runAsync(() -> fsync(fsyncs), threads));
       }
-      while (forces.waiting(DIRECTORY) < 3) {
+      while (fsyncs.waiting(DIRECTORY) < 3) {
         Thread.onSpinWait();
       }
       goOn.countDown();
       done.forEach(CompletableFuture::join);
     }
-    assertThat(forced).hasValue(2);
+    assertThat(fsynced).hasValue(2);
   }
 
   @Test
   void whoComesLaterHasOneOfItsOwn() throws IOException {
-    SharedFsyncs forces = new SharedFsyncs(directory -> forced.incrementAndGet());
-    forces.force(DIRECTORY);
-    forces.force(DIRECTORY);
-    assertThat(forced).hasValue(2);
+    SharedFsyncs fsyncs = new SharedFsyncs(directory -> fsynced.incrementAndGet());
+    fsyncs.fsync(DIRECTORY);
+    fsyncs.fsync(DIRECTORY);
+    assertThat(fsynced).hasValue(2);
   }
 
   @Test
   void aFailedFsyncIsNotRepeated() {
-    SharedFsyncs forces =
+    SharedFsyncs fsyncs =
         new SharedFsyncs(
             directory -> {
-              if (forced.incrementAndGet() == 1) {
+              if (fsynced.incrementAndGet() == 1) {
                 throw new IOException("Input/output error");
               }
             });
-    assertThatThrownBy(() -> forces.force(DIRECTORY)).hasMessage("Input/output error");
-    assertThatThrownBy(() -> forces.force(DIRECTORY)).hasMessage("Input/output error");
-    assertThat(forced).hasValue(1);
+    assertThatThrownBy(() -> fsyncs.fsync(DIRECTORY)).hasMessage("Input/output error");
+    assertThatThrownBy(() -> fsyncs.fsync(DIRECTORY)).hasMessage("Input/output error");
+    assertThat(fsynced).hasValue(1);
   }
 
   @Test
   void aDirectoryThatCouldNotBeOpenedIsTriedAgain() throws IOException {
-    SharedFsyncs forces =
+    SharedFsyncs fsyncs =
         new SharedFsyncs(
             directory -> {
-              if (forced.incrementAndGet() == 1) {
+              if (fsynced.incrementAndGet() == 1) {
                 throw new TooManyFilesException(directory, "Too many open files", false);
               }
             });
-    assertThatThrownBy(() -> forces.force(DIRECTORY)).isInstanceOf(TooManyFilesException.class);
-    forces.force(DIRECTORY);
-    assertThat(forced).hasValue(2);
+    assertThatThrownBy(() -> fsyncs.fsync(DIRECTORY)).isInstanceOf(TooManyFilesException.class);
+    fsyncs.fsync(DIRECTORY);
+    assertThat(fsynced).hasValue(2);
   }
 
-  private static void force(SharedFsyncs forces) {
+  private static void fsync(SharedFsyncs fsyncs) {
     try {
-      forces.force(DIRECTORY);
+      fsyncs.fsync(DIRECTORY);
     } catch (IOException e) {
       throw new IllegalStateException(e);
     }

@@ -42,11 +42,11 @@ public final class EndReader implements Runnable {
     Map<TopicPartition, OffsetSpec> latest =
         work.parts().ids().stream()
             .collect(Collectors.toMap(Function.identity(), _ -> OffsetSpec.latest()));
-    ListOffsetsResult answer = admin.listOffsets(latest);
+    ListOffsetsResult response = admin.listOffsets(latest);
     for (Map.Entry<Part, EndWatch.Known> asked : before.entrySet()) {
       Part part = asked.getKey();
       try {
-        ListOffsetsResult.ListOffsetsResultInfo told = answer.partitionResult(part.id()).get();
+        ListOffsetsResult.ListOffsetsResultInfo told = response.partitionResult(part.id()).get();
         Optional<Integer> epoch = told.leaderEpoch();
         epoch.ifPresent(known -> part.ends().told(asked.getValue(), told.offset(), known));
       } catch (ExecutionException e) {

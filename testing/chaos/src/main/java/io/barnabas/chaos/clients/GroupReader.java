@@ -116,7 +116,7 @@ final class GroupReader {
         if (!records.isEmpty()) {
           gaps.note();
           served.put(member, access);
-          consumer.commitAsync(this::answered);
+          consumer.commitAsync(this::responded);
         }
         assigned.set(member, consumer.assignment().size());
       }
@@ -133,7 +133,8 @@ final class GroupReader {
   }
 
   /** A commit may fail while its coordinator changes. The next one makes up for it. */
-  private void answered(Map<TopicPartition, OffsetAndMetadata> offsets, @Nullable Exception error) {
+  private void responded(
+      Map<TopicPartition, OffsetAndMetadata> offsets, @Nullable Exception error) {
     if (error == null) {
       offsets.forEach(
           (partition, offset) -> acknowledged.merge(partition, offset.offset(), Math::max));

@@ -49,7 +49,7 @@ public final class Latencies {
         .formatted(slowerMs, TAIL_FACTOR * slowerMs, LONGEST_FACTOR * slowerMs);
   }
 
-  /** A wait begins now. Returns the argument for {@link #answered}. */
+  /** A wait begins now. Returns the argument for {@link #responded}. */
   public synchronized long asked() {
     long askedNanos = System.nanoTime();
     unanswered.add(askedNanos);
@@ -57,7 +57,7 @@ public final class Latencies {
   }
 
   /** A response has come now. */
-  public synchronized void answered(long askedNanos) {
+  public synchronized void responded(long askedNanos) {
     unanswered.remove(askedNanos);
     add(System.nanoTime() - askedNanos);
   }

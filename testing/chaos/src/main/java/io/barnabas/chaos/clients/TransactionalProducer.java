@@ -151,7 +151,7 @@ final class TransactionalProducer implements AutoCloseable {
   private final class Attempt {
     private final Life life;
     private final List<Write> writes = new ArrayList<>();
-    private final List<Future<RecordMetadata>> answers = new ArrayList<>();
+    private final List<Future<RecordMetadata>> responses = new ArrayList<>();
     private final List<RecordMetadata> places = new ArrayList<>();
 
     /** Until the producer asks for a commit, each way out is an abort. */
@@ -168,8 +168,8 @@ final class TransactionalProducer implements AutoCloseable {
         drafts.forEach(this::send);
         if (intent != Intent.ABORT_EARLY) {
           sendOffsets.accept(life.producer());
-          for (Future<RecordMetadata> answer : answers) {
-            places.add(answer.get(DELIVERY_TIMEOUT_MS, TimeUnit.MILLISECONDS));
+          for (Future<RecordMetadata> response : responses) {
+            places.add(response.get(DELIVERY_TIMEOUT_MS, TimeUnit.MILLISECONDS));
           }
         }
       } catch (KafkaException | ExecutionException | TimeoutException e) {
@@ -188,7 +188,7 @@ final class TransactionalProducer implements AutoCloseable {
     private void send(Draft draft) {
       Value value = draft.part().history().send(life.id());
       writes.add(new Write(draft.part().id(), value, draft.input()));
-      answers.add(life.producer().send(Writer.record(draft.part(), value, random)));
+      responses.add(life.producer().send(Writer.record(draft.part(), value, random)));
     }
 
     private void commit() {

@@ -62,7 +62,7 @@ abstract class DamageRun {
     this.cell = cell;
     world = new SimulatedWorld(seed, SimulationOptions.defaults());
     random = new SplittableRandom(seed);
-    crashMode = random.nextBoolean() ? CrashMode.KEEP_ALL : CrashMode.LOSE_UNFORCED;
+    crashMode = random.nextBoolean() ? CrashMode.KEEP_ALL : CrashMode.LOSE_UNFLUSHED;
     settings.put("transaction.state.log.num.partitions", "1");
     settings.put("log.journal.max.bytes", Integer.toString(2 << 20));
     settings.put("log.cleaner.backoff.ms", "1000");

@@ -109,7 +109,7 @@ class DamagedReplicaTest {
           }
           file.append(batch);
         }
-        file.force();
+        file.fsync();
       }
     }
 
@@ -140,8 +140,8 @@ class DamagedReplicaTest {
 
     private Errors append(TestClient client, long producer, int sequence, String value) {
       try {
-        var answer = Requests.produce(client, topic, 0, producer, sequence, List.of(value));
-        return Errors.forCode(answer.errorCode());
+        var response = Requests.produce(client, topic, 0, producer, sequence, List.of(value));
+        return Errors.forCode(response.errorCode());
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
@@ -336,13 +336,13 @@ class DamagedReplicaTest {
           try (TestClient client = it.cluster.client(it.partition().leader())) {
             long producer = Requests.newProducerId(client);
             assertThat(it.append(client, producer, 0, "?")).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
-            var answer =
+            var response =
                 client.call(
                     ApiKeys.UNREGISTER_BROKER,
                     0,
                     new UnregisterBrokerRequestData().setBrokerId(away),
                     UnregisterBrokerResponseData.class);
-            assertThat(answer.errorCode()).isZero();
+            assertThat(response.errorCode()).isZero();
             it.cluster.await(
                 "it is served", LIMIT_MS, () -> it.append(client, producer, 0, "?") == Errors.NONE);
           }

@@ -155,7 +155,7 @@ enum FileDamage {
       DirectoryCopy.clear(disk, path);
     }
     disk.delete(path);
-    disk.forceDirectory(path.resolveSibling(""));
+    disk.fsyncDirectory(path.resolveSibling(""));
   }
 
   private static void write(Disk disk, Path path, byte[] content) throws IOException {
@@ -163,8 +163,8 @@ enum FileDamage {
     disk.delete(path);
     try (DiskFile file = disk.openForAppend(path)) {
       file.append(ByteBuffer.wrap(content));
-      file.force();
+      file.fsync();
     }
-    disk.forceDirectory(path.resolveSibling(""));
+    disk.fsyncDirectory(path.resolveSibling(""));
   }
 }

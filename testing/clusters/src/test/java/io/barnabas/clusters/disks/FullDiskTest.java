@@ -151,18 +151,18 @@ class FullDiskTest {
         (cluster, topic) -> {
           resize(cluster, 2, 0);
           resize(cluster, victim, 0);
-          List<Errors> answer = new ArrayList<>();
+          List<Errors> response = new ArrayList<>();
           var _ =
               cluster
                   .world()
                   .threads()
-                  .startVirtual("producer", () -> answer.add(produce(cluster, topic)));
+                  .startVirtual("producer", () -> response.add(produce(cluster, topic)));
           cluster.world().threads().sleep(10_000 * MILLISECOND_NANOS);
-          assertThat(answer).isEmpty();
+          assertThat(response).isEmpty();
           assertThat(inSync(cluster, topic)).hasSize(NODES);
           resize(cluster, 2, AMPLE_BYTES);
           cluster.await(
-              "it is acknowledged", NOTICED_MS, () -> answer.equals(List.of(Errors.NONE)));
+              "it is acknowledged", NOTICED_MS, () -> response.equals(List.of(Errors.NONE)));
           assertThat(inSync(cluster, topic)).containsExactly(leader, 2);
           // No other replica can accept records, so any one with room is needed.
           resize(cluster, victim, AMPLE_BYTES);

@@ -97,8 +97,8 @@ class GoneDirectoryTest {
 
   private static void move(Disk disk) throws IOException {
     disk.rename(FIRST.resolve("t-0"), SECOND.resolve("t-0"));
-    disk.forceDirectory(FIRST);
-    disk.forceDirectory(SECOND);
+    disk.fsyncDirectory(FIRST);
+    disk.fsyncDirectory(SECOND);
   }
 
   /**

@@ -149,9 +149,9 @@ class HungDiskTest {
       throws IOException {
     int offset = waitMs > 0 ? 1 : 0;
     while (true) {
-      var answer = Requests.fetch(client, topic, partition, offset, waitMs);
-      Errors error = Errors.forCode(answer.errorCode());
-      if (error != Errors.NONE || answer.records().sizeInBytes() > 0) {
+      var response = Requests.fetch(client, topic, partition, offset, waitMs);
+      Errors error = Errors.forCode(response.errorCode());
+      if (error != Errors.NONE || response.records().sizeInBytes() > 0) {
         return error;
       }
     }

@@ -110,9 +110,9 @@ final class MovingClient implements Closeable {
     cluster.world().threads().sleep(BACKOFF_NANOS);
   }
 
-  private void take(MetadataResponseData answer) {
-    brokers = answer.brokers().stream().map(each -> each.nodeId()).sorted().toList();
-    for (MetadataResponsePartition each : answer.topics().iterator().next().partitions()) {
+  private void take(MetadataResponseData response) {
+    brokers = response.brokers().stream().map(each -> each.nodeId()).sorted().toList();
+    for (MetadataResponsePartition each : response.topics().iterator().next().partitions()) {
       if (each.partitionIndex() == partition && each.leaderEpoch() >= leaderEpoch) {
         leaderEpoch = each.leaderEpoch();
         leader = each.errorCode() == 0 ? each.leaderId() : -1;

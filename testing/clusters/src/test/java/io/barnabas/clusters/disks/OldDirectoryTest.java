@@ -184,10 +184,10 @@ class OldDirectoryTest {
     TopicPartitions topic = new TopicPartitions().setTopic("t").setPartitions(List.of(0));
     request.topicPartitions().add(topic);
     try (TestClient client = cluster.client(cluster.controller())) {
-      var answer = client.call(ApiKeys.ELECT_LEADERS, 2, request, ElectLeadersResponseData.class);
-      assertThat(answer.errorCode()).isZero();
+      var response = client.call(ApiKeys.ELECT_LEADERS, 2, request, ElectLeadersResponseData.class);
+      assertThat(response.errorCode()).isZero();
       assertThat(
-              answer.replicaElectionResults().getFirst().partitionResult().getFirst().errorCode())
+              response.replicaElectionResults().getFirst().partitionResult().getFirst().errorCode())
           .isZero();
     }
   }

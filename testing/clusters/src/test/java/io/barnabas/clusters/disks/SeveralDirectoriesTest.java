@@ -312,20 +312,20 @@ class SeveralDirectoriesTest {
                 .hang(
                     DelayRange.ofMicros(HANGS_MICROS, HANGS_MICROS),
                     path -> path.startsWith(SECOND));
-            CompletableFuture<Errors> answer = new CompletableFuture<>();
+            CompletableFuture<Errors> response = new CompletableFuture<>();
             var _ =
                 world
                     .threads()
-                    .startVirtual("producer", () -> answer.complete(takes(producer, topic, 1)));
+                    .startVirtual("producer", () -> response.complete(takes(producer, topic, 1)));
             world.threads().sleep(2 * DiskHealth.HUNG_NANOS);
             long begin = world.clock().nanoTime();
             Requests.deleteTopic(client, "t");
             Uuid next = Requests.createTopic(client, "u", 1, Map.of());
             assertThat(produce(client, next, 0)).isEqualTo(Errors.NONE);
             assertThat(world.clock().nanoTime() - begin).isLessThan(AT_ONCE_MS * 1_000_000L);
-            assertThat(answer).isNotDone();
+            assertThat(response).isNotDone();
             world.disk().heal();
-            answer.join();
+            response.join();
           }
         });
   }

@@ -156,10 +156,10 @@ class DeposedCoordinatorTest {
             .setPartitions(List.of(new OffsetCommitRequestPartition().setCommittedOffset(offset)));
     OffsetCommitRequestData request =
         new OffsetCommitRequestData().setGroupId(GROUP).setTopics(List.of(topic));
-    OffsetCommitResponseData answer =
+    OffsetCommitResponseData response =
         (OffsetCommitResponseData)
             ask(cluster, coordinator(cluster), ApiKeys.OFFSET_COMMIT, 8, request);
-    return answer.topics().getFirst().partitions().getFirst().errorCode() == Errors.NONE.code();
+    return response.topics().getFirst().partitions().getFirst().errorCode() == Errors.NONE.code();
   }
 
   private static OffsetFetchResponseData fetch(SimulatedCluster cluster, int node, boolean stable) {
@@ -173,9 +173,9 @@ class DeposedCoordinatorTest {
     return (OffsetFetchResponseData) ask(cluster, node, ApiKeys.OFFSET_FETCH, 7, request);
   }
 
-  private static long offset(OffsetFetchResponseData answer) {
-    assertThat(Errors.forCode(answer.errorCode())).isEqualTo(Errors.NONE);
-    return answer.topics().getFirst().partitions().getFirst().committedOffset();
+  private static long offset(OffsetFetchResponseData response) {
+    assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.NONE);
+    return response.topics().getFirst().partitions().getFirst().committedOffset();
   }
 
   private static ApiMessage ask(

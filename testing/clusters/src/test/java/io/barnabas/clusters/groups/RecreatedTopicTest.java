@@ -116,9 +116,9 @@ class RecreatedTopicTest {
         new DeleteTopicsRequestData()
             .setTimeoutMs((int) LIMIT_MS)
             .setTopics(List.of(new DeleteTopicState().setName(TOPIC)));
-    DeleteTopicsResponseData answer =
+    DeleteTopicsResponseData response =
         client.call(ApiKeys.DELETE_TOPICS, 6, request, DeleteTopicsResponseData.class);
-    assertThat(answer.responses().find(TOPIC).errorCode()).isEqualTo(Errors.NONE.code());
+    assertThat(response.responses().find(TOPIC).errorCode()).isEqualTo(Errors.NONE.code());
   }
 
   /** The coordinator of a group, as the running nodes know it; 0 if there is none. */
@@ -141,7 +141,7 @@ class RecreatedTopicTest {
       ApiMessage request,
       Class<T> type,
       Function<T, Short> error) {
-    List<T> answers = new ArrayList<>();
+    List<T> responses = new ArrayList<>();
     cluster.await(
         api + " of " + group,
         LIMIT_MS,
@@ -151,14 +151,14 @@ class RecreatedTopicTest {
             return false;
           }
           try (TestClient client = cluster.client(coordinator)) {
-            T answer = client.call(api, version, request, type);
-            answers.add(answer);
-            return error.apply(answer) == Errors.NONE.code();
+            T response = client.call(api, version, request, type);
+            responses.add(response);
+            return error.apply(response) == Errors.NONE.code();
           } catch (Exception e) {
             return false;
           }
         });
-    return answers.getLast();
+    return responses.getLast();
   }
 
   private void commit(
@@ -180,7 +180,7 @@ class RecreatedTopicTest {
             BY_ID,
             new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(of)),
             OffsetCommitResponseData.class,
-            answer -> answer.topics().getFirst().partitions().getFirst().errorCode());
+            response -> response.topics().getFirst().partitions().getFirst().errorCode());
     expected.put(group, offset == NEW ? NEW : NONE);
   }
 
@@ -204,7 +204,7 @@ class RecreatedTopicTest {
                         version,
                         new OffsetFetchRequestData().setGroups(List.of(asked)),
                         OffsetFetchResponseData.class,
-                        answer -> answer.groups().getFirst().errorCode())
+                        response -> response.groups().getFirst().errorCode())
                     .groups()
                     .getFirst()
                     .topics()

@@ -118,7 +118,7 @@ class SharedConnectionTest {
             (short) 0,
             (request, call) -> {
               elections.add(call.version());
-              call.answer(new ElectLeadersResponseData().setThrottleTimeMs(7));
+              call.respond(new ElectLeadersResponseData().setThrottleTimeMs(7));
             });
 
     Cluster(SimulatedWorld world) throws Exception {
@@ -189,19 +189,20 @@ class SharedConnectionTest {
 
     private void create(ApiMessage request, Call call) {
       askedFor.add(call.client());
-      CreateTopicsResponseData answer = new CreateTopicsResponseData();
+      CreateTopicsResponseData response = new CreateTopicsResponseData();
       ((CreateTopicsRequestData) request)
           .topics()
           .forEach(
               each ->
-                  answer
+                  response
                       .topics()
                       .add(
                           new CreateTopicsResponseData.CreatableTopicResult()
                               .setName(each.name())));
       // Longer than the least time that a forwarded request waits.
-      long nanos = answer.topics().find("hasty") == null ? TOPIC_NANOS : 2_000 * MILLISECOND_NANOS;
-      var _ = world.clock().schedule(nanos, () -> call.answer(answer));
+      long nanos =
+          response.topics().find("hasty") == null ? TOPIC_NANOS : 2_000 * MILLISECOND_NANOS;
+      var _ = world.clock().schedule(nanos, () -> call.respond(response));
     }
 
     /** Sends a request to the node that is not the active controller. */
@@ -230,9 +231,9 @@ class SharedConnectionTest {
       request.topics().add(new CreatableTopic().setName(name).setNumPartitions(1));
       return forward(topics, request)
           .thenApply(
-              answer ->
+              response ->
                   Errors.forCode(
-                      ((CreateTopicsResponseData) answer).topics().find(name).errorCode()));
+                      ((CreateTopicsResponseData) response).topics().find(name).errorCode()));
     }
   }
 
@@ -290,10 +291,10 @@ class SharedConnectionTest {
     simulate(
         cluster -> {
           Scripted newer = new Scripted(ApiKeys.ELECT_LEADERS, cluster.older.script());
-          ElectLeadersResponseData answer =
+          ElectLeadersResponseData response =
               (ElectLeadersResponseData)
                   cluster.forward(newer, new ElectLeadersRequestData().setTimeoutMs(1_000)).join();
-          assertThat(answer.throttleTimeMs()).isEqualTo(7);
+          assertThat(response.throttleTimeMs()).isEqualTo(7);
           assertThat(cluster.elections).containsExactly((short) 0);
         });
   }
@@ -306,9 +307,9 @@ class SharedConnectionTest {
           // Version 0 can only elect preferred leaders.
           ElectLeadersRequestData unclean =
               new ElectLeadersRequestData().setTimeoutMs(1_000).setElectionType((byte) 1);
-          ElectLeadersResponseData answer =
+          ElectLeadersResponseData response =
               (ElectLeadersResponseData) cluster.forward(newer, unclean).join();
-          assertThat(Errors.forCode(answer.errorCode())).isEqualTo(Errors.UNSUPPORTED_VERSION);
+          assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.UNSUPPORTED_VERSION);
           assertThat(cluster.elections).isEmpty();
         });
   }
@@ -321,8 +322,8 @@ class SharedConnectionTest {
           CompletableFuture<ApiMessage> broken =
               cluster.forward(cluster.broken, new DescribeQuorumRequestData());
           CompletableFuture<Errors> after = cluster.create("after", 10_000);
-          DescribeQuorumResponseData answer = (DescribeQuorumResponseData) broken.join();
-          assertThat(Errors.forCode(answer.errorCode())).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);
+          DescribeQuorumResponseData response = (DescribeQuorumResponseData) broken.join();
+          assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);
           assertThat(before.join()).isEqualTo(Errors.NONE);
           assertThat(after.join()).isEqualTo(Errors.NONE);
           assertThat(cluster.usual.stream().mapToInt(Peers::connectionCount).sum()).isEqualTo(1);
@@ -341,9 +342,9 @@ class SharedConnectionTest {
                   (request, call) -> {
                     boolean isFirst = tries.incrementAndGet() == 1;
                     cluster.world.threads().sleep(isFirst ? 0 : 2_000 * MILLISECOND_NANOS);
-                    call.answer(created(isFirst ? Errors.NOT_CONTROLLER : Errors.NONE));
+                    call.respond(created(isFirst ? Errors.NOT_CONTROLLER : Errors.NONE));
                   });
-          CompletableFuture<ApiMessage> answer = cluster.forwardAtLeader(slow);
+          CompletableFuture<ApiMessage> response = cluster.forwardAtLeader(slow);
           long dueNanos = machine.clock().nanoTime() + 500 * MILLISECOND_NANOS;
           CompletableFuture<Long> ranNanos = new CompletableFuture<>();
           var _ =
@@ -352,19 +353,19 @@ class SharedConnectionTest {
                   .schedule(
                       500 * MILLISECOND_NANOS, () -> ranNanos.complete(machine.clock().nanoTime()));
           assertThat(ranNanos.join() - dueNanos).isLessThan(100 * MILLISECOND_NANOS);
-          assertThat(answer.join()).isEqualTo(created(Errors.NONE));
+          assertThat(response.join()).isEqualTo(created(Errors.NONE));
           assertThat(tries).hasValue(2);
         });
   }
 
   private static CreateTopicsResponseData created(Errors error) {
-    CreateTopicsResponseData answer = new CreateTopicsResponseData();
-    answer
+    CreateTopicsResponseData response = new CreateTopicsResponseData();
+    response
         .topics()
         .add(
             new CreateTopicsResponseData.CreatableTopicResult()
                 .setName("t")
                 .setErrorCode(error.code()));
-    return answer;
+    return response;
   }
 }

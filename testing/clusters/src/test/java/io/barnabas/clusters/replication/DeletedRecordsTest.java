@@ -51,9 +51,9 @@ class DeletedRecordsTest {
             // Lets the followers get all pending news, so that no other event triggers the next.
             cluster.world().threads().sleep(AT_ONCE_NANOS);
             long began = cluster.world().clock().nanoTime();
-            DeleteRecordsPartitionResult answer = delete(client, 2);
-            assertThat(Errors.forCode(answer.errorCode())).isEqualTo(Errors.NONE);
-            assertThat(answer.lowWatermark()).isEqualTo(2);
+            DeleteRecordsPartitionResult response = delete(client, 2);
+            assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.NONE);
+            assertThat(response.lowWatermark()).isEqualTo(2);
             assertThat(cluster.world().clock().nanoTime() - began).isLessThan(AT_ONCE_NANOS);
           }
           cluster.kill(leader);

@@ -95,17 +95,17 @@ class FollowerReadsTest {
     return fetch(client, NEWEST, topic, rack, from(0));
   }
 
-  private static List<String> values(PartitionData answer) {
-    assertThat(error(answer)).isEqualTo(Errors.NONE);
-    return Requests.records(answer, 0).stream().map(Fetched::value).toList();
+  private static List<String> values(PartitionData response) {
+    assertThat(error(response)).isEqualTo(Errors.NONE);
+    return Requests.records(response, 0).stream().map(Fetched::value).toList();
   }
 
-  private static Errors error(PartitionData answer) {
-    return Errors.forCode(answer.errorCode());
+  private static Errors error(PartitionData response) {
+    return Errors.forCode(response.errorCode());
   }
 
-  private static boolean isSentTo(int node, PartitionData answer) {
-    return answer.preferredReadReplica() == node && answer.records().sizeInBytes() == 0;
+  private static boolean isSentTo(int node, PartitionData response) {
+    return response.preferredReadReplica() == node && response.records().sizeInBytes() == 0;
   }
 
   private static PartitionImage state(SimulatedCluster cluster, int node, Uuid topic) {
@@ -138,9 +138,9 @@ class FollowerReadsTest {
             assertThat(isSentTo(3, fetch(leader, topic, "r3"))).isTrue();
             assertThat(isSentTo(3, fetch(leader, NEWEST, topic, "r3", from(2)))).isTrue();
             for (String rack : List.of("", "r1", "r", "r4")) {
-              PartitionData answer = fetch(leader, topic, rack);
-              assertThat(values(answer)).containsExactly("a", "b");
-              assertThat(answer.preferredReadReplica()).isEqualTo(-1);
+              PartitionData response = fetch(leader, topic, rack);
+              assertThat(values(response)).containsExactly("a", "b");
+              assertThat(response.preferredReadReplica()).isEqualTo(-1);
             }
             assertThat(values(fetch(leader, 10, topic, "", from(0)))).containsExactly("a", "b");
             assertThat(error(fetch(leader, NEWEST, topic, "r2", from(3))))
@@ -181,14 +181,14 @@ class FollowerReadsTest {
           try (TestClient leader = cluster.client(1)) {
             FetchRequestData request = request(topic, "r2", from(0)).setSessionEpoch(0);
             for (int epoch = 0; epoch < 3; epoch++) {
-              FetchResponseData answer =
+              FetchResponseData response =
                   leader.call(ApiKeys.FETCH, NEWEST, request, FetchResponseData.class);
-              assertThat(isSentTo(2, answer.responses().getFirst().partitions().getFirst()))
+              assertThat(isSentTo(2, response.responses().getFirst().partitions().getFirst()))
                   .isTrue();
               request =
                   request
                       .setTopics(List.of())
-                      .setSessionId(answer.sessionId())
+                      .setSessionId(response.sessionId())
                       .setSessionEpoch(epoch + 1);
             }
           }
@@ -205,9 +205,9 @@ class FollowerReadsTest {
             "org.apache.kafka.common.replica.LeaderSelector"),
         (cluster, topic) -> {
           try (TestClient leader = cluster.client(1)) {
-            PartitionData answer = fetch(leader, topic, "r2");
-            assertThat(values(answer)).containsExactly("a", "b");
-            assertThat(answer.preferredReadReplica()).isEqualTo(-1);
+            PartitionData response = fetch(leader, topic, "r2");
+            assertThat(values(response)).containsExactly("a", "b");
+            assertThat(response.preferredReadReplica()).isEqualTo(-1);
           }
         });
   }

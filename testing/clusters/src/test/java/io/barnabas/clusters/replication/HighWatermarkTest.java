@@ -86,8 +86,8 @@ class HighWatermarkTest {
 
   private static long readAt(SimulatedCluster cluster, int node, Uuid topic, long offset) {
     try (TestClient client = cluster.client(node)) {
-      var answer = Requests.fetch(client, topic, 0, offset, 10_000);
-      assertThat(Requests.records(answer, offset)).hasSize(1);
+      var response = Requests.fetch(client, topic, 0, offset, 10_000);
+      assertThat(Requests.records(response, offset)).hasSize(1);
       return cluster.world().clock().nanoTime();
     } catch (Exception e) {
       throw new AssertionError(e);

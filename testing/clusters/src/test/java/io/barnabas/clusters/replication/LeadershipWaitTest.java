@@ -51,16 +51,16 @@ class LeadershipWaitTest {
   void oneThatHeardOfTheLeaderBeforeItselfIsServed() {
     run(
         (cluster, topic) -> {
-          CompletableFuture<Errors> answer = new CompletableFuture<>();
+          CompletableFuture<Errors> response = new CompletableFuture<>();
           try (TestClient early = cluster.client(NEXT)) {
             cluster
                 .world()
                 .threads()
-                .startVirtual("early", () -> answer.complete(written(early, topic)));
+                .startVirtual("early", () -> response.complete(written(early, topic)));
             cluster.world().threads().sleep(10 * MILLISECOND_NANOS);
-            assertThat(answer).isNotDone();
+            assertThat(response).isNotDone();
             cluster.stop(LEADER);
-            assertThat(answer.join()).isEqualTo(Errors.NONE);
+            assertThat(response.join()).isEqualTo(Errors.NONE);
           }
         });
   }

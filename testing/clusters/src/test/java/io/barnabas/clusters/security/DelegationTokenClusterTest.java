@@ -184,14 +184,14 @@ class DelegationTokenClusterTest {
             .setRequestData(EnclosedRequest.write(api, version, clientId, request))
             .setRequestPrincipal(new DefaultKafkaPrincipalBuilder(null, null).serialize(user))
             .setClientHostAddress(new byte[] {127, 0, 0, 1});
-    EnvelopeResponseData answer =
+    EnvelopeResponseData response =
         sender.call(ApiKeys.ENVELOPE, 0, envelope, EnvelopeResponseData.class);
-    if (answer.errorCode() != 0) {
-      return Errors.forCode(answer.errorCode());
+    if (response.errorCode() != 0) {
+      return Errors.forCode(response.errorCode());
     }
-    ResponseHeader.parse(answer.responseData(), api.responseHeaderVersion(version));
+    ResponseHeader.parse(response.responseData(), api.responseHeaderVersion(version));
     // The answers of all four APIs begin with their error.
-    return Errors.forCode(answer.responseData().getShort());
+    return Errors.forCode(response.responseData().getShort());
   }
 
   /** Asks for a token in an Envelope, in the name of alice. */

@@ -127,8 +127,8 @@ class FollowerProofTest {
     } else {
       request.setReplicaId(id);
     }
-    FetchResponseData answer =
+    FetchResponseData response =
         client.call(ApiKeys.FETCH, version, request, FetchResponseData.class);
-    return Errors.forCode(answer.responses().getFirst().partitions().getFirst().errorCode());
+    return Errors.forCode(response.responses().getFirst().partitions().getFirst().errorCode());
   }
 }

@@ -98,9 +98,9 @@ class NodeListenerTest {
                 new EnvelopeRequestData()
                     .setRequestPrincipal(new byte[0])
                     .setClientHostAddress(new byte[] {127, 0, 0, 1});
-            EnvelopeResponseData answer =
+            EnvelopeResponseData response =
                 node.call(ApiKeys.ENVELOPE, 0, envelope, EnvelopeResponseData.class);
-            assertThat(Errors.forCode(answer.errorCode()))
+            assertThat(Errors.forCode(response.errorCode()))
                 .isEqualTo(Errors.PRINCIPAL_DESERIALIZATION_FAILURE);
           }
         });

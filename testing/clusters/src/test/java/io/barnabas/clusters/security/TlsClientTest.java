@@ -69,7 +69,7 @@ class TlsClientTest {
     @Override
     public void handle(MetadataRequestData request, Call call) {
       clients.add(call.client());
-      call.answer(new MetadataResponseData());
+      call.respond(new MetadataResponseData());
     }
   }
 

@@ -37,35 +37,36 @@ class MutationQuotaTest {
       throws IOException {
     CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS);
     request.topics().add(Requests.topic(name, partitions, 1, Map.of()));
-    CreateTopicsResponseData answer =
+    CreateTopicsResponseData response =
         client.call(ApiKeys.CREATE_TOPICS, version, request, CreateTopicsResponseData.class);
     return new Outcome(
-        Errors.forCode(answer.topics().iterator().next().errorCode()), answer.throttleTimeMs());
+        Errors.forCode(response.topics().iterator().next().errorCode()), response.throttleTimeMs());
   }
 
   private static Outcome delete(TestClient client, int version, String name) throws IOException {
-    DeleteTopicsResponseData answer =
+    DeleteTopicsResponseData response =
         client.call(
             ApiKeys.DELETE_TOPICS,
             version,
             new DeleteTopicsRequestData().setTimeoutMs(TIMEOUT_MS).setTopicNames(List.of(name)),
             DeleteTopicsResponseData.class);
     return new Outcome(
-        Errors.forCode(answer.responses().iterator().next().errorCode()), answer.throttleTimeMs());
+        Errors.forCode(response.responses().iterator().next().errorCode()),
+        response.throttleTimeMs());
   }
 
   private static Outcome grow(TestClient client, int version, String name, int partitions)
       throws IOException {
     CreatePartitionsTopicCollection topics = new CreatePartitionsTopicCollection();
     topics.add(new CreatePartitionsTopic().setName(name).setCount(partitions).setAssignments(null));
-    CreatePartitionsResponseData answer =
+    CreatePartitionsResponseData response =
         client.call(
             ApiKeys.CREATE_PARTITIONS,
             version,
             new CreatePartitionsRequestData().setTimeoutMs(TIMEOUT_MS).setTopics(topics),
             CreatePartitionsResponseData.class);
     return new Outcome(
-        Errors.forCode(answer.results().getFirst().errorCode()), answer.throttleTimeMs());
+        Errors.forCode(response.results().getFirst().errorCode()), response.throttleTimeMs());
   }
 
   @Test

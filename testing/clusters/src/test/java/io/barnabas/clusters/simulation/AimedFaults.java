@@ -39,7 +39,7 @@ public final class AimedFaults {
     /** Records are in a log, and not forced. */
     APPEND(6),
     /** Records are forced or in the journal, and other nodes have not heard of that. */
-    FORCE(6),
+    FSYNC(6),
     /** A follower tells its leader what it has: the high watermark moves, and is not known. */
     FETCH(6),
     /** A log has the first records of a new leader epoch. */
@@ -62,7 +62,7 @@ public final class AimedFaults {
         case NONE, COMMIT -> false;
         case PROPOSAL -> isRequest(event, ApiKeys.ALTER_PARTITION);
         case APPEND -> isLog(event, DiskOperation.APPEND);
-        case FORCE -> isLog(event, DiskOperation.FORCE) || isJournalWrite(event);
+        case FSYNC -> isLog(event, DiskOperation.FSYNC) || isJournalWrite(event);
         case FETCH -> isRequest(event, ApiKeys.FETCH);
         case EPOCH ->
             event instanceof DiskChanged change

@@ -114,9 +114,9 @@ public final class Client implements AutoCloseable {
   }
 
   /** Empty if there was no answer. */
-  public static Optional<ApiMessage> await(CompletableFuture<ApiMessage> answer) {
+  public static Optional<ApiMessage> await(CompletableFuture<ApiMessage> response) {
     try {
-      return Optional.of(answer.join());
+      return Optional.of(response.join());
     } catch (CompletionException e) {
       return Optional.empty();
     }
@@ -188,12 +188,12 @@ public final class Client implements AutoCloseable {
         new MetadataRequestData()
             .setAllowAutoTopicCreation(false)
             .setTopics(List.of(new MetadataRequestTopic().setName(topic)));
-    Optional<ApiMessage> answer = ask(anyNode(), ApiKeys.METADATA, 12, request);
-    if (answer.isEmpty()) {
+    Optional<ApiMessage> response = ask(anyNode(), ApiKeys.METADATA, 12, request);
+    if (response.isEmpty()) {
       sleep(10 + below(30));
       return;
     }
-    MetadataResponseTopic found = ((MetadataResponseData) answer.get()).topics().find(topic);
+    MetadataResponseTopic found = ((MetadataResponseData) response.get()).topics().find(topic);
     if (found == null || found.errorCode() != Errors.NONE.code()) {
       sleep(10 + below(30));
       return;

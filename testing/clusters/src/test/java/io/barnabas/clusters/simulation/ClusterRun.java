@@ -43,7 +43,7 @@ public abstract class ClusterRun {
           .withNetwork(DelayRange.ofMicros(50, 2_000), 1 << 16);
 
   /** Forces are slow, so that a crash often finds records that are not on disk yet. */
-  private static final SimulationOptions SLOW_FORCES =
+  private static final SimulationOptions SLOW_FSYNCS =
       QUICK.withDiskDelays(DelayRange.ofMicros(0, 200), DelayRange.ofMicros(5_000, 40_000));
 
   private final SimulatedWorld world;
@@ -59,7 +59,7 @@ public abstract class ClusterRun {
   protected ClusterRun(long seed, int nodeCount, Map<String, String> settings) {
     this.seed = seed;
     long diskBytes = hasJournals(seed) ? JOURNAL_DISK_BYTES : SMALL_DISK_BYTES;
-    SimulationOptions options = hasSlowFsyncs(seed) ? SLOW_FORCES : QUICK;
+    SimulationOptions options = hasSlowFsyncs(seed) ? SLOW_FSYNCS : QUICK;
     world = new SimulatedWorld(seed, options.withDiskBytes(diskBytes));
     Map<String, String> all = new HashMap<>(settings);
     all.putIfAbsent("num.replica.fetchers", hasTwoFetchers(seed) ? "2" : "1");
@@ -225,7 +225,7 @@ public abstract class ClusterRun {
   protected abstract boolean isAlone(String topic);
 
   /** Whether a topic's records are acknowledged before they are forced to disk. */
-  protected abstract boolean isUnforced(String topic);
+  protected abstract boolean isUnflushed(String topic);
 
   /** Whether compaction changes a topic during the run, on each replica in its own time. */
   protected boolean isCompacted(String topic) {

@@ -127,13 +127,13 @@ final class Consumer implements Runnable {
       request.setSessionEpoch(WITHOUT_SESSION);
     }
     long began = client.now();
-    Optional<ApiMessage> answer = client.ask(node, ApiKeys.FETCH, 17, request);
-    if (answer.isEmpty()) {
+    Optional<ApiMessage> response = client.ask(node, ApiKeys.FETCH, 17, request);
+    if (response.isEmpty()) {
       session.begin();
       client.refresh(asked.isEmpty() ? run.topics().getFirst() : asked.getFirst().topic());
       return;
     }
-    FetchResponseData data = (FetchResponseData) answer.get();
+    FetchResponseData data = (FetchResponseData) response.get();
     if (!session.goesOn(data)) {
       return;
     }
@@ -222,13 +222,13 @@ final class Consumer implements Runnable {
                                     .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP)))));
     long began = client.now();
     int node = client.below(8) == 0 ? client.anyNode() : route.leader();
-    Optional<ApiMessage> answer = client.ask(node, ApiKeys.LIST_OFFSETS, 9, request);
-    if (answer.isEmpty()) {
+    Optional<ApiMessage> response = client.ask(node, ApiKeys.LIST_OFFSETS, 9, request);
+    if (response.isEmpty()) {
       client.refresh(topic);
       return;
     }
     ListOffsetsPartitionResponse found =
-        ((ListOffsetsResponseData) answer.get()).topics().getFirst().partitions().getFirst();
+        ((ListOffsetsResponseData) response.get()).topics().getFirst().partitions().getFirst();
     Errors error = Errors.forCode(found.errorCode());
     if (error == Errors.NONE) {
       run.history()

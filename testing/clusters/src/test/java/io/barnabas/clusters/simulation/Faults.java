@@ -112,7 +112,7 @@ public final class Faults {
   private void crashBehind() {
     int id = lonely().orElse(anyNode());
     nodes.slowDisk(id, 20_000, 200_000, 500);
-    CrashMode mode = run.below(2) == 0 ? CrashMode.LOSE_UNFORCED : CrashMode.RANDOM;
+    CrashMode mode = run.below(2) == 0 ? CrashMode.LOSE_UNFLUSHED : CrashMode.RANDOM;
     boolean all = run.below(3) == 0;
     nodes.later(
         run.below(400),
@@ -230,13 +230,13 @@ public final class Faults {
   private void failDisk() {
     List<DiskOperation> operations =
         List.of(
-            DiskOperation.FORCE,
+            DiskOperation.FSYNC,
             DiskOperation.APPEND,
             DiskOperation.READ,
             DiskOperation.RENAME,
             DiskOperation.CREATE,
             DiskOperation.TRUNCATE,
-            DiskOperation.FORCE_DIRECTORY);
+            DiskOperation.FSYNC_DIRECTORY);
     int id = anyNode();
     nodes.injected(Fault.DISK_ERROR, id);
     nodes.on(id).disk().failNext(operations.get(run.below(operations.size())));

@@ -78,7 +78,7 @@ public final class HistoryChecker {
         case Poll poll -> checkPoll(poll);
         case OutOfRange past -> checkOutOfRange(past);
         case InSyncChange change -> checkChange(change);
-        case Impossible answer -> anomaly("impossible", answer.what());
+        case Impossible response -> anomaly("impossible", response.what());
         case End end -> {}
         case Trim trim -> {}
         case Trimmed trim -> checkDeleted(trim);

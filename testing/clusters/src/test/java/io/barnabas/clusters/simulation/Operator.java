@@ -114,7 +114,7 @@ public final class Operator {
             new CreatableTopicConfig()
                 .setName("min.insync.replicas")
                 .setValue(Integer.toString(minInSync)));
-    if (run.isUnforced(name)) {
+    if (run.isUnflushed(name)) {
       topic
           .configs()
           .add(
@@ -311,10 +311,10 @@ public final class Operator {
                                     new DeleteRecordsPartition()
                                         .setPartitionIndex(number)
                                         .setOffset(offset))))))
-        .map(answer -> (DeleteRecordsResponseData) answer)
-        .map(answer -> answer.topics().iterator().next().partitions().iterator().next())
-        .filter(answer -> answer.errorCode() == Errors.NONE.code())
-        .ifPresent(answer -> deleted(part, answer.lowWatermark()));
+        .map(response -> (DeleteRecordsResponseData) response)
+        .map(response -> response.topics().iterator().next().partitions().iterator().next())
+        .filter(response -> response.errorCode() == Errors.NONE.code())
+        .ifPresent(response -> deleted(part, response.lowWatermark()));
   }
 
   private void deleted(Part part, long lowWatermark) {
@@ -391,11 +391,11 @@ public final class Operator {
                                     .setLeaderEpoch(late.state().leaderEpoch())
                                     .setPartitionEpoch(late.state().partitionEpoch())
                                     .setNewIsrWithEpochs(isr)))));
-    Optional<ApiMessage> answer = client.ask(controller, ApiKeys.ALTER_PARTITION, 3, request);
-    if (answer.isEmpty()) {
+    Optional<ApiMessage> response = client.ask(controller, ApiKeys.ALTER_PARTITION, 3, request);
+    if (response.isEmpty()) {
       return;
     }
-    AlterPartitionResponseData data = (AlterPartitionResponseData) answer.get();
+    AlterPartitionResponseData data = (AlterPartitionResponseData) response.get();
     if (data.errorCode() != Errors.NONE.code()) {
       return;
     }

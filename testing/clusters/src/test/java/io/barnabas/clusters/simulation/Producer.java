@@ -174,14 +174,14 @@ final class Producer implements Runnable {
     // What is sent again goes one by one, as brokers recognise only the last five.
     boolean again = !window.isEmpty() && window.getFirst().beganNanos >= 0;
     List<Batch> sent = again ? List.of(window.getFirst()) : List.copyOf(window);
-    List<CompletableFuture<ApiMessage>> answers = new ArrayList<>(sent.size());
+    List<CompletableFuture<ApiMessage>> responses = new ArrayList<>(sent.size());
     for (Batch batch : sent) {
       batch.beganNanos = batch.beganNanos < 0 ? client.now() : batch.beganNanos;
-      answers.add(client.send(route.leader(), ApiKeys.PRODUCE, 13, request(route, batch)));
+      responses.add(client.send(route.leader(), ApiKeys.PRODUCE, 13, request(route, batch)));
     }
     boolean refresh = false;
     for (int i = 0; i < sent.size(); i++) {
-      refresh |= !take(route, sent.get(i), Client.await(answers.get(i)));
+      refresh |= !take(route, sent.get(i), Client.await(responses.get(i)));
     }
     if (gap) {
       giveUp();
@@ -289,7 +289,7 @@ final class Producer implements Runnable {
   private boolean mayBeForgotten() {
     return topic == null
         || run.history().trimmedTo(new Part(topic, task.partition())) > 0
-        || (run.isUnforced(task.topic()) && run.nodes().isPowerLost());
+        || (run.isUnflushed(task.topic()) && run.nodes().isPowerLost());
   }
 
   private void acknowledged(Route route, Batch batch, long offset) {

@@ -49,10 +49,10 @@ final class Session {
   }
 
   /** Whether the answer is of this session, which goes on; else it begins again. */
-  boolean goesOn(FetchResponseData answer) {
-    boolean good = answer.errorCode() == Errors.NONE.code();
-    if (good && answer.sessionId() != 0) {
-      id = answer.sessionId();
+  boolean goesOn(FetchResponseData response) {
+    boolean good = response.errorCode() == Errors.NONE.code();
+    if (good && response.sessionId() != 0) {
+      id = response.sessionId();
       epoch++;
     } else {
       begin();

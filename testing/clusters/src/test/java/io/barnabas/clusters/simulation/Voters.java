@@ -54,7 +54,7 @@ final class Voters {
   }
 
   private void remove(int node) {
-    Optional<ApiMessage> answer =
+    Optional<ApiMessage> response =
         client.ask(
             client.anyNode(),
             ApiKeys.REMOVE_RAFT_VOTER,
@@ -64,7 +64,7 @@ final class Voters {
                 .setVoterId(node)
                 .setVoterDirectoryId(directory(node)));
     boolean refused =
-        answer.isPresent() && ((RemoveRaftVoterResponseData) answer.get()).errorCode() != 0;
+        response.isPresent() && ((RemoveRaftVoterResponseData) response.get()).errorCode() != 0;
     if (!refused) {
       withoutVote.add(node);
     }

@@ -39,7 +39,7 @@ public final class WholeClusterRun extends ClusterRun {
           new Task(RECREATED, 0, -1, true),
           new Task(MAIN, 0, 0, false));
 
-  private final boolean unforced;
+  private final boolean unflushed;
   private final boolean alone;
   private final List<Producer> producers = new ArrayList<>();
   private final List<WorldThread> clients = new ArrayList<>();
@@ -49,7 +49,7 @@ public final class WholeClusterRun extends ClusterRun {
 
   private WholeClusterRun(long seed) {
     super(seed, Math.floorMod(seed, 16L) == 9 ? Nodes.TWO_DIRECTORIES : Map.of());
-    unforced = Math.floorMod(seed, 8L) == 5;
+    unflushed = Math.floorMod(seed, 8L) == 5;
     alone = Math.floorMod(seed, 4L) == 3;
   }
 
@@ -167,8 +167,8 @@ public final class WholeClusterRun extends ClusterRun {
   }
 
   @Override
-  protected boolean isUnforced(String topic) {
-    return unforced && topic.equals(SPARSE);
+  protected boolean isUnflushed(String topic) {
+    return unflushed && topic.equals(SPARSE);
   }
 
   /**
@@ -183,7 +183,7 @@ public final class WholeClusterRun extends ClusterRun {
 
   /** Whether a topic may lack what was acknowledged. */
   boolean mayLack(String topic) {
-    return isUnforced(topic) && nodes().isPowerLost();
+    return isUnflushed(topic) && nodes().isPowerLost();
   }
 
   /** What clients were told of what is promised. */

@@ -103,7 +103,7 @@ class DeposedTransactionCoordinatorTest {
           OldClient client = OldClient.start(cluster);
           int deposed = client.depose();
           client.untilDone(client::add);
-          Errors answer =
+          Errors response =
               switch (request) {
                 case "end" -> client.end(deposed, true);
                 case "verification" -> client.verify(deposed);
@@ -111,7 +111,7 @@ class DeposedTransactionCoordinatorTest {
                     new OldClient(cluster, client.producerId(), (short) (client.epoch() + 1))
                         .add(deposed);
               };
-          assertThat(answer).isIn(Errors.NOT_COORDINATOR, Errors.COORDINATOR_NOT_AVAILABLE);
+          assertThat(response).isIn(Errors.NOT_COORDINATOR, Errors.COORDINATOR_NOT_AVAILABLE);
         });
   }
 

@@ -114,10 +114,10 @@ class TransactionsInAClusterTest {
     DescribeTransactionsRequestData request =
         new DescribeTransactionsRequestData().setTransactionalIds(List.of(ID));
     try (TestClient client = cluster.client(node)) {
-      DescribeTransactionsResponseData answer =
+      DescribeTransactionsResponseData response =
           client.call(
               ApiKeys.DESCRIBE_TRANSACTIONS, 0, request, DescribeTransactionsResponseData.class);
-      return Errors.forCode(answer.transactionStates().getFirst().errorCode());
+      return Errors.forCode(response.transactionStates().getFirst().errorCode());
     }
   }
 

@@ -149,6 +149,6 @@ final class RequestFaults {
     ByteBuffer bytes =
         RequestUtils.serialize(header.data(), header.headerVersion(), request, call.version());
     ErrorResponses.of(bytes, error)
-        .ifPresentOrElse(call::answer, () -> call.close("the test has failed a request"));
+        .ifPresentOrElse(call::respond, () -> call.close("the test has failed a request"));
   }
 }

@@ -1,6 +1,6 @@
 package io.barnabas.admin.explain.client;
 
-import io.barnabas.admin.client.Answers;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Severity;
 import io.barnabas.reports.clients.ClientKey;
@@ -27,7 +27,7 @@ final class AddressFinding {
   private AddressFinding() {}
 
   static Optional<Finding> of(
-      List<ClientOnNode> seen, Function<ClientsQuery, Answers<ClientsReport>> ask) {
+      List<ClientOnNode> seen, Function<ClientsQuery, Responses<ClientsReport>> ask) {
     Set<ClientKey> arrived =
         seen.stream()
             .filter(each -> !each.report().onlyBootstrapped())
@@ -42,7 +42,7 @@ final class AddressFinding {
                 of(client, ask.apply(ClientsQuery.all().ofHosts(List.of(client.key().host())))));
   }
 
-  private static Optional<Finding> of(ClientOnNode client, Answers<ClientsReport> ofHost) {
+  private static Optional<Finding> of(ClientOnNode client, Responses<ClientsReport> ofHost) {
     SortedMap<Integer, String> unproven = unproven(client, ofHost);
     if (unproven.isEmpty()) {
       return Optional.empty();
@@ -75,7 +75,7 @@ final class AddressFinding {
 
   /** The addresses that neither this client nor another one on its host is known to reach. */
   private static SortedMap<Integer, String> unproven(
-      ClientOnNode client, Answers<ClientsReport> ofHost) {
+      ClientOnNode client, Responses<ClientsReport> ofHost) {
     String listener = client.key().listener();
     SortedMap<Integer, String> addresses = new TreeMap<>();
     ofHost

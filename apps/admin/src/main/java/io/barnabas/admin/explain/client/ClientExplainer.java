@@ -1,8 +1,8 @@
 package io.barnabas.admin.explain.client;
 
-import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.admin.clients.ClientView;
 import io.barnabas.admin.clients.ClientsView;
 import io.barnabas.admin.explain.Explanation;
@@ -38,27 +38,27 @@ public final class ClientExplainer {
   }
 
   static Explanation explain(
-      Function<ClientsQuery, Answers<ClientsReport>> ask,
+      Function<ClientsQuery, Responses<ClientsReport>> ask,
       Supplier<GroupSurvey.Result> groups,
       String name) {
-    Answers<ClientsReport> answers = ask.apply(ClientsQuery.all().ofClients(List.of(name)));
-    boolean isAddress = !isNamedIn(answers) && Addresses.parse(name).isPresent();
+    Responses<ClientsReport> responses = ask.apply(ClientsQuery.all().ofClients(List.of(name)));
+    boolean isAddress = !isNamedIn(responses) && Addresses.parse(name).isPresent();
     if (isAddress) {
       String host = Addresses.parse(name).orElseThrow().getHostAddress();
-      answers = ask.apply(ClientsQuery.all().ofHosts(List.of(host)));
+      responses = ask.apply(ClientsQuery.all().ofHosts(List.of(host)));
     }
-    long nowMs = answers.orThrow().timeMs();
-    ClientsView view = ClientsView.of(answers, MAX_INSTANCES);
-    List<ClientOnNode> seen = ClientOnNode.allOf(answers);
-    List<Finding> failures = ConnectionFindings.of(answers, seen, isAddress);
+    long nowMs = responses.orThrow().timeMs();
+    ClientsView view = ClientsView.of(responses, MAX_INSTANCES);
+    List<ClientOnNode> seen = ClientOnNode.allOf(responses);
+    List<Finding> failures = ConnectionFindings.of(responses, seen, isAddress);
     List<Finding> refusals = RefusalFindings.of(seen);
     Explanation.Builder explanation =
         Explanation.of((isAddress ? "Clients at " : "Client ") + name, nowMs);
     explanation.findings(failures).findings(refusals).findings(SpeedFindings.of(seen));
-    if (!isNamedIn(answers) && (!isAddress || failures.isEmpty())) {
+    if (!isNamedIn(responses) && (!isAddress || failures.isEmpty())) {
       Finding notSeen = notSeen(view.ownOnly(), isAddress);
       explanation.finding(
-          failures.isEmpty() && !isBlind(answers) ? notSeen : notSeen.as(Severity.NOTE));
+          failures.isEmpty() && !isBlind(responses) ? notSeen : notSeen.as(Severity.NOTE));
     }
     if (refusals.stream().noneMatch(Finding::isProblem)) {
       AddressFinding.of(seen, ask).ifPresent(explanation::finding);
@@ -68,17 +68,17 @@ public final class ClientExplainer {
     }
     view.clients().forEach(client -> explanation.fact(describe(client, nowMs)));
     SpeedFindings.facts(seen).forEach(explanation::fact);
-    return withUnknowns(explanation, answers, view).build();
+    return withUnknowns(explanation, responses, view).build();
   }
 
   /** The partitions of a few silent nodes move to the others, which then see the client. */
-  private static boolean isBlind(Answers<ClientsReport> answers) {
-    return answers.missing().size() >= answers.byNode().size()
-        || !answers.missing().stream().allMatch(MissingNode::isSilent);
+  private static boolean isBlind(Responses<ClientsReport> responses) {
+    return responses.missing().size() >= responses.byNode().size()
+        || !responses.missing().stream().allMatch(MissingNode::isSilent);
   }
 
-  private static boolean isNamedIn(Answers<ClientsReport> answers) {
-    return answers.byNode().values().stream()
+  private static boolean isNamedIn(Responses<ClientsReport> responses) {
+    return responses.byNode().values().stream()
         .anyMatch(
             report ->
                 !report.clients().isEmpty()
@@ -102,10 +102,10 @@ public final class ClientExplainer {
   }
 
   private static Explanation.Builder withUnknowns(
-      Explanation.Builder explanation, Answers<ClientsReport> answers, ClientsView view) {
-    explanation.unknowns(Unknown.of(answers.missing()));
-    if (isBlind(answers)) {
-      explanation.cannotTell(Unknown.of(answers.missing()));
+      Explanation.Builder explanation, Responses<ClientsReport> responses, ClientsView view) {
+    explanation.unknowns(Unknown.of(responses.missing()));
+    if (isBlind(responses)) {
+      explanation.cannotTell(Unknown.of(responses.missing()));
     }
     if (view.ownOnly()) {
       explanation.unknown(
@@ -113,13 +113,14 @@ public final class ClientExplainer {
           "Other principals' clients, failed connections and the deciding ACLs need Describe on the"
               + " cluster.");
     }
-    if (answers.byNode().values().stream()
+    if (responses.byNode().values().stream()
         .anyMatch(report -> report.omitted() + report.omittedFailures() > 0)) {
       explanation.unknown(
           Unknown.Reason.TRUNCATED,
           "More clients or failed connections match than a node can report.");
     }
-    long instances = ClientOnNode.allOf(answers).stream().map(ClientOnNode::key).distinct().count();
+    long instances =
+        ClientOnNode.allOf(responses).stream().map(ClientOnNode::key).distinct().count();
     if (instances > view.clients().size()) {
       explanation.fact(Amounts.count(instances, "client") + " match in all.");
     }

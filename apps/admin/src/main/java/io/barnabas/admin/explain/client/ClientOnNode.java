@@ -1,6 +1,6 @@
 package io.barnabas.admin.explain.client;
 
-import io.barnabas.admin.client.Answers;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.reports.clients.ClientKey;
 import io.barnabas.reports.clients.ClientReport;
@@ -18,9 +18,9 @@ record ClientOnNode(int node, long nowMs, ClientReport report) {
   /** What last happened longer ago is no problem now. */
   static final long RECENT_MS = TimeUnit.MINUTES.toMillis(5);
 
-  static List<ClientOnNode> allOf(Answers<ClientsReport> answers) {
+  static List<ClientOnNode> allOf(Responses<ClientsReport> responses) {
     List<ClientOnNode> all = new ArrayList<>();
-    answers
+    responses
         .byNode()
         .forEach(
             (node, report) ->

@@ -1,6 +1,6 @@
 package io.barnabas.admin.explain.client;
 
-import io.barnabas.admin.client.Answers;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Severity;
 import io.barnabas.admin.explain.ShellCommand;
@@ -42,9 +42,9 @@ final class ConnectionFindings {
    * @param isAddress whether the subject is a host, which all these failures belong to
    */
   static List<Finding> of(
-      Answers<ClientsReport> answers, List<ClientOnNode> seen, boolean isAddress) {
+      Responses<ClientsReport> responses, List<ClientOnNode> seen, boolean isAddress) {
     List<OnNode> all = new ArrayList<>();
-    answers
+    responses
         .byNode()
         .forEach(
             (node, report) ->

@@ -2,8 +2,8 @@ package io.barnabas.admin.explain.cluster;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
-import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.admin.cluster.BalancerView;
 import io.barnabas.admin.cluster.ClusterAdvice;
 import io.barnabas.admin.cluster.ClusterHealth;
@@ -64,7 +64,7 @@ public final class ClusterExplainer {
   private final Reports reports;
   private final ClusterHealth health;
   private final BrokerStates brokers;
-  private final Answers<NodeReport> nodes;
+  private final Responses<NodeReport> nodes;
   private final long nowMs;
   private final Explanation.Builder out;
 
@@ -291,7 +291,7 @@ public final class ClusterExplainer {
       }
     }
     SetAsideFindings.of(reports.ask(id, SetAsideQuery.ALL)).ifPresent(out::finding);
-    Answers<ClientsReport> clients = reports.ask(id, ClientsQuery.top(UsageFindings.MAX_NAMED));
+    Responses<ClientsReport> clients = reports.ask(id, ClientsQuery.top(UsageFindings.MAX_NAMED));
     UsageFindings.load(id, report, clients.first().map(ClientsReport::clients).orElse(List.of()))
         .ifPresent(out::finding);
     out.unknowns(brokers.gaps(clients.missing()));

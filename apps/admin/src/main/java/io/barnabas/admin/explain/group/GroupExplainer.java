@@ -1,10 +1,10 @@
 package io.barnabas.admin.explain.group;
 
 import io.barnabas.admin.AdminException;
-import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.admin.clients.ClientsView;
 import io.barnabas.admin.explain.Explanation;
 import io.barnabas.admin.explain.Finding;
@@ -99,10 +99,10 @@ public final class GroupExplainer {
 
   /** Empty if a coordinator responds, or no node can say that there is none. */
   private static Optional<Explanation> withoutCoordinator(Reports reports, String name) {
-    Answers<GroupReport> answers = reports.askAll(new GroupQuery(name));
-    if (answers.first().isPresent()
-        || answers.missing().stream().allMatch(MissingNode::isSilent)
-        || answers.missing().stream().anyMatch(it -> it.reason() == MissingNode.Reason.TOO_OLD)) {
+    Responses<GroupReport> responses = reports.askAll(new GroupQuery(name));
+    if (responses.first().isPresent()
+        || responses.missing().stream().allMatch(MissingNode::isSilent)
+        || responses.missing().stream().anyMatch(it -> it.reason() == MissingNode.Reason.TOO_OLD)) {
       return Optional.empty();
     }
     Finding finding =
@@ -110,7 +110,7 @@ public final class GroupExplainer {
                 GroupProblem.COORDINATOR_UNAVAILABLE,
                 "No node coordinates the group, so its consumers can neither join nor commit.")
             .details(
-                answers.missing().stream().map(MissingNode::message).limit(MAX_DETAILS).toList())
+                responses.missing().stream().map(MissingNode::message).limit(MAX_DETAILS).toList())
             .step(
                 "Check the topic that stores the groups.",
                 ShellCommand.of("explain topic", Topic.GROUP_METADATA_TOPIC_NAME));
@@ -139,8 +139,8 @@ public final class GroupExplainer {
   }
 
   private static Explanation withoutConsumers(Reports reports, String name, boolean isMissing) {
-    Answers<GroupReport> answers = reports.askAll(new GroupQuery(name));
-    long nowMs = answers.first().map(GroupReport::timeMs).orElseGet(Times::nowMs);
+    Responses<GroupReport> responses = reports.askAll(new GroupQuery(name));
+    long nowMs = responses.first().map(GroupReport::timeMs).orElseGet(Times::nowMs);
     Explanation.Builder explanation = Explanation.of("Group " + name, nowMs);
     explanation.findings(groupDenials(reports, name, nowMs, explanation));
     if (isMissing) {
@@ -153,7 +153,7 @@ public final class GroupExplainer {
     } else {
       explanation.fact("Its members are not consumers, so it has no lag.");
     }
-    answers
+    responses
         .first()
         .ifPresentOrElse(
             report -> addHistory(explanation, name, report.events(), nowMs),

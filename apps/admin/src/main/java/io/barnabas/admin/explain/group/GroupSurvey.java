@@ -1,10 +1,10 @@
 package io.barnabas.admin.explain.group;
 
 import io.barnabas.admin.AdminException;
-import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.admin.clients.ClientsView;
 import io.barnabas.admin.explain.Explanation;
 import io.barnabas.admin.explain.Finding;
@@ -47,7 +47,7 @@ public final class GroupSurvey implements GroupJudge {
   private static final long LIMIT_MS = 3_000;
 
   private final Reports reports;
-  private final Answers<SuspectsReport> answers;
+  private final Responses<SuspectsReport> responses;
   private final Set<String> suspects = new LinkedHashSet<>();
   private final Set<String> unused = new HashSet<>();
   private final Map<String, Explanation> examined = new LinkedHashMap<>();
@@ -76,7 +76,7 @@ public final class GroupSurvey implements GroupJudge {
 
   private GroupSurvey(Reports reports, SuspectsQuery query) {
     this.reports = reports;
-    answers = reports.askAll(query);
+    responses = reports.askAll(query);
   }
 
   /** The problems of all groups and queues, one finding for each cause. */
@@ -87,7 +87,7 @@ public final class GroupSurvey implements GroupJudge {
     survey.examine(admin);
     List<Finding> findings = new ArrayList<>(survey.coordinatorFindings());
     findings.addAll(SurveyFindings.of(survey.examined));
-    if (survey.answers.missing().stream()
+    if (survey.responses.missing().stream()
         .anyMatch(it -> it.reason() == MissingNode.Reason.TOO_OLD)) {
       findings.addAll(GroupExplainer.rebalancing(reports, Optional.empty()));
     }
@@ -118,8 +118,8 @@ public final class GroupSurvey implements GroupJudge {
 
   /** Only leaders know of queues, and only the nodes that refuse a client know of that. */
   private void addLeadersSuspects(Predicate<String> isWanted) {
-    long nowMs = answers.first().map(SuspectsReport::timeMs).orElseGet(Times::nowMs);
-    Answers<QueuesReport> queues = reports.askAll(new QueuesQuery(Optional.empty(), true));
+    long nowMs = responses.first().map(SuspectsReport::timeMs).orElseGet(Times::nowMs);
+    Responses<QueuesReport> queues = reports.askAll(new QueuesQuery(Optional.empty(), true));
     addMissing(queues);
     lacksQueues =
         !reports.unfenced(queues.missing()).isEmpty()
@@ -151,7 +151,7 @@ public final class GroupSurvey implements GroupJudge {
     List<String> ofLeaders = List.copyOf(suspects);
     suspects.clear();
     ofLeaders.stream().limit(MAX_EXAMINED / 2).forEach(suspects::add);
-    for (Suspect each : SuspectList.of(reports, answers, isWanted)) {
+    for (Suspect each : SuspectList.of(reports, responses, isWanted)) {
       (each.signs().getFirst() == Sign.UNUSED ? unused : suspects).add(each.group());
     }
     suspects.addAll(ofLeaders);
@@ -160,7 +160,7 @@ public final class GroupSurvey implements GroupJudge {
   private void examine(Admin admin) {
     // Kafka's admin client would wait for a silent broker.
     if (suspects.isEmpty()
-        || reports.unfenced(answers.missing()).stream().anyMatch(MissingNode::isSilent)) {
+        || reports.unfenced(responses.missing()).stream().anyMatch(MissingNode::isSilent)) {
       return;
     }
     long beganMs = Times.nowMs();
@@ -184,20 +184,20 @@ public final class GroupSurvey implements GroupJudge {
     }
   }
 
-  private void addMissing(Answers<?> some) {
+  private void addMissing(Responses<?> some) {
     gaps.addAll(Unknown.of(reports.unfenced(some.missing())));
   }
 
   private List<Finding> coordinatorFindings() {
     int leaderless =
-        answers.byNode().values().stream().mapToInt(SuspectsReport::leaderless).max().orElse(0);
+        responses.byNode().values().stream().mapToInt(SuspectsReport::leaderless).max().orElse(0);
     return leaderless == 0 ? List.of() : List.of(SurveyFindings.withoutCoordinator(leaderless));
   }
 
   private void addOmissions() {
-    addMissing(answers);
-    int omitted = answers.byNode().values().stream().mapToInt(SuspectsReport::omitted).sum();
-    int hidden = answers.byNode().values().stream().mapToInt(SuspectsReport::hidden).sum();
+    addMissing(responses);
+    int omitted = responses.byNode().values().stream().mapToInt(SuspectsReport::omitted).sum();
+    int hidden = responses.byNode().values().stream().mapToInt(SuspectsReport::hidden).sum();
     if (omitted > 0) {
       gaps.add(
           new Unknown(
@@ -228,7 +228,7 @@ public final class GroupSurvey implements GroupJudge {
     if (explanation != null) {
       return new GroupHealth(explanation.verdict(), SurveyFindings.worst(explanation));
     }
-    SuspectsReport report = answers.byNode().get(coordinator);
+    SuspectsReport report = responses.byNode().get(coordinator);
     if (suspects.contains(group) || report == null || (unused.contains(group) && lag.isEmpty())) {
       return GroupHealth.UNKNOWN;
     } else if (unused.contains(group) && lag.orElse(0) > 0) {

@@ -1,7 +1,7 @@
 package io.barnabas.admin.explain.group;
 
-import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.admin.clients.ClientView;
 import io.barnabas.admin.clients.ClientsView;
 import io.barnabas.reports.clients.ClientsQuery;
@@ -39,9 +39,9 @@ final class SuspectList {
 
   /** The wanted suspects that remain, the worst first. */
   static List<Suspect> of(
-      Reports reports, Answers<SuspectsReport> answers, Predicate<Suspect> isWanted) {
+      Reports reports, Responses<SuspectsReport> responses, Predicate<Suspect> isWanted) {
     List<Reported> all = new ArrayList<>();
-    answers
+    responses
         .byNode()
         .forEach(
             (node, report) ->

@@ -1,7 +1,7 @@
 package io.barnabas.admin.explain.topic;
 
 import io.barnabas.admin.ErrorMessages;
-import io.barnabas.admin.client.Answers;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Severity;
 import io.barnabas.admin.explain.ShellCommand;
@@ -53,9 +53,9 @@ public final class ClientFindings {
 
   /** The writes that were refused in the last minute, by error, the latest first. */
   public static List<Finding> refusedWrites(
-      Answers<ClientsReport> answers, Predicate<Refusal> concerns) {
+      Responses<ClientsReport> responses, Predicate<Refusal> concerns) {
     List<Refused> all = new ArrayList<>();
-    for (ClientsReport report : answers.byNode().values()) {
+    for (ClientsReport report : responses.byNode().values()) {
       for (ClientReport client : report.clients()) {
         client.refusals().stream()
             .filter(each -> each.api().equals("Produce") && !ROUTINE.contains(each.error()))

@@ -1,6 +1,6 @@
 package io.barnabas.admin.explain.topic;
 
-import io.barnabas.admin.client.Answers;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.explain.Step;
@@ -33,8 +33,8 @@ public final class SetAsideFindings {
   private SetAsideFindings() {}
 
   /** Empty if no node reports a folder. Nodes of earlier releases give no report. */
-  public static Optional<Finding> of(Answers<SetAsideReport> answers) {
-    Map<Integer, SetAsideReport> reports = answers.byNode();
+  public static Optional<Finding> of(Responses<SetAsideReport> responses) {
+    Map<Integer, SetAsideReport> reports = responses.byNode();
     List<Found> found = new ArrayList<>();
     reports.forEach(
         (node, report) -> report.newest().forEach(it -> found.add(new Found(node, it))));

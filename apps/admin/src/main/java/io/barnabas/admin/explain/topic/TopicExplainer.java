@@ -1,8 +1,8 @@
 package io.barnabas.admin.explain.topic;
 
-import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.admin.cluster.BalancerView;
 import io.barnabas.admin.events.ClusterHistory;
 import io.barnabas.admin.explain.Explanation;
@@ -124,7 +124,7 @@ public final class TopicExplainer {
     out.findings(LeaderFindings.of(page.partitions()));
     SetAsideFindings.of(reports.askAll(new SetAsideQuery(Optional.of(topic), partition)))
         .ifPresent(out::finding);
-    Answers<TieringReport> tiering = reports.askAll(new TieringQuery(Optional.of(topic)));
+    Responses<TieringReport> tiering = reports.askAll(new TieringQuery(Optional.of(topic)));
     List<Finding> mirrored =
         MirrorFindings.read(admin, reports, tiering.byNode().keySet(), Optional.of(topic));
     List<Finding> tiered = tiered(tiering, page.timeMs());
@@ -194,7 +194,7 @@ public final class TopicExplainer {
   }
 
   private void addRefusedWrites(Explanation.Builder out, BrokerStates brokers) {
-    Answers<ClientsReport> clients =
+    Responses<ClientsReport> clients =
         reports.askAll(ClientsQuery.all().ofTopics(List.of(topic)).refused());
     out.findings(
             ClientFindings.refusedWrites(
@@ -236,9 +236,9 @@ public final class TopicExplainer {
         && replica.lastStableOffset().orElse(0L) < replica.highWatermark().orElse(0L);
   }
 
-  private List<Finding> tiered(Answers<TieringReport> answers, long nowMs) {
+  private List<Finding> tiered(Responses<TieringReport> responses, long nowMs) {
     List<TieredPartition> partitions =
-        answers.byNode().values().stream()
+        responses.byNode().values().stream()
             .flatMap(report -> report.partitions().stream())
             .filter(it -> partition.isEmpty() || partition.getAsInt() == it.partition())
             .toList();
@@ -248,15 +248,15 @@ public final class TopicExplainer {
   }
 
   private RetentionFindings retention(Explanation.Builder out, BrokerStates brokers) {
-    Answers<RetentionReport> answers = reports.askAll(new RetentionQuery(topic, partition));
-    List<RetentionReport> all = List.copyOf(answers.byNode().values());
+    Responses<RetentionReport> responses = reports.askAll(new RetentionQuery(topic, partition));
+    List<RetentionReport> all = List.copyOf(responses.byNode().values());
     RetentionFindings retention =
         new RetentionFindings(
             topic,
             partition,
             all.stream().flatMap(each -> each.partitions().stream()).toList(),
             all.stream().mapToLong(RetentionReport::timeMs).max().orElse(0));
-    for (Unknown gap : brokers.gaps(answers.missing())) {
+    for (Unknown gap : brokers.gaps(responses.missing())) {
       boolean isRefused = gap.reason() == Unknown.Reason.NOT_AUTHORIZED;
       out.unknown(
           gap.reason(),

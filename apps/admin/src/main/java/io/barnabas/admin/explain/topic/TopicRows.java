@@ -1,9 +1,9 @@
 package io.barnabas.admin.explain.topic;
 
 import io.barnabas.admin.AdminException;
-import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.explain.TopicCause;
@@ -38,7 +38,7 @@ public record TopicRows(int total, List<Row> topics, int omitted, List<MissingNo
   /**
    * Asks all brokers.
    *
-   * @throws RuntimeException as {@link Answers#orThrow}, if none reports
+   * @throws RuntimeException as {@link Responses#orThrow}, if none reports
    */
   public static TopicRows read(Reports reports, TopicList.Selection selection) {
     return read(reports, selection, reports.askAll(TieringView.ALL));
@@ -60,7 +60,7 @@ public record TopicRows(int total, List<Row> topics, int omitted, List<MissingNo
     }
   }
 
-  private static Problems problems(Reports reports, Answers<TieringReport> tiering) {
+  private static Problems problems(Reports reports, Responses<TieringReport> tiering) {
     if (tiering.byNode().isEmpty()) {
       return new Problems(Map.of(), gaps(reports, tiering.missing()));
     }
@@ -98,7 +98,7 @@ public record TopicRows(int total, List<Row> topics, int omitted, List<MissingNo
   }
 
   private static TopicRows read(
-      Reports reports, TopicList.Selection selection, Answers<TieringReport> tiering) {
+      Reports reports, TopicList.Selection selection, Responses<TieringReport> tiering) {
     Map<String, Finding> problems = ofTiering(tiering);
     var all = new MirrorsQuery(Optional.empty(), Optional.empty(), "");
     Mirrors.readFrom(reports, tiering.byNode().keySet(), all)
@@ -113,7 +113,7 @@ public record TopicRows(int total, List<Row> topics, int omitted, List<MissingNo
         list.missing());
   }
 
-  private static Map<String, Finding> ofTiering(Answers<TieringReport> tiering) {
+  private static Map<String, Finding> ofTiering(Responses<TieringReport> tiering) {
     Map<String, Finding> problems = new HashMap<>();
     tiering.byNode().values().stream()
         .flatMap(report -> report.partitions().stream())

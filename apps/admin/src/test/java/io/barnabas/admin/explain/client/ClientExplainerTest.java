@@ -2,8 +2,8 @@ package io.barnabas.admin.explain.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.MissingNode;
+import io.barnabas.admin.client.Responses;
 import io.barnabas.admin.explain.Explanation;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Verdict;
@@ -81,7 +81,7 @@ class ClientExplainerTest {
           ClientsReport report =
               new ClientsReport(
                   NOW_MS, asked, List.of(), Map.of("CLIENTS", advertised), false, 0, 0);
-          return new Answers<>(new TreeMap<>(Map.of(1, report)), missing);
+          return new Responses<>(new TreeMap<>(Map.of(1, report)), missing);
         },
         () -> new GroupSurvey.Result(List.of(), List.of()),
         "app");

@@ -65,7 +65,7 @@ class AlterConfigsTest {
   }
 
   private ResourceResult only(ConfigResource resource, Op... ops) {
-    return alter(false, new Change(resource, List.of(ops))).answer().getFirst();
+    return alter(false, new Change(resource, List.of(ops))).response().getFirst();
   }
 
   @Test
@@ -75,7 +75,7 @@ class AlterConfigsTest {
             false,
             new Change(TOPIC, List.of(set("segment.ms", "6"), set("cleanup.policy", "compact"))),
             new Change(ALL_BROKERS, List.of()));
-    assertThat(decision.answer()).extracting(ResourceResult::error).containsOnly(Errors.NONE);
+    assertThat(decision.response()).extracting(ResourceResult::error).containsOnly(Errors.NONE);
     ClusterImage after = image.apply(decision.records());
     assertThat(after.configsOf(TOPIC))
         .isEqualTo(Map.of("segment.ms", "6", "cleanup.policy", "compact"));
@@ -88,7 +88,7 @@ class AlterConfigsTest {
   @Test
   void validatingChangesNothing() {
     Decision<List<ResourceResult>> decision = alter(true, new Change(TOPIC, List.of()));
-    assertThat(decision.answer().getFirst().error()).isEqualTo(Errors.NONE);
+    assertThat(decision.response().getFirst().error()).isEqualTo(Errors.NONE);
     assertThat(decision.records()).isEmpty();
   }
 
@@ -96,7 +96,7 @@ class AlterConfigsTest {
   void oneThatCannotBeLeavesAllOfItsResource() {
     Decision<List<ResourceResult>> decision =
         alter(false, new Change(TOPIC, List.of(set("segment.ms", "1"), set("nope", "1"))));
-    assertThat(decision.answer().getFirst().error()).isEqualTo(Errors.INVALID_CONFIG);
+    assertThat(decision.response().getFirst().error()).isEqualTo(Errors.INVALID_CONFIG);
     assertThat(decision.records()).isEmpty();
     assertThat(only(TOPIC, new Op("segment.ms", OpType.SET, Optional.empty())).message())
         .hasValue("Null value not supported for : segment.ms");
@@ -257,7 +257,7 @@ class AlterConfigsTest {
     Change change = new Change(new ConfigResource(type, "t"), List.of(set(name, value)));
     IncrementalAlterConfigs command =
         new IncrementalAlterConfigs(List.of(change), false, Map.of(), OF_BROKERS, bounds);
-    assertThat(command.decide(atRelease(1), 0).answer().getFirst().message())
+    assertThat(command.decide(atRelease(1), 0).response().getFirst().message())
         .hasValue("The setting %s needs level 2 of barnabas.version.".formatted(name));
     assertThat(command.decide(atRelease(2), 0).records()).hasSize(1);
   }
@@ -266,7 +266,7 @@ class AlterConfigsTest {
     return new IncrementalAlterConfigs(
             List.of(new Change(GROUP, List.of(ops))), false, Map.of(), OF_BROKERS, bounds)
         .decide(stored, 0)
-        .answer()
+        .response()
         .getFirst()
         .message();
   }
@@ -325,7 +325,7 @@ class AlterConfigsTest {
                     OF_BROKERS,
                     bounds)
                 .decide(image, 0)
-                .answer()
+                .response()
                 .getFirst()
                 .message())
         .hasValue("Can't APPEND to key metrics because its type is not LIST.");

@@ -175,9 +175,9 @@ class IncrementalAlterConfigsTest {
   void whatCannotBeChangesNothingOfItsResource(Change change, Errors error, String message) {
     Change good = new Change(broker(""), List.of(set("max.connections", "7")));
     Decision<List<ResourceResult>> decision = alter(false, change, good);
-    assertThat(decision.answer().getFirst().resource()).isEqualTo(change.resource());
-    assertThat(decision.answer().getFirst().error()).isEqualTo(error);
-    assertThat(decision.answer().getFirst().message())
+    assertThat(decision.response().getFirst().resource()).isEqualTo(change.resource());
+    assertThat(decision.response().getFirst().error()).isEqualTo(error);
+    assertThat(decision.response().getFirst().message())
         .hasValueSatisfying(text -> assertThat(text).contains(message));
     assertThat(decision.records())
         .containsExactly(
@@ -192,7 +192,7 @@ class IncrementalAlterConfigsTest {
       ops.add(set("num.partition" + i, "1"));
       ops.add(set("listener.name.l" + i + ".node.id", "1"));
     }
-    ResourceResult result = alter(false, new Change(BROKER, ops)).answer().getFirst();
+    ResourceResult result = alter(false, new Change(BROKER, ops)).response().getFirst();
     assertThat(result.error()).isEqualTo(Errors.INVALID_REQUEST);
     assertThat(result.message().orElseThrow())
         .contains(" and 9995 others. Set them")
@@ -222,7 +222,7 @@ class IncrementalAlterConfigsTest {
     Change change =
         new Change(topicResource("__consumer_offsets"), List.of(set("flush.messages", "2")));
     Decision<List<ResourceResult>> decision = command(false, change).decide(internal, 0);
-    assertThat(decision.answer().getFirst().error()).isEqualTo(Errors.INVALID_CONFIG);
+    assertThat(decision.response().getFirst().error()).isEqualTo(Errors.INVALID_CONFIG);
     assertThat(decision.records()).isEmpty();
   }
 
@@ -243,7 +243,7 @@ class IncrementalAlterConfigsTest {
     Decision<List<ResourceResult>> decision =
         alter(false, new Change(TOPIC, List.of(set("retention.ms", "5"))));
     assertThat(decision.records()).isEmpty();
-    assertThat(decision.answer().getFirst().error()).isEqualTo(Errors.NONE);
+    assertThat(decision.response().getFirst().error()).isEqualTo(Errors.NONE);
   }
 
   @Test
@@ -276,7 +276,7 @@ class IncrementalAlterConfigsTest {
             new Change(TOPIC, List.of(set("retention.ms", "1"))),
             new Change(TOPIC, List.of(set("retention.ms", "2"))));
     assertThat(decision.records()).isEmpty();
-    assertThat(decision.answer())
+    assertThat(decision.response())
         .containsExactly(
             new ResourceResult(
                 TOPIC,
@@ -289,11 +289,11 @@ class IncrementalAlterConfigsTest {
     Decision<List<ResourceResult>> decision =
         alter(true, new Change(TOPIC, List.of(set("retention.ms", "1"))));
     assertThat(decision.records()).isEmpty();
-    assertThat(decision.answer().getFirst().error()).isEqualTo(Errors.NONE);
+    assertThat(decision.response().getFirst().error()).isEqualTo(Errors.NONE);
   }
 
   private Map<String, String> after(Decision<List<ResourceResult>> decision) {
-    assertThat(decision.answer()).extracting(ResourceResult::error).containsOnly(Errors.NONE);
+    assertThat(decision.response()).extracting(ResourceResult::error).containsOnly(Errors.NONE);
     return image.apply(decision.records()).configsOf(TOPIC);
   }
 

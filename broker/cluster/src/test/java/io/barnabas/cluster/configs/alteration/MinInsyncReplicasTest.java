@@ -67,7 +67,7 @@ class MinInsyncReplicasTest {
         .contains("1");
     var refusal = alter(Optional.empty()).decide(three, 0);
     assertThat(refusal.records()).isEmpty();
-    assertThat(refusal.answer().toString())
+    assertThat(refusal.response().toString())
         .contains(
             "Cluster-level min.insync.replicas cannot be removed while ELR is enabled.",
             "INVALID_CONFIG");

@@ -58,7 +58,7 @@ class TieredTopicsTest {
                 GroupBounds.DEFAULTS)
             .decide(image, 0);
     image = image.apply(decision.records());
-    return decision.answer().getFirst().message().orElse("");
+    return decision.response().getFirst().message().orElse("");
   }
 
   @ParameterizedTest

@@ -72,7 +72,7 @@ public final class NewGroup {
         current.resolve(VoteFile.NAME),
         RaftStorageMetadata.valueOf(term, PeerNames.peerId(cluster.self())));
     for (Path each : List.of(states, current, group, cluster.storage(directory), directory)) {
-      SnapshotFiles.forceDirectory(each);
+      SnapshotFiles.fsyncDirectory(each);
     }
     cluster.write(directory);
   }

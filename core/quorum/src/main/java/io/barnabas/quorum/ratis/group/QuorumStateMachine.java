@@ -54,9 +54,9 @@ final class QuorumStateMachine extends BaseStateMachine {
     /**
      * So many bytes were applied since the last snapshot that another one is due.
      *
-     * @param answered to be called once it is there, or will not come
+     * @param responded to be called once it is there, or will not come
      */
-    void snapshotDue(Runnable answered);
+    void snapshotDue(Runnable responded);
 
     /** Disk failures and broken promises; Ratis does not go on, or must not. */
     void failed(IOException cause);
@@ -126,7 +126,7 @@ final class QuorumStateMachine extends BaseStateMachine {
       getLifeCycle().transition(LifeCycle.State.PAUSED);
     }
     try {
-      storage.forceReceived();
+      storage.fsyncReceived();
     } catch (IOException e) {
       events.failed(e);
       throw new IllegalStateException(e);
@@ -223,7 +223,7 @@ final class QuorumStateMachine extends BaseStateMachine {
     }
     remember(raftIndex, index);
     if (snapshotsDue.applied(data.size())) {
-      events.snapshotDue(snapshotsDue::answered);
+      events.snapshotDue(snapshotsDue::responded);
     }
     boolean own = ClientId.valueOf(entry.getClientId()).equals(ownCalls);
     proposals.applied(own ? entry.getCallId() : 0, taken, index);
@@ -253,8 +253,8 @@ final class QuorumStateMachine extends BaseStateMachine {
             ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(reporter.index()).flip())));
   }
 
-  static long decodeIndex(Message answer) {
-    return answer.getContent().asReadOnlyByteBuffer().getLong();
+  static long decodeIndex(Message response) {
+    return response.getContent().asReadOnlyByteBuffer().getLong();
   }
 
   private void remember(long raftIndex, long ownIndex) {

@@ -172,7 +172,7 @@ public final class RaftNode {
     }
     cluster.setEarlierAside(options.directory());
     cluster.repair(options.directory());
-    cluster.forceOpenSegment(options.directory());
+    cluster.fsyncOpenSegment(options.directory());
     Path storage = cluster.makeStorage(options.directory());
     RatisSettings.setStorage(properties, storage);
     try {
@@ -181,8 +181,8 @@ public final class RaftNode {
       throw withRemedy(e, state);
     }
     if (!cluster.begun()) {
-      SnapshotFiles.forceDirectory(state);
-      SnapshotFiles.forceDirectory(storage);
+      SnapshotFiles.fsyncDirectory(state);
+      SnapshotFiles.fsyncDirectory(storage);
       cluster.asBegun().write(options.directory());
     }
   }

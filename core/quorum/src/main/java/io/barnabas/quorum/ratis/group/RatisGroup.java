@@ -356,16 +356,16 @@ public final class RatisGroup implements QuorumStateMachine.Events {
 
   /** Ratis itself counts entries only, however large they are. */
   @Override
-  public void snapshotDue(Runnable answered) {
+  public void snapshotDue(Runnable responded) {
     calls.add(
-        () -> takeSnapshot(answered),
+        () -> takeSnapshot(responded),
         cause -> {
           LOG.info("No snapshot: {}", cause.getMessage());
-          answered.run();
+          responded.run();
         });
   }
 
-  private void takeSnapshot(Runnable answered) {
+  private void takeSnapshot(Runnable responded) {
     RaftServer.Division division = Objects.requireNonNull(node.division());
     var _ =
         division
@@ -380,7 +380,7 @@ public final class RatisGroup implements QuorumStateMachine.Events {
                     1))
             .whenComplete(
                 (reply, thrown) -> {
-                  answered.run();
+                  responded.run();
                   Throwable cause = thrown == null ? reply.getException() : thrown;
                   TaskStatus status = world.tasks().of(BackgroundTask.METADATA_SNAPSHOTS);
                   if (cause == null) {

@@ -2,7 +2,7 @@ package io.barnabas.quorum.ratis.group;
 
 /**
  * When a snapshot is due by how many bytes were applied since the last one. For the thread that
- * applies, but for {@link #answered}.
+ * applies, but for {@link #responded}.
  */
 final class SnapshotPolicy {
   private final int afterBytes;
@@ -15,7 +15,7 @@ final class SnapshotPolicy {
     dueBytes = afterBytes;
   }
 
-  /** Whether to ask for a snapshot now, which is to be {@link #answered}. */
+  /** Whether to ask for a snapshot now, which is to be {@link #responded}. */
   boolean applied(int bytes) {
     unsavedBytes += bytes;
     if (asked || unsavedBytes < dueBytes) {
@@ -34,7 +34,7 @@ final class SnapshotPolicy {
   }
 
   /** What was asked for is there, or will not come. */
-  void answered() {
+  void responded() {
     asked = false;
   }
 }

@@ -3,8 +3,8 @@ package io.barnabas.quorum.ratis.rpc;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.ratis.config.RatisOptions;
 import io.barnabas.quorum.ratis.config.RatisOptions.Voter;
-import io.barnabas.quorum.ratis.rpc.MembershipMessage.Answer;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
 import io.barnabas.quorum.ratis.transport.PeerNames;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -109,7 +109,7 @@ public final class ControllerDiscovery {
    * The responses of these nodes and of the bootstrap servers, this node left out, as far as they
    * respond soon.
    */
-  public CompletableFuture<Map<Voter, Answer>> greet(Question question, List<Voter> voters) {
+  public CompletableFuture<Map<Voter, Response>> greet(Question question, List<Voter> voters) {
     return greet(question, voters, TIMEOUT_MS);
   }
 
@@ -117,14 +117,14 @@ public final class ControllerDiscovery {
    * The same before a decision that one of them may know to be wrong. Takes long only if a machine
    * is off, or cannot be reached: where no node runs, the connection is refused.
    */
-  public CompletableFuture<Map<Voter, Answer>> greetPatiently(
+  public CompletableFuture<Map<Voter, Response>> greetPatiently(
       Question question, List<Voter> voters) {
     return greet(question, voters, PATIENCE_MS);
   }
 
-  private CompletableFuture<Map<Voter, Answer>> greet(
+  private CompletableFuture<Map<Voter, Response>> greet(
       Question question, List<Voter> voters, long timeoutMs) {
-    Map<Voter, CompletableFuture<Optional<Answer>>> asked = new LinkedHashMap<>();
+    Map<Voter, CompletableFuture<Optional<Response>>> asked = new LinkedHashMap<>();
     Stream.concat(voters.stream().filter(each -> !isBootstrapServer(each)), bootstrapServers())
         .filter(voter -> voter.nodeId() != options.nodeId())
         .forEach(
@@ -132,7 +132,7 @@ public final class ControllerDiscovery {
                 asked.put(
                     voter,
                     rpc.ask(voter.host(), voter.port(), question, timeoutMs)
-                        .handle((answer, _) -> Optional.ofNullable(answer))));
+                        .handle((response, _) -> Optional.ofNullable(response))));
     return CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
         .thenApply(_ -> present(asked));
   }
@@ -141,18 +141,19 @@ public final class ControllerDiscovery {
     return options.voters().contains(Voter.bootstrapServer(voter.host(), voter.port()));
   }
 
-  private Map<Voter, Answer> present(Map<Voter, CompletableFuture<Optional<Answer>>> asked) {
-    Map<Voter, Answer> answers = new TreeMap<>(Comparator.comparingInt(Voter::nodeId));
-    asked.forEach((voter, done) -> done.join().ifPresent(answer -> take(voter, answer, answers)));
-    return answers;
+  private Map<Voter, Response> present(Map<Voter, CompletableFuture<Optional<Response>>> asked) {
+    Map<Voter, Response> responses = new TreeMap<>(Comparator.comparingInt(Voter::nodeId));
+    asked.forEach(
+        (voter, done) -> done.join().ifPresent(response -> take(voter, response, responses)));
+    return responses;
   }
 
-  private void take(Voter asked, Answer answer, Map<Voter, Answer> answers) {
-    int nodeId = answer.self().nodeId();
+  private void take(Voter asked, Response response, Map<Voter, Response> responses) {
+    int nodeId = response.self().nodeId();
     boolean isSelf = nodeId == options.nodeId();
     if (asked.isBootstrapServer()) {
       // Another node with this node's id must not pass for this one, or both could bootstrap.
-      if (isSelf && !PeerNames.same(answer.self(), options.self())) {
+      if (isSelf && !PeerNames.same(response.self(), options.self())) {
         return;
       }
       identified.put(asked, nodeId);
@@ -160,8 +161,8 @@ public final class ControllerDiscovery {
       return;
     }
     if (!isSelf) {
-      rpc.addresses().heard(answer);
-      answers.put(new Voter(nodeId, asked.host(), asked.port()), answer);
+      rpc.addresses().heard(response);
+      responses.put(new Voter(nodeId, asked.host(), asked.port()), response);
     }
   }
 }

@@ -84,7 +84,7 @@ public sealed interface MembershipMessage {
    *     else empty
    * @param standing how it stands in its cluster, if it has one
    */
-  record Answer(
+  record Response(
       Optional<UUID> clusterId,
       QuorumMember self,
       boolean leads,
@@ -94,7 +94,7 @@ public sealed interface MembershipMessage {
       String refusal,
       Optional<MembershipStatus> standing)
       implements MembershipMessage {
-    public Answer {
+    public Response {
       voters = List.copyOf(voters);
       listeners = List.copyOf(listeners);
     }
@@ -132,19 +132,19 @@ public sealed interface MembershipMessage {
           }
           out.writeBoolean(question.invited());
         }
-        case Answer answer -> {
-          writeId(out, answer.clusterId());
-          writeMember(out, answer.self());
-          out.writeBoolean(answer.leads());
-          out.writeLong(answer.logEnd().term());
-          out.writeLong(answer.logEnd().index());
-          writeMembers(out, answer.voters());
-          writeMembers(out, answer.listeners());
-          out.writeUTF(answer.refusal());
+        case Response response -> {
+          writeId(out, response.clusterId());
+          writeMember(out, response.self());
+          out.writeBoolean(response.leads());
+          out.writeLong(response.logEnd().term());
+          out.writeLong(response.logEnd().index());
+          writeMembers(out, response.voters());
+          writeMembers(out, response.listeners());
+          out.writeUTF(response.refusal());
           // What follows is not read by releases up to 0.1.
-          out.writeBoolean(answer.standing().isPresent());
-          if (answer.standing().isPresent()) {
-            writeStanding(out, answer.standing().get());
+          out.writeBoolean(response.standing().isPresent());
+          if (response.standing().isPresent()) {
+            writeStanding(out, response.standing().get());
           }
         }
       }
@@ -177,10 +177,10 @@ public sealed interface MembershipMessage {
     }
   }
 
-  static Answer answer(byte[] bytes) throws IOException {
+  static Response respond(byte[] bytes) throws IOException {
     DataInputStream in = open(bytes);
     Optional<UUID> clusterId = readId(in);
-    return new Answer(
+    return new Response(
         clusterId,
         readMember(in),
         in.readBoolean(),

@@ -2,8 +2,8 @@ package io.barnabas.quorum.ratis.rpc;
 
 import io.barnabas.quorum.ratis.config.RatisOptions;
 import io.barnabas.quorum.ratis.config.RatisSettings;
-import io.barnabas.quorum.ratis.rpc.MembershipMessage.Answer;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
 import io.barnabas.quorum.ratis.transport.CheckedTransport;
 import io.barnabas.quorum.ratis.transport.RaftRequestAdmission;
 import io.barnabas.quorum.ratis.transport.RecipientCheck;
@@ -106,8 +106,8 @@ public final class MembershipRpc implements Closeable {
    * @param questions may hold up its caller
    * @param readIndexes gives the index up to which a reader must have applied entries
    */
-  public record Answers(
-      Function<Question, Answer> questions,
+  public record Responses(
+      Function<Question, Response> questions,
       Function<Question, CompletableFuture<Long>> readIndexes) {}
 
   public MembershipRpc(RatisOptions options) {
@@ -127,21 +127,22 @@ public final class MembershipRpc implements Closeable {
    * @param votes whether this node has a vote, as far as it knows
    */
   public static GrpcServices.Customizer service(
-      RaftPeerId self, Answers answers, RaftRequestAdmission gate, BooleanSupplier votes) {
+      RaftPeerId self, Responses responses, RaftRequestAdmission gate, BooleanSupplier votes) {
     return (NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) ->
-        builder.addService(definition(answers)).intercept(new OnlyServers(self, gate, votes));
+        builder.addService(definition(responses)).intercept(new OnlyServers(self, gate, votes));
   }
 
-  private static ServerServiceDefinition definition(Answers answers) {
+  private static ServerServiceDefinition definition(Responses responses) {
     return ServerServiceDefinition.builder(SERVICE)
         .addMethod(
             ASK,
             ServerCalls.asyncUnaryCall(
-                (request, observer) -> answer(request, observer, answers.questions())))
+                (request, observer) -> respond(request, observer, responses.questions())))
         .addMethod(
             READ_INDEX,
             ServerCalls.asyncUnaryCall(
-                (request, observer) -> answerReadIndex(request, observer, answers.readIndexes())))
+                (request, observer) ->
+                    respondToReadIndex(request, observer, responses.readIndexes())))
         .addMethod(WATCH, ServerCalls.asyncServerStreamingCall(new Watchers()))
         .build();
   }
@@ -163,20 +164,20 @@ public final class MembershipRpc implements Closeable {
     }
   }
 
-  private static void answer(
-      byte[] request, StreamObserver<byte[]> observer, Function<Question, Answer> answers) {
-    byte[] answer;
+  private static void respond(
+      byte[] request, StreamObserver<byte[]> observer, Function<Question, Response> responses) {
+    byte[] response;
     try {
-      answer = MembershipMessage.encode(answers.apply(MembershipMessage.question(request)));
+      response = MembershipMessage.encode(responses.apply(MembershipMessage.question(request)));
     } catch (IOException | RuntimeException e) {
       observer.onError(Status.INVALID_ARGUMENT.withDescription(e.toString()).asRuntimeException());
       return;
     }
-    observer.onNext(answer);
+    observer.onNext(response);
     observer.onCompleted();
   }
 
-  private static void answerReadIndex(
+  private static void respondToReadIndex(
       byte[] request,
       StreamObserver<byte[]> observer,
       Function<Question, CompletableFuture<Long>> readIndexes) {
@@ -223,8 +224,8 @@ public final class MembershipRpc implements Closeable {
   }
 
   /** Asks a node. Fails with an {@link IOException} if it does not answer in time. */
-  public CompletableFuture<Answer> ask(String host, int port, Question question, long timeoutMs) {
-    return ask(ASK, host, port, question, timeoutMs, MembershipMessage::answer);
+  public CompletableFuture<Response> ask(String host, int port, Question question, long timeoutMs) {
+    return ask(ASK, host, port, question, timeoutMs, MembershipMessage::respond);
   }
 
   /**
@@ -240,7 +241,7 @@ public final class MembershipRpc implements Closeable {
   }
 
   private interface Decoder<A> {
-    A decode(byte[] answer) throws IOException;
+    A decode(byte[] response) throws IOException;
   }
 
   private <A> CompletableFuture<A> ask(
@@ -250,18 +251,18 @@ public final class MembershipRpc implements Closeable {
       Question question,
       long timeoutMs,
       Decoder<A> decoder) {
-    CompletableFuture<A> answer = new CompletableFuture<>();
+    CompletableFuture<A> response = new CompletableFuture<>();
     try {
       ClientCalls.asyncUnaryCall(
           channel(host, port)
               .newCall(
                   method, CallOptions.DEFAULT.withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS)),
           MembershipMessage.encode(question),
-          new AnswerObserver<>(answer, decoder));
+          new ResponseObserver<>(response, decoder));
     } catch (IOException | RuntimeException e) {
-      answer.completeExceptionally(new IOException("Not asked: " + e.getMessage(), e));
+      response.completeExceptionally(new IOException("Not asked: " + e.getMessage(), e));
     }
-    return answer;
+    return response;
   }
 
   /** Whether a question failed because no process listens at the address. */
@@ -357,25 +358,25 @@ public final class MembershipRpc implements Closeable {
     }
   }
 
-  private record AnswerObserver<A>(CompletableFuture<A> answer, Decoder<A> decoder)
+  private record ResponseObserver<A>(CompletableFuture<A> response, Decoder<A> decoder)
       implements StreamObserver<byte[]> {
     @Override
     public void onNext(byte[] bytes) {
       try {
-        answer.complete(decoder.decode(bytes));
+        response.complete(decoder.decode(bytes));
       } catch (IOException | RuntimeException e) {
-        answer.completeExceptionally(e);
+        response.completeExceptionally(e);
       }
     }
 
     @Override
     public void onError(Throwable failure) {
-      answer.completeExceptionally(new IOException(failure.getMessage(), failure));
+      response.completeExceptionally(new IOException(failure.getMessage(), failure));
     }
 
     @Override
     public void onCompleted() {
-      answer.completeExceptionally(new IOException("Ended without a response"));
+      response.completeExceptionally(new IOException("Ended without a response"));
     }
   }
 

@@ -3,7 +3,7 @@ package io.barnabas.quorum.ratis.rpc;
 import io.barnabas.quorum.QuorumLogger;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.ratis.config.RatisOptions;
-import io.barnabas.quorum.ratis.rpc.MembershipMessage.Answer;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
 import io.barnabas.quorum.ratis.transport.PeerNames;
 import java.util.List;
 import java.util.Map;
@@ -50,8 +50,8 @@ public final class VoterAddresses {
   }
 
   /** Takes the addresses in the response of a controller. */
-  void heard(Answer answer) {
-    QuorumMember sender = answer.self();
+  void heard(Response response) {
+    QuorumMember sender = response.self();
     boolean asInSettings =
         options.voters().stream()
             .anyMatch(named -> named.host().equals(sender.host()) && named.port() == sender.port());
@@ -59,9 +59,9 @@ public final class VoterAddresses {
       confirmed.putIfAbsent(sender.nodeId(), sender);
     }
     reported.put(sender.nodeId(), sender);
-    if (answer.isSettled()) {
+    if (response.isSettled()) {
       // The settings need not name all voters.
-      answer.voters().stream()
+      response.voters().stream()
           .filter(voter -> !confirmed.containsKey(voter.nodeId()))
           .forEach(voter -> reported.putIfAbsent(voter.nodeId(), voter));
     }
@@ -74,7 +74,7 @@ public final class VoterAddresses {
    * @param greet sends a greeting to a member's address
    */
   public void check(
-      List<QuorumMember> logged, Function<QuorumMember, CompletableFuture<Answer>> greet) {
+      List<QuorumMember> logged, Function<QuorumMember, CompletableFuture<Response>> greet) {
     for (QuorumMember present : of(logged)) {
       int nodeId = present.nodeId();
       QuorumMember next = reported.get(nodeId);
@@ -87,8 +87,8 @@ public final class VoterAddresses {
             greet
                 .apply(present)
                 .whenComplete(
-                    (answer, failure) -> {
-                      if (failure != null || !answer.self().equals(present)) {
+                    (response, failure) -> {
+                      if (failure != null || !response.self().equals(present)) {
                         QuorumLogger.LOG.info(
                             "Node {} has the new address {}:{}", nodeId, next.host(), next.port());
                         confirmed.put(nodeId, next);

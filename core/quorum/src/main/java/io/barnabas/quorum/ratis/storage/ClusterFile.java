@@ -191,12 +191,12 @@ public record ClusterFile(
     Files.createDirectories(directory);
     Path file = directory.resolve(NAME);
     Path unfinished = directory.resolve(NAME + ".unfinished");
-    SnapshotFiles.writeForced(
+    SnapshotFiles.writeFsynced(
         unfinished, ByteBuffer.wrap(withChecksum(text()).getBytes(StandardCharsets.UTF_8)));
     Files.move(
         unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    SnapshotFiles.forceDirectory(directory);
-    SnapshotFiles.forceDirectory(directory.toAbsolutePath().resolveSibling(""));
+    SnapshotFiles.fsyncDirectory(directory);
+    SnapshotFiles.fsyncDirectory(directory.toAbsolutePath().resolveSibling(""));
   }
 
   private String text() {
@@ -272,9 +272,9 @@ public record ClusterFile(
       target = aside.resolve(folder.getFileName() + "-" + i);
     }
     Files.move(folder, target, StandardCopyOption.ATOMIC_MOVE);
-    SnapshotFiles.forceDirectory(aside);
-    SnapshotFiles.forceDirectory(directory);
-    SnapshotFiles.forceDirectory(folder.resolveSibling(""));
+    SnapshotFiles.fsyncDirectory(aside);
+    SnapshotFiles.fsyncDirectory(directory);
+    SnapshotFiles.fsyncDirectory(folder.resolveSibling(""));
   }
 
   /**
@@ -294,7 +294,7 @@ public record ClusterFile(
               .max(java.util.Comparator.naturalOrder());
       if (moved.isPresent()) {
         Files.move(moved.get(), states, StandardCopyOption.ATOMIC_MOVE);
-        SnapshotFiles.forceDirectory(raft);
+        SnapshotFiles.fsyncDirectory(raft);
       }
     }
   }
@@ -303,7 +303,7 @@ public record ClusterFile(
    * Forces the open segment of the log. Ratis confirms all entries that it finds at its start, and
    * a killed process may have left some that are not on disk yet.
    */
-  public void forceOpenSegment(Path directory) throws IOException {
+  public void fsyncOpenSegment(Path directory) throws IOException {
     if (!hasState(directory)) {
       return;
     }
@@ -313,7 +313,7 @@ public record ClusterFile(
         rewrite(segment);
       }
     }
-    SnapshotFiles.forceDirectory(log);
+    SnapshotFiles.fsyncDirectory(log);
   }
 
   /** After a failed fsync, a second one would succeed without writing the pages of the first. */

@@ -92,7 +92,7 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
     Path file = storage().getStorageDir().getCurrentDir().toPath().resolve("raft-meta.conf");
     byte[] stored = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
     if (isAtLeast(stored, configuration.getIndex())) {
-      forceDirectory(file.resolveSibling(""));
+      fsyncDirectory(file.resolveSibling(""));
     } else {
       replace(file, configuration.toByteArray());
     }
@@ -111,9 +111,9 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
   /** Replaces a small file durably. After a failure it has the old content or the new one. */
   static void replace(Path file, byte[] content) throws IOException {
     Path next = file.resolveSibling(file.getFileName() + ".tmp");
-    writeForced(next, ByteBuffer.wrap(content));
+    writeFsynced(next, ByteBuffer.wrap(content));
     Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-    forceDirectory(file.resolveSibling(""));
+    fsyncDirectory(file.resolveSibling(""));
   }
 
   private RaftStorage storage() {
@@ -136,16 +136,16 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
     Path unfinished = file.resolveSibling(file.getFileName() + ".unfinished");
     ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
     header.putInt(FORMAT).putLong(content.index()).putLong(checksum(content.state())).flip();
-    writeForced(unfinished, header, ByteBuffer.wrap(content.state()));
+    writeFsynced(unfinished, header, ByteBuffer.wrap(content.state()));
     Files.move(
         unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     MD5Hash md5 = MD5FileUtil.computeAndSaveMd5ForFile(file.toFile());
-    forceDirectory(file.resolveSibling(""));
+    fsyncDirectory(file.resolveSibling(""));
     return md5;
   }
 
   /** Creates or overwrites a file with these parts, and fsyncs it. */
-  static void writeForced(Path file, ByteBuffer... parts) throws IOException {
+  static void writeFsynced(Path file, ByteBuffer... parts) throws IOException {
     try (FileChannel channel =
         FileChannel.open(
             file,
@@ -193,7 +193,7 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
    * Ratis puts a received snapshot in place, and drops the entries that are in it, without forcing
    * it to disk first.
    */
-  public void forceReceived() throws IOException {
+  public void fsyncReceived() throws IOException {
     Path received = storage().getStorageDir().getTmpDir().toPath();
     if (!Files.isDirectory(received)) {
       return;
@@ -203,15 +203,15 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
       paths = walk.toList();
     }
     for (Path path : paths) {
-      force(path);
+      fsync(path);
     }
   }
 
-  public static void forceDirectory(Path directory) throws IOException {
-    force(directory);
+  public static void fsyncDirectory(Path directory) throws IOException {
+    fsync(directory);
   }
 
-  private static void force(Path path) throws IOException {
+  private static void fsync(Path path) throws IOException {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       channel.force(true);
     }

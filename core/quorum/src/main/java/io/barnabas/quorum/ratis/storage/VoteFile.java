@@ -81,7 +81,7 @@ public final class VoteFile implements RaftStorageMetadataFile {
         throw new LinkageError("This version of Ratis has another log than 3.3.0", e);
       }
     }
-    SnapshotFiles.forceDirectory(storage.getStorageDir().getCurrentDir().toPath());
+    SnapshotFiles.fsyncDirectory(storage.getStorageDir().getCurrentDir().toPath());
   }
 
   @Override

@@ -85,10 +85,10 @@ public final class CheckedTransport implements RpcType {
   private record CheckedLeader(LeaderState leader, LeadershipCheck check, LostResponse lost)
       implements LeaderState {
     @Override
-    public void onAppendEntriesReply(LogAppender sender, AppendEntriesReplyProto answer) {
-      leader.onAppendEntriesReply(sender, answer);
-      check.answered(sender, answer);
-      lost.answered(sender, answer);
+    public void onAppendEntriesReply(LogAppender sender, AppendEntriesReplyProto response) {
+      leader.onAppendEntriesReply(sender, response);
+      check.responded(sender, response);
+      lost.responded(sender, response);
     }
 
     @Override

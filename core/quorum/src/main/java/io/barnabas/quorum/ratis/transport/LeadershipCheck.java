@@ -106,15 +106,15 @@ public final class LeadershipCheck {
     return question.confirmed.whenComplete((none, failure) -> timer.cancel());
   }
 
-  void answered(LogAppender sender, AppendEntriesReplyProto answer) {
+  void responded(LogAppender sender, AppendEntriesReplyProto response) {
     synchronized (this) {
       RaftPeerId follower = sender.getFollowerId();
       if (open.isEmpty()
           || senders.get(follower) != sender
-          || !answer.getServerReply().getSuccess()) {
+          || !response.getServerReply().getSuccess()) {
         return;
       }
-      long callId = answer.getServerReply().getCallId();
+      long callId = response.getServerReply().getCallId();
       for (Question question : open) {
         Long first = question.firstCallIds.get(follower);
         if (first == null) {

@@ -34,9 +34,9 @@ final class LostResponse {
   }
 
   /** The follower has answered. For any thread. */
-  void answered(LogAppender sender, AppendEntriesReplyProto answer) {
+  void responded(LogAppender sender, AppendEntriesReplyProto response) {
     LogAppenderBase base = (LogAppenderBase) sender;
-    boolean follows = answer.getIsHearbeat() && answer.getServerReply().getSuccess();
+    boolean follows = response.getIsHearbeat() && response.getServerReply().getSuccess();
     idle.set(follows && !base.hasPendingDataRequests() ? base : null);
   }
 

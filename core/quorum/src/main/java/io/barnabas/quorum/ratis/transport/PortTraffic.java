@@ -14,14 +14,14 @@ import org.apache.ratis.thirdparty.io.grpc.ServerStreamTracer;
 public final class PortTraffic extends ServerStreamTracer {
   private final LongAdder requests;
   private final LongAdder requestBytes;
-  private final LongAdder answers;
-  private final LongAdder answerBytes;
+  private final LongAdder responses;
+  private final LongAdder responseBytes;
 
   public PortTraffic(Counters counters) {
     requests = counters.count("quorum-requests");
     requestBytes = counters.count("quorum-request-bytes");
-    answers = counters.count("quorum-answers");
-    answerBytes = counters.count("quorum-answer-bytes");
+    responses = counters.count("quorum-answers");
+    responseBytes = counters.count("quorum-answer-bytes");
   }
 
   /** The same services, whose messages are counted. */
@@ -49,11 +49,11 @@ public final class PortTraffic extends ServerStreamTracer {
 
   @Override
   public void outboundMessage(int number) {
-    answers.increment();
+    responses.increment();
   }
 
   @Override
   public void outboundWireSize(long bytes) {
-    answerBytes.add(bytes);
+    responseBytes.add(bytes);
   }
 }

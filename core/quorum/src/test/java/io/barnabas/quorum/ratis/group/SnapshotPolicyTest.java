@@ -14,7 +14,7 @@ class SnapshotPolicyTest {
     assertThat(due.applied(1)).isTrue();
     assertThat(due.applied(1_000)).isFalse();
     due.taken();
-    due.answered();
+    due.responded();
     assertThat(due.applied(99)).isFalse();
     assertThat(due.applied(1)).isTrue();
   }
@@ -22,10 +22,10 @@ class SnapshotPolicyTest {
   @Test
   void whatFailsIsAskedForAgainButNotAtEveryEntry() {
     assertThat(due.applied(100)).isTrue();
-    due.answered();
+    due.responded();
     assertThat(due.applied(24)).isFalse();
     assertThat(due.applied(1)).isTrue();
-    due.answered();
+    due.responded();
     assertThat(due.applied(25)).isTrue();
   }
 }

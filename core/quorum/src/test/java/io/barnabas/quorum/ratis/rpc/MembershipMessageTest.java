@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.quorum.QuorumMember;
-import io.barnabas.quorum.ratis.rpc.MembershipMessage.Answer;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
 import io.barnabas.quorum.ratis.storage.Generation;
 import io.barnabas.quorum.ratis.storage.LogEnd;
 import java.io.IOException;
@@ -45,10 +45,10 @@ class MembershipMessageTest {
 
   @Test
   void anAnswerSaysWhichFoundingANodeIsFrom() throws IOException {
-    Answer answer = answer(Optional.of(STANDING));
-    assertThat(MembershipMessage.answer(MembershipMessage.encode(answer))).isEqualTo(answer);
-    assertThat(MembershipMessage.answer(MembershipMessage.encode(answer(Optional.empty()))))
-        .isEqualTo(answer(Optional.empty()));
+    Response response = respond(Optional.of(STANDING));
+    assertThat(MembershipMessage.respond(MembershipMessage.encode(response))).isEqualTo(response);
+    assertThat(MembershipMessage.respond(MembershipMessage.encode(respond(Optional.empty()))))
+        .isEqualTo(respond(Optional.empty()));
   }
 
   /** Release 0.1 ends its messages before that, and does not read on in those of later ones. */
@@ -59,14 +59,14 @@ class MembershipMessageTest {
     assertThat(
             MembershipMessage.question(Arrays.copyOf(question, question.length - generation - 1)))
         .isEqualTo(HERE);
-    byte[] answer = MembershipMessage.encode(answer(Optional.of(STANDING)));
+    byte[] response = MembershipMessage.encode(respond(Optional.of(STANDING)));
     int standing = generation + 2 + 2 * Integer.BYTES;
-    assertThat(MembershipMessage.answer(Arrays.copyOf(answer, answer.length - standing)))
-        .isEqualTo(answer(Optional.of(MembershipStatus.usual(new UUID(1, 2)))));
+    assertThat(MembershipMessage.respond(Arrays.copyOf(response, response.length - standing)))
+        .isEqualTo(respond(Optional.of(MembershipStatus.usual(new UUID(1, 2)))));
   }
 
-  private static Answer answer(Optional<MembershipStatus> standing) {
-    return new Answer(
+  private static Response respond(Optional<MembershipStatus> standing) {
+    return new Response(
         Optional.of(new UUID(1, 2)),
         HERE.member(),
         true,

@@ -16,8 +16,9 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.junit.jupiter.api.Test;
 
 class LeadershipCheckTest {
-  private static <T> T fake(Class<T> type, InvocationHandler answers) {
-    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, answers));
+  private static <T> T fake(Class<T> type, InvocationHandler responses) {
+    return type.cast(
+        Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, responses));
   }
 
   private static LogAppender sender(String follower, AtomicBoolean runs, List<String> asked) {

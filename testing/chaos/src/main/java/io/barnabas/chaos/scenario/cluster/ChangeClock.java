@@ -18,8 +18,8 @@ public final class ChangeClock {
   private final AtomicInteger begun = new AtomicInteger();
   private final AtomicInteger allowed = new AtomicInteger();
   private final AtomicLong faultNanos = new AtomicLong(NEVER);
-  private final AtomicLong firstAnswerNanos = new AtomicLong(NEVER);
-  private final AtomicLong lastAnswerNanos = new AtomicLong();
+  private final AtomicLong firstResponseNanos = new AtomicLong(NEVER);
+  private final AtomicLong lastResponseNanos = new AtomicLong();
   private final AtomicLong longestGapNanos = new AtomicLong();
   private volatile boolean stopped;
 
@@ -62,13 +62,13 @@ public final class ChangeClock {
 
   /** Takes the longest time without a response from now on. */
   public void gapsBegin() {
-    lastAnswerNanos.set(System.nanoTime());
+    lastResponseNanos.set(System.nanoTime());
     longestGapNanos.set(0);
   }
 
   /** The longest time without a response since then, the one that has not ended yet included. */
   public long longestGapNanos() {
-    return Math.max(longestGapNanos.get(), System.nanoTime() - lastAnswerNanos.get());
+    return Math.max(longestGapNanos.get(), System.nanoTime() - lastResponseNanos.get());
   }
 
   /** Waits until another change is allowed; false if there were enough. */
@@ -81,7 +81,7 @@ public final class ChangeClock {
       long began = System.nanoTime();
       Thread.sleep(pauseMs);
       if (isOfOne) {
-        lastAnswerNanos.addAndGet(System.nanoTime() - began);
+        lastResponseNanos.addAndGet(System.nanoTime() - began);
       }
       while (mine >= allowed.get() && !stopped) {
         Thread.sleep(1);
@@ -105,29 +105,29 @@ public final class ChangeClock {
 
   /** Called before the fault. */
   public void faultBegins() {
-    firstAnswerNanos.set(NEVER);
+    firstResponseNanos.set(NEVER);
     faultNanos.set(System.nanoTime());
   }
 
   /** A change that was sent then has just been answered as done. */
   void acknowledged(long sentNanos) {
     long now = System.nanoTime();
-    longestGapNanos.accumulateAndGet(now - lastAnswerNanos.getAndSet(now), Math::max);
+    longestGapNanos.accumulateAndGet(now - lastResponseNanos.getAndSet(now), Math::max);
     long fault = faultNanos.get();
     if (fault != NEVER && sentNanos - fault > 0) {
-      firstAnswerNanos.compareAndSet(NEVER, now);
+      firstResponseNanos.compareAndSet(NEVER, now);
     }
   }
 
   /** Waits for the first response since the fault; returns how long after the fault it came. */
-  public long awaitAnswerNanos() throws IOException, InterruptedException {
+  public long awaitResponseNanos() throws IOException, InterruptedException {
     long fault = faultNanos.get();
-    while (firstAnswerNanos.get() == NEVER) {
+    while (firstResponseNanos.get() == NEVER) {
       if (System.nanoTime() - fault > LIMIT_NANOS) {
         throw new IOException("no change was answered for " + LIMIT_NANOS / 1_000_000 + " ms");
       }
       Thread.sleep(1);
     }
-    return firstAnswerNanos.get() - fault;
+    return firstResponseNanos.get() - fault;
   }
 }

@@ -81,7 +81,7 @@ public record ClusterView(Map<String, Topic> topics) {
 
   private static Map<String, Long> retention(RawClient client, List<String> topics)
       throws IOException {
-    DescribeConfigsResponseData answer =
+    DescribeConfigsResponseData response =
         client.call(
             ApiKeys.DESCRIBE_CONFIGS,
             4,
@@ -97,7 +97,7 @@ public record ClusterView(Map<String, Topic> topics) {
                         .toList()),
             DescribeConfigsResponseData.class);
     Map<String, Long> retention = new HashMap<>();
-    for (DescribeConfigsResponseData.DescribeConfigsResult result : answer.results()) {
+    for (DescribeConfigsResponseData.DescribeConfigsResult result : response.results()) {
       for (DescribeConfigsResponseData.DescribeConfigsResourceResult config : result.configs()) {
         retention.put(result.resourceName(), Long.parseLong(config.value()));
       }
@@ -108,7 +108,7 @@ public record ClusterView(Map<String, Topic> topics) {
   /** Asks a node who the active controller is; -1 if it does not know. */
   public static int activeController(InetSocketAddress address) throws IOException {
     try (RawClient client = RawClient.connect(address)) {
-      DescribeQuorumResponseData answer =
+      DescribeQuorumResponseData response =
           client.call(
               ApiKeys.DESCRIBE_QUORUM,
               1,
@@ -122,11 +122,11 @@ public record ClusterView(Map<String, Topic> topics) {
                                       new DescribeQuorumRequestData.PartitionData()
                                           .setPartitionIndex(0))))),
               DescribeQuorumResponseData.class);
-      if (answer.errorCode() != Errors.NONE.code()) {
+      if (response.errorCode() != Errors.NONE.code()) {
         return -1;
       }
       DescribeQuorumResponseData.PartitionData partition =
-          answer.topics().getFirst().partitions().getFirst();
+          response.topics().getFirst().partitions().getFirst();
       return partition.errorCode() == Errors.NONE.code() ? partition.leaderId() : -1;
     }
   }

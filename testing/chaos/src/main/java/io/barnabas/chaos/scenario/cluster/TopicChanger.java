@@ -41,7 +41,7 @@ final class TopicChanger implements Runnable {
   private final Random random;
   private final Map<String, TopicState> settled = new TreeMap<>();
   private final Map<String, List<Optional<TopicState>>> open = new TreeMap<>();
-  private final Map<Errors, Integer> answers = new EnumMap<>(Errors.class);
+  private final Map<Errors, Integer> responses = new EnumMap<>(Errors.class);
   private final List<String> complaints = new ArrayList<>();
   private int made;
 
@@ -105,25 +105,25 @@ final class TopicChanger implements Runnable {
       String name, Optional<TopicState> before, Optional<TopicState> after, Change change) {
     RawClient client = connect();
     long sentNanos = System.nanoTime();
-    Errors answer;
+    Errors response;
     try {
-      answer = change.at(client);
+      response = change.at(client);
     } catch (IOException e) {
       unanswered++;
       leaveOpen(name, before, after);
       moveOn();
       return;
     }
-    answers.merge(answer, 1, Integer::sum);
-    if (answer == Errors.NONE) {
+    responses.merge(response, 1, Integer::sum);
+    if (response == Errors.NONE) {
       clock.acknowledged(sentNanos);
 
       settled.remove(name);
       after.ifPresent(state -> settled.put(name, state));
     } else {
       leaveOpen(name, before, after);
-      if (!OPEN.contains(answer)) {
-        complaints.add(name + " from " + before + " to " + after + " was answered " + answer);
+      if (!OPEN.contains(response)) {
+        complaints.add(name + " from " + before + " to " + after + " was answered " + response);
       }
     }
   }
@@ -178,8 +178,8 @@ final class TopicChanger implements Runnable {
   }
 
   /** How often each error was answered; only after {@link #run()} has returned. */
-  Map<Errors, Integer> answers() {
-    return answers;
+  Map<Errors, Integer> responses() {
+    return responses;
   }
 
   /** Answers that must not be; only after {@link #run()} has returned. */

@@ -50,7 +50,7 @@ public final class TopicChanges {
       TopicChanger changer = each.getKey();
       possible.putAll(changer.possible());
       changer.complaints().forEach(report::complain);
-      changer.answers().forEach((error, count) -> responses.merge(error, count, Integer::sum));
+      changer.responses().forEach((error, count) -> responses.merge(error, count, Integer::sum));
       unanswered += changer.unansweredCount();
     }
     running.clear();

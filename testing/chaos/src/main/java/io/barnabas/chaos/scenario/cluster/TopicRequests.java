@@ -39,13 +39,13 @@ public final class TopicRequests {
             .setNumPartitions(wanted.partitions())
             .setReplicationFactor((short) replicas)
             .setConfigs(configs));
-    CreateTopicsResponseData answer =
+    CreateTopicsResponseData response =
         client.call(
             ApiKeys.CREATE_TOPICS,
             7,
             new CreateTopicsRequestData().setTopics(topics).setTimeoutMs(TIMEOUT_MS),
             CreateTopicsResponseData.class);
-    return Errors.forCode(answer.topics().iterator().next().errorCode());
+    return Errors.forCode(response.topics().iterator().next().errorCode());
   }
 
   public static Errors delete(RawClient client, String name) throws IOException {
@@ -54,7 +54,7 @@ public final class TopicRequests {
 
   /** The same with a time-out for a node that forwards the request. */
   public static Errors delete(RawClient client, String name, int timeoutMs) throws IOException {
-    DeleteTopicsResponseData answer =
+    DeleteTopicsResponseData response =
         client.call(
             ApiKeys.DELETE_TOPICS,
             6,
@@ -62,7 +62,7 @@ public final class TopicRequests {
                 .setTopics(List.of(new DeleteTopicsRequestData.DeleteTopicState().setName(name)))
                 .setTimeoutMs(timeoutMs),
             DeleteTopicsResponseData.class);
-    return Errors.forCode(answer.responses().iterator().next().errorCode());
+    return Errors.forCode(response.responses().iterator().next().errorCode());
   }
 
   static Errors grow(RawClient client, String name, int partitions) throws IOException {
@@ -73,13 +73,13 @@ public final class TopicRequests {
             .setName(name)
             .setCount(partitions)
             .setAssignments(null));
-    CreatePartitionsResponseData answer =
+    CreatePartitionsResponseData response =
         client.call(
             ApiKeys.CREATE_PARTITIONS,
             3,
             new CreatePartitionsRequestData().setTopics(topics).setTimeoutMs(TIMEOUT_MS),
             CreatePartitionsResponseData.class);
-    return Errors.forCode(answer.results().getFirst().errorCode());
+    return Errors.forCode(response.results().getFirst().errorCode());
   }
 
   static Errors retain(RawClient client, String name, long retentionMs) throws IOException {
@@ -97,12 +97,12 @@ public final class TopicRequests {
             .setResourceType(ConfigResource.Type.TOPIC.id())
             .setResourceName(name)
             .setConfigs(configs));
-    IncrementalAlterConfigsResponseData answer =
+    IncrementalAlterConfigsResponseData response =
         client.call(
             ApiKeys.INCREMENTAL_ALTER_CONFIGS,
             1,
             new IncrementalAlterConfigsRequestData().setResources(resources),
             IncrementalAlterConfigsResponseData.class);
-    return Errors.forCode(answer.responses().getFirst().errorCode());
+    return Errors.forCode(response.responses().getFirst().errorCode());
   }
 }

@@ -50,9 +50,9 @@ public final class TopicWatch implements Closeable {
             .setTopics(List.of(new MetadataRequestData.MetadataRequestTopic().setName(name)));
     long deadline = System.nanoTime() + LIMIT_NANOS;
     while (System.nanoTime() - deadline < 0) {
-      MetadataResponseData answer =
+      MetadataResponseData response =
           client.call(ApiKeys.METADATA, 12, request, MetadataResponseData.class);
-      if (answer.topics().iterator().next().errorCode() == 0) {
+      if (response.topics().iterator().next().errorCode() == 0) {
         return System.nanoTime();
       }
       Thread.sleep(1);

@@ -81,14 +81,14 @@ final class EarlyRequests {
   private void checkAfterLogin(Report report) throws IOException {
     UnauthenticatedClients.Behaviour logIn =
         client -> RawLogin.plain(client, LoginsRun.WITHOUT_RIGHTS);
-    List<Request> answered = answered(logIn);
-    Set<ApiKeys> apis = apisOf(answered);
+    List<Request> responded = responded(logIn);
+    Set<ApiKeys> apis = apisOf(responded);
     report.row(
-        "after authentication", "%s versions of %s APIs".formatted(answered.size(), apis.size()));
+        "after authentication", "%s versions of %s APIs".formatted(responded.size(), apis.size()));
     ApiVersionsResponseData advertised = advertised(logIn);
     String silent =
         requests.stream()
-            .filter(request -> request.isAdvertised(advertised) && !answered.contains(request))
+            .filter(request -> request.isAdvertised(advertised) && !responded.contains(request))
             .map(request -> request.api().name + " v" + request.version())
             .collect(Collectors.joining(", "));
     report.row(
@@ -110,10 +110,10 @@ final class EarlyRequests {
 
   private void checkBeforeLogin(String when, UnauthenticatedClients.Behaviour begin, Report report)
       throws IOException {
-    Set<ApiKeys> answered = apisOf(answered(begin));
-    report.row(when, answered.stream().map(api -> api.name).collect(Collectors.joining(", ")));
-    if (!answered.equals(OF_LOGIN)) {
-      report.complain(when + " the node answered " + answered);
+    Set<ApiKeys> responded = apisOf(responded(begin));
+    report.row(when, responded.stream().map(api -> api.name).collect(Collectors.joining(", ")));
+    if (!responded.equals(OF_LOGIN)) {
+      report.complain(when + " the node answered " + responded);
     }
   }
 
@@ -123,15 +123,15 @@ final class EarlyRequests {
     return apis;
   }
 
-  private List<Request> answered(UnauthenticatedClients.Behaviour begin) throws IOException {
-    List<Request> answered = new ArrayList<>();
+  private List<Request> responded(UnauthenticatedClients.Behaviour begin) throws IOException {
+    List<Request> responded = new ArrayList<>();
     for (Request request : requests) {
       try (RawClient client = RawClient.connect(node)) {
         begin.show(client);
         client.sendBytes(request.frame());
-        client.receiveFrame().ifPresent(_ -> answered.add(request));
+        client.receiveFrame().ifPresent(_ -> responded.add(request));
       }
     }
-    return answered;
+    return responded;
   }
 }

@@ -94,13 +94,13 @@ final class HeedlessClient implements ThrottledClient {
   }
 
   private void receive(RawClient connection) throws IOException {
-    ApiMessage answer = connection.receive(api, VERSION, CORRELATION_ID);
-    if (answer instanceof FetchResponseData fetched) {
+    ApiMessage response = connection.receive(api, VERSION, CORRELATION_ID);
+    if (response instanceof FetchResponseData fetched) {
       FetchResponseData.PartitionData read = fetched.responses().getFirst().partitions().getFirst();
       check(read.errorCode());
       bytes.addAndGet(read.records().sizeInBytes());
     } else {
-      ProduceResponseData produced = (ProduceResponseData) answer;
+      ProduceResponseData produced = (ProduceResponseData) response;
       check(produced.responses().iterator().next().partitionResponses().getFirst().errorCode());
       bytes.addAndGet(REQUEST_BYTES);
     }

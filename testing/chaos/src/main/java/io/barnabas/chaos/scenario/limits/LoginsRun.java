@@ -148,7 +148,7 @@ final class LoginsRun {
       if (!RawLogin.acceptsScram(client::call, GOOD, ClientAccess.passwordOf(GOOD))) {
         throw new IOException("the node refused the right password");
       }
-      logins.answered(beganNanos);
+      logins.responded(beganNanos);
     }
   }
 

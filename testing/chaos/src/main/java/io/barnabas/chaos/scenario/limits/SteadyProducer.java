@@ -49,7 +49,7 @@ final class SteadyProducer {
             new ProducerRecord<>(load.topic(), partition, null, value),
             (_, exception) -> {
               if (exception == null) {
-                latencies.answered(sentNanos);
+                latencies.responded(sentNanos);
                 acknowledgedBytes.addAndGet(value.length);
               } else {
                 refusal.compareAndSet(null, exception);

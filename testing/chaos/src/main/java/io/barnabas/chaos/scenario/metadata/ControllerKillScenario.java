@@ -100,7 +100,7 @@ public final class ControllerKillScenario extends Scenario {
       BrokerProcess node = cluster.node(controller);
       clock.faultBegins();
       node.kill();
-      long gapMs = clock.awaitAnswerNanos() / 1_000_000;
+      long gapMs = clock.awaitResponseNanos() / 1_000_000;
       gapsMs.add(gapMs);
       node.restart();
       report.row(kill, controller, before, gapMs, node.uptimeMs());
@@ -114,9 +114,10 @@ public final class ControllerKillScenario extends Scenario {
 
   private void checkImages(ClusterProcess cluster) throws IOException, InterruptedException {
     try (RawClient client = RawClient.connect(cluster.node(1).address())) {
-      Errors answer = TopicRequests.create(client, LAST, new TopicState(1, 1_000_000_000L), NODES);
-      if (answer != Errors.NONE) {
-        throw new IOException("the last change was answered " + answer);
+      Errors response =
+          TopicRequests.create(client, LAST, new TopicState(1, 1_000_000_000L), NODES);
+      if (response != Errors.NONE) {
+        throw new IOException("the last change was answered " + response);
       }
     }
     ImageCheck.everyNodeTakes(cluster, LAST);

@@ -100,7 +100,7 @@ final class FakeBroker implements Closeable {
         register(client);
       }
       while (!closed) {
-        BrokerHeartbeatResponseData answer =
+        BrokerHeartbeatResponseData response =
             client.call(
                 ApiKeys.BROKER_HEARTBEAT,
                 1,
@@ -109,8 +109,8 @@ final class FakeBroker implements Closeable {
                     .setBrokerEpoch(epoch)
                     .setCurrentMetadataOffset(epoch),
                 BrokerHeartbeatResponseData.class);
-        check(answer.errorCode(), "heartbeat");
-        unfenced = !answer.isFenced();
+        check(response.errorCode(), "heartbeat");
+        unfenced = !response.isFenced();
         Thread.sleep(HEARTBEAT_MS);
       }
     }
@@ -134,7 +134,7 @@ final class FakeBroker implements Closeable {
                     .setName(name)
                     .setMinSupportedVersion(range.getFirst().shortValue())
                     .setMaxSupportedVersion(range.getLast().shortValue())));
-    BrokerRegistrationResponseData answer =
+    BrokerRegistrationResponseData response =
         client.call(
             ApiKeys.BROKER_REGISTRATION,
             4,
@@ -147,8 +147,8 @@ final class FakeBroker implements Closeable {
                 .setRack("made-up-" + id)
                 .setLogDirs(List.of(directory)),
             BrokerRegistrationResponseData.class);
-    check(answer.errorCode(), "registration");
-    epoch = answer.brokerEpoch();
+    check(response.errorCode(), "registration");
+    epoch = response.brokerEpoch();
   }
 
   private static void check(short errorCode, String what) throws IOException {

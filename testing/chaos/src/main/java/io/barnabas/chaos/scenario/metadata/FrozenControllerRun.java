@@ -53,7 +53,7 @@ final class FrozenControllerRun {
     private final CountDownLatch asking = new CountDownLatch(READERS);
 
     /** The responses to questions that were sent after the change was acknowledged. */
-    private final Map<Errors, Integer> answers = new ConcurrentHashMap<>();
+    private final Map<Errors, Integer> responses = new ConcurrentHashMap<>();
 
     private volatile boolean isChanged;
 
@@ -80,16 +80,16 @@ final class FrozenControllerRun {
       boolean wasRight = false;
       for (int asked = 0; asked < QUESTIONS || !wasRight; asked++) {
         if (Until.millisSince(began) > Until.LIMIT_MS) {
-          throw new IOException("too few right responses for " + topic + ": " + answers);
+          throw new IOException("too few right responses for " + topic + ": " + responses);
         }
-        Errors answer = ask(client, topic);
-        count(answer);
-        wasRight |= answer == after;
+        Errors response = ask(client, topic);
+        count(response);
+        wasRight |= response == after;
       }
     }
 
-    void count(Errors answer) {
-      answers.merge(answer, 1, Integer::sum);
+    void count(Errors response) {
+      responses.merge(response, 1, Integer::sum);
     }
   }
 
@@ -104,19 +104,19 @@ final class FrozenControllerRun {
     }
     Questions questions = new Questions(topic, deletes);
     long frozenMs = askAcross(cluster.node(old), questions, () -> change(other, topic, deletes));
-    Map<Errors, Integer> answers = questions.answers;
-    if (answers.containsKey(questions.before)) {
-      report.complain("run %s: node %s said %s".formatted(number, old, answers));
+    Map<Errors, Integer> responses = questions.responses;
+    if (responses.containsKey(questions.before)) {
+      report.complain("run %s: node %s said %s".formatted(number, old, responses));
     }
-    int right = answers.getOrDefault(questions.after, 0);
-    int all = answers.values().stream().mapToInt(Integer::intValue).sum();
+    int right = responses.getOrDefault(questions.after, 0);
+    int all = responses.values().stream().mapToInt(Integer::intValue).sum();
     report.row(
         number,
         old,
         deletes ? "deleted" : "created",
         frozenMs,
         right,
-        all - right - answers.getOrDefault(questions.before, 0));
+        all - right - responses.getOrDefault(questions.before, 0));
   }
 
   private interface Change {
@@ -144,7 +144,7 @@ final class FrozenControllerRun {
         node.resume();
       }
       long frozenMs = Until.millisSince(began);
-      questions.count(answer(client));
+      questions.count(respond(client));
       questions.askUntilRight(client);
       for (FutureTask<Boolean> reader : readers) {
         var _ = reader.get();
@@ -192,15 +192,15 @@ final class FrozenControllerRun {
   private boolean isCreated(int at, String topic) throws IOException {
     try (RawClient client = RawClient.connect(cluster.node(at).address())) {
       client.send(ApiKeys.CREATE_TOPICS, 7, creation(topic).setValidateOnly(false));
-      Errors answer = answer(client);
-      return answer == Errors.NONE || answer == Errors.TOPIC_ALREADY_EXISTS;
+      Errors response = respond(client);
+      return response == Errors.NONE || response == Errors.TOPIC_ALREADY_EXISTS;
     }
   }
 
   private boolean isDeleted(int at, String topic) throws IOException {
     try (RawClient client = RawClient.connect(cluster.node(at).address())) {
-      Errors answer = TopicRequests.delete(client, topic, TIMEOUT_MS);
-      return answer == Errors.NONE || answer == Errors.UNKNOWN_TOPIC_OR_PARTITION;
+      Errors response = TopicRequests.delete(client, topic, TIMEOUT_MS);
+      return response == Errors.NONE || response == Errors.UNKNOWN_TOPIC_OR_PARTITION;
     }
   }
 
@@ -221,12 +221,12 @@ final class FrozenControllerRun {
 
   private static Errors ask(RawClient client, String topic) throws IOException {
     client.send(ApiKeys.CREATE_TOPICS, 7, creation(topic));
-    return answer(client);
+    return respond(client);
   }
 
-  private static Errors answer(RawClient client) throws IOException {
-    CreateTopicsResponseData answer =
+  private static Errors respond(RawClient client) throws IOException {
+    CreateTopicsResponseData response =
         (CreateTopicsResponseData) client.receive(ApiKeys.CREATE_TOPICS, 7);
-    return Errors.forCode(answer.topics().iterator().next().errorCode());
+    return Errors.forCode(response.topics().iterator().next().errorCode());
   }
 }

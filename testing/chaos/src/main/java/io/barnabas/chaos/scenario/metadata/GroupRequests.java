@@ -97,15 +97,15 @@ record GroupRequests(String group, boolean isClassic, int offsetVersion, Topic t
 
   /** Joins by the consumer protocol, and throws unless the member gets all of the topic. */
   Member joinAndHold(RawClient client, Uuid id) throws IOException {
-    ConsumerGroupHeartbeatResponseData answer = heartbeat(client, 0);
-    if (answer.assignment() == null
-        || answer.assignment().topicPartitions().stream()
+    ConsumerGroupHeartbeatResponseData response = heartbeat(client, 0);
+    if (response.assignment() == null
+        || response.assignment().topicPartitions().stream()
             .noneMatch(
                 held ->
                     held.topicId().equals(id) && held.partitions().size() == topic.partitions())) {
-      throw new IOException("the member has only " + answer.assignment());
+      throw new IOException("the member has only " + response.assignment());
     }
-    return new Member(INSTANCE, answer.memberEpoch());
+    return new Member(INSTANCE, response.memberEpoch());
   }
 
   private Member joinClassic(RawClient client) throws IOException {
@@ -154,7 +154,7 @@ record GroupRequests(String group, boolean isClassic, int offsetVersion, Topic t
 
   private ConsumerGroupHeartbeatResponseData heartbeat(RawClient client, int epoch)
       throws IOException {
-    ConsumerGroupHeartbeatResponseData answer =
+    ConsumerGroupHeartbeatResponseData response =
         client.call(
             ApiKeys.CONSUMER_GROUP_HEARTBEAT,
             1,
@@ -166,13 +166,13 @@ record GroupRequests(String group, boolean isClassic, int offsetVersion, Topic t
                 .setSubscribedTopicNames(List.of(topic.name()))
                 .setTopicPartitions(List.of()),
             ConsumerGroupHeartbeatResponseData.class);
-    check(answer.errorCode());
-    return answer;
+    check(response.errorCode());
+    return response;
   }
 
   void leave(RawClient client, Member member) throws IOException {
     if (isClassic) {
-      LeaveGroupResponseData answer =
+      LeaveGroupResponseData response =
           client.call(
               ApiKeys.LEAVE_GROUP,
               5,
@@ -184,7 +184,7 @@ record GroupRequests(String group, boolean isClassic, int offsetVersion, Topic t
                               .setMemberId(member.id())
                               .setGroupInstanceId(INSTANCE))),
               LeaveGroupResponseData.class);
-      check(answer.errorCode());
+      check(response.errorCode());
     } else {
       var _ = heartbeat(client, -1);
     }
@@ -210,7 +210,7 @@ record GroupRequests(String group, boolean isClassic, int offsetVersion, Topic t
                     .setCommittedOffset(offsets.of(i)));
       }
     }
-    OffsetCommitResponseData answer =
+    OffsetCommitResponseData response =
         client.call(
             ApiKeys.OFFSET_COMMIT,
             offsetVersion,
@@ -221,7 +221,7 @@ record GroupRequests(String group, boolean isClassic, int offsetVersion, Topic t
                 .setGenerationIdOrMemberEpoch(member.epoch())
                 .setTopics(List.of(committed)),
             OffsetCommitResponseData.class);
-    for (var partition : answer.topics().getFirst().partitions()) {
+    for (var partition : response.topics().getFirst().partitions()) {
       check(partition.errorCode());
     }
   }
@@ -239,7 +239,7 @@ record GroupRequests(String group, boolean isClassic, int offsetVersion, Topic t
     if (!isClassic && !member.equals(Member.NONE)) {
       of.setMemberId(member.id()).setMemberEpoch(member.epoch());
     }
-    OffsetFetchResponseData.OffsetFetchResponseGroup answer =
+    OffsetFetchResponseData.OffsetFetchResponseGroup response =
         client
             .call(
                 ApiKeys.OFFSET_FETCH,
@@ -248,9 +248,9 @@ record GroupRequests(String group, boolean isClassic, int offsetVersion, Topic t
                 OffsetFetchResponseData.class)
             .groups()
             .getFirst();
-    check(answer.errorCode());
+    check(response.errorCode());
     List<Long> offsets = new ArrayList<>();
-    for (var partition : answer.topics().getFirst().partitions()) {
+    for (var partition : response.topics().getFirst().partitions()) {
       check(partition.errorCode());
       offsets.add(partition.committedOffset());
     }

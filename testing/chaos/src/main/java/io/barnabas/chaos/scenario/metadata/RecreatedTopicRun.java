@@ -134,8 +134,8 @@ final class RecreatedTopicRun {
 
   private boolean isDeleted(int node) throws IOException {
     try (RawClient client = RawClient.connect(cluster.node(node).address())) {
-      Errors answer = TopicRequests.delete(client, TOPIC);
-      return answer == Errors.NONE || answer == Errors.UNKNOWN_TOPIC_OR_PARTITION;
+      Errors response = TopicRequests.delete(client, TOPIC);
+      return response == Errors.NONE || response == Errors.UNKNOWN_TOPIC_OR_PARTITION;
     }
   }
 
@@ -149,9 +149,9 @@ final class RecreatedTopicRun {
 
   private boolean isCreated(int node) throws IOException {
     try (RawClient client = RawClient.connect(cluster.node(node).address())) {
-      Errors answer =
+      Errors response =
           TopicRequests.create(client, TOPIC, new TopicState(partitions, 1_000_000_000L), REPLICAS);
-      return answer == Errors.NONE || answer == Errors.TOPIC_ALREADY_EXISTS;
+      return response == Errors.NONE || response == Errors.TOPIC_ALREADY_EXISTS;
     }
   }
 

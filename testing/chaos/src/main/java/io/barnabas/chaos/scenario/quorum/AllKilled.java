@@ -24,12 +24,12 @@ final class AllKilled {
     long began = System.nanoTime();
     cluster.relaunchAll();
     journey.clock().faultBegins();
-    long answerMs = journey.clock().awaitAnswerNanos() / 1_000_000;
+    long responseMs = journey.clock().awaitResponseNanos() / 1_000_000;
     cluster.awaitAllReady();
     report.tell(
         "- %s nodes killed and started: the first change acknowledged after %,d ms, all ready after"
             + " %,d ms",
-        cluster.size(), answerMs, Until.millisSince(began));
+        cluster.size(), responseMs, Until.millisSince(began));
     journey.letChangesGoOn();
     journey.stopChanges();
     journey.check();

@@ -100,9 +100,9 @@ final class RolesAndTls {
     ledger.conclude(broker.clients(), report);
     try (RawClient client = RawClient.connect(cluster.node(CONTROLLER).address())) {
       TopicState state = new TopicState(4, 1_000_000_000L);
-      Errors answer = TopicRequests.create(client, "asked-at-a-controller", state, 3);
-      if (answer != Errors.NONE) {
-        report.complain("the node that is only a controller answered " + answer);
+      Errors response = TopicRequests.create(client, "asked-at-a-controller", state, 3);
+      if (response != Errors.NONE) {
+        report.complain("the node that is only a controller answered " + response);
       }
       journey.expect("asked-at-a-controller", state);
     }

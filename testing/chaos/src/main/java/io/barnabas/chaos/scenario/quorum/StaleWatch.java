@@ -21,7 +21,7 @@ final class StaleWatch {
   private final int node;
   private final String topic;
   private final Thread thread = Thread.ofPlatform().daemon().unstarted(this::ask);
-  private final AtomicLong answers = new AtomicLong();
+  private final AtomicLong responses = new AtomicLong();
   private final AtomicLong backwards = new AtomicLong();
   private final AtomicLong first = new AtomicLong(-1);
   private volatile boolean stopped;
@@ -58,7 +58,7 @@ final class StaleWatch {
         ClusterView.Topic told = ClusterView.at(cluster.node(node).address()).topics().get(topic);
         long now = told == null ? -1 : told.retentionMs();
         first.compareAndSet(-1, now);
-        answers.incrementAndGet();
+        responses.incrementAndGet();
         if (now < newest) {
           backwards.incrementAndGet();
         }
@@ -79,7 +79,7 @@ final class StaleWatch {
         .tell(
             "- node %s was asked %,d times from its start on: first response %,d after what was"
                 + " acknowledged before its start, %s times older than the response before",
-            node, answers.get(), first.get() - acknowledgedBefore, backwards.get());
-    return answers.get() > 0 && first.get() >= acknowledgedBefore && backwards.get() == 0;
+            node, responses.get(), first.get() - acknowledgedBefore, backwards.get());
+    return responses.get() > 0 && first.get() >= acknowledgedBefore && backwards.get() == 0;
   }
 }

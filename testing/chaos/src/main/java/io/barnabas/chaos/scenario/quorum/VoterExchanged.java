@@ -182,10 +182,10 @@ final class VoterExchanged {
     return moving;
   }
 
-  private static <T> Optional<T> unlessDeleted(KafkaFuture<T> answer)
+  private static <T> Optional<T> unlessDeleted(KafkaFuture<T> response)
       throws ExecutionException, InterruptedException {
     try {
-      return Optional.of(answer.get());
+      return Optional.of(response.get());
     } catch (ExecutionException e) {
       if (e.getCause() instanceof UnknownTopicOrPartitionException) {
         return Optional.empty();

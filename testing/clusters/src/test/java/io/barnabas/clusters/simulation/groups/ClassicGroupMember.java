@@ -128,14 +128,14 @@ final class ClassicGroupMember extends GroupMember {
             .setGroupInstanceId(instance())
             .setProtocolType(TYPE)
             .setProtocols(protocols);
-    Optional<ApiMessage> answer =
+    Optional<ApiMessage> response =
         client().ask(node, ApiKeys.JOIN_GROUP, 9, request, JOIN_TIMEOUT_MS);
-    if (answer.isEmpty()) {
+    if (response.isEmpty()) {
       forgetCoordinator();
       hurry();
       return;
     }
-    JoinGroupResponseData data = (JoinGroupResponseData) answer.get();
+    JoinGroupResponseData data = (JoinGroupResponseData) response.get();
     Errors error = Errors.forCode(data.errorCode());
     if (error == Errors.MEMBER_ID_REQUIRED) {
       id = data.memberId();
@@ -159,14 +159,14 @@ final class ClassicGroupMember extends GroupMember {
             .setProtocolName(joined.protocolName())
             .setAssignments(leads ? shares(joined.members(), partitions) : List.of());
     Asked asked = cluster().asking(node, group());
-    Optional<ApiMessage> answer =
+    Optional<ApiMessage> response =
         client().ask(node, ApiKeys.SYNC_GROUP, 5, request, JOIN_TIMEOUT_MS);
-    if (answer.isEmpty()) {
+    if (response.isEmpty()) {
       forgetCoordinator();
       hurry();
       return;
     }
-    SyncGroupResponseData data = (SyncGroupResponseData) answer.get();
+    SyncGroupResponseData data = (SyncGroupResponseData) response.get();
     if (isGood(Errors.forCode(data.errorCode()), ApiKeys.SYNC_GROUP)) {
       generation = joined.generationId();
       assigned = partitions.size();
@@ -192,11 +192,11 @@ final class ClassicGroupMember extends GroupMember {
     return shares;
   }
 
-  private static Set<TopicPartition> partitions(SyncGroupResponseData answer) {
-    return answer.assignment().length == 0
+  private static Set<TopicPartition> partitions(SyncGroupResponseData response) {
+    return response.assignment().length == 0
         ? Set.of()
         : new HashSet<>(
-            ConsumerProtocol.deserializeAssignment(ByteBuffer.wrap(answer.assignment()))
+            ConsumerProtocol.deserializeAssignment(ByteBuffer.wrap(response.assignment()))
                 .partitions());
   }
 
@@ -211,11 +211,11 @@ final class ClassicGroupMember extends GroupMember {
             .setGroupInstanceId(instance());
     Asked asked = cluster().asking(node, group());
     boolean wasLoaded = cluster().wasLoaded(asked, group());
-    Optional<ApiMessage> answer = client().ask(node, ApiKeys.HEARTBEAT, 4, request);
-    if (answer.isEmpty()) {
+    Optional<ApiMessage> response = client().ask(node, ApiKeys.HEARTBEAT, 4, request);
+    if (response.isEmpty()) {
       forgetCoordinator();
     } else if (isGood(
-        Errors.forCode(((HeartbeatResponseData) answer.get()).errorCode()), ApiKeys.HEARTBEAT)) {
+        Errors.forCode(((HeartbeatResponseData) response.get()).errorCode()), ApiKeys.HEARTBEAT)) {
       // A coordinator that still loads its groups says that all is well, and knows nothing.
       if (wasLoaded) {
         hasGivenUp();

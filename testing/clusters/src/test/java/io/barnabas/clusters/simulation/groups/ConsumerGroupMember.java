@@ -90,13 +90,14 @@ final class ConsumerGroupMember extends GroupMember {
     }
     boolean saidAll = saysAll;
     Asked asked = cluster().asking(node, group());
-    Optional<ApiMessage> answer = client().ask(node, ApiKeys.CONSUMER_GROUP_HEARTBEAT, 1, request);
-    if (answer.isEmpty()) {
+    Optional<ApiMessage> response =
+        client().ask(node, ApiKeys.CONSUMER_GROUP_HEARTBEAT, 1, request);
+    if (response.isEmpty()) {
       saysAll = true;
       forgetCoordinator();
       return;
     }
-    ConsumerGroupHeartbeatResponseData data = (ConsumerGroupHeartbeatResponseData) answer.get();
+    ConsumerGroupHeartbeatResponseData data = (ConsumerGroupHeartbeatResponseData) response.get();
     if (!saidAll && data.errorCode() == Errors.NONE.code()) {
       hasGivenUp();
     }
@@ -115,17 +116,17 @@ final class ConsumerGroupMember extends GroupMember {
     return new ArrayList<>(topics.values());
   }
 
-  private void take(ConsumerGroupHeartbeatResponseData answer, Asked asked) {
-    Errors error = Errors.forCode(answer.errorCode());
+  private void take(ConsumerGroupHeartbeatResponseData response, Asked asked) {
+    Errors error = Errors.forCode(response.errorCode());
     switch (error) {
       case NONE -> {
         if (epoch > 0) {
           confirmed(asked);
         }
-        epoch = answer.memberEpoch();
+        epoch = response.memberEpoch();
         saysAll = false;
-        if (answer.assignment() != null) {
-          has(partitions(answer.assignment()), asked);
+        if (response.assignment() != null) {
+          has(partitions(response.assignment()), asked);
           hurry();
         }
       }

@@ -41,11 +41,11 @@ final class GroupLooks {
                         .setGroupId(group)
                         .setTopics(List.copyOf(topics.values()))));
     Asked asked = run.asking(node, group);
-    Optional<ApiMessage> answer = client.ask(node, ApiKeys.OFFSET_FETCH, 9, request);
-    if (answer.isEmpty()) {
+    Optional<ApiMessage> response = client.ask(node, ApiKeys.OFFSET_FETCH, 9, request);
+    if (response.isEmpty()) {
       return Optional.empty();
     }
-    OffsetFetchResponseGroup found = ((OffsetFetchResponseData) answer.get()).groups().getFirst();
+    OffsetFetchResponseGroup found = ((OffsetFetchResponseData) response.get()).groups().getFirst();
     return found.errorCode() == Errors.NONE.code()
         ? Optional.of(take(run, group, found, asked))
         : Optional.empty();

@@ -206,10 +206,10 @@ abstract class GroupMember implements Runnable {
   private void findCoordinator() {
     FindCoordinatorRequestData request =
         new FindCoordinatorRequestData().setCoordinatorKeys(List.of(group));
-    Optional<ApiMessage> answer =
+    Optional<ApiMessage> response =
         client.ask(client.anyNode(), ApiKeys.FIND_COORDINATOR, 4, request);
-    if (answer.isPresent()) {
-      var found = ((FindCoordinatorResponseData) answer.get()).coordinators().getFirst();
+    if (response.isPresent()) {
+      var found = ((FindCoordinatorResponseData) response.get()).coordinators().getFirst();
       if (found.errorCode() == Errors.NONE.code()) {
         coordinator = found.nodeId();
         return;
@@ -349,12 +349,13 @@ abstract class GroupMember implements Runnable {
                                     .setPartitionIndex(partition.partition())
                                     .setCommittedOffset(offset)
                                     .setCommittedMetadata(commit.text())))));
-    Optional<ApiMessage> answer = client.ask(asked.node(), ApiKeys.OFFSET_COMMIT, version, request);
-    if (answer.isEmpty()) {
+    Optional<ApiMessage> response =
+        client.ask(asked.node(), ApiKeys.OFFSET_COMMIT, version, request);
+    if (response.isEmpty()) {
       forgetCoordinator();
       return;
     }
-    OffsetCommitResponseData data = (OffsetCommitResponseData) answer.get();
+    OffsetCommitResponseData data = (OffsetCommitResponseData) response.get();
     Errors error = Errors.forCode(data.topics().getFirst().partitions().getFirst().errorCode());
     if (error == Errors.NONE) {
       run.decided(asked, group);

@@ -170,10 +170,10 @@ final class GroupOperator implements AutoCloseable {
     if (leader < 0) {
       return false;
     }
-    Optional<ApiMessage> answer =
+    Optional<ApiMessage> response =
         client.ask(leader, ApiKeys.LIST_GROUPS, 5, new ListGroupsRequestData());
-    return answer.isPresent()
-        && ((ListGroupsResponseData) answer.get())
+    return response.isPresent()
+        && ((ListGroupsResponseData) response.get())
             .groups().stream()
                 .anyMatch(
                     each -> each.groupId().equals(group) && each.groupState().equals("Stable"));

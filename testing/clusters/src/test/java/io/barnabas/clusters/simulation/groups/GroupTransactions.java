@@ -167,14 +167,14 @@ final class GroupTransactions implements AutoCloseable {
             .setProducerId(transaction.producerId())
             .setTransactionResult(transaction.commits())
             .setTopics(List.of(topic));
-    Optional<ApiMessage> answer =
+    Optional<ApiMessage> response =
         client.ask(
             leader,
             ApiKeys.WRITE_TXN_MARKERS,
             1,
             new WriteTxnMarkersRequestData().setMarkers(List.of(marker)));
-    return answer.isPresent()
-        && ((WriteTxnMarkersResponseData) answer.get())
+    return response.isPresent()
+        && ((WriteTxnMarkersResponseData) response.get())
                 .markers()
                 .getFirst()
                 .topics()
@@ -216,11 +216,11 @@ final class GroupTransactions implements AutoCloseable {
             .setRequireStable(true)
             .setGroups(
                 List.of(new OffsetFetchRequestGroup().setGroupId(group).setTopics(List.of(topic))));
-    Optional<ApiMessage> answer = client.ask(leader, ApiKeys.OFFSET_FETCH, 9, request);
-    if (answer.isEmpty()) {
+    Optional<ApiMessage> response = client.ask(leader, ApiKeys.OFFSET_FETCH, 9, request);
+    if (response.isEmpty()) {
       return Optional.empty();
     }
-    OffsetFetchResponseGroup found = ((OffsetFetchResponseData) answer.get()).groups().getFirst();
+    OffsetFetchResponseGroup found = ((OffsetFetchResponseData) response.get()).groups().getFirst();
     return found.errorCode() == Errors.NONE.code()
         ? Optional.of(found.topics().getFirst().partitions().getFirst())
         : Optional.empty();

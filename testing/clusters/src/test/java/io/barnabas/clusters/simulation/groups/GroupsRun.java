@@ -322,7 +322,7 @@ public final class GroupsRun extends ClusterRun {
   }
 
   @Override
-  protected boolean isUnforced(String topic) {
+  protected boolean isUnflushed(String topic) {
     return false;
   }
 }

@@ -93,7 +93,7 @@ abstract class MirrorSide extends ClusterRun {
   }
 
   @Override
-  protected boolean isUnforced(String topic) {
+  protected boolean isUnflushed(String topic) {
     return false;
   }
 

@@ -73,7 +73,7 @@ abstract class QueueCluster extends ClusterRun {
   }
 
   @Override
-  protected boolean isUnforced(String topic) {
+  protected boolean isUnflushed(String topic) {
     return false;
   }
 }

@@ -286,7 +286,7 @@ class QueueFailoverTest {
     /** The leader loses power, and comes back once it has a successor. */
     void failOver() {
       int old = leader(JOBS, 0).orElseThrow();
-      nodes().kill(old, CrashMode.LOSE_UNFORCED);
+      nodes().kill(old, CrashMode.LOSE_UNFLUSHED);
       await("another node leads", () -> leader(JOBS, 0).filter(id -> id != old).isPresent());
       nodes().start(old);
     }

@@ -208,7 +208,7 @@ class TieringCluster extends ClusterRun {
 
   /** Ends all nodes for good. */
   void destroy() {
-    nodes().ids().forEach(id -> nodes().kill(id, CrashMode.LOSE_UNFORCED));
+    nodes().ids().forEach(id -> nodes().kill(id, CrashMode.LOSE_UNFLUSHED));
   }
 
   @Override
@@ -227,7 +227,7 @@ class TieringCluster extends ClusterRun {
   }
 
   @Override
-  protected boolean isUnforced(String topic) {
+  protected boolean isUnflushed(String topic) {
     return false;
   }
 }

@@ -100,7 +100,8 @@ class TieringRestoreTest {
           cluster.await("a topic is back", () -> cluster.partition(TOPIC, 0).isPresent());
           cluster
               .nodes()
-              .crash(cluster.nodes().quorum().leader().orElseThrow(), CrashMode.LOSE_UNFORCED, 500);
+              .crash(
+                  cluster.nodes().quorum().leader().orElseThrow(), CrashMode.LOSE_UNFLUSHED, 500);
           old.bucket().setFaults(SimulatedBucket.Faults.NONE);
           Outcome outcome = cluster.client().awaitRestore();
 
@@ -143,7 +144,7 @@ class TieringRestoreTest {
               () ->
                   old.bucket().objects().keySet().stream()
                       .anyMatch(it -> it.contains("/ancestry/")));
-          cluster.nodes().crash(11, CrashMode.LOSE_UNFORCED, 500);
+          cluster.nodes().crash(11, CrashMode.LOSE_UNFLUSHED, 500);
           old.bucket().refuse((_, _) -> false);
 
           assertThat(cluster.client().awaitRestore().refusal())

@@ -121,7 +121,7 @@ class TieringTest {
           cluster.bucket().setFaults(SLOW);
           cluster.client().configure(Map.of("retention.bytes", "300"));
           cluster.await("an object is deleted", () -> cluster.objects().size() < objects);
-          cluster.nodes().kill(1, CrashMode.LOSE_UNFORCED);
+          cluster.nodes().kill(1, CrashMode.LOSE_UNFLUSHED);
           assertThat(cluster.awaitResult("a new leader", cluster.client()::logStart)).isPositive();
           cluster.bucket().setFaults(Faults.NONE);
           cluster.awaitState("retention goes on", state -> state.remoteBytes() < 450);
@@ -201,7 +201,7 @@ class TieringTest {
               "the batches are there",
               () -> cluster.objects().stream().anyMatch(key -> key.endsWith(".log")));
           assertThat(cluster.objects()).noneMatch(key -> key.endsWith(".manifest"));
-          cluster.nodes().crash(1, CrashMode.LOSE_UNFORCED, 0);
+          cluster.nodes().crash(1, CrashMode.LOSE_UNFLUSHED, 0);
           cluster.bucket().setFaults(Faults.NONE);
           assertThat(cluster.awaitUploaded().remoteSegments()).isOne();
           cluster.awaitNoOrphans();
@@ -413,7 +413,7 @@ class TieringTest {
           cluster.awaitState("segments leave the disk", state -> state.localStartOffset() > start);
           cluster
               .nodes()
-              .crash(cluster.leader(TOPIC, 0).orElseThrow(), CrashMode.LOSE_UNFORCED, 800);
+              .crash(cluster.leader(TOPIC, 0).orElseThrow(), CrashMode.LOSE_UNFLUSHED, 800);
           source.write(2);
           cluster.awaitState(
               "all is uploaded", state -> state.tieredEndOffset() == source.logEnd());

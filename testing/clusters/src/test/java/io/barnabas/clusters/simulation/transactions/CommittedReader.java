@@ -63,24 +63,24 @@ final class CommittedReader {
 
   /** Empty if the node does not serve this offset. */
   Optional<Response> read(int node, TopicPartition partition, long from, int mostBytes) {
-    Optional<PartitionData> answer =
+    Optional<PartitionData> response =
         run.nodes()
             .newest()
             .topicByName(partition.topic())
             .filter(_ -> node >= 0)
             .map(TopicImage::id)
             .flatMap(topic -> fetch(node, topic, partition.partition(), from, mostBytes));
-    Errors error = answer.map(each -> Errors.forCode(each.errorCode())).orElse(Errors.NONE);
+    Errors error = response.map(each -> Errors.forCode(each.errorCode())).orElse(Errors.NONE);
     // A follower may not have the offset yet.
     if (error != Errors.OFFSET_OUT_OF_RANGE || from == 0) {
       client.note(ApiKeys.FETCH, error);
     }
-    if (answer.isEmpty() || error != Errors.NONE) {
+    if (response.isEmpty() || error != Errors.NONE) {
       return Optional.empty();
     }
-    Read read = take(node, partition, from, answer.get());
+    Read read = take(node, partition, from, response.get());
     run.transactions().saw(read);
-    return Optional.of(new Response(read, answer.get().highWatermark()));
+    return Optional.of(new Response(read, response.get().highWatermark()));
   }
 
   private Optional<PartitionData> fetch(

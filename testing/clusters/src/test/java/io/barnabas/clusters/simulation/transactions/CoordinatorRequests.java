@@ -96,8 +96,8 @@ final class CoordinatorRequests {
   }
 
   /** The error that keeps all partitions out of the transaction. */
-  private static Errors firstError(ApiMessage answer) {
-    return ((AddPartitionsToTxnResponseData) answer)
+  private static Errors firstError(ApiMessage response) {
+    return ((AddPartitionsToTxnResponseData) response)
         .resultsByTopicV3AndBelow().stream()
             .flatMap(topic -> topic.resultsByPartition().stream())
             .map(partition -> Errors.forCode(partition.partitionErrorCode()))
@@ -123,7 +123,9 @@ final class CoordinatorRequests {
         ApiKeys.ADD_OFFSETS_TO_TXN,
         () ->
             ask(ApiKeys.ADD_OFFSETS_TO_TXN, 3, request)
-                .map(answer -> Errors.forCode(((AddOffsetsToTxnResponseData) answer).errorCode()))
+                .map(
+                    response ->
+                        Errors.forCode(((AddOffsetsToTxnResponseData) response).errorCode()))
                 .orElse(Errors.NETWORK_EXCEPTION));
   }
 
@@ -151,9 +153,9 @@ final class CoordinatorRequests {
             hasOwnEpochs ? 5 : 3,
             request)
         .map(
-            answer ->
+            response ->
                 Errors.forCode(
-                    ((TxnOffsetCommitResponseData) answer)
+                    ((TxnOffsetCommitResponseData) response)
                         .topics()
                         .getFirst()
                         .partitions()

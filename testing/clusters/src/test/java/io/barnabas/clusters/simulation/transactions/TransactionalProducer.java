@@ -133,17 +133,17 @@ final class TransactionalProducer implements Runnable {
   }
 
   private boolean initialise() {
-    Optional<ApiMessage> answer =
+    Optional<ApiMessage> response =
         coordinator.ask(
             ApiKeys.INIT_PRODUCER_ID,
             5,
             new InitProducerIdRequestData()
                 .setTransactionalId(client.name())
                 .setTransactionTimeoutMs(TransactionsRun.TIMEOUT_MS));
-    if (answer.isEmpty()) {
+    if (response.isEmpty()) {
       return false;
     }
-    InitProducerIdResponseData data = (InitProducerIdResponseData) answer.get();
+    InitProducerIdResponseData data = (InitProducerIdResponseData) response.get();
     lastError = Errors.forCode(data.errorCode());
     if (lastError == Errors.NONE) {
       begin(data.producerId(), data.producerEpoch());
@@ -260,11 +260,11 @@ final class TransactionalProducer implements Runnable {
   private boolean write(Map<TopicPartition, Batch> pending) {
     for (int tries = 0; !pending.isEmpty() && tries < PATIENCE; tries++) {
       for (Sent sent : send(pending)) {
-        Optional<ProduceResponseData> answer =
-            Client.await(sent.answer()).map(ProduceResponseData.class::cast);
+        Optional<ProduceResponseData> response =
+            Client.await(sent.response()).map(ProduceResponseData.class::cast);
         for (Map.Entry<TopicPartition, Route> each : sent.routes().entrySet()) {
           Optional<PartitionProduceResponse> part =
-              answer.map(all -> part(all, each.getKey(), each.getValue()));
+              response.map(all -> part(all, each.getKey(), each.getValue()));
           Errors error =
               part.map(one -> Errors.forCode(one.errorCode())).orElse(Errors.NETWORK_EXCEPTION);
           if (error == Errors.NONE) {
@@ -284,9 +284,9 @@ final class TransactionalProducer implements Runnable {
   }
 
   private PartitionProduceResponse part(
-      ProduceResponseData answer, TopicPartition partition, Route route) {
+      ProduceResponseData response, TopicPartition partition, Route route) {
     TopicProduceData topic = topic(partition, route);
-    return answer.responses().find(topic.name(), topic.topicId()).partitionResponses().stream()
+    return response.responses().find(topic.name(), topic.topicId()).partitionResponses().stream()
         .filter(each -> each.index() == partition.partition())
         .findFirst()
         .orElseThrow();
@@ -314,7 +314,7 @@ final class TransactionalProducer implements Runnable {
   }
 
   /** A request with all batches for one leader, as producers send them. */
-  private record Sent(Map<TopicPartition, Route> routes, CompletableFuture<ApiMessage> answer) {}
+  private record Sent(Map<TopicPartition, Route> routes, CompletableFuture<ApiMessage> response) {}
 
   private List<Sent> send(Map<TopicPartition, Batch> batches) {
     Map<Integer, Map<TopicPartition, Route>> byLeader = new TreeMap<>();
@@ -395,7 +395,7 @@ final class TransactionalProducer implements Runnable {
   private void end(boolean commits, Transaction transaction) {
     boolean isUncertain = false;
     for (int tries = 0; tries < PATIENCE || run.nodes().isHealed(); tries++) {
-      Optional<ApiMessage> answer =
+      Optional<ApiMessage> response =
           coordinator.ask(
               ApiKeys.END_TXN,
               hasOwnEpochs ? 5 : 3,
@@ -405,13 +405,13 @@ final class TransactionalProducer implements Runnable {
                   .setProducerEpoch(epoch)
                   .setCommitted(commits));
       Errors error =
-          answer
+          response
               .map(message -> Errors.forCode(((EndTxnResponseData) message).errorCode()))
               .orElse(Errors.NETWORK_EXCEPTION);
       if (error == Errors.NONE) {
         transaction.outcome = commits ? Outcome.COMMITTED : Outcome.ABORTED;
         if (hasOwnEpochs) {
-          EndTxnResponseData data = (EndTxnResponseData) answer.orElseThrow();
+          EndTxnResponseData data = (EndTxnResponseData) response.orElseThrow();
           begin(data.producerId(), data.producerEpoch());
         }
         return;

@@ -483,7 +483,7 @@ public final class TransactionsRun extends ClusterRun {
   }
 
   @Override
-  protected boolean isUnforced(String topic) {
+  protected boolean isUnflushed(String topic) {
     return false;
   }
 }

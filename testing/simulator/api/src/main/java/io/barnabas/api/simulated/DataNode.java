@@ -144,9 +144,9 @@ public final class DataNode {
   /** Appends one batch with acks=all and waits for it. */
   public long append(Uuid topic, int partition, String... values) {
     ProduceRequestData request = Wire.produce(topic, partition, Wire.batch(values));
-    ProduceResponseData.PartitionProduceResponse answer = Wire.only(produce(request, PRODUCE));
-    assertThat(answer.errorCode()).isZero();
-    return answer.baseOffset();
+    ProduceResponseData.PartitionProduceResponse response = Wire.only(produce(request, PRODUCE));
+    assertThat(response.errorCode()).isZero();
+    return response.baseOffset();
   }
 
   public FetchResponseData fetch(FetchRequestData request) {

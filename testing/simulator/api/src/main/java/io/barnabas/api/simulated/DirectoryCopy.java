@@ -59,9 +59,9 @@ public final class DirectoryCopy {
       disk.createDirectories(folder);
       try (DiskFile file = disk.openForAppend(path)) {
         file.append(ByteBuffer.wrap(each.getValue()));
-        file.force();
+        file.fsync();
       }
-      disk.forceDirectory(folder);
+      disk.fsyncDirectory(folder);
     }
   }
 
@@ -74,6 +74,6 @@ public final class DirectoryCopy {
       }
       disk.delete(path);
     }
-    disk.forceDirectory(folder);
+    disk.fsyncDirectory(folder);
   }
 }

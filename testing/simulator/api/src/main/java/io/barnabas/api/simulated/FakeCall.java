@@ -61,7 +61,7 @@ public final class FakeCall implements Call {
     return type.cast(answer.join());
   }
 
-  public boolean isAnswered() {
+  public boolean hasResponded() {
     return answer.isDone();
   }
 
@@ -143,7 +143,7 @@ public final class FakeCall implements Call {
   }
 
   @Override
-  public void answer(ApiMessage response) {
+  public void respond(ApiMessage response) {
     assertThat(ended.compareAndSet(false, true)).as("answered once").isTrue();
     if (response instanceof FetchResponseData fetched) {
       take(fetched);
@@ -181,7 +181,7 @@ public final class FakeCall implements Call {
       for (FileRegion region : stored.regions()) {
         assertThat(region.position() + region.length())
             .as("what was forced of the file")
-            .isLessThanOrEqualTo(TrackedWorld.forcedBytes(region.file()));
+            .isLessThanOrEqualTo(TrackedWorld.fsyncedBytes(region.file()));
         bytes.limit(bytes.position() + region.length());
         region.file().read(bytes, region.position());
       }
@@ -193,7 +193,7 @@ public final class FakeCall implements Call {
   }
 
   @Override
-  public void answerNothing() {
+  public void respondNothing() {
     assertThat(ended.compareAndSet(false, true)).as("answered once").isTrue();
     end.complete("nothing");
   }

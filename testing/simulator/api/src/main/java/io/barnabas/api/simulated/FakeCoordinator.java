@@ -41,13 +41,13 @@ public final class FakeCoordinator implements CoordinatorLink {
     AddPartitionsToTxnResponseData reply = new AddPartitionsToTxnResponseData();
     for (AddPartitionsToTxnTransaction transaction : request.transactions()) {
       transactions.add(transaction.duplicate());
-      reply.resultsByTransaction().add(answer(transaction));
+      reply.resultsByTransaction().add(respond(transaction));
     }
     requests.add(transactions);
     return replies.thenApply(_ -> reply);
   }
 
-  private AddPartitionsToTxnResult answer(AddPartitionsToTxnTransaction transaction) {
+  private AddPartitionsToTxnResult respond(AddPartitionsToTxnTransaction transaction) {
     Errors error = decides.apply(transaction);
     AddPartitionsToTxnResult result =
         new AddPartitionsToTxnResult().setTransactionalId(transaction.transactionalId());
@@ -55,20 +55,20 @@ public final class FakeCoordinator implements CoordinatorLink {
         .topics()
         .forEach(
             topic -> {
-              AddPartitionsToTxnTopicResult answered =
+              AddPartitionsToTxnTopicResult responded =
                   new AddPartitionsToTxnTopicResult().setName(topic.name());
               topic
                   .partitions()
                   .forEach(
                       partition ->
-                          answered
+                          responded
                               .resultsByPartition()
                               .add(
                                   new AddPartitionsToTxnResponseData
                                           .AddPartitionsToTxnPartitionResult()
                                       .setPartitionIndex(partition)
                                       .setPartitionErrorCode(error.code())));
-              result.topicResults().add(answered);
+              result.topicResults().add(responded);
             });
     return result;
   }

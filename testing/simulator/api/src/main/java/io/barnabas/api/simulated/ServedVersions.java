@@ -44,9 +44,9 @@ public record ServedVersions(List<ApiHandler<?>> others)
 
   @Override
   public void handle(ApiVersionsRequestData request, Call call) {
-    ApiVersionsResponseData answer = new ApiVersionsResponseData();
+    ApiVersionsResponseData response = new ApiVersionsResponseData();
     for (ApiHandler<?> each : others) {
-      answer
+      response
           .apiKeys()
           .add(
               new ApiVersion()
@@ -54,6 +54,6 @@ public record ServedVersions(List<ApiHandler<?>> others)
                   .setMinVersion(each.oldestVersion())
                   .setMaxVersion(each.newestVersion()));
     }
-    call.answer(answer);
+    call.respond(response);
   }
 }

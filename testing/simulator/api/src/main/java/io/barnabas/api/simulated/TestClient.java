@@ -20,12 +20,12 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
 /** A client in any world: one request at a time over one connection. */
 public final class TestClient implements Closeable {
   private static final long CONNECT_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(10);
-  private static final int MAX_ANSWER_BYTES = 16 << 20;
+  private static final int MAX_RESPONSE_BYTES = 16 << 20;
 
   private final Connection connection;
   private int correlationId;
   private String clientId = "test";
-  private int answeredId;
+  private int respondedId;
 
   private TestClient(Connection connection) {
     this.connection = connection;
@@ -64,17 +64,17 @@ public final class TestClient implements Closeable {
   /** Waits for the answer to the oldest unanswered request, as {@link #call} does. */
   public <T extends ApiMessage> T receive(ApiKeys api, int version, Class<T> responseType)
       throws IOException {
-    answeredId++;
+    respondedId++;
     ByteBuffer length = read(Integer.BYTES);
     int bytes = length.getInt();
-    if (bytes < 0 || bytes > MAX_ANSWER_BYTES) {
+    if (bytes < 0 || bytes > MAX_RESPONSE_BYTES) {
       throw new IOException("an answer of " + bytes + " bytes");
     }
     ByteBufferAccessor reader = new ByteBufferAccessor(read(bytes));
-    int answered =
+    int responded =
         new ResponseHeaderData(reader, api.responseHeaderVersion((short) version)).correlationId();
-    if (answered != answeredId) {
-      throw new IOException("an answer to " + answered + " in place of " + answeredId);
+    if (responded != respondedId) {
+      throw new IOException("an answer to " + responded + " in place of " + respondedId);
     }
     ApiMessage response = api.messageType.newResponse();
     response.read(reader, (short) version);

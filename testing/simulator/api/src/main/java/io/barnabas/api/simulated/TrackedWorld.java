@@ -46,18 +46,18 @@ public final class TrackedWorld implements World {
   }
 
   /** How many of a file's bytes would survive a power loss. */
-  static long forcedBytes(DiskFile file) {
-    return file instanceof MemoryFile tiered ? tiered.size() : ((Tracked) file).forced.get();
+  static long fsyncedBytes(DiskFile file) {
+    return file instanceof MemoryFile tiered ? tiered.size() : ((Tracked) file).fsynced.get();
   }
 
   private final class Tracked implements DiskFile {
     private final DiskFile file;
-    private final AtomicLong forced;
+    private final AtomicLong fsynced;
     private boolean closed;
 
     Tracked(DiskFile file) throws IOException {
       this.file = file;
-      forced = new AtomicLong(file.size());
+      fsynced = new AtomicLong(file.size());
       openFiles.incrementAndGet();
     }
 
@@ -89,7 +89,7 @@ public final class TrackedWorld implements World {
     @Override
     public void truncate(long size) throws IOException {
       file.truncate(size);
-      forced.accumulateAndGet(size, Math::min);
+      fsynced.accumulateAndGet(size, Math::min);
     }
 
     @Override
@@ -98,10 +98,10 @@ public final class TrackedWorld implements World {
     }
 
     @Override
-    public void force() throws IOException {
+    public void fsync() throws IOException {
       long before = file.size();
-      file.force();
-      forced.accumulateAndGet(before, Math::max);
+      file.fsync();
+      fsynced.accumulateAndGet(before, Math::max);
     }
 
     @Override

@@ -23,7 +23,7 @@ final class Applier {
   private final Member member;
   private final Monitor monitor;
   private final List<Proposal> waiting = new ArrayList<>();
-  private final Answers answers;
+  private final Responses responses;
   private Leadership told = Leadership.NONE;
   private long applied;
   private boolean closed;
@@ -33,7 +33,7 @@ final class Applier {
   Applier(NodeQuorum node, Member member) {
     this.node = node;
     this.member = member;
-    answers = new Answers(node);
+    responses = new Responses(node);
     monitor = node.machine().threads().newMonitor();
   }
 
@@ -97,7 +97,7 @@ final class Applier {
       thread.join();
     }
     finish(Long.MAX_VALUE, Optional.empty(), "The quorum is closed");
-    answers.end();
+    responses.end();
   }
 
   private void run() {
@@ -167,13 +167,13 @@ final class Applier {
   private void finish(long index, Optional<Content> data, String why) {
     List<Proposal> done = waiting.stream().filter(one -> one.expectedIndex() < index).toList();
     waiting.removeAll(done);
-    done.forEach(one -> answers.give(one.outcome(), data.map(entry -> entry == one.data()), why));
+    done.forEach(one -> responses.give(one.outcome(), data.map(entry -> entry == one.data()), why));
   }
 
   /** An entry was committed without effect. */
   private void refuse(Content data) {
     List<Proposal> done = waiting.stream().filter(one -> one.data() == data).toList();
     waiting.removeAll(done);
-    done.forEach(one -> answers.give(one.outcome(), Optional.of(false), ""));
+    done.forEach(one -> responses.give(one.outcome(), Optional.of(false), ""));
   }
 }

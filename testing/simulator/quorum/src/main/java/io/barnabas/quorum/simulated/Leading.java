@@ -10,7 +10,7 @@ import java.util.function.ToLongFunction;
 
 /** A leader's state for the other members. */
 final class Leading {
-  private record Read(long round, CompletableFuture<Long> answer) {}
+  private record Read(long round, CompletableFuture<Long> response) {}
 
   private final SimulatedQuorum quorum;
   private final Member self;
@@ -48,7 +48,7 @@ final class Leading {
   /** The newest position that a majority has on disk. */
   long onMajority() {
     return ofMajority(
-        voter -> voter == self ? self.forced() : Math.max(0, follower(voter).match()));
+        voter -> voter == self ? self.fsynced() : Math.max(0, follower(voter).match()));
   }
 
   /** When a majority was last heard of. */
@@ -66,8 +66,8 @@ final class Leading {
   }
 
   /** Is answered once a majority has answered a later round. */
-  void read(CompletableFuture<Long> answer) {
-    reads.add(new Read(round + 1, answer));
+  void read(CompletableFuture<Long> response) {
+    reads.add(new Read(round + 1, response));
   }
 
   /** Answers the reads that can be answered now. */
@@ -79,6 +79,6 @@ final class Leading {
     long index = self.committedIndex();
     List<Read> ready = reads.stream().filter(read -> read.round() <= heard).toList();
     reads.removeAll(ready);
-    ready.forEach(read -> read.answer().complete(index));
+    ready.forEach(read -> read.response().complete(index));
   }
 }

@@ -22,7 +22,7 @@ final class Member {
   private int votedTerm;
 
   /** The last position that its own disk has for sure. */
-  private long forced;
+  private long fsynced;
 
   /** The last position that it knows to be committed, which a restart may forget. */
   private long committed;
@@ -54,8 +54,8 @@ final class Member {
     return term;
   }
 
-  long forced() {
-    return forced;
+  long fsynced() {
+    return fsynced;
   }
 
   long committed() {
@@ -81,7 +81,7 @@ final class Member {
   /** Its disk responds again, and catches up with the log. */
   void resume() {
     hangs = false;
-    running().ifPresent(NodeQuorum::force);
+    running().ifPresent(NodeQuorum::fsync);
   }
 
   void caughtUp(long nowNanos) {
@@ -117,8 +117,8 @@ final class Member {
   }
 
   /** The disk has the entries up to a position, as far as the log still has them. */
-  void forcedUpTo(long position) {
-    forced = Math.max(forced, Math.min(position, log.lastPosition()));
+  void fsyncedUpTo(long position) {
+    fsynced = Math.max(fsynced, Math.min(position, log.lastPosition()));
   }
 
   /** As leader, commits a position that a majority has, if it is new and of this term. */
@@ -134,7 +134,7 @@ final class Member {
   void takeSnapshot(long position, Content state) {
     log.forgetUpTo(position);
     snapshot = Optional.of(new Message.Snapshot(log.base(), state));
-    forced = Math.max(forced, position);
+    fsynced = Math.max(fsynced, position);
   }
 
   /** Enters a term without voting in it. */
@@ -197,7 +197,7 @@ final class Member {
       }
     }
     committed = Math.max(committed, Math.min(append.committed(), position));
-    forced = log.lastPosition();
+    fsynced = log.lastPosition();
     return true;
   }
 
@@ -207,7 +207,7 @@ final class Member {
    * @param lost how many of the entries that were not forced, at most
    */
   private void crashed(long lost) {
-    long kept = Math.max(Math.max(forced, committed), log.lastPosition() - lost);
+    long kept = Math.max(Math.max(fsynced, committed), log.lastPosition() - lost);
     log.truncateAfter(Math.max(kept, log.base().position()));
   }
 }

@@ -131,15 +131,15 @@ final class NodeQuorum implements Quorum {
   /**
    * Asks for votes, and leads if it gets them.
    *
-   * @param forced also of voters that hear of a leader
+   * @param fsynced also of voters that hear of a leader
    */
-  boolean campaign(boolean forced) {
+  boolean campaign(boolean fsynced) {
     waitForLeader();
     if (self.hangs()) {
       return false;
     }
     List<Member> willing =
-        quorum.voters().stream().filter(voter -> voter == self || grants(voter, forced)).toList();
+        quorum.voters().stream().filter(voter -> voter == self || grants(voter, fsynced)).toList();
     long nowNanos = nowNanos();
     // From here on the world is not called, so that no other node votes or leads meanwhile.
     boolean stillWilling = willing.stream().allMatch(voter -> self.isAsNewAs(voter));
@@ -158,18 +158,18 @@ final class NodeQuorum implements Quorum {
     Leading now = new Leading(quorum, self, self.log.lastPosition(), nowNanos);
     leading = now;
     lives.forEach(NodeQuorum::voted);
-    force();
+    fsync();
     broadcast(now);
     applier.wake();
     return true;
   }
 
-  private boolean grants(Member voter, boolean forced) {
+  private boolean grants(Member voter, boolean fsynced) {
     return voter
         .running()
         .filter(life -> quorum.areConnected(this, life) && self.isAsNewAs(voter))
         .filter(life -> !voter.hangs())
-        .filter(life -> forced || !life.hearsOfLeader() || quorum.oneIn(4))
+        .filter(life -> fsynced || !life.hearsOfLeader() || quorum.oneIn(4))
         .isPresent();
   }
 
@@ -251,9 +251,9 @@ final class NodeQuorum implements Quorum {
       case Message.Append append -> receive(append);
       case Message.Appended appended -> receive(appended);
       case Message.Ask(Member asker, long number) -> {
-        CompletableFuture<Long> answer = new CompletableFuture<>();
-        var _ = answer.thenAccept(index -> send(asker, new Message.Told(number, index)));
-        read(answer);
+        CompletableFuture<Long> response = new CompletableFuture<>();
+        var _ = response.thenAccept(index -> send(asker, new Message.Told(number, index)));
+        read(response);
       }
       case Message.Told(long number, long index) -> {
         CompletableFuture<Long> waiting = asked.remove(number);
@@ -287,17 +287,17 @@ final class NodeQuorum implements Quorum {
     applier.wake();
   }
 
-  private void receive(Message.Appended answer) {
-    if (answer.term() > self.term()) {
-      follow(answer.term(), Optional.empty());
+  private void receive(Message.Appended response) {
+    if (response.term() > self.term()) {
+      follow(response.term(), Optional.empty());
       applier.wake();
     }
     Leading term = leading;
-    if (term == null || answer.termAsked() != self.term()) {
+    if (term == null || response.termAsked() != self.term()) {
       return;
     }
-    if (term.follower(answer.follower()).update(answer, self.log, machine.clock())) {
-      append(term, answer.follower(), answer.round());
+    if (term.follower(response.follower()).update(response, self.log, machine.clock())) {
+      append(term, response.follower(), response.round());
     }
     if (leading == term) {
       advance(term);
@@ -305,17 +305,17 @@ final class NodeQuorum implements Quorum {
   }
 
   /** After a while, this member's disk has all entries that are in the log now. */
-  void force() {
+  void fsync() {
     long position = self.log.lastPosition();
     machine
         .clock()
         .schedule(
-            quorum.pick(options().forceDelay()),
+            quorum.pick(options().fsyncDelay()),
             () -> {
               if (self.hangs()) {
                 return;
               }
-              self.forcedUpTo(position);
+              self.fsyncedUpTo(position);
               if (leading != null) {
                 advance(leading);
               }
@@ -355,7 +355,7 @@ final class NodeQuorum implements Quorum {
     Content data = new Content(entry);
     CompletableFuture<Boolean> outcome = applier.add(expectedIndex, data);
     self.log.append(LogEntry.proposed(self.term(), expectedIndex, data, self.log.lastIndex()));
-    force();
+    fsync();
     broadcast(term);
     return outcome;
   }
@@ -365,9 +365,9 @@ final class NodeQuorum implements Quorum {
     if (!isRunning()) {
       return CompletableFuture.failedFuture(new IOException("The quorum is not running"));
     }
-    CompletableFuture<Long> answer = new CompletableFuture<>();
+    CompletableFuture<Long> response = new CompletableFuture<>();
     long number = ++lastNumber;
-    asked.put(number, answer);
+    asked.put(number, response);
     Member to = leader.orElse(self);
     if (to == self) {
       CompletableFuture<Long> read = new CompletableFuture<>();
@@ -382,16 +382,16 @@ final class NodeQuorum implements Quorum {
             options().readTimeoutNanos(),
             () -> {
               asked.remove(number);
-              answer.completeExceptionally(new IOException("No leader of the quorum answered"));
+              response.completeExceptionally(new IOException("No leader of the quorum answered"));
             });
-    return answer;
+    return response;
   }
 
   /** Never answered if this node does not lead. */
-  private void read(CompletableFuture<Long> answer) {
+  private void read(CompletableFuture<Long> response) {
     Leading term = leading;
     if (term != null) {
-      term.read(answer);
+      term.read(response);
       broadcast(term);
     }
   }

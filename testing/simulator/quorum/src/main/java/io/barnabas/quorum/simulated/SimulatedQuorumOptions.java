@@ -10,8 +10,8 @@ import io.barnabas.world.simulated.DelayRange;
  * @param messageDelay how long a message is on the way; messages overtake each other
  * @param messageLostOneIn one in how many messages is lost; 0 means none
  * @param messageTwiceOneIn one in how many messages arrives twice; 0 means none
- * @param forceDelay how long a leader's own disk takes
- * @param answerDelay how long after the listener a proposer hears the outcome of its entry
+ * @param fsyncDelay how long a leader's own disk takes
+ * @param responseDelay how long after the listener a proposer hears the outcome of its entry
  * @param fateUnknownOneIn one in how many proposers never hears the outcome of its entry; 0 means
  *     none
  * @param readTimeoutNanos how long a node waits for a leader to tell it an index
@@ -23,8 +23,8 @@ public record SimulatedQuorumOptions(
     DelayRange messageDelay,
     int messageLostOneIn,
     int messageTwiceOneIn,
-    DelayRange forceDelay,
-    DelayRange answerDelay,
+    DelayRange fsyncDelay,
+    DelayRange responseDelay,
     int fateUnknownOneIn,
     long readTimeoutNanos,
     int entriesBeforeSnapshot) {
@@ -54,22 +54,22 @@ public record SimulatedQuorumOptions(
         messageDelay,
         lostOneIn,
         twiceOneIn,
-        forceDelay,
-        answerDelay,
+        fsyncDelay,
+        responseDelay,
         fateUnknownOneIn,
         readTimeoutNanos,
         entriesBeforeSnapshot);
   }
 
-  /** See {@link #answerDelay()} and {@link #fateUnknownOneIn()}. */
-  public SimulatedQuorumOptions withAnswerFaults(DelayRange delay, int unknownOneIn) {
+  /** See {@link #responseDelay()} and {@link #fateUnknownOneIn()}. */
+  public SimulatedQuorumOptions withResponseFaults(DelayRange delay, int unknownOneIn) {
     return new SimulatedQuorumOptions(
         heartbeatNanos,
         electionTimeout,
         messageDelay,
         messageLostOneIn,
         messageTwiceOneIn,
-        forceDelay,
+        fsyncDelay,
         delay,
         unknownOneIn,
         readTimeoutNanos,
@@ -84,8 +84,8 @@ public record SimulatedQuorumOptions(
         messageDelay,
         messageLostOneIn,
         messageTwiceOneIn,
-        forceDelay,
-        answerDelay,
+        fsyncDelay,
+        responseDelay,
         fateUnknownOneIn,
         readTimeoutNanos,
         entries);

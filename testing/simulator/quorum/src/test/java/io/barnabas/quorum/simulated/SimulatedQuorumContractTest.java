@@ -35,7 +35,7 @@ class SimulatedQuorumContractTest extends QuorumContract {
           new SimulatedQuorum(
               world,
               SimulatedQuorumOptions.defaults()
-                  .withAnswerFaults(DelayRange.ofMicros(0, 5_000), 0)
+                  .withResponseFaults(DelayRange.ofMicros(0, 5_000), 0)
                   .withSnapshotsAfter(7),
               members);
     }

@@ -224,7 +224,7 @@ class SimulatedQuorumTest {
           seed,
           SimulatedQuorumOptions.defaults()
               .withMessageFaults(5, 10)
-              .withAnswerFaults(DelayRange.ofMicros(0, 50_000), 10)
+              .withResponseFaults(DelayRange.ofMicros(0, 50_000), 10)
               .withSnapshotsAfter(7),
           cluster -> {
             cluster.startAll();
@@ -302,7 +302,7 @@ class SimulatedQuorumTest {
           assertThat(cluster.seen(next)).containsExactly("e");
           Leadership leadership = cluster.node(next).quorum.leadership();
           assertThat(leadership.epoch()).isGreaterThan(1);
-          cluster.world.machine("n" + next).crash(CrashMode.LOSE_UNFORCED);
+          cluster.world.machine("n" + next).crash(CrashMode.LOSE_UNFLUSHED);
         });
   }
 }

@@ -9,7 +9,7 @@ public enum DiskOperation {
   /** Cutting a file. */
   TRUNCATE,
   /** Forcing a file. */
-  FORCE,
+  FSYNC,
   /** Writing to a file whose writes are on the disk when they return. */
   WRITE_THROUGH,
   /** Making a file. */
@@ -21,5 +21,5 @@ public enum DiskOperation {
   /** Removing a file or directory. */
   DELETE,
   /** Forcing a directory. */
-  FORCE_DIRECTORY
+  FSYNC_DIRECTORY
 }

@@ -45,7 +45,7 @@ public final class SimulatedDisk implements Disk {
   private int openFiles;
   private int mostOpenFiles = Integer.MAX_VALUE;
   private long crashAtOperation = -1;
-  private CrashMode crashMode = CrashMode.LOSE_UNFORCED;
+  private CrashMode crashMode = CrashMode.LOSE_UNFLUSHED;
   private @Nullable DelayRange slowness;
   private Predicate<Path> hung = path -> false;
   private DelayRange hangs = DelayRange.ofMicros(0, 0);
@@ -222,7 +222,7 @@ public final class SimulatedDisk implements Disk {
     FileNode created = tree.create(path, nowMillis());
     usedBytes += bytes;
     created.writeThrough(0, new byte[bytes], nowMillis());
-    tree.forceParent(path);
+    tree.fsyncParent(path);
   }
 
   private void create(Path path) throws IOException {
@@ -295,9 +295,9 @@ public final class SimulatedDisk implements Disk {
   }
 
   @Override
-  public void forceDirectory(Path directory) throws IOException {
+  public void fsyncDirectory(Path directory) throws IOException {
     checkOpenFiles(directory);
-    change(DiskOperation.FORCE_DIRECTORY, directory, () -> tree.directory(directory).force());
+    change(DiskOperation.FSYNC_DIRECTORY, directory, () -> tree.directory(directory).fsync());
   }
 
   @Override
@@ -397,7 +397,7 @@ public final class SimulatedDisk implements Disk {
 
   private static boolean isSlow(DiskOperation operation) {
     return switch (operation) {
-      case FORCE, FORCE_DIRECTORY, WRITE_THROUGH -> true;
+      case FSYNC, FSYNC_DIRECTORY, WRITE_THROUGH -> true;
       default -> false;
     };
   }
@@ -412,7 +412,7 @@ public final class SimulatedDisk implements Disk {
     if (slowness != null) {
       scheduler.pause(slowness);
     } else if (isSlow(operation)) {
-      scheduler.pause(options.forceDelay());
+      scheduler.pause(options.fsyncDelay());
     } else if (random.oneIn(4)) {
       scheduler.pause(options.diskDelay());
     }

@@ -143,13 +143,13 @@ final class SimulatedFile implements DiskFile {
   }
 
   @Override
-  public void force() throws IOException {
+  public void fsync() throws IOException {
     checkOpen();
     long changes = node.changes();
     try {
-      disk.change(DiskOperation.FORCE, path, () -> node.force(changes));
+      disk.change(DiskOperation.FSYNC, path, () -> node.fsync(changes));
     } catch (IOException e) {
-      node.forgetUnforced();
+      node.forgetUnflushed();
       throw e;
     }
   }

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * @param yieldOneIn one in how many calls of the world lets another thread go first; 0 means none
  * @param spuriousWakeOneIn one in how many waits on a monitor wakes without a signal; 0 means none
  * @param diskDelay how long a slow disk operation takes, which is one in four
- * @param forceDelay how long forcing a file or a directory takes
+ * @param fsyncDelay how long forcing a file or a directory takes
  * @param diskBytes the size of each new disk
  * @param networkDelay how long bytes are on the way
  * @param networkBufferBytes how many bytes fit into one direction of a connection before the writer
@@ -27,7 +27,7 @@ public record SimulationOptions(
     int yieldOneIn,
     int spuriousWakeOneIn,
     DelayRange diskDelay,
-    DelayRange forceDelay,
+    DelayRange fsyncDelay,
     long diskBytes,
     DelayRange networkDelay,
     int networkBufferBytes,
@@ -57,12 +57,12 @@ public record SimulationOptions(
     return with(c -> c.maxSteps = value);
   }
 
-  /** See {@link #diskDelay()} and {@link #forceDelay()}. */
-  public SimulationOptions withDiskDelays(DelayRange disk, DelayRange force) {
+  /** See {@link #diskDelay()} and {@link #fsyncDelay()}. */
+  public SimulationOptions withDiskDelays(DelayRange disk, DelayRange fsync) {
     return with(
         c -> {
           c.diskDelay = disk;
-          c.forceDelay = force;
+          c.fsyncDelay = fsync;
         });
   }
 
@@ -113,7 +113,7 @@ public record SimulationOptions(
     private int yieldOneIn;
     private int spuriousWakeOneIn;
     private DelayRange diskDelay;
-    private DelayRange forceDelay;
+    private DelayRange fsyncDelay;
     private long diskBytes;
     private DelayRange networkDelay;
     private int networkBufferBytes;
@@ -127,7 +127,7 @@ public record SimulationOptions(
       yieldOneIn = from.yieldOneIn;
       spuriousWakeOneIn = from.spuriousWakeOneIn;
       diskDelay = from.diskDelay;
-      forceDelay = from.forceDelay;
+      fsyncDelay = from.fsyncDelay;
       diskBytes = from.diskBytes;
       networkDelay = from.networkDelay;
       networkBufferBytes = from.networkBufferBytes;
@@ -142,7 +142,7 @@ public record SimulationOptions(
           yieldOneIn,
           spuriousWakeOneIn,
           diskDelay,
-          forceDelay,
+          fsyncDelay,
           diskBytes,
           networkDelay,
           networkBufferBytes,

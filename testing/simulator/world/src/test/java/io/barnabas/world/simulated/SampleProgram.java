@@ -39,7 +39,7 @@ final class SampleProgram {
   void run() throws IOException {
     world.disk().createDirectories(DIRECTORY);
     DiskFile file = world.disk().openForAppend(FILE);
-    world.disk().forceDirectory(DIRECTORY);
+    world.disk().fsyncDirectory(DIRECTORY);
     Listener listener = world.network().listen(new InetSocketAddress(9092));
     WorldThread server = world.threads().startVirtual("server", () -> serve(listener, file));
     for (int client = 0; client < CLIENTS; client++) {
@@ -72,7 +72,7 @@ final class SampleProgram {
     try {
       for (int i = 0; i < CLIENTS; i++) {
         Connection connection = listener.accept();
-        handlers.add(world.threads().startVirtual("handler", () -> answer(connection, file)));
+        handlers.add(world.threads().startVirtual("handler", () -> respond(connection, file)));
       }
     } catch (IOException e) {
       throw new AssertionError(e);
@@ -80,14 +80,14 @@ final class SampleProgram {
     handlers.forEach(WorldThread::join);
   }
 
-  private void answer(Connection connection, DiskFile file) {
+  private void respond(Connection connection, DiskFile file) {
     try (connection) {
       ByteBuffer number = ByteBuffer.allocate(4);
       while (readAll(connection, number)) {
         fileLock.lock();
         try {
           file.append(number.flip());
-          file.force();
+          file.fsync();
         } finally {
           fileLock.unlock();
         }
@@ -104,9 +104,9 @@ final class SampleProgram {
     try (Connection connection = world.network().connect(address, TIMEOUT_NANOS)) {
       for (int number = firstNumber; number < firstNumber + NUMBERS; number++) {
         connection.write(ByteBuffer.allocate(4).putInt(number).flip());
-        ByteBuffer answer = ByteBuffer.allocate(4);
-        assertThat(readAll(connection, answer)).isTrue();
-        assertThat(answer.flip().getInt()).isEqualTo(number);
+        ByteBuffer response = ByteBuffer.allocate(4);
+        assertThat(readAll(connection, response)).isTrue();
+        assertThat(response.flip().getInt()).isEqualTo(number);
         confirm();
       }
     } catch (IOException e) {

@@ -37,13 +37,13 @@ class SimulatedDiskTest {
   @Test
   void aStrictCrashLosesExactlyWhatWasNotForced() throws IOException {
     DiskFile file = append(FILE, "forced");
-    file.force();
-    disk.forceDirectory(HOME);
+    file.fsync();
+    disk.fsyncDirectory(HOME);
     file.append(buffer(" lost"));
     file.truncate(3);
     DiskFile nameless = append(OTHER, "forced in a directory that is not");
-    nameless.force();
-    disk.crash(CrashMode.LOSE_UNFORCED);
+    nameless.fsync();
+    disk.crash(CrashMode.LOSE_UNFLUSHED);
     assertThat(disk.list(HOME)).containsExactly(Path.of("a"));
     assertThat(text(FILE)).isEqualTo("forced");
   }
@@ -58,21 +58,21 @@ class SimulatedDiskTest {
     world.run(
         () -> {
           DiskFile file = world.disk().openForAppend(Path.of("/file"));
-          world.disk().forceDirectory(Path.of("/"));
+          world.disk().fsyncDirectory(Path.of("/"));
           file.append(buffer("before"));
-          WorldThread forcing =
+          WorldThread fsyncing =
               world.threads().startPlatform("forcing", () -> forceUnchecked(file));
           world.threads().sleep(second / 2);
           file.append(buffer(" during"));
-          forcing.join();
-          world.crash(CrashMode.LOSE_UNFORCED);
+          fsyncing.join();
+          world.crash(CrashMode.LOSE_UNFLUSHED);
         });
     assertThat(world.disk().content(Path.of("/file"))).isEqualTo(bytes("before"));
   }
 
   private static void forceUnchecked(DiskFile file) {
     try {
-      file.force();
+      file.fsync();
     } catch (IOException e) {
       throw new AssertionError(e);
     }
@@ -83,35 +83,35 @@ class SimulatedDiskTest {
     DiskFile file = append(FILE, "abcdef");
     file.truncate(3);
     file.append(buffer("XY"));
-    file.force();
+    file.fsync();
     append(OTHER, "never forced");
-    disk.forceDirectory(HOME);
-    disk.crash(CrashMode.LOSE_UNFORCED);
+    disk.fsyncDirectory(HOME);
+    disk.crash(CrashMode.LOSE_UNFLUSHED);
     assertThat(text(FILE)).isEqualTo("abcXY");
     assertThat(text(OTHER)).isEmpty();
   }
 
   @Test
   void renamesAndDeletionsComeBackUnlessTheDirectoryWasForced() throws IOException {
-    append(FILE, "a").force();
-    append(OTHER, "b").force();
-    disk.forceDirectory(HOME);
+    append(FILE, "a").fsync();
+    append(OTHER, "b").fsync();
+    disk.fsyncDirectory(HOME);
     disk.rename(FILE, OTHER);
     assertThat(text(OTHER)).isEqualTo("a");
     disk.delete(OTHER);
-    disk.crash(CrashMode.LOSE_UNFORCED);
+    disk.crash(CrashMode.LOSE_UNFLUSHED);
     assertThat(text(FILE)).isEqualTo("a");
     assertThat(text(OTHER)).isEqualTo("b");
     disk.rename(FILE, OTHER);
-    disk.forceDirectory(HOME);
-    disk.crash(CrashMode.LOSE_UNFORCED);
+    disk.fsyncDirectory(HOME);
+    disk.crash(CrashMode.LOSE_UNFLUSHED);
     assertThat(disk.exists(FILE)).isFalse();
     assertThat(text(OTHER)).isEqualTo("a");
   }
 
   @Test
   void aRandomCrashTearsWritesAndKeepsPrefixes() throws IOException {
-    String forced = "forced;";
+    String fsynced = "forced;";
     String written = "0123456789".repeat(100);
     Set<String> kinds = new HashSet<>();
     for (long seed : Seeds.atLeast(300)) {
@@ -121,21 +121,21 @@ class SimulatedDiskTest {
           () -> {
             crashing.createDirectories(HOME);
             DiskFile file = crashing.openForAppend(FILE);
-            crashing.forceDirectory(HOME);
-            file.append(buffer(forced));
-            file.force();
+            crashing.fsyncDirectory(HOME);
+            file.append(buffer(fsynced));
+            file.fsync();
             file.append(buffer(written));
             world.crash(CrashMode.RANDOM);
           });
-      kinds.add(kind(forced, written, crashing.content(FILE)));
+      kinds.add(kind(fsynced, written, crashing.content(FILE)));
     }
     assertThat(kinds).containsExactlyInAnyOrder("whole", "none", "torn", "spoiled");
   }
 
-  private static String kind(String forced, String written, byte[] content) {
+  private static String kind(String fsynced, String written, byte[] content) {
     String text = new String(content, StandardCharsets.ISO_8859_1);
-    assertThat(text).startsWith(forced);
-    String rest = text.substring(forced.length());
+    assertThat(text).startsWith(fsynced);
+    String rest = text.substring(fsynced.length());
     assertThat(rest.length()).isLessThanOrEqualTo(written.length());
     if (rest.isEmpty() || rest.equals(written)) {
       return rest.isEmpty() ? "none" : "whole";
@@ -147,16 +147,16 @@ class SimulatedDiskTest {
   void powerIsLostAtTheChosenOperation() throws IOException {
     for (int cut = 0; cut < 5; cut++) {
       SimulatedWorld world = new SimulatedWorld(cut, SimulationOptions.defaults());
-      world.disk().crashAtOperation(cut, CrashMode.LOSE_UNFORCED);
+      world.disk().crashAtOperation(cut, CrashMode.LOSE_UNFLUSHED);
       boolean[] returned = new boolean[1];
       RunEnd end =
           world.run(
               () -> {
                 world.disk().createDirectories(HOME);
                 DiskFile file = world.disk().openForAppend(FILE);
-                world.disk().forceDirectory(HOME);
+                world.disk().fsyncDirectory(HOME);
                 file.append(buffer("x"));
-                file.force();
+                file.fsync();
                 returned[0] = true;
               });
       assertThat(end).isEqualTo(RunEnd.CRASHED);
@@ -174,7 +174,7 @@ class SimulatedDiskTest {
     assertThat(disk.tryLock(FILE)).isPresent();
     lock.close();
     assertThat(disk.tryLock(FILE)).isEmpty();
-    disk.crash(CrashMode.LOSE_UNFORCED);
+    disk.crash(CrashMode.LOSE_UNFLUSHED);
     assertThat(disk.tryLock(FILE)).isPresent();
   }
 
@@ -185,7 +185,7 @@ class SimulatedDiskTest {
     disk.crash(CrashMode.KEEP_ALL);
     assertThat(text(FILE)).isEqualTo("abc");
     assertThat(disk.tryLock(OTHER)).isPresent();
-    disk.crash(CrashMode.LOSE_UNFORCED);
+    disk.crash(CrashMode.LOSE_UNFLUSHED);
     assertThat(disk.exists(FILE)).isFalse();
   }
 
@@ -223,10 +223,10 @@ class SimulatedDiskTest {
           DiskFile file = world.disk().openForAppend(Path.of("/file"));
           long begin = world.clock().nanoTime();
           file.append(buffer("a"));
-          file.force();
+          file.fsync();
           assertThat(world.clock().nanoTime() - begin).isBetween(2 * second, 3 * second);
           world.disk().heal();
-          file.force();
+          file.fsync();
           assertThat(world.clock().nanoTime() - begin).isLessThan(3 * second);
         });
   }
@@ -234,26 +234,26 @@ class SimulatedDiskTest {
   @Test
   void aFailedForceLosesWhatItShouldHaveForced() throws IOException {
     DiskFile file = append(FILE, "abc");
-    disk.forceDirectory(HOME);
-    disk.failNext(DiskOperation.FORCE);
-    assertThatThrownBy(file::force).isInstanceOf(IOException.class);
+    disk.fsyncDirectory(HOME);
+    disk.failNext(DiskOperation.FSYNC);
+    assertThatThrownBy(file::fsync).isInstanceOf(IOException.class);
     assertThat(text(FILE)).isEqualTo("abc");
     file.append(buffer("def"));
-    file.force();
-    disk.crash(CrashMode.LOSE_UNFORCED);
+    file.fsync();
+    disk.crash(CrashMode.LOSE_UNFLUSHED);
     assertThat(text(FILE)).isEqualTo("\0\0\0def");
   }
 
   @Test
   void whatIsWrittenAnewCanBeForced() throws IOException {
     DiskFile file = append(FILE, "abc");
-    disk.forceDirectory(HOME);
-    disk.failNext(DiskOperation.FORCE);
-    assertThatThrownBy(file::force).isInstanceOf(IOException.class);
+    disk.fsyncDirectory(HOME);
+    disk.failNext(DiskOperation.FSYNC);
+    assertThatThrownBy(file::fsync).isInstanceOf(IOException.class);
     file.rewrite(1);
-    file.force();
+    file.fsync();
     assertThat(text(FILE)).isEqualTo("abc");
-    disk.crash(CrashMode.LOSE_UNFORCED);
+    disk.crash(CrashMode.LOSE_UNFLUSHED);
     assertThat(text(FILE)).isEqualTo("\0bc");
   }
 
@@ -303,7 +303,7 @@ class SimulatedDiskTest {
     assertThat(reader.read(target, 1)).isEqualTo(2);
     assertThat(reader.read(target, 3)).isEqualTo(-1);
     file.close();
-    assertThatThrownBy(file::force).isInstanceOf(ClosedChannelException.class);
+    assertThatThrownBy(file::fsync).isInstanceOf(ClosedChannelException.class);
     assertThat(Files.exists(HOME)).isFalse();
   }
 

@@ -239,7 +239,7 @@ class SimulatedNetworkTest {
         () -> {
           Pair pair = connect(world, world.machine("n1"));
           world.silence("local", "n1");
-          world.machine("n1").crash(CrashMode.LOSE_UNFORCED);
+          world.machine("n1").crash(CrashMode.LOSE_UNFLUSHED);
           long begin = world.clock().nanoTime();
           world.clock().schedule(SECOND_NANOS, () -> world.heal("local", "n1"));
           assertThatThrownBy(() -> pair.client.read(ByteBuffer.allocate(1)))
@@ -283,7 +283,7 @@ class SimulatedNetworkTest {
           before.disk().openForAppend(Path.of("/data/lost"));
           before.threads().startVirtual("ticker", () -> tick(before, ticks));
           world.threads().sleep(SECOND_NANOS);
-          before.crash(CrashMode.LOSE_UNFORCED);
+          before.crash(CrashMode.LOSE_UNFLUSHED);
           int ticksBefore = ticks[0];
           assertThat(ticksBefore).isPositive();
           assertThatThrownBy(() -> pair.client.read(ByteBuffer.allocate(1)))

@@ -8,7 +8,7 @@ public enum CrashMode {
    */
   KEEP_ALL,
   /** Exactly the forced data. */
-  LOSE_UNFORCED,
+  LOSE_UNFLUSHED,
   /**
    * The forced data, and by chance the first few unforced changes of each file and each directory.
    * The last of these may be torn, with zeros or garbage behind the tear. Forced bytes that it

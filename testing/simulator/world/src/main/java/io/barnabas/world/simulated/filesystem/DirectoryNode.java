@@ -23,7 +23,7 @@ public final class DirectoryNode implements Node {
 
   private final SortedMap<String, Node> live = new TreeMap<>();
   private final SortedMap<String, Node> durable = new TreeMap<>();
-  private final List<Change> unforced = new ArrayList<>();
+  private final List<Change> unflushed = new ArrayList<>();
 
   @Nullable Node get(String name) {
     return live.get(name);
@@ -53,14 +53,14 @@ public final class DirectoryNode implements Node {
     change(new Change(from, to, node));
   }
 
-  public void force() {
-    unforced.forEach(change -> change.applyTo(durable));
-    unforced.clear();
+  public void fsync() {
+    unflushed.forEach(change -> change.applyTo(durable));
+    unflushed.clear();
   }
 
   private void change(Change change) {
     change.applyTo(live);
-    unforced.add(change);
+    unflushed.add(change);
   }
 
   @Override
@@ -69,13 +69,13 @@ public final class DirectoryNode implements Node {
       nodes().forEach(node -> node.survivor(mode, random));
       return this;
     }
-    if (mode != CrashMode.LOSE_UNFORCED) {
-      int kept = random.nextInt(unforced.size() + 1);
-      unforced.subList(0, kept).forEach(change -> change.applyTo(durable));
+    if (mode != CrashMode.LOSE_UNFLUSHED) {
+      int kept = random.nextInt(unflushed.size() + 1);
+      unflushed.subList(0, kept).forEach(change -> change.applyTo(durable));
     }
     DirectoryNode survivor = new DirectoryNode();
     durable.forEach((name, node) -> survivor.put(name, node.survivor(mode, random)));
-    survivor.force();
+    survivor.fsync();
     return survivor;
   }
 }

@@ -28,7 +28,7 @@ public final class FileNode implements Node {
 
   private final Bytes live;
   private final Bytes durable;
-  private final List<Change> unforced = new ArrayList<>();
+  private final List<Change> unflushed = new ArrayList<>();
   private long changes;
   private boolean linked = true;
   private boolean changing;
@@ -83,7 +83,7 @@ public final class FileNode implements Node {
 
   public void overwrite(int position, byte[] bytes, long nowMillis) {
     changes++;
-    unforced.add(new Written(position, new Bytes(bytes)));
+    unflushed.add(new Written(position, new Bytes(bytes)));
     live.write(position, bytes, bytes.length);
     lastModifiedMillis = nowMillis;
   }
@@ -111,28 +111,28 @@ public final class FileNode implements Node {
     changes++;
     byte[] all = live.copy();
     int start = Math.min(from, all.length);
-    unforced.add(new Rewritten(start, new Bytes(Arrays.copyOfRange(all, start, all.length))));
+    unflushed.add(new Rewritten(start, new Bytes(Arrays.copyOfRange(all, start, all.length))));
     lastModifiedMillis = nowMillis;
   }
 
   public void truncate(int size, long nowMillis) {
     changes++;
-    unforced.add(new Cut(size));
+    unflushed.add(new Cut(size));
     live.truncate(size);
     lastModifiedMillis = nowMillis;
   }
 
   /** Makes the first so many of all changes survive, and not one more. */
-  public void force(long upToChange) {
+  public void fsync(long upToChange) {
     int later = (int) (changes - upToChange);
-    List<Change> forced = unforced.subList(0, Math.max(0, unforced.size() - later));
-    forced.forEach(this::makeDurable);
-    forced.clear();
+    List<Change> fsynced = unflushed.subList(0, Math.max(0, unflushed.size() - later));
+    fsynced.forEach(this::makeDurable);
+    fsynced.clear();
   }
 
   /** As after a failed force: the changes never reach the disk, not even with a later force. */
-  public void forgetUnforced() {
-    unforced.clear();
+  public void forgetUnflushed() {
+    unflushed.clear();
   }
 
   /** Changes a byte behind the program's back. */
@@ -148,16 +148,16 @@ public final class FileNode implements Node {
       changing = false;
       return this;
     }
-    if (mode == CrashMode.RANDOM && !unforced.isEmpty()) {
-      int kept = random.nextInt(unforced.size() + 1);
-      unforced.subList(0, kept).forEach(this::makeDurable);
-      boolean torn = kept < unforced.size() && random.oneIn(2);
-      if (torn && unforced.get(kept) instanceof Written written) {
+    if (mode == CrashMode.RANDOM && !unflushed.isEmpty()) {
+      int kept = random.nextInt(unflushed.size() + 1);
+      unflushed.subList(0, kept).forEach(this::makeDurable);
+      boolean torn = kept < unflushed.size() && random.oneIn(2);
+      if (torn && unflushed.get(kept) instanceof Written written) {
         tear(written, random);
       }
     }
     if (mode == CrashMode.SCATTERED) {
-      unforced.forEach(change -> scatter(change, random));
+      unflushed.forEach(change -> scatter(change, random));
     }
     return new FileNode(new Bytes(durable.copy()), durable, lastModifiedMillis);
   }

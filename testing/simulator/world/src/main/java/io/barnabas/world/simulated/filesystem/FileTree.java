@@ -62,7 +62,7 @@ public final class FileTree {
       if (next == null) {
         next = new DirectoryNode();
         directory.put(name, next);
-        directory.force();
+        directory.fsync();
       }
       if (!(next instanceof DirectoryNode child)) {
         throw new FileAlreadyExistsException(path.toString());
@@ -72,8 +72,8 @@ public final class FileTree {
   }
 
   /** Forces the directory that has this name. */
-  public void forceParent(Path path) throws FileSystemException {
-    parent(path).force();
+  public void fsyncParent(Path path) throws FileSystemException {
+    parent(path).fsync();
   }
 
   /** Gives back the node that the rename replaced, if any. */

@@ -16,15 +16,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** This node's membership in a cluster that has no other node. */
-public final class LoneBroker {
-  private static final Logger LOG = LoggerFactory.getLogger(LoneBroker.class);
+public final class StandaloneBroker {
+  private static final Logger LOG = LoggerFactory.getLogger(StandaloneBroker.class);
 
   private final NodeIdentity self;
   private final Controller controller;
   private final LogDirectories directories;
   private final DirectoryStatus news;
 
-  public LoneBroker(
+  public StandaloneBroker(
       NodeIdentity self, Controller controller, LogDirectories directories, DirectoryStatus news) {
     this.self = self;
     this.controller = controller;

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A cluster that begins again with what one of its nodes has. */
 @Timeout(600)
 @Tag("slow")
-class FoundedAnewTest {
+class RebootstrapTest {
   @TempDir Path root;
 
   private static InitialState origin(TestNodes nodes, StoredEntries stored) throws IOException {

@@ -32,7 +32,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 /** The answers of a node that cannot serve yet, or that has lost the other nodes. */
-class EarlyAnswersTest {
+class EarlyResponsesTest {
   private static final int NODES = 3;
 
   private static void run(SimulatedCluster.Body body) {
@@ -57,8 +57,8 @@ class EarlyAnswersTest {
   }
 
   private static DescribeQuorumResponseData.PartitionData partition(
-      DescribeQuorumResponseData answer) {
-    return answer.topics().getFirst().partitions().getFirst();
+      DescribeQuorumResponseData response) {
+    return response.topics().getFirst().partitions().getFirst();
   }
 
   /**
@@ -70,16 +70,16 @@ class EarlyAnswersTest {
         cluster -> {
           var _ = cluster.begin(1);
           cluster.await("its port is taken", 1_000, () -> answers(cluster, 1));
-          DescribeQuorumResponseData answer = quorum(cluster, 1, 2);
-          assertThat(Errors.forCode(answer.errorCode())).isEqualTo(Errors.BROKER_NOT_AVAILABLE);
-          assertThat(answer.errorMessage())
+          DescribeQuorumResponseData response = quorum(cluster, 1, 2);
+          assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.BROKER_NOT_AVAILABLE);
+          assertThat(response.errorMessage())
               .isEqualTo(
                   "Node 1 is starting, and waits for an active controller."
                       + " It cannot reach the controllers 2@n2:9093, 3@n3:9093.");
-          assertThat(partition(answer).currentVoters())
+          assertThat(partition(response).currentVoters())
               .extracting(ReplicaState::replicaId)
               .containsExactly(1, 2, 3);
-          assertThat(partition(answer).currentVoters())
+          assertThat(partition(response).currentVoters())
               .extracting(voter -> voter.lastFetchTimestamp() < 0)
               .containsExactly(false, true, true);
           assertThat(quorum(cluster, 1, 0).errorCode())
@@ -232,14 +232,14 @@ class EarlyAnswersTest {
           cluster.crash(2);
           cluster.crash(3);
           cluster.await("it knows of no leader", 10_000, () -> cluster.quorum().leader().isEmpty());
-          DescribeQuorumResponseData answer = quorum(cluster, 1, 2);
-          assertThat(Errors.forCode(answer.errorCode())).isEqualTo(Errors.NOT_CONTROLLER);
-          assertThat(answer.errorMessage())
+          DescribeQuorumResponseData response = quorum(cluster, 1, 2);
+          assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.NOT_CONTROLLER);
+          assertThat(response.errorMessage())
               .isEqualTo(
                   "Node 1 knows of no active controller."
                       + " It cannot reach the controllers 2@n2:9093, 3@n3:9093.");
-          assertThat(partition(answer).leaderEpoch()).isPositive();
-          assertThat(answer.nodes()).hasSize(NODES);
+          assertThat(partition(response).leaderEpoch()).isPositive();
+          assertThat(response.nodes()).hasSize(NODES);
         });
   }
 

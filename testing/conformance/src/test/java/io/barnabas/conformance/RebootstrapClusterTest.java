@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster that begins again with what one of its nodes has. */
-class FoundedAnewClusterTest {
+class RebootstrapClusterTest {
   private static final long PATIENCE_MS = 120_000;
   private static final String TOPIC = "ledger";
 

@@ -10,18 +10,18 @@ import org.apache.kafka.common.protocol.Errors;
  * @param needsProducerId whether the command must be repeated with a new producer id. Nothing was
  *     decided then
  */
-public record ProducerAnswer(Errors error, Producer producer, boolean needsProducerId) {
+public record ProducerResult(Errors error, Producer producer, boolean needsProducerId) {
   public static final Producer NO_PRODUCER = new Producer(-1, (short) -1);
 
-  static final ProducerAnswer NEEDS_PRODUCER_ID =
-      new ProducerAnswer(Errors.NONE, NO_PRODUCER, true);
+  static final ProducerResult NEEDS_PRODUCER_ID =
+      new ProducerResult(Errors.NONE, NO_PRODUCER, true);
 
-  static ProducerAnswer of(Producer producer) {
-    return new ProducerAnswer(Errors.NONE, producer, false);
+  static ProducerResult of(Producer producer) {
+    return new ProducerResult(Errors.NONE, producer, false);
   }
 
   /** Nothing was decided. */
-  public static ProducerAnswer refusal(Errors error) {
-    return new ProducerAnswer(error, NO_PRODUCER, false);
+  public static ProducerResult refusal(Errors error) {
+    return new ProducerResult(error, NO_PRODUCER, false);
   }
 }

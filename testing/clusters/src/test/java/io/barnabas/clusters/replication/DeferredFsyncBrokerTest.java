@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Three whole nodes. Shows whether the cluster relies on a crashed one, by that node's own notes.
  */
-class UnforcedBrokerTest {
+class DeferredFsyncBrokerTest {
   private static final int NODES = 3;
 
   @ParameterizedTest

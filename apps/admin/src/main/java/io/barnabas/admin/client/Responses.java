@@ -17,24 +17,25 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * @param missing the nodes that gave none, by id
  */
-public record Answers<R>(SortedMap<Integer, R> byNode, List<MissingNode> missing) {
-  public Answers {
+public record Responses<R>(SortedMap<Integer, R> byNode, List<MissingNode> missing) {
+  public Responses {
     byNode = Collections.unmodifiableSortedMap(new TreeMap<>(byNode));
     missing = missing.stream().sorted(Comparator.comparingInt(MissingNode::node)).toList();
   }
 
-  static <R> Answers<R> of(int node, R report) {
-    return new Answers<>(new TreeMap<>(Map.of(node, report)), List.of());
+  static <R> Responses<R> of(int node, R report) {
+    return new Responses<>(new TreeMap<>(Map.of(node, report)), List.of());
   }
 
-  static <R> Answers<R> of(MissingNode node) {
-    return new Answers<>(new TreeMap<>(), List.of(node));
+  static <R> Responses<R> of(MissingNode node) {
+    return new Responses<>(new TreeMap<>(), List.of(node));
   }
 
-  static <R> Answers<R> merge(List<Answers<R>> parts) {
+  static <R> Responses<R> merge(List<Responses<R>> parts) {
     SortedMap<Integer, R> byNode = new TreeMap<>();
     parts.forEach(part -> byNode.putAll(part.byNode()));
-    return new Answers<>(byNode, parts.stream().flatMap(part -> part.missing().stream()).toList());
+    return new Responses<>(
+        byNode, parts.stream().flatMap(part -> part.missing().stream()).toList());
   }
 
   /** The report of the node with the lowest id. */

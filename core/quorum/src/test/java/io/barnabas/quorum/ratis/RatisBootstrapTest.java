@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(600)
 @Tag("slow")
-class RatisFoundingTest {
+class RatisBootstrapTest {
   @TempDir Path root;
 
   @Test
@@ -219,8 +219,8 @@ class RatisFoundingTest {
     }
   }
 
-  private static MembershipMessage.Answer of(UUID clusterId, RatisOptions options) {
-    return new MembershipMessage.Answer(
+  private static MembershipMessage.Response of(UUID clusterId, RatisOptions options) {
+    return new MembershipMessage.Response(
         Optional.of(clusterId),
         self(options),
         false,

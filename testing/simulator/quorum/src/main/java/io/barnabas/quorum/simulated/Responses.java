@@ -11,11 +11,11 @@ import java.util.concurrent.CompletableFuture;
  * after the listener was told, as a thread of a real quorum may be held up in between. Some
  * proposers never learn the outcome.
  */
-final class Answers {
+final class Responses {
   private final NodeQuorum node;
   private final List<Runnable> late = new ArrayList<>();
 
-  Answers(NodeQuorum node) {
+  Responses(NodeQuorum node) {
     this.node = node;
   }
 
@@ -27,7 +27,7 @@ final class Answers {
    */
   void give(CompletableFuture<Boolean> outcome, Optional<Boolean> taken, String why) {
     boolean known = taken.isPresent() && !node.isOneIn(node.options().fateUnknownOneIn());
-    Runnable answer =
+    Runnable response =
         () -> {
           if (known) {
             outcome.complete(taken.get());
@@ -38,19 +38,19 @@ final class Answers {
                         + "; the outcome of the entry is unknown"));
           }
         };
-    long delayNanos = node.pick(node.options().answerDelay());
+    long delayNanos = node.pick(node.options().responseDelay());
     if (delayNanos == 0) {
-      answer.run();
+      response.run();
       return;
     }
-    late.add(answer);
+    late.add(response);
     node.machine()
         .clock()
         .schedule(
             delayNanos,
             () -> {
-              if (late.remove(answer)) {
-                answer.run();
+              if (late.remove(response)) {
+                response.run();
               }
             });
   }
