@@ -87,6 +87,11 @@ public record InterceptedCall(
   }
 
   @Override
+  public void awaitsFollowers() {
+    call.awaitsFollowers();
+  }
+
+  @Override
   public void respondNothing() {
     call.respondNothing();
   }

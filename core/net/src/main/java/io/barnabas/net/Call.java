@@ -48,6 +48,12 @@ public interface Call {
     action.run();
   }
 
+  /**
+   * Says that the response waits for a round of replication. As {@link #afterBurst}, only for the
+   * handler's thread.
+   */
+  default void awaitsFollowers() {}
+
   /** Ends a call without an answer: a produce request with acks=0. */
   void respondNothing();
 

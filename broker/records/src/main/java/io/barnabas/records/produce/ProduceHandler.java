@@ -112,6 +112,9 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
         new Waits(
             replicas.lookup(call.client().hasConnection(), call::waited),
             world.clock().nanoTime() + NEWS_NANOS);
+    if (acks(request.acks()) == Acks.ALL && images.get().brokers().size() > 1) {
+      call.awaitsFollowers();
+    }
     if (!isTransactional(request)) {
       append(request, call, call::afterBurst, waits, _ -> Optional.empty());
     } else if (!mayWriteAs(request.transactionalId(), call)) {

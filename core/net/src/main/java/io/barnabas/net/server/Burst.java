@@ -1,26 +1,39 @@
 package io.barnabas.net.server;
 
+import io.barnabas.world.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
  * The Produce requests that a connection has read together. They share one fsync and one round of
  * replication, whose CPU cost hardly depends on their size. For the connection's reading thread.
  *
- * <p>A burst is what happens to have arrived. No request waits for later ones, because that would
- * add to the latency wherever processors are free.
+ * <p>A burst is what happens to have arrived, unless {@link Gathering} has the next requests wait.
  */
 final class Burst {
+  /** A round that takes longer is held up by a fault, and other partitions must not wait for it. */
+  private static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
+
+  private final Clock clock;
+  private final ResponseQueue responses;
+  private final ReadPauses pauses;
+  private final Gathering gathering = new Gathering();
   private final Consumer<List<Runnable>> runner;
   private final List<Runnable> actions = new ArrayList<>(0);
+  private long bytes;
+  private boolean isReplicated;
 
   /**
    * Has no requests yet.
    *
    * @param runner runs all actions, even if one fails
    */
-  Burst(Consumer<List<Runnable>> runner) {
+  Burst(Clock clock, ResponseQueue responses, ReadPauses pauses, Consumer<List<Runnable>> runner) {
+    this.clock = clock;
+    this.responses = responses;
+    this.pauses = pauses;
     this.runner = runner;
   }
 
@@ -33,6 +46,19 @@ final class Burst {
     }
   }
 
+  void received(int requestBytes) {
+    bytes += requestBytes;
+  }
+
+  /** See {@link io.barnabas.net.Call#awaitsFollowers}. */
+  void awaitsFollowers() {
+    isReplicated = true;
+  }
+
+  boolean isReplicated() {
+    return isReplicated;
+  }
+
   boolean isOpen() {
     return !actions.isEmpty();
   }
@@ -42,6 +68,18 @@ final class Burst {
     if (isOpen()) {
       runner.accept(actions);
       actions.clear();
+    }
+  }
+
+  /** Waits after {@link #end}, if a larger next burst is worth that. */
+  void letNextGather() {
+    long beganNanos = clock.nanoTime();
+    boolean isDue = gathering.isDue(responses.countIfOnlyProduce(), bytes, beganNanos);
+    bytes = 0;
+    isReplicated = false;
+    if (isDue && responses.awaitEmpty(beganNanos + MAX_WAIT_NANOS)) {
+      pauses.forNanos(gathering.pauseNanosAfter(clock.nanoTime() - beganNanos));
+      pauses.await();
     }
   }
 }

@@ -81,7 +81,7 @@ final class ClientConnection {
     writer = new ResponseWriter(connection, shared.pool());
     responses = new ResponseQueue(shared.world().threads().newMonitor(), writer, new Responding());
     holds = new ReadPauses(shared.world());
-    burst = new Burst(this::tell);
+    burst = new Burst(shared.world().clock(), responses, holds, this::tell);
     memory = shared.waiting().open(() -> end("it has waited longest, and the heap is scarce"));
     tracker = shared.clients().track();
     login = serving.newLogin(shared, this::credentialsRefused).orElse(null);
@@ -317,7 +317,7 @@ final class ClientConnection {
         }
         carryOut();
         if (burst.isOpen() && !frames.hasNext(ApiKeys.PRODUCE)) {
-          burst.end();
+          endBurst();
         }
       }
       if (draining) {
@@ -334,9 +334,22 @@ final class ClientConnection {
     }
   }
 
+  private void endBurst() throws IOException {
+    // With TLS a read returns one record, however many have gathered.
+    if (burst.isReplicated()
+        && frames.couldReadMoreAtOnce()
+        && !(connection instanceof TlsConnection || connection instanceof NodeConnection)) {
+      beforeWaiting();
+      burst.letNextGather();
+    } else {
+      burst.end();
+    }
+  }
+
   private void carryOut() throws IOException, MalformedRequestException, CloseException {
     long receivedNanos = shared.world().clock().nanoTime();
     ByteBuffer frame = frames.bytes().duplicate().limit(frames.frameEnd());
+    burst.received(frame.remaining());
     if (login != null) {
       if (login.takesBareToken()) {
         respondToBareToken(login, frame);

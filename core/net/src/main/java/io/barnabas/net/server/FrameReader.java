@@ -28,6 +28,9 @@ final class FrameReader {
   /** Reading ahead grows the buffer to at most this size. Only a longer request needs more. */
   private static final int MAX_READ_AHEAD_BYTES = 256 * 1024;
 
+  /** A client that has sent a large request counts as batching by itself for so many more. */
+  private static final int BATCHING_FRAMES = 1_000;
+
   private static final int GROWTH = 4;
 
   /** The buffer shrinks after this many reads that filled at most a quarter of it. */
@@ -48,6 +51,11 @@ final class FrameReader {
   private @Nullable UnauthenticatedShare loginShare;
 
   private int frameEnd;
+  private int batchingFrames;
+
+  /** Whether the last read took as many bytes as it had room for. */
+  private boolean wasFilled;
+
   private int wantedCapacity = FIRST_BYTES;
   private int spareFillings;
   private long reads;
@@ -123,6 +131,8 @@ final class FrameReader {
       frameInWant = -1;
     }
     bytes.position(bytes.position() + Integer.BYTES);
+    batchingFrames =
+        length > MAX_READ_AHEAD_BYTES / 2 ? BATCHING_FRAMES : Math.max(0, batchingFrames - 1);
     frameEnd = bytes.position() + length;
     return true;
   }
@@ -144,6 +154,14 @@ final class FrameReader {
     return left >= Short.BYTES
         && bytes.getInt(frameEnd) <= left
         && bytes.getShort(frameEnd + Integer.BYTES) == api.id;
+  }
+
+  /**
+   * Whether all that the client had sent is handled, and one read could take several requests like
+   * the recent ones.
+   */
+  boolean couldReadMoreAtOnce() {
+    return !wasFilled && bytes.limit() == frameEnd && batchingFrames == 0;
   }
 
   /** The buffer with the request, from its position to {@link #frameEnd()}. */
@@ -244,6 +262,7 @@ final class FrameReader {
       int mostBytes = isLoggedIn ? MAX_READ_AHEAD_BYTES : RequestMemory.SMALL_BYTES;
       wantedCapacity = Math.max(wantedCapacity, Math.min(end * GROWTH, mostBytes));
     }
+    wasFilled = end == room;
     reads++;
     readsSeen = reads;
     return true;

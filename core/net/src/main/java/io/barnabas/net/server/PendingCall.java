@@ -402,6 +402,11 @@ final class PendingCall implements Call {
   }
 
   @Override
+  public void awaitsFollowers() {
+    session.burst().awaitsFollowers();
+  }
+
+  @Override
   public void respondNothing() {
     leave();
     session.responses().done(this, null, null);

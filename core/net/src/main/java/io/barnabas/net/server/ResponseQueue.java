@@ -11,6 +11,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -387,6 +388,27 @@ final class ResponseQueue {
       while (!queue.isEmpty() && !ended) {
         monitor.await();
       }
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  /** The same with a deadline. Returns whether the queue is empty. */
+  boolean awaitEmpty(long deadlineNanos) {
+    monitor.lock();
+    try {
+      while (!queue.isEmpty() && monitor.awaitUntil(deadlineNanos)) {}
+      return queue.isEmpty();
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  /** The number of calls if all of them are Produce requests, else 0. */
+  int countIfOnlyProduce() {
+    monitor.lock();
+    try {
+      return queue.stream().allMatch(call -> call.api() == ApiKeys.PRODUCE) ? queue.size() : 0;
     } finally {
       monitor.unlock();
     }
