@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Countdown {
   /**
-   * The time limit for a request with a limit of 0. Kafka writes to memory and can answer it at
+   * The time limit for a request with a limit of 0. Kafka writes to memory and can respond at
    * once. This node must wait for the disk.
    */
   private static final int WITHOUT_TIME_MS = 1_000;

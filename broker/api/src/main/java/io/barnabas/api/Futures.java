@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers calls when futures complete, and gives futures a time limit. */
+/** Responds to calls when futures complete, and gives futures a time limit. */
 public final class Futures {
   private static final Logger LOG = LoggerFactory.getLogger(Futures.class);
 
@@ -59,7 +59,7 @@ public final class Futures {
     return limited;
   }
 
-  /** Answers a call with the future's result, or with the error for its failure. */
+  /** Responds to a call with the future's result, or with the error for its failure. */
   public static <A> void respond(
       Call call,
       CompletableFuture<A> future,
@@ -105,7 +105,7 @@ public final class Futures {
             });
   }
 
-  /** Answers a call with a message that is made elsewhere; a failure is a defect. */
+  /** Responds to a call with a message that is made elsewhere; a failure is a defect. */
   public static void respond(Call call, CompletableFuture<? extends ApiMessage> message) {
     var _ =
         message

@@ -45,7 +45,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Answers queries about this node's replicas, disks and traffic. It serves no API of its own. */
+/** Serves queries about this node's replicas, disks and traffic. It serves no API of its own. */
 public final class DiagnosticsFeature implements Feature {
   private static final int MAX_BUSIEST_TOPICS = 10;
 

@@ -15,7 +15,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 
 /**
- * Answers a query about the folders that are set aside.
+ * Serves a query about the folders that are set aside.
  *
  * @param folders of all data directories
  */

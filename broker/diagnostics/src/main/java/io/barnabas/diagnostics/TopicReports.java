@@ -46,7 +46,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** Answers the queries about topics and partitions, from memory. Thread-safe. */
+/** Serves the queries about topics and partitions, from memory. Thread-safe. */
 record TopicReports(
     Clock clock,
     LiveSettings settings,

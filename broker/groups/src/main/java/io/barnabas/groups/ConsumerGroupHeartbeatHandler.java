@@ -31,7 +31,7 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * ConsumerGroupHeartbeat, versions 0 and 1: a member of a group of the consumer protocol (KIP-848)
- * joins, reports its partitions and subscription, learns its assignment, or leaves. Answers when
+ * joins, reports its partitions and subscription, learns its assignment, or leaves. Responds when
  * the decision is replicated. No member waits for other members. In version 1 members bring their
  * own ids, and may subscribe by a regular expression.
  */

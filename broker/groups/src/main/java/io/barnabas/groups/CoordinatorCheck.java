@@ -29,13 +29,13 @@ import org.apache.kafka.common.internals.Topic;
  * hear of its successor. With its old offsets a program would process records again that a
  * transaction has committed. Thread-safe.
  *
- * <p>Each of two answers proves that no successor had taken a commit when the check began. The
+ * <p>Each of two responses proves that no successor had taken a commit when the check began. The
  * quorum may say that the leader epoch is the newest. Or all other replicas may say that they know
  * no newer one, because the first successor is one of them. So the check holds without a quorum,
  * and also with a replica down. It writes nothing, so it holds with full disks, too.
  */
 final class CoordinatorCheck {
-  /** For each of the two requests. A healthy cluster answers in a millisecond. */
+  /** For each of the two requests. A healthy cluster responds in a millisecond. */
   private static final int WAIT_MS = 500;
 
   /** A barrier outlasts its check while this node's metadata stands still. */
@@ -87,7 +87,7 @@ final class CoordinatorCheck {
     return new TopicIdPartition(topic.id(), number, topic.name());
   }
 
-  /** The partitions that have no newer leader epoch; empty if the quorum does not answer. */
+  /** The partitions that have no newer leader epoch; empty if the quorum does not respond. */
   private Optional<Set<TopicIdPartition>> byQuorum(Map<TopicIdPartition, PartitionImage> led) {
     if (!barriers.tryAcquire()) {
       return Optional.empty();
@@ -133,7 +133,7 @@ final class CoordinatorCheck {
     return confirmed;
   }
 
-  /** The partitions that a broker does not confirm: all of them if it does not answer. */
+  /** The partitions that a broker does not confirm: all of them if it does not respond. */
   private CompletableFuture<Set<TopicIdPartition>> doubtsOf(
       int broker, Map<TopicIdPartition, Integer> epochs) {
     return inTime(replicas.withoutNewerEpoch(broker, epochs))

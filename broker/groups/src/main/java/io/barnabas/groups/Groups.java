@@ -16,10 +16,10 @@ import org.apache.kafka.common.protocol.Errors;
 /** The handlers' access to the coordinator of groups. */
 public record Groups(Coordinator<GroupsState, GroupCommand> coordinator) {
   /**
-   * Submits a command to this node's coordinator of a group, and answers with the outcome.
+   * Submits a command to this node's coordinator of a group, and responds with the outcome.
    *
-   * @param operation the client needs this right on the group
-   * @param refusal the answer if there is no outcome
+   * @param operation the client needs this operation on the group
+   * @param refusal the response if there is no outcome
    */
   <A extends ApiMessage> void decide(
       Call call,

@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * JoinGroup, versions 0 to 9: takes a member into a group of the classic protocol. Answered when
+ * JoinGroup, versions 0 to 9: takes a member into a group of the classic protocol. Responds when
  * all members have joined the next generation, or were waited for long enough.
  *
  * <ul>

@@ -7,7 +7,7 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * OffsetCommit, versions 2 to 10: a group says how far it has read. Answers when the offsets are
+ * OffsetCommit, versions 2 to 10: a group says how far it has read. Responds when the offsets are
  * replicated.
  *
  * <ul>

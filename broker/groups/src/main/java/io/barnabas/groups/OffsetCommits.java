@@ -34,10 +34,10 @@ final class OffsetCommits {
   }
 
   /**
-   * Commits offsets and answers the call when they are replicated.
+   * Commits offsets and responds when they are replicated.
    *
    * @param transaction empty for a commit outside a transaction
-   * @param response makes the call's answer from that of OffsetCommit
+   * @param response makes the call's response from that of OffsetCommit
    */
   void commit(
       Call call,
@@ -117,7 +117,7 @@ final class OffsetCommits {
     }
   }
 
-  /** Joins two answers about different partitions, perhaps of the same topics. */
+  /** Joins two responses about different partitions, perhaps of the same topics. */
   static OffsetCommitResponseData with(
       OffsetCommitResponseData response, OffsetCommitResponseData unknown) {
     Map<TopicKey, OffsetCommitResponseTopic> responded = new HashMap<>();

@@ -26,7 +26,7 @@ import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
 
 /**
  * StreamsGroupHeartbeat, versions 0 and 1: a thread of Kafka Streams joins its group with the
- * application's topology (KIP-1071), reports its tasks, learns its assignment, or leaves. Answers
+ * application's topology (KIP-1071), reports its tasks, learns its assignment, or leaves. Responds
  * when the decision is replicated. Version 1 has the acceptable lag of a warm-up task. It also lets
  * a broker ask for a description of the topology. Each member that joins is asked, because an
  * application can change its processors and keep its topics.

@@ -13,13 +13,13 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * SyncGroup, versions 0 to 5: a member fetches its assignment, and the leader brings all of them.
- * Answers when the leader has brought them.
+ * Responds when the leader has brought them.
  *
  * <ul>
  *   <li>1: a throttle time
  *   <li>3: static members
  *   <li>4: compact encoding
- *   <li>5: protocol type and name in request and answer; a request without them, or with others
+ *   <li>5: protocol type and name in request and response; a request without them, or with others
  *       than the group's, is INCONSISTENT_GROUP_PROTOCOL
  * </ul>
  */

@@ -37,12 +37,12 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * TxnOffsetCommit, versions 0 to 6: a producer says how far a group has read, in its transaction.
- * The offsets count once the transaction commits. Answered when they are replicated.
+ * The offsets count once the transaction commits. Responds when they are replicated.
  *
  * <ul>
  *   <li>2: leader epochs
  *   <li>3: the member of the group; compact encoding
- *   <li>4: TRANSACTION_ABORTABLE may be answered
+ *   <li>4: TRANSACTION_ABORTABLE may be returned
  *   <li>5: the group's partition need not be added to the transaction before
  *   <li>6: topic ids instead of names; the errors of members with epochs
  * </ul>

@@ -31,14 +31,13 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * DeleteRecords, versions 0 to 2 (2: compact encoding): moves the start of a log to an offset; -1
- * means the high watermark. Answers when all in-sync replicas have the new start on disk. A
+ * means the high watermark. Responds when all in-sync replicas have the new start on disk. A
  * deletion that takes longer than the request allows gets REQUEST_TIMED_OUT and goes on. Internal
  * topics are refused. If a request names a partition more than once, the last mention counts.
  *
  * <p>Kafka waits for all replicas on live brokers, including those that still copy the partition.
- * It does not wait for dead brokers, however few replicas are left. Here as many replicas must be
- * in sync as for acks=all. A replica deletes the records before it gets in sync, so no later leader
- * has them. With too few in-sync replicas, the leader deletes and answers
+ * It does not wait for dead brokers, however few replicas are left. Here as many replicas must be in the ISR as for acks=all. A replica deletes the records before it joins the ISR, so no later leader
+ * has them. With too few in-sync replicas, the leader deletes and returns
  * NOT_ENOUGH_REPLICAS_AFTER_APPEND. Clients then ask again.
  */
 final class DeleteRecordsHandler extends Handler<DeleteRecordsRequestData> {

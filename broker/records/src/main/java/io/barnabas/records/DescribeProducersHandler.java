@@ -26,7 +26,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * DescribeProducers, version 0: which producers with an id a partition remembers, and which of them
- * have a transaction open. Each replica answers from its own log. Tools ask the leader by default.
+ * have a transaction open. Each replica responds from its own log. Tools ask the leader by default.
  */
 final class DescribeProducersHandler extends Handler<DescribeProducersRequestData> {
   private final Replicas replicas;

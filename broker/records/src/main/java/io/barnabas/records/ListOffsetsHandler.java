@@ -37,7 +37,7 @@ import org.apache.kafka.common.resource.ResourceType;
  *
  * <ul>
  *   <li>2: isolation level
- *   <li>4: leader epochs, asked and answered
+ *   <li>4: leader epochs, in request and response
  *   <li>6: compact encoding
  *   <li>7: -3, the record with the greatest timestamp
  *   <li>8: -4, the first offset on the local disk

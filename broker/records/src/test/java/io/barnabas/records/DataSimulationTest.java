@@ -45,7 +45,7 @@ class DataSimulationTest {
   private static final int CONSUMERS = 3;
   private static final int REQUESTS = 25;
 
-  /** What a turn of the scheduler and the answer itself may take on top of the time asked for. */
+  /** What a turn of the scheduler and the response itself may take on top of the time asked for. */
   private static final long SLACK_MS = 20;
 
   @Test

@@ -309,7 +309,7 @@ class OffsetHandlersTest {
         node -> {
           Uuid id = node.topic("t", 1, Map.of());
           node.append(id, 0, "a");
-          // The other one in sync has yet to say how far it is.
+          // The other ISR member has yet to say how far it is.
           PartitionImage both = new PartitionImage(List.of(1, 2), List.of(1, 2), 1, 0, 1);
           node.apply(List.of(new MetadataRecord.PartitionChanged(id, 0, both, Causes.UNRECORDED)));
           ProduceRequestData more = Wire.produce(id, 0, Wire.batch("b")).setAcks((short) 1);

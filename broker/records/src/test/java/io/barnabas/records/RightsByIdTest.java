@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * While a topic is created or deleted, a node may have its replica while the image lacks the
- * topic's id. Rights are given by names, and must not be skipped then.
+ * topic's id. ACLs name topics, and must not be skipped then.
  */
 class RightsByIdTest {
   private static final Access NO_RIGHTS = (_, _, _) -> false;

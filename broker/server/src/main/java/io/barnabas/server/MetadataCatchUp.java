@@ -38,7 +38,7 @@ final class MetadataCatchUp {
         });
     CompletableFuture.anyOf(reached, ended).join();
     refuseIfEnded(ended);
-    // The active controller refuses brokers whose release does not fit, but a node that is alone or
+    // The active controller refuses brokers whose release does not fit, but a standalone node or
     // only a controller has to check that itself.
     try {
       Features.checkSupport(controller.image());

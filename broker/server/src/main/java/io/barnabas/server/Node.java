@@ -213,7 +213,7 @@ public final class Node implements AutoCloseable {
         .start(lifecycle, server, watch);
   }
 
-  /** Empty on a lone node. */
+  /** Empty on a standalone node. */
   private Optional<MemberSessions> watchMembers() {
     return settings.cluster().hasQuorum()
         ? Optional.of(
@@ -264,7 +264,7 @@ public final class Node implements AutoCloseable {
   }
 
   /**
-   * Takes requests to the active controller. Empty on a lone node, which is always active itself.
+   * Takes requests to the active controller. Empty on a standalone node, which is always active itself.
    */
   private Optional<Forwarder> forwarder() {
     if (!settings.cluster().hasQuorum()) {

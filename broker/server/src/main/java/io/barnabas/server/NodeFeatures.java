@@ -55,7 +55,7 @@ import java.util.function.Supplier;
 /**
  * The list of a node's features, and the parts from which they are built.
  *
- * @param members empty on a lone node
+ * @param members empty on a standalone node
  */
 record NodeFeatures(
     World world,

@@ -44,7 +44,7 @@ public record NodeParts(
     return !directories.full().isEmpty();
   }
 
-  /** Whether a disk has not answered for so long that other brokers should lead. Never waits. */
+  /** Whether a disk has not responded for so long that other brokers should lead. Never waits. */
   public boolean isDiskHung() {
     return directories.all().stream().anyMatch(each -> DiskHealth.isHung(each.busyNanos()));
   }

@@ -23,7 +23,7 @@ public interface QuorumFactory {
   Opened open(World world, NodeSettings settings, DirectoryIdentity identity)
       throws IOException, StartupException;
 
-  /** As {@link #open}, but only joins the cluster of these partitions, and founds none. */
+  /** As {@link #open}, but only joins the cluster of these partitions, and bootstraps none. */
   default Opened join(
       World world, NodeSettings settings, DirectoryIdentity identity, OrphanedPartitions orphans)
       throws IOException, StartupException {

@@ -33,8 +33,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The quorums that ship: Apache Ratis if the settings name voters, else a quorum of this node
- * alone.
+ * The quorums that ship: Apache Ratis if the settings name voters, else a standalone node's.
  */
 final class Quorums implements QuorumFactory {
   /** Cannot be a partition's folder, because the names of those end with a number. */
@@ -112,7 +111,7 @@ final class Quorums implements QuorumFactory {
     }
   }
 
-  /** Topics that the metadata lacks can only be brought back while the node is alone. */
+  /** Topics that the metadata lacks can only be brought back while the node is standalone. */
   private static void refuseIfStrays(World world, NodeSettings settings)
       throws IOException, StartupException {
     for (Path directory : settings.logDirs()) {
@@ -133,10 +132,9 @@ final class Quorums implements QuorumFactory {
   }
 
   /**
-   * The earlier metadata of this node, with which it may found a cluster, or found its cluster
-   * again.
+   * The earlier metadata of this node, with which it may bootstrap or re-bootstrap a cluster.
    *
-   * @param givenUp the nodes that a new founding leaves out
+   * @param givenUp the nodes that a re-bootstrap leaves out
    */
   private static ExistingData heritage(
       World world,
@@ -163,7 +161,7 @@ final class Quorums implements QuorumFactory {
   }
 
   /**
-   * Moves the operator's mark for restored metadata into the quorum's own file. A founding replaces
+   * Moves the operator's mark for restored metadata into the quorum's own file. A bootstrap replaces
    * that file in one step, and its result no longer counts as a copy.
    *
    * @return whether the quorum's files are a copy
@@ -193,7 +191,7 @@ final class Quorums implements QuorumFactory {
   /**
    * Waits until the node belongs to a cluster.
    *
-   * @param former the folder of the lone node's metadata; set aside once the quorum has taken that
+   * @param former the folder of the standalone node's metadata; set aside once the quorum has taken that
    *     over
    */
   private Opened several(World world, RatisOptions options, Path former)
@@ -220,7 +218,7 @@ final class Quorums implements QuorumFactory {
   }
 
   /**
-   * The options with which a stopped node founds its cluster again.
+   * The options with which a stopped node re-bootstraps its cluster.
    *
    * @param others the controllers that it gives up
    */

@@ -117,7 +117,7 @@ final class StartProgress {
         Errors.BROKER_NOT_AVAILABLE, sentence(now), now.epoch, settings.cluster().voters());
   }
 
-  /** Takes connections from now on, and answers the few requests that it can. */
+  /** Takes connections from now on, and serves the few requests that it can. */
   ClientServer serve(BoundListeners listeners, Admission admission) {
     ConnectionLimits limits = ConnectionSettings.limits(settings);
     return ClientServer.early(

@@ -10,8 +10,8 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * The APIs of a starting node for clients that have yet to log in. Many clients ask for a node's
- * APIs only once, before their login. So they get the whole list, although the handlers do not
+ * The APIs of a starting node for clients that have yet to authenticate. Many clients ask for a node's
+ * APIs only once, before authentication. So they get the whole list, although the handlers do not
  * exist yet.
  */
 public final class StartupApis {
@@ -100,7 +100,7 @@ public final class StartupApis {
 
   private StartupApis() {}
 
-  /** The handlers; the connection itself answers the requests of a login. */
+  /** The handlers; the connection itself serves authentication requests. */
   public static List<ApiHandler<?>> handlers(int nodeId) {
     return List.of(
         new ApiVersionsHandler(SERVED_LATER, Optional::empty, nodeId),

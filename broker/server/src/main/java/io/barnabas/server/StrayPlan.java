@@ -133,7 +133,7 @@ final class StrayPlan {
     } else if (replicas.size() > 1
         && only(its).filter(Folder::isSetAside).isPresent()
         && !its.stream().allMatch(Folder::isSetAside)) {
-      // The node would cut the folder's records off as soon as it follows another replica.
+      // The node would truncate the folder's records as soon as it follows another replica.
       count(id, StrayRecovery.Outcome.HAS_GONE_ON);
     } else {
       decideKnown(id, its);

@@ -347,7 +347,7 @@ class AuditorsTest {
     return changes(request, response);
   }
 
-  /** The leader has deleted the records, also if too few replicas are in sync. */
+  /** The leader has deleted the records, also if too few replicas are in the ISR. */
   @Test
   void deletedRecordsAreNamedWithTheirOffset() {
     assertThat(

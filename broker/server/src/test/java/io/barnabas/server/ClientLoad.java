@@ -22,7 +22,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A random load, with its clients' memory of all answers, which survives the death of the node's
+ * A random load, with its clients' memory of all responses, which survives the death of the node's
  * machine. Needs no locks, because the threads of a simulation take turns.
  */
 final class ClientLoad {
@@ -164,7 +164,7 @@ final class ClientLoad {
   }
 
   /**
-   * Starts a node on the disk's content, compares that with the answers, and lets the producers go
+   * Starts a node on the disk's content, compares that with the responses, and lets the producers go
    * on.
    */
   void check(World world, NodeSettings settings) throws Exception {

@@ -135,7 +135,7 @@ class GroupRegexTest {
         .setTopicPartitions(List.of());
   }
 
-  /** Waits until the coordinator answers that there is no such group. */
+  /** Waits until the coordinator reports that there is no such group. */
   private void awaitCoordinator(World world, TestClient client) throws IOException {
     client.call(
         ApiKeys.FIND_COORDINATOR,

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * A whole node under a random load of clients. The power fails at every single disk operation, and
  * once more during the recovery. Afterwards every acknowledged record exists once, at its offset
- * and in order. There is no record that no client sent, and the answers about topics still hold.
+ * and in order. There is no record that no client sent, and the responses about topics still hold.
  * Producers that repeat unacknowledged records leave each of them once.
  */
 @Tag("slow")

@@ -140,7 +140,7 @@ class NodeTest {
     }
   }
 
-  /** The ports in the first answer to a client that connects as soon as the node listens. */
+  /** The ports in the first response to a client that connects as soon as the node listens. */
   private static List<Integer> portsToldFirst(World world) {
     while (true) {
       try (TestClient client = TestClient.connect(world, FIRST_PORT)) {

@@ -29,7 +29,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.junit.jupiter.api.Test;
 
-/** The topic with the state of transactions, which the first question for a coordinator creates. */
+/** The topic with the state of transactions, which the first request for a coordinator creates. */
 class TransactionTopicTest {
   private static final Uuid UNFIT = new Uuid(7, 7);
 
@@ -86,7 +86,7 @@ class TransactionTopicTest {
     assertThat(node.controller().submit(command).join()).isTrue();
   }
 
-  /** In the first release a client's question created the topic as any other. */
+  /** In the first release a client's request created the topic as any other. */
   @Test
   void aTopicThatWouldForgetTransactionsIsReplaced() {
     run(

@@ -31,9 +31,9 @@ import org.apache.kafka.common.resource.ResourceType;
  *
  * <ul>
  *   <li>1: a throttle time
- *   <li>2: PRODUCER_FENCED may be answered
+ *   <li>2: PRODUCER_FENCED may be returned
  *   <li>3: compact encoding
- *   <li>4: TRANSACTION_ABORTABLE may be answered
+ *   <li>4: TRANSACTION_ABORTABLE may be returned
  * </ul>
  */
 final class AddOffsetsToTxnHandler extends Handler<AddOffsetsToTxnRequestData> {

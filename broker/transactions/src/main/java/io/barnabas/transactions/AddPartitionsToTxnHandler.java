@@ -36,11 +36,11 @@ import org.apache.kafka.common.resource.ResourceType;
  *
  * <ul>
  *   <li>1: a throttle time
- *   <li>2: PRODUCER_FENCED may be answered
+ *   <li>2: PRODUCER_FENCED may be returned
  *   <li>3: compact encoding
  *   <li>4: the form of brokers, which ask for many producers at once before they append their first
  *       records (KIP-890). They may only ask whether partitions were added
- *   <li>5: TRANSACTION_ABORTABLE may be answered
+ *   <li>5: TRANSACTION_ABORTABLE may be returned
  * </ul>
  */
 final class AddPartitionsToTxnHandler extends Handler<AddPartitionsToTxnRequestData> {

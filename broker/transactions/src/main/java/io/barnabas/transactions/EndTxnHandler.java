@@ -13,14 +13,14 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * EndTxn, versions 0 to 5: commits or aborts a transaction. Answered when that is decided for good.
+ * EndTxn, versions 0 to 5: commits or aborts a transaction. Responds when that is decided for good.
  * The markers are written after that.
  *
  * <ul>
  *   <li>1: a throttle time
- *   <li>2: PRODUCER_FENCED may be answered
+ *   <li>2: PRODUCER_FENCED may be returned
  *   <li>3: compact encoding
- *   <li>4: TRANSACTION_ABORTABLE may be answered
+ *   <li>4: TRANSACTION_ABORTABLE may be returned
  *   <li>5: the response has the producer's next epoch, so that each transaction has its own
  *       (KIP-890)
  * </ul>

@@ -25,17 +25,17 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>2: compact encoding
  *   <li>3: a producer may give the id and epoch that it has (KIP-360)
- *   <li>4: PRODUCER_FENCED may be answered
- *   <li>5: TRANSACTION_ABORTABLE may be answered
+ *   <li>4: PRODUCER_FENCED may be returned
+ *   <li>5: TRANSACTION_ABORTABLE may be returned
  * </ul>
  *
  * A producer without a transactional id always gets a new id with epoch 0, as from Kafka. Such
  * producers raise their epoch themselves, and ask again when the epochs have run out. An id without
  * an epoch, or an epoch without an id, is INVALID_REQUEST. While the controller gives no ids, the
- * answer is COORDINATOR_LOAD_IN_PROGRESS, and producers ask again.
+ * response is COORDINATOR_LOAD_IN_PROGRESS, and producers ask again.
  *
  * <p>With a transactional id, the coordinator first aborts the transaction that an earlier producer
- * left open. Kafka has the client ask again meanwhile. Here the answer waits for the markers for a
+ * left open. Kafka has the client ask again meanwhile. Here the response waits for the markers for a
  * moment. A producer that brings the epoch of a transaction that timed out gets the next one.
  * Version 6, with two-phase commits, is not served. Kafka does not serve it by default either.
  */

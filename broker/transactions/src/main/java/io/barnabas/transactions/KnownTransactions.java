@@ -12,7 +12,7 @@ public interface KnownTransactions {
    * Asks every coordinator about some producers.
    *
    * @return the partitions in the transactions of these producers that have not ended. Fails if one
-   *     coordinator does not answer, or has not loaded all its partitions
+   *     coordinator does not respond, or has not loaded all its partitions
    */
   CompletableFuture<Map<Long, Set<TopicPartition>>> of(Set<Long> producerIds);
 }

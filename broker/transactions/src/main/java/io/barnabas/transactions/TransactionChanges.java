@@ -48,7 +48,7 @@ final class TransactionChanges implements Auditor {
           .filter(transaction -> transaction.status() == TransactionStatus.ONGOING)
           .isPresent();
     } catch (ApiException e) {
-      // This node does not coordinate the id, and the handler answers so.
+      // This node does not coordinate the id, and the handler says so.
       return false;
     }
   }

@@ -53,7 +53,7 @@ public final class TransactionCoordinators
   /**
    * Whether another node asks. A node must see all transactions, because it aborts those that no
    * coordinator knows. Other clients see only the transactions that Kafka would show them, even
-   * with the rights of a node.
+   * with a node's permissions.
    */
   static boolean isNode(Call call) {
     return call.clientId().startsWith(CLIENT_ID) && call.access().mayBeNode();

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * WriteTxnMarkers, versions 1 and 2: ends transactions in partitions. Coordinators send it.
- * Administrators send it to abort a hanging transaction. Answers when all replicas in sync have the
+ * Administrators send it to abort a hanging transaction. Responds when all in-sync replicas have the
  * markers, or REQUEST_TIMED_OUT for markers that take longer than half a minute.
  *
  * <ul>

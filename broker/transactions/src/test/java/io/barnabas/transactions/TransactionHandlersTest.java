@@ -69,7 +69,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
-/** What a partition answers of transactions, to who reads them and who ends them. */
+/** The responses of a partition to requests that read or end transactions. */
 class TransactionHandlersTest {
   private static final String TOPIC = "t";
   private static final String OFFSETS = "__consumer_offsets";

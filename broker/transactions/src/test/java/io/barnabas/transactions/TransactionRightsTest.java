@@ -38,7 +38,7 @@ import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** On a secured cluster, nodes see all transactions with nothing but the right of nodes. */
+/** On a secured cluster, nodes see all transactions with nothing but the ACL of nodes. */
 class TransactionRightsTest {
   private static final String ID = "writer";
   private static final String NODE = TransactionCoordinators.CLIENT_ID + "2";

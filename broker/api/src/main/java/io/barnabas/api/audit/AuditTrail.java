@@ -89,7 +89,7 @@ public final class AuditTrail {
     }
   }
 
-  /** Records a change with an unknown outcome. A client without any right can cause one. */
+  /** Records a change with an unknown outcome. A client without any ACL can cause one. */
   public void mayHaveChanged(AuditRecord record) {
     if (isOn) {
       boolean hasOwnShare = AuditShare.of(record.api(), record.resource()) != AuditShare.OTHERS;

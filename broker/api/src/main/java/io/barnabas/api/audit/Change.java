@@ -73,7 +73,7 @@ public record Change(Deed deed, String what, String detail, Errors error) {
     return error != Errors.NONE && !isUnknown();
   }
 
-  /** Whether the answer came before the outcome. The change may still be made. */
+  /** Whether the response came before the outcome. The change may still be made. */
   boolean isUnknown() {
     return switch (error) {
       case REQUEST_TIMED_OUT,
@@ -81,7 +81,7 @@ public record Change(Deed deed, String what, String detail, Errors error) {
           NOT_ENOUGH_REPLICAS_AFTER_APPEND,
           COORDINATOR_NOT_AVAILABLE ->
           true;
-      // The leader may have deleted the records, and lost its role before it could answer.
+      // The leader may have deleted the records, and lost its role before it could respond.
       case NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR -> deed == Deed.DELETE_RECORDS;
       default -> false;
     };
@@ -91,7 +91,7 @@ public record Change(Deed deed, String what, String detail, Errors error) {
     return "partition " + shortened(topic) + "-" + number;
   }
 
-  /** Cuts a client's text that is copied for each partition. No topic has a longer name. */
+  /** Truncates a client's text that is copied for each partition. No topic has a longer name. */
   public static String shortened(String text) {
     return Printable.shortened(text, MAX_NAME_LENGTH);
   }

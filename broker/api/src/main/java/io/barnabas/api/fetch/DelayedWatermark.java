@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Answers waiting followers that have no new records to fetch but could learn a higher high
+ * Responds to waiting followers that have no new records to fetch but could learn a higher high
  * watermark. Does so for all of them at once, after a short delay: mostly new records come first
  * and bring the high watermark, and a response for it alone would double the rounds. Thread-safe.
  */

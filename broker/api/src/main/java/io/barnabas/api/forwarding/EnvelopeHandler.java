@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Carries out clients' requests that other nodes forward in an Envelope (version 0), while this
- * node is the active controller. Answers NOT_CONTROLLER if it is not and nothing has changed. The
- * answer carries the version of the image that it was made from. One connection carries the
+ * node is the active controller. Returns NOT_CONTROLLER if it is not and nothing has changed. The
+ * response carries the version of the image that it was made from. One connection carries the
  * requests of many clients, so it is never closed because of one of them. This handler trusts the
  * client's identity in the Envelope, so it must only be served on listeners for nodes.
  */

@@ -16,7 +16,7 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ResponseHeader;
 
-/** Translates answers to and from the bytes in an Envelope. */
+/** Translates responses to and from the bytes in an Envelope. */
 final class EnvelopeResponses {
   private EnvelopeResponses() {}
 

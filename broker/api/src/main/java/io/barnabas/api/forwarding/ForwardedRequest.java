@@ -261,7 +261,7 @@ final class ForwardedRequest {
   }
 
   /**
-   * Answers once this node has the image with the change, so that the client sees its own change
+   * Responds once this node has the image with the change, so that the client sees its own change
    * here.
    */
   private void finishWhenSeen(ApiMessage message, long imageVersion) {

@@ -16,7 +16,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Repeats a request until the active controller answers it or its time is up. {@link
+ * Repeats a request until the active controller responds or its time is up. {@link
  * ActiveController} decides where each try goes. A client's request goes to another node in an
  * Envelope (KIP-590). A try that may have changed something is never repeated. Thread-safe; never
  * waits.
@@ -36,7 +36,7 @@ public final class Forwarder {
   /**
    * The connections to the active controller. Only this class uses them; the caller closes them.
    *
-   * @param usual for requests with quick answers
+   * @param usual for requests with quick responses
    * @param slow for requests that may wait for other nodes. Replies come in the order of the
    *     requests, so a slow one would delay those behind it
    */
@@ -55,7 +55,7 @@ public final class Forwarder {
    *
    * @param peerListener the name of the listener that nodes use among each other
    *     (inter.broker.listener.name)
-   * @param admission the rights of clients
+   * @param admission the clients' access checks
    */
   public Forwarder(
       World world,
@@ -76,7 +76,7 @@ public final class Forwarder {
    * Carries out a client's request.
    *
    * @param handler used if this node is the active controller
-   * @return the answer; fails only if there is none, and the caller must close the connection then
+   * @return the response; fails only if there is none, and the caller must close the connection then
    */
   public CompletableFuture<ApiMessage> forward(
       ApiHandler<?> handler, EnclosedRequest request, Client client) {
@@ -87,7 +87,7 @@ public final class Forwarder {
   /**
    * Carries out a request of this node itself.
    *
-   * @return the answer, which contains an error if there is no active controller
+   * @return the response, which contains an error if there is no active controller
    */
   public CompletableFuture<ApiMessage> ask(
       ApiHandler<?> handler, EnclosedRequest request, Client self) {

@@ -110,7 +110,7 @@ public final class ApiVersionsHandler extends Handler<ApiVersionsRequestData> {
     return response;
   }
 
-  /** Adds the finalized levels. An answer without them means that the levels are unknown. */
+  /** Adds the finalized levels. A response without them means that the levels are unknown. */
   private static void addLevels(ApiVersionsResponseData response, ClusterImage now) {
     FinalizedFeatureKeyCollection levels = new FinalizedFeatureKeyCollection();
     new TreeMap<>(now.features())

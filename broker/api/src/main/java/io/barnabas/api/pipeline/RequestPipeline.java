@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * The connection runs the first step, {@link Admission}, before it looks up a handler. Thread-safe.
  */
 public final class RequestPipeline {
-  /** The only APIs at a lone node's controller listener. Earlier releases left that port closed. */
+  /** The only APIs at a standalone node's controller listener. Earlier releases left that port closed. */
   private static final Set<ApiKeys> OF_STANDALONE_CONTROLLER =
       Set.of(ApiKeys.DESCRIBE_QUORUM, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
 
@@ -66,7 +66,7 @@ public final class RequestPipeline {
   /**
    * Has no routes until {@link #install}, because features need the pipeline to be built.
    *
-   * @param forwarder empty on a lone node, which is always the active controller
+   * @param forwarder empty on a standalone node, which is always the active controller
    */
   public RequestPipeline(
       World world,

@@ -9,7 +9,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
  * The field of an API's responses that tells clients for how long they should pause. Nearly all
- * answers have it, but their generated classes share no type with it.
+ * responses have it, but their generated classes share no type with it.
  */
 record ThrottleTime(MethodHandle getter, MethodHandle setter) {
   /** Looks a field up when it is first needed. For all APIs that would take a tenth of a start. */

@@ -18,7 +18,7 @@ public final class TransactionVerifier {
   /**
    * The first pause before asking again while the coordinator still ends the producer's previous
    * transaction. It doubles with each try. As a rule there is no pause: the coordinator keeps the
-   * question until the markers are written, unless they are slow.
+   * request until the markers are written, unless they are slow.
    */
   private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -40,7 +40,7 @@ public final class TransactionVerifier {
    * Asks the coordinator of a transaction.
    *
    * @return the errors of the partitions that are not in the transaction, as the coordinator names
-   *     them; NETWORK_EXCEPTION if it did not answer, COORDINATOR_NOT_AVAILABLE if there is none.
+   *     them; NETWORK_EXCEPTION if it did not respond, COORDINATOR_NOT_AVAILABLE if there is none.
    *     Ends in a bounded time and never fails. Any thread completes it, so callbacks must not
    *     block
    */

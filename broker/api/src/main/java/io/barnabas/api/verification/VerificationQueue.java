@@ -30,7 +30,7 @@ final class VerificationQueue {
   /** The most verifications in one request. Each must have another transactional id. */
   private static final int MOST_IN_REQUEST = 1_000;
 
-  /** Half of the requests that a node reads from a connection before it has answered one. */
+  /** Half of the requests that a node reads from a connection before it responds. */
   private static final int MOST_UNDER_WAY = 16;
 
   private record Asked(

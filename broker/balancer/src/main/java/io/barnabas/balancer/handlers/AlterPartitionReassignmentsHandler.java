@@ -23,13 +23,12 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Moves partitions to other brokers, or cancels such moves. Answers when the controller has
+ * Moves partitions to other brokers, or cancels such moves. Responds when the controller has
  * decided. The brokers copy the data afterwards. A tagged field makes it a {@link BalancerRequest}.
  *
  * <p>Versions 0 and 1. Version 1 can forbid to change how many replicas a partition has.
  *
- * <p>Replicas that are being added do not count for min.insync.replicas until all of them are in
- * sync. Kafka counts them from the start. There, a partition with fewer replicas than that minimum
+ * <p>Replicas that are being added do not count for min.insync.replicas until all of them are in the ISR. Kafka counts them from the start. There, a partition with fewer replicas than that minimum
  * refuses acks=all until the copies are done.
  */
 public final class AlterPartitionReassignmentsHandler

@@ -15,7 +15,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * The partitions that are on their way to other brokers; of all topics, or of those named. The
- * answer omits partitions that do not move or do not exist.
+ * response omits partitions that do not move or do not exist.
  *
  * <p>Version 0.
  */

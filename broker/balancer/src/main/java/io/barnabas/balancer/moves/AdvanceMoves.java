@@ -66,7 +66,7 @@ public record AdvanceMoves(Set<Integer> lost, int perBroker, Optional<Cause> obs
     }
   }
 
-  /** The new replicas that are not in sync yet. */
+  /** The new replicas that are not in the ISR yet. */
   private static List<Integer> copying(PartitionImage partition) {
     return partition.addingReplicas().stream().filter(id -> !partition.isr().contains(id)).toList();
   }
@@ -79,7 +79,7 @@ public record AdvanceMoves(Set<Integer> lost, int perBroker, Optional<Cause> obs
     return mayTurn(partition) ? copying(partition) : List.of();
   }
 
-  /** Whether a running move may get another target, which drops its copies that are not in sync. */
+  /** Whether a running move may get another target, which drops its copies outside the ISR. */
   static boolean mayTurn(PartitionImage partition) {
     return partition.leader() != PartitionImage.NO_LEADER
         && partition.addingReplicas().stream().noneMatch(partition.elr()::contains);
@@ -165,7 +165,7 @@ public record AdvanceMoves(Set<Integer> lost, int perBroker, Optional<Cause> obs
     if (partition.leader() == PartitionImage.NO_LEADER) {
       return Optional.of(Cause.of(Cause.Type.LEADER_AWAITED));
     }
-    // With all copies made, a reassignment waits for its other replicas to be in sync.
+    // With all copies made, a reassignment waits for its other replicas to join the ISR.
     List<Integer> needed =
         targets.isEmpty() && partition.isReassigning() ? partition.replicas() : targets;
     return needed.stream()

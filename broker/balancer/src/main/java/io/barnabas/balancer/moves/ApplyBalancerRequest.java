@@ -174,7 +174,7 @@ public record ApplyBalancerRequest(BalancerRequest request, List<Target> targets
     return selected;
   }
 
-  /** Copies that are in sync stay, because they may be the only ones that are. */
+  /** Copies in the ISR stay, because they may be its only members. */
   private static void cancel(MoveSteps steps) {
     BalancerImage balancer = steps.image().balancer();
     steps.mark(Mark.PAUSED, true);

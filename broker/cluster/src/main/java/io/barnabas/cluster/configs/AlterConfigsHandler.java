@@ -14,7 +14,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Replaces all settings of topics, brokers, groups and subscriptions to clients' metrics. A setting
- * that the request omits returns to its default. Answers when the settings are in effect on this
+ * that the request omits returns to its default. Responds when the settings are in effect on this
  * node.
  *
  * <p>Any node accepts the settings of any broker. Kafka accepts them only at that broker.

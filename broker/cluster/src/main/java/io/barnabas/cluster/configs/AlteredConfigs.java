@@ -14,7 +14,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * A resource of a request that changes settings, kept for the answer.
+ * A resource of a request that changes settings, kept for the response.
  *
  * @param type as the client sent it, known or not
  */
@@ -27,7 +27,7 @@ record AlteredConfigs(byte type, String name, List<Op> ops) {
     return new Change(resource(), ops);
   }
 
-  /** A restore from tiered storage creates ACLs, so it needs the right to do that. */
+  /** A restore from tiered storage creates ACLs, so it needs permission to do that. */
   private boolean directsRestore() {
     return ops.stream().anyMatch(op -> op.name().startsWith("remote.storage.restore."));
   }
@@ -53,7 +53,7 @@ record AlteredConfigs(byte type, String name, List<Op> ops) {
   /**
    * Sorts out the resources that the client may not alter.
    *
-   * @param forbidden receives the answers for those resources
+   * @param forbidden receives the responses for those resources
    * @return the resources that the client may alter
    */
   static List<AlteredConfigs> allowed(

@@ -11,7 +11,7 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Changes settings of topics, brokers, groups and subscriptions to clients' metrics. Answers when
+ * Changes settings of topics, brokers, groups and subscriptions to clients' metrics. Responds when
  * they are in effect on this node.
  *
  * <p>Any node accepts the settings of any broker. Kafka accepts them only at that broker.

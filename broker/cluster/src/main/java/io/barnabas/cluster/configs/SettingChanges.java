@@ -34,7 +34,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Lists changed settings for the audit. Only a change that was made shows old and new values, and
  * never those of a password. A refused request may have a secret under any name.
  *
- * @param newest gives this node's image, which has a change once it is answered
+ * @param newest gives this node's image, which has a change once the client has its response
  * @param node knows which settings of brokers are passwords
  */
 record SettingChanges(Supplier<ClusterImage> newest, NodeSettings node) implements Auditor {

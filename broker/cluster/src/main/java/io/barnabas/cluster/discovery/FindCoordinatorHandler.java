@@ -26,7 +26,7 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * FindCoordinator, versions 0 to 6: the broker that coordinates a group or the transactions of a
- * producer. The first request creates the topic of these coordinators. Until it exists the answer
+ * producer. The first request creates the topic of these coordinators. Until it exists the response
  * is COORDINATOR_NOT_AVAILABLE, and clients ask again.
  *
  * <ul>
@@ -34,7 +34,7 @@ import org.apache.kafka.common.resource.ResourceType;
  *   <li>2: no change on the wire
  *   <li>3: compact encoding
  *   <li>4: many keys in one request
- *   <li>5: TRANSACTION_ABORTABLE may be answered
+ *   <li>5: TRANSACTION_ABORTABLE may be returned
  *   <li>6: asks for coordinators of share partitions, too
  * </ul>
  *

@@ -46,7 +46,7 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
   private final NodeSettings settings;
   private final TopicCreator creator;
 
-  /** Answers from the controller's image. */
+  /** Responds from the controller's image. */
   MetadataHandler(ListenerView.Source views, NodeSettings settings, TopicCreator creator) {
     super(ApiKeys.METADATA, 0, 13);
     this.views = views;

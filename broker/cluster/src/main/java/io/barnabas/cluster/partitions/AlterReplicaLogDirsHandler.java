@@ -25,7 +25,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Moves replicas of this node to other data directories. Answers when the moves have begun;
+ * Moves replicas of this node to other data directories. Responds when the moves have begun;
  * DescribeLogDirs shows the copies.
  *
  * <p>Versions 1 and 2. Version 2 has tagged fields. A replica that this node does not have yet gets

@@ -38,7 +38,7 @@ final class ElectLeadersHandler extends Handler<ElectLeadersRequestData> {
   /**
    * Elects through the controller.
    *
-   * @param replicas asks other brokers for the ends of their logs; empty on a lone node
+   * @param replicas asks other brokers for the ends of their logs; empty on a standalone node
    */
   ElectLeadersHandler(
       Supplier<ClusterImage> images, MetadataWriter writer, Optional<ReplicaEndOffsets> replicas) {

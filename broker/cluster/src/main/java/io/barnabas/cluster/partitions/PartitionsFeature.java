@@ -25,7 +25,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /**
  * Changes the ISR and the leaders of partitions.
  *
- * @param replicaEnds asks other brokers for their log end offsets; empty on a lone node
+ * @param replicaEnds asks other brokers for their log end offsets; empty on a standalone node
  */
 public record PartitionsFeature(
     World world,

@@ -19,7 +19,7 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Gives a node that follows the quorum a vote.
  *
- * <p>Versions 0 to 1. Version 1 allows an answer before the change is committed, but this handler
+ * <p>Versions 0 to 1. Version 1 allows a response before the change is committed, but this handler
  * always waits. The quorum ignores the addresses in the request, because it already knows the
  * node's address.
  */
@@ -65,7 +65,7 @@ final class AddRaftVoterHandler extends Handler<AddRaftVoterRequestData> {
           new Refusal(
               Errors.INVALID_REQUEST, "Add voter request didn't include the voter's endpoints"));
     }
-    // A lone node knows no controllers. Its quorum refuses with a better reason.
+    // A standalone node knows no controllers. Its quorum refuses with a better reason.
     Set<Integer> controllers = controller.image().controllers().keySet();
     if (!controllers.isEmpty() && !controllers.contains(request.voterId())) {
       return Optional.of(

@@ -20,7 +20,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers DescribeQuorum while no controller is active. The answer has an error, so that clients
+ * Serves DescribeQuorum while no controller is active. The response has an error, so that clients
  * ask again. It also has this node's own view of the quorum, for the operator. A voter that cannot
  * be reached has -1 for the time of its last fetch. Thread-safe.
  */
@@ -37,7 +37,7 @@ public final class LeaderlessQuorum {
   /**
    * This node's view of the quorum.
    *
-   * @param error the reason why the node has no better answer
+   * @param error the reason why the node has no better response
    * @param sentence that reason for a person
    * @param epoch the epoch of the quorum's last leader; -1 if the node belongs to no cluster yet
    */
@@ -103,7 +103,7 @@ public final class LeaderlessQuorum {
     return Network.isListening(world.network(), address, CONNECT_NANOS);
   }
 
-  /** The answer, once it is known which voters can be reached. */
+  /** The response, once it is known which voters can be reached. */
   CompletableFuture<ApiMessage> respond(Known known, short version) {
     return reachable(known).thenApply(found -> respond(known, found, version));
   }

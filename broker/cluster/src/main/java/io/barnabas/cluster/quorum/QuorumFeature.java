@@ -22,7 +22,7 @@ import org.apache.kafka.common.message.DescribeQuorumRequestData;
 /**
  * The cluster's members and feature levels: voters, registrations, heartbeats and upgrades.
  *
- * @param members answers the registrations and heartbeats of nodes; empty on a lone node
+ * @param members handles the registrations and heartbeats of nodes; empty on a standalone node
  */
 public record QuorumFeature(
     World world, NodeSettings settings, Controller controller, Optional<MembershipRequests> members)

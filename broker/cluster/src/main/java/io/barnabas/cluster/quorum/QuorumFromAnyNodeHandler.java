@@ -19,7 +19,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Asks the active controller to describe the quorum. Without an active controller, answers with
+ * Asks the active controller to describe the quorum. Without an active controller, responds with
  * this node's own view, so that an operator can ask any surviving node. Clients ask again then.
  *
  * <p>Versions 0 to 2, as {@link DescribeQuorumHandler}.

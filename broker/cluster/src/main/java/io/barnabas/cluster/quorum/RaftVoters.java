@@ -50,7 +50,7 @@ final class RaftVoters {
     return new UUID(id.getMostSignificantBits(), id.getLeastSignificantBits());
   }
 
-  /** Answers once the change is known. */
+  /** Responds once the change is known. */
   static void respond(
       Call call, CompletableFuture<Void> change, BiFunction<Errors, String, ApiMessage> response) {
     CompletableFuture<Void> _ =

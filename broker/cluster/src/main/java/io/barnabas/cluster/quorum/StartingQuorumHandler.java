@@ -17,7 +17,7 @@ public final class StartingQuorumHandler extends Handler<DescribeQuorumRequestDa
   private final Supplier<LeaderlessQuorum.Known> known;
 
   /**
-   * Answers from the node's view at the time of each request.
+   * Responds from the node's view at the time of each request.
    *
    * @param known must not wait
    */

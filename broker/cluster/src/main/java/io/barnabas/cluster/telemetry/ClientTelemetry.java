@@ -68,7 +68,7 @@ public final class ClientTelemetry {
       int subscriptionId, boolean isTerminating, boolean isPackingKnown, boolean isTooLarge) {}
 
   /**
-   * The outcome of a question.
+   * The outcome of a request.
    *
    * @param wanted counts if there is no error
    */
@@ -125,7 +125,7 @@ public final class ClientTelemetry {
     return added;
   }
 
-  /** Forgets the oldest clients if they are gone, or to make room for a new one. */
+  /** Forgets the oldest clients if they are gone, or to free space for a new one. */
   private void forget(long now) {
     int most = Math.min(MAX_INSTANCES, MAX_LISTED_NAMES / Math.max(1, subscriptions.names()));
     Iterator<ClientInstance> oldest = instances.values().iterator();

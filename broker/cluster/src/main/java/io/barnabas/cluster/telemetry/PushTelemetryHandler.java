@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Takes the metrics of a client, as far as a subscription asks for them.
  *
- * <p>Version 0. If the metrics unpack to more than {@code telemetry.max.bytes}, Kafka 4.4.0 answers
+ * <p>Version 0. If the metrics unpack to more than {@code telemetry.max.bytes}, Kafka 4.4.0 returns
  * INVALID_RECORD, after which a client never pushes again. Here the error is TELEMETRY_TOO_LARGE,
  * after which it goes on.
  */

@@ -20,7 +20,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Gives topics more partitions. Answers when the new partitions that this node leads can be
+ * Gives topics more partitions. Responds when the new partitions that this node leads can be
  * written.
  *
  * <p>Versions 0 to 3. Version 1 changed nothing on the wire; 2 has tagged fields; 3 changed nothing

@@ -21,7 +21,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** What the protocol has of the quorum's members, on a node that is alone. */
+/** What the protocol has of the quorum's members, on a standalone node. */
 class RaftVoterHandlersTest {
   private static final int DESCRIBE = 2;
   private static final int ADD = 1;

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Answers {@link ClientsQuery}. It serves no API of its own. */
+/** Serves {@link ClientsQuery}. It serves no API of its own. */
 public record ClientsFeature(
     Clock clock, int nodeId, Supplier<ClusterImage> images, ClientTable table) implements Feature {
   private static final int MAX_FAILURES_BYTES = 64 << 10;

@@ -25,7 +25,7 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /** The events that one query selects from a history, and that its caller may see. */
 record EventSelection(ClusterHistory history, EventsQuery query, Access access) {
-  /** Leaves room for the rest of the report. */
+  /** Leaves space for the rest of the report. */
   static final int MAX_EVENTS_BYTES = Query.MAX_REPORT_BYTES - 1_024;
 
   private static final String UNAVAILABLE =

@@ -135,7 +135,7 @@ public final class RegexSearch {
         return same.get().found();
       }
       if (waiting.size() == MAX_WAITING && isInLog) {
-        // The expression keeps its stored matches until a later heartbeat finds room.
+        // The expression keeps its stored matches until a later heartbeat finds capacity.
         return NOTHING;
       } else if (waiting.size() == MAX_WAITING) {
         return CompletableFuture.failedFuture(

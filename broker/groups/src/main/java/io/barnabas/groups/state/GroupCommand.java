@@ -25,7 +25,7 @@ import org.apache.kafka.common.message.SyncGroupRequestData;
  */
 public sealed interface GroupCommand {
   /**
-   * Joins a group; answered with a JoinGroupResponseData when all have joined.
+   * Joins a group; returns a JoinGroupResponseData when all have joined.
    *
    * @param needsKnownId whether a newcomer has to come back with the id that it is given
    * @param takesAssignmentAsItIs whether the client knows that a leader need not assign anew
@@ -42,7 +42,7 @@ public sealed interface GroupCommand {
       implements GroupCommand {}
 
   /**
-   * Joins a group of the consumer protocol, reports to it or leaves it; answered with a
+   * Joins a group of the consumer protocol, reports to it or leaves it; returns a
    * ConsumerGroupHeartbeatResponseData.
    *
    * @param version of the request
@@ -62,7 +62,7 @@ public sealed interface GroupCommand {
       implements GroupCommand {}
 
   /**
-   * Joins a streams group, reports to it or leaves it; answered with a {@link StreamsResult}.
+   * Joins a streams group, reports to it or leaves it; returns a {@link StreamsResult}.
    *
    * @param request has passed {@link StreamsChecks#check}
    * @param topology that of the request, if it has one
@@ -71,7 +71,7 @@ public sealed interface GroupCommand {
       StreamsGroupHeartbeatRequestData request, Optional<Topology> topology, Client client)
       implements GroupCommand {}
 
-  /** Stores the description of a streams group's topology; answered with an {@code ApiError}. */
+  /** Stores the description of a streams group's topology; returns an {@code ApiError}. */
   record UpdateTopologyDescription(
       String group, String memberId, int topologyEpoch, Bytes description)
       implements GroupCommand {}
@@ -82,17 +82,17 @@ public sealed interface GroupCommand {
     Optional<String> growingGroup();
   }
 
-  /** Brings or fetches assignments; answered with a SyncGroupResponseData. */
+  /** Brings or fetches assignments; returns a SyncGroupResponseData. */
   record Sync(SyncGroupRequestData request, ClusterImage image) implements GroupCommand {}
 
-  /** Says that a member lives; answered with a HeartbeatResponseData. */
+  /** Says that a member lives; returns a HeartbeatResponseData. */
   record Heartbeat(HeartbeatRequestData request) implements GroupCommand {}
 
-  /** Takes members out; answered with a LeaveGroupResponseData. */
+  /** Takes members out; returns a LeaveGroupResponseData. */
   record Leave(LeaveGroupRequestData request) implements GroupCommand {}
 
   /**
-   * Commits offsets; answered with an OffsetCommitResponseData.
+   * Commits offsets; returns an OffsetCommitResponseData.
    *
    * @param request with the names and the ids of topics, also if the client sent only one of them
    * @param version of the request; for a commit in a transaction, the version with the same errors
@@ -118,10 +118,10 @@ public sealed interface GroupCommand {
     }
   }
 
-  /** Forgets some offsets; answered with an OffsetDeleteResponseData. */
+  /** Forgets some offsets; returns an OffsetDeleteResponseData. */
   record DeleteOffsets(OffsetDeleteRequestData request, Client client) implements GroupCommand {}
 
-  /** Forgets a group; answered with the {@code Errors}. */
+  /** Forgets a group; returns the {@code Errors}. */
   record DeleteGroup(String group) implements GroupCommand {}
 
   /**

@@ -77,7 +77,7 @@ public final class GroupStep {
     return refusable(waiter, () -> respond(waiter, decide.get()), refusal);
   }
 
-  /** Ends the step with a change whose refusal is answered with the {@code Errors}. */
+  /** Ends the step with a change whose refusal returns the {@code Errors}. */
   public CoordinatorDecision<GroupsState, GroupTimer> change(long waiter, Runnable decide) {
     return refusable(waiter, decide, Errors::forException);
   }
@@ -214,14 +214,14 @@ public final class GroupStep {
     effects.add(new Effect.Response<>(waiter, response));
   }
 
-  /** Answers a member that joins, if it waits. */
+  /** Responds to a member that joins, if it waits. */
   public void refuseJoin(ClassicMember member, String memberId, Errors error) {
     if (member.awaitsJoin()) {
       respond(member.joinWaiter(), refusedJoin(memberId, error));
     }
   }
 
-  /** Answers a member that waits for its assignment, if it does. */
+  /** Responds to a member that waits for its assignment, if it does. */
   public void refuseSync(ClassicMember member, Errors error) {
     if (member.awaitsSync()) {
       respond(member.syncWaiter(), new SyncGroupResponseData().setErrorCode(error.code()));

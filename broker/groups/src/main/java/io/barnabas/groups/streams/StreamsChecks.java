@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks requests of streams groups. Each refusal is an exception with the client's code. */
 public final class StreamsChecks {
-  /** A topology's record must leave room in its batch. */
+  /** A topology's record must leave space in its batch. */
   static final int MAX_JOIN_BYTES = 400 * 1024;
 
-  /** Records and answers repeat these ids. Kafka Streams begins topic names with the group's. */
+  /** Records and responses repeat these ids. Kafka Streams begins topic names with the group's. */
   public static final int MAX_ID_CHARACTERS = 500;
 
   static final int MAX_TAGS = 100;

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 /** A member of a streams group: one thread of a Kafka Streams application. */
 record StreamsMember(String id, Metadata metadata, CurrentAssignment<Task> current)
     implements EpochMember<StreamsMember, Task> {
-  /** The address at which a process answers interactive queries. */
+  /** The address at which a process serves interactive queries. */
   record Endpoint(String host, int port) {}
 
   /**

@@ -161,7 +161,7 @@ public final class TaskAssignor {
     return !having(task).contains(share.member.process());
   }
 
-  /** Gives a task to the first of some members that has room; whether one has. */
+  /** Gives a task to the first of some members that has capacity; whether one has. */
   private boolean giveWithin(Room room, Task task, List<Share> candidates) {
     for (Share share : candidates) {
       if (room.take(share.tasks.size())) {
@@ -186,7 +186,7 @@ public final class TaskAssignor {
     return Objects.requireNonNull(byProcess.get(share.member.process()));
   }
 
-  /** Each member has room for an equal part of the tasks, and some have room for one more. */
+  /** Each member can take an equal part of the tasks, and some can take one more. */
   private static final class Room {
     private final int forEach;
     private int forOneMore;
@@ -196,7 +196,7 @@ public final class TaskAssignor {
       forOneMore = tasks % members;
     }
 
-    /** Takes room at a member that has so many tasks; whether there is some. */
+    /** Takes capacity at a member that has so many tasks; whether there is some. */
     boolean take(int has) {
       if (has == forEach && forOneMore > 0) {
         forOneMore--;

@@ -422,7 +422,7 @@ class ConsumerGroupTest {
     assertThat(driver.consumers(GROUP).members()).containsOnlyKeys("1", "3");
   }
 
-  /** Such a heartbeat does not show that an answer was heard, but it had what it has no more. */
+  /** Such a heartbeat does not show that a response was heard, but it had what it has no more. */
   @Test
   void whoAlwaysSaysAllAboutItselfCanGiveSomethingUp() {
     SimulatedConsumer first = consumer("1");

@@ -24,7 +24,7 @@ import java.util.TreeSet;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A group of the consumer protocol whose members come, go, die and are slow, whose answers are
+ * A group of the consumer protocol whose members come, go, die and are slow, whose responses are
  * lost, whose topics come, grow and go, and whose coordinator moves, by a seed. At every moment
  * each partition has one holder at most, and whoever is a member reads nothing that it does not
  * hold; commits never go back; and when all is quiet each partition has an owner.

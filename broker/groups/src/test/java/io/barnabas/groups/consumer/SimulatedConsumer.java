@@ -33,7 +33,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of the consumer protocol. Answers may be lost, and then it says all about itself; else
+ * A client of the consumer protocol. Responses may be lost, and then it says all about itself; else
  * it says what it has only after that has changed, as Kafka's do.
  */
 public final class SimulatedConsumer {
@@ -179,11 +179,10 @@ public final class SimulatedConsumer {
     return driver.responded(waiter, ConsumerGroupHeartbeatResponseData.class);
   }
 
-  /** Reports; the answer does not come if it is lost. */
+  /** Reports; the response does not come if it is lost. */
   public Errors heartbeat(ClusterImage image, boolean isLost) {
     if (saysAll) {
-      // While it is about to come to something, nobody could take that it has nothing for an
-      // answer; Kafka's coordinators do.
+      // While it is about to come to something, nobody could take that it has nothing for a response; Kafka's coordinators do.
       finishReconciling();
     }
     ConsumerGroupHeartbeatResponseData response = ask(request(), image);

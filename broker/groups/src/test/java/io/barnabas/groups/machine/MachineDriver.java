@@ -43,8 +43,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Runs the state machine by hand: with a clock that goes only when it is told to, timers, answers
- * and the records that were written. Every command must be answered exactly once, and what is
+ * Runs the state machine by hand: with a clock that goes only when it is told to, timers, responses
+ * and the records that were written. Every command must get exactly one response, and what is
  * replayed from the records must be the same as what was decided.
  */
 public final class MachineDriver {
@@ -125,7 +125,7 @@ public final class MachineDriver {
     return nowMs;
   }
 
-  /** Asks, and returns the number by which the answer is found. */
+  /** Asks, and returns the number by which the response is found. */
   public long ask(GroupCommand command) {
     long waiter = nextWaiter++;
     unanswered.add(waiter);
@@ -164,12 +164,12 @@ public final class MachineDriver {
     image = change.apply(image);
   }
 
-  /** The answer, if there is one yet. */
+  /** The response, if there is one yet. */
   public <A> Optional<A> respond(long waiter, Class<A> type) {
     return Optional.ofNullable(responses.get(waiter)).map(type::cast);
   }
 
-  /** The answer, which must be there. */
+  /** The response, which must be there. */
   public <A> A responded(long waiter, Class<A> type) {
     return respond(waiter, type).orElseThrow(() -> new AssertionError("no answer"));
   }
@@ -243,7 +243,7 @@ public final class MachineDriver {
     }
   }
 
-  /** Another node goes on from the records. The commands that waited get no answer. */
+  /** Another node goes on from the records. The commands that waited get no response. */
   public void failOver() {
     failOver(image);
   }

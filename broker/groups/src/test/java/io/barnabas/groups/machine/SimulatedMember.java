@@ -56,7 +56,7 @@ final class SimulatedMember {
     return owned;
   }
 
-  /** The coordinator is another one, and what was asked of the last one is not answered. */
+  /** The coordinator is another one, and what was asked of the last one gets no response. */
   void coordinatorMoved() {
     if (joining != NONE || syncing != NONE) {
       join();

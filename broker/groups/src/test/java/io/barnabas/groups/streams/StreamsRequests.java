@@ -65,7 +65,7 @@ final class StreamsRequests {
         .toList();
   }
 
-  /** The tasks in an answer; empty if it says nothing of them. */
+  /** The tasks in a response; empty if it says nothing of them. */
   static Optional<Set<Task>> tasks(StreamsGroupHeartbeatResponseData response) {
     if (response.activeTasks() == null) {
       return Optional.empty();

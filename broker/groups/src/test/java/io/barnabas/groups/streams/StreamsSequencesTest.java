@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Members of a streams group come, go, crash and miss answers, while topics grow and coordinators
+ * Members of a streams group come, go, crash and miss responses, while topics grow and coordinators
  * change. No active task runs twice, no process has a task twice, and in the end all tasks run.
  */
 @Tag("seeded")

@@ -16,7 +16,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Takes topics to another phase, all or none. Answers false, and changes nothing, if a topic, its
+ * Takes topics to another phase, all or none. Returns false, and changes nothing, if a topic, its
  * settings or one of its leader epochs has changed since the step was planned.
  *
  * @param seen the image on which it was planned

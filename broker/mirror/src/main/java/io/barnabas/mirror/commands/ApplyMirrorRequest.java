@@ -28,7 +28,7 @@ import org.apache.kafka.common.internals.Topic;
 /**
  * Decides an operator's request, or refuses it with an {@link InvalidRequestException}. The caller
  * has checked the source's settings and the regular expression. Each request is safe to repeat.
- * Answers whether anything changed.
+ * Returns whether anything changed.
  */
 public record ApplyMirrorRequest(MirrorRequest request) implements Command<Boolean> {
   public static final int MAX_MIRRORS = 16;

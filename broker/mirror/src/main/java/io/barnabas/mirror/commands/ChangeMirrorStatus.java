@@ -8,7 +8,7 @@ import io.barnabas.metadata.MirrorStatus;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** Changes a mirror's status, and answers with the new one. */
+/** Changes a mirror's status, and returns the new one. */
 public record ChangeMirrorStatus(String mirror, UnaryOperator<MirrorStatus> change)
     implements Command<MirrorStatus> {
   @Override

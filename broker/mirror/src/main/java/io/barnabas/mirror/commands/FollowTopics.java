@@ -32,7 +32,7 @@ import org.apache.kafka.common.errors.TopicExistsException;
 
 /**
  * Creates a mirror's topics, and lets their partitions, epochs and settings follow the source's.
- * Answers with a note for each topic that cannot follow.
+ * Returns a note for each topic that cannot follow.
  *
  * @param tiersNewTopics whether a new topic is tiered if its settings allow it
  * @param newIds for topics that cannot have the source's id

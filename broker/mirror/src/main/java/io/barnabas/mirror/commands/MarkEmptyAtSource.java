@@ -13,7 +13,7 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * Stores which partitions were seen empty at the source. Their logs here cannot tell a later leader
- * that the copy has begun. Answers whether anything changed.
+ * that the copy has begun. Returns whether anything changed.
  */
 public record MarkEmptyAtSource(Map<Uuid, Set<Integer>> partitions) implements Command<Boolean> {
   @Override

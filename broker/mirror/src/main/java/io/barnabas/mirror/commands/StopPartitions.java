@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 
-/** Stores the stops that leaders have found. Answers with those that are new. */
+/** Stores the stops that leaders have found. Returns the new ones. */
 public record StopPartitions(List<Found> stops) implements Command<List<StopPartitions.Found>> {
   /** A stop counts only in the leader epoch in which it was found. */
   public record Found(TopicIdPartition id, int leaderEpoch, MirrorStop stop) {}

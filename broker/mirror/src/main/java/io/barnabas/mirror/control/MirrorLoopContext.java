@@ -11,7 +11,7 @@ import java.util.function.Function;
 /**
  * What the mirrors' loops need of their node.
  *
- * @param led answers for this node what other nodes answer over the network
+ * @param led reports for this node what other nodes report over the network
  */
 public record MirrorLoopContext(
     World world,

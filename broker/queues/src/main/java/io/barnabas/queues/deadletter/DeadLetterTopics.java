@@ -33,7 +33,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Finds the partition for dead letters, and creates its topic if the cluster allows that. Brokers
- * write with their own rights, so only the prefix and the topic's opt-in keep a group's
+ * write with their own permissions, so only the prefix and the topic's opt-in keep a group's
  * administrator from writing to any topic. Thread-safe.
  */
 final class DeadLetterTopics {

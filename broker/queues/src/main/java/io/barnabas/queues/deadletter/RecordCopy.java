@@ -13,7 +13,7 @@ record RecordCopy(
     Optional<Omission> omission) {
   /** Why a dead letter lacks parts of its record. */
   enum Omission {
-    /** The dead letter topic or the broker's heap has no room for them. */
+    /** The dead letter topic or the broker's heap has no space for them. */
     TOO_LARGE,
     /** The batch has its checksum, but its records cannot be decoded. */
     UNREADABLE,

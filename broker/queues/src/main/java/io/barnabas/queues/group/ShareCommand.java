@@ -9,9 +9,9 @@ import java.util.SortedMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 
-/** The commands for share groups. All but a heartbeat are answered with the {@code Errors}. */
+/** The commands for share groups. All but a heartbeat return the {@code Errors}. */
 sealed interface ShareCommand extends GroupCommand.Extension {
-  /** Joins a group, stays in it or leaves it; answered with a ShareGroupHeartbeatResponseData. */
+  /** Joins a group, stays in it or leaves it; returns a ShareGroupHeartbeatResponseData. */
   record Heartbeat(ShareGroupHeartbeatRequestData request, Client client) implements ShareCommand {}
 
   /** Sets start offsets. */

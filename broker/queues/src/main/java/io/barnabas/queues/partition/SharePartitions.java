@@ -43,7 +43,7 @@ public final class SharePartitions implements AutoCloseable {
               .thenComparing(SharePartitionKey::topicId)
               .thenComparingInt(SharePartitionKey::partition));
 
-  /** When the heap last had no room for a group, by its truncated name. */
+  /** When the heap last had no space for a group, by its truncated name. */
   private final Map<String, Long> refusedNanos = new ConcurrentHashMap<>();
 
   /** Held to add a partition. One that ends removes itself without it. */

@@ -30,7 +30,7 @@ public final class ShareStateMachine
   /** The topic's max.message.bytes. Any snapshot fits into it. */
   public static final int MAX_MESSAGE_BYTES = 1_048_588;
 
-  /** Room for a leader's 10,000 unfinished records, and a finished range after each. */
+  /** Space for a leader's 10,000 unfinished records, and a finished range after each. */
   static final int MAX_RANGES = 25_000;
 
   /** The only timer. */

@@ -22,7 +22,7 @@ final class StateChanges {
     ranges.put(first, range.over(first, range.lastOffset()));
   }
 
-  /** Takes back drained changes. Newer ones stay in force. */
+  /** Takes back drained changes. Newer ones stay in effect. */
   void restore(List<StateRange> older) {
     List<StateRange> newer = drain(0);
     older.forEach(this::add);

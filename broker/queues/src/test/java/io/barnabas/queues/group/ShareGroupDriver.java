@@ -35,7 +35,7 @@ import java.util.Set;
 import org.pcollections.TreePSet;
 
 /**
- * Runs the group machine with share groups by hand. Every command must be answered at most once,
+ * Runs the group machine with share groups by hand. Every command must get at most one response,
  * and the records must replay to the state that was decided.
  */
 final class ShareGroupDriver {
@@ -114,7 +114,7 @@ final class ShareGroupDriver {
     return List.copyOf(logged);
   }
 
-  /** Returns the number by which the answer is found. */
+  /** Returns the number by which the response is found. */
   long ask(GroupCommand command) {
     long waiter = nextWaiter++;
     unanswered.add(waiter);
@@ -161,7 +161,7 @@ final class ShareGroupDriver {
     nowMs = endMs;
   }
 
-  /** Another node goes on from the records. The commands that waited get no answer. */
+  /** Another node goes on from the records. The commands that waited get no response. */
   void failOver() {
     unanswered.clear();
     timers.clear();

@@ -24,7 +24,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** The client with the handlers and the coordinator of a lone node. */
+/** The client with the handlers and the coordinator of a standalone node. */
 class ShareStateClientTest {
   private static final SharePartitionKey KEY = new SharePartitionKey("a:b", new Uuid(1, 2), 0);
   private static final Uuid STATE_TOPIC = new Uuid(3, 4);

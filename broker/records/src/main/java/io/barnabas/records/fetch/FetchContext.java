@@ -6,7 +6,7 @@ import org.apache.kafka.common.protocol.Errors;
 /** The partitions to fetch, after the request's session was looked up. */
 sealed interface FetchContext {
   /**
-   * All partitions are in the request, and all are answered.
+   * All partitions are in the request, and in the response.
    *
    * @param opensSession whether the client wants a session for its next request
    */

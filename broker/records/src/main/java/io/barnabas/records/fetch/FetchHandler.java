@@ -31,10 +31,10 @@ import org.apache.kafka.common.requests.FetchRequest;
  * <ul>
  *   <li>4: isolation level, last stable offset, aborted transactions
  *   <li>5: log start offset
- *   <li>6: KAFKA_STORAGE_ERROR may be answered
+ *   <li>6: KAFKA_STORAGE_ERROR may be returned
  *   <li>7: incremental fetch sessions (KIP-227)
  *   <li>9: the client may say which leader epoch it believes in, and is fenced
- *   <li>10: zstd batches may be answered
+ *   <li>10: zstd batches may be returned
  *   <li>11: the client's rack, and the replica that the client should read from
  *   <li>12: compact encoding; the epoch of the client's last record, and where the logs diverge
  *   <li>13: topic ids instead of names
@@ -47,13 +47,13 @@ import org.apache.kafka.common.requests.FetchRequest;
  *
  * Only followers read beyond the high watermark. Their fetch offsets tell the leader how far they
  * are. A follower must use a listener for nodes and send its broker's registered epoch. Any other
- * client that claims to be a follower gets Kafka's answer to an unknown replica. A consumer of
+ * client that claims to be a follower gets Kafka's response to an unknown replica. A consumer of
  * committed records reads up to the last stable offset, and gets a list of the aborted
  * transactions.
  *
- * <p>A consumer of version 11 or newer may read from any replica in sync; if it tells its rack, the
+ * <p>A consumer of version 11 or newer may read from any in-sync replica; if it tells its rack, the
  * leader sends it to one there (KIP-392), unless the node's settings say otherwise. A follower that
- * is not in sync, or has no leader, answers NOT_LEADER_OR_FOLLOWER. Kafka lets the consumer wait
+ * is not in the ISR, or has no leader, returns NOT_LEADER_OR_FOLLOWER. Kafka lets the consumer wait
  * there for records until its metadata expire.
  */
 public final class FetchHandler extends Handler<FetchRequestData> {
@@ -88,7 +88,7 @@ public final class FetchHandler extends Handler<FetchRequestData> {
     handle(request, call, Function.identity());
   }
 
-  /** Answers a throttled consumer at once, with offsets and errors only. Its session goes on. */
+  /** Responds to a throttled consumer at once, with offsets and errors only. Its session goes on. */
   void handleWithoutRecords(FetchRequestData request, Call call) {
     handle(request.setMaxWaitMs(0), call, FetchReader::withoutRecords);
   }

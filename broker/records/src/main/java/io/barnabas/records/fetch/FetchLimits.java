@@ -18,7 +18,7 @@ public record FetchLimits(
   /** A leader keeps so many sessions of one broker, which has at most so many fetchers. */
   public static final int MAX_SESSIONS_PER_FOLLOWER = 16;
 
-  /** From the settings. A lone node accepts no followers. */
+  /** From the settings. A standalone node accepts no followers. */
   public static FetchLimits of(NodeSettings settings, Set<String> listenersForNodes) {
     Set<String> forFollowers = settings.cluster().hasQuorum() ? listenersForNodes : Set.of();
     return new FetchLimits(

@@ -147,7 +147,7 @@ final class FetchReader {
 
   /**
    * As {@link FetchResult#isQuiet}. A partition is never quiet for a follower that is out of sync.
-   * That follower may have all records before it is allowed back in sync.
+   * That follower may have all records before it is allowed back in the ISR.
    */
   boolean isQuiet(FetchResult result, int place) {
     Replica replica = result.replica(place);

@@ -54,7 +54,7 @@ final class FetchResponseBuilder {
   }
 
   /**
-   * Answers with all partitions. Opens a session if the client wants one and there is room.
+   * Responds with all partitions. Opens a session if the client wants one and it fits.
    *
    * @param broker the follower's broker; empty for other clients
    */
@@ -80,7 +80,7 @@ final class FetchResponseBuilder {
     return any;
   }
 
-  /** Answers with those partitions of a session that have news. */
+  /** Responds with those partitions of a session that have news. */
   FetchResponseData incremental(FetchContext.Incremental context, FetchResult result) {
     FetchSession session = context.session();
     boolean current =

@@ -91,7 +91,7 @@ final class FetchSessions {
     return new FetchContext.Incremental(session, session.epoch());
   }
 
-  /** Opens a session if there is room. A follower's may replace earlier ones. */
+  /** Opens a session if it fits. A follower's may replace earlier ones. */
   Optional<FetchSession> open(
       List<FetchedPartition> fetched, boolean usesTopicIds, OptionalInt broker) {
     lock.lock();

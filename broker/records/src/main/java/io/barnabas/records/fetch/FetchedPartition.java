@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A partition that a client fetches, with its fetch offset. The requested values never change: a
  * session replaces the whole object when the client changes them. The session's lock guards the
- * values of the last answer.
+ * values of the last response.
  */
 final class FetchedPartition {
   /**
@@ -163,7 +163,7 @@ final class FetchedPartition {
             .formatted(known.view().logStartOffset(), known.view().logEndOffset());
   }
 
-  /** The order for a read, limited to the room that is left in the answer. */
+  /** The order for a read, limited to the space that is left in the response. */
   FetchSpec spec(int roomBytes, boolean atLeastOneBatch, ReadLimit upTo, boolean leaderOnly) {
     int most = Math.min(maxBytes, roomBytes);
     FetchSpec last = lastSpec;
@@ -236,7 +236,7 @@ final class FetchedPartition {
     return changed;
   }
 
-  /** The client was told of an error, so the next answer without one must be sent. */
+  /** The client was told of an error, so the next response without one must be sent. */
   void errorSent() {
     sentHighWatermark = NEVER_SENT;
   }

@@ -34,7 +34,7 @@ final class FollowerSessions {
     this.closer = closer;
   }
 
-  /** Whether a session of this size fits, if the broker's other sessions make room. */
+  /** Whether a session of this size fits, if the broker's other sessions are evicted. */
   boolean fits(int broker, long bytes) {
     return bytes <= maxBytes(broker);
   }
@@ -52,7 +52,7 @@ final class FollowerSessions {
     return sessions.stream().mapToLong(FetchSession::size).sum();
   }
 
-  /** Adds a new session with these partitions. Returns how many others it evicts for room. */
+  /** Adds a new session with these partitions. Returns how many others it evicts. */
   int add(int broker, FetchSession session, List<FetchedPartition> partitions) {
     List<FetchedPartition.Key> keys = partitions.stream().map(FetchedPartition::key).toList();
     for (FetchSession other : List.copyOf(of(broker))) {

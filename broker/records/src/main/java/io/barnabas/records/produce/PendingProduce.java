@@ -25,9 +25,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to one Produce request, while it waits for its appends. The handler's thread fills it
+ * The response to one Produce request, while it waits for its appends. The handler's thread fills it
  * in. The threads that acknowledge appends only set their outcomes. The last of them, or the clock,
- * sends the answer.
+ * sends the response.
  */
 final class PendingProduce {
   private static final int FIRST_WITH_LEADERS = 10;
@@ -74,7 +74,7 @@ final class PendingProduce {
     return partition;
   }
 
-  /** The answer has to wait until an append is acknowledged. */
+  /** The response has to wait until an append is acknowledged. */
   void await(Replica replica, PartitionProduceResponse partition, AppendTicket ticket) {
     waitsForFollowers |= acks == Acks.ALL && replica.inSyncReplicas().size() > 1;
     Awaited wait = new Awaited(replica.id().topic(), partition, ticket);
@@ -83,7 +83,7 @@ final class PendingProduce {
     ticket.whenAcknowledged(wait);
   }
 
-  /** Starts to force and to replicate all appends. */
+  /** Starts to fsync and to replicate all appends. */
   void makeSafe() {
     for (int i = 0; i < awaited.size(); i++) {
       awaited.get(i).ticket.makeSafe();
@@ -91,7 +91,7 @@ final class PendingProduce {
   }
 
   /**
-   * Sends the answer as soon as all appends are acknowledged. The handler must have filled it in.
+   * Sends the response as soon as all appends are acknowledged. The handler must have filled it in.
    */
   void start(Clock clock, int timeoutMs) {
     if (waitsForFollowers && call.activity().claimSample()) {
@@ -113,7 +113,7 @@ final class PendingProduce {
       if (failed == Errors.NONE) {
         call.respondNothing();
       } else {
-        // A producer with acks=0 reads no answers, so only this tells it.
+        // A producer with acks=0 reads no responses, so only this tells it.
         call.close("A produce request with acks=0 was refused with " + failed);
       }
       return;
@@ -176,7 +176,7 @@ final class PendingProduce {
     }
   }
 
-  /** One append that the answer waits for. Any thread may set its outcome. */
+  /** One append that the response waits for. Any thread may set its outcome. */
   private final class Awaited implements AppendListener {
     private final String topic;
     private final PartitionProduceResponse partition;

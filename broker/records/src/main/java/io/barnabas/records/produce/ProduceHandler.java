@@ -46,12 +46,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Produce, versions 3 to 13: appends record batches and answers when they are as safe as the
+ * Produce, versions 3 to 13: appends record batches and responds when they are as safe as the
  * producer asked.
  *
  * <ul>
  *   <li>3: record batches of version 2 only, exactly one per partition; transactional id
- *   <li>4: KAFKA_STORAGE_ERROR may be answered
+ *   <li>4: KAFKA_STORAGE_ERROR may be returned
  *   <li>5: the response has the log start offset
  *   <li>7: zstd may be used; older versions get UNSUPPORTED_COMPRESSION_TYPE
  *   <li>8: the response names the bad records of a batch
@@ -62,7 +62,7 @@ import org.slf4j.LoggerFactory;
  * </ul>
  *
  * acks=1 waits for the leader's disk, which Kafka does not, unless the topic's flush.messages says
- * otherwise. A partition that is named twice in a request is appended to and answered twice. Kafka
+ * otherwise. A partition that is named twice in a request is appended to and reported twice. Kafka
  * takes the last entry and silently drops the others.
  *
  * <p>A producer may learn of a new leader before that leader does. So a request to an in-sync
@@ -72,7 +72,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Before a batch begins a transaction in its partition, the transaction's coordinator confirms
  * that the partition is in it, or adds it from version 12 on (KIP-890). The connection is not read
- * meanwhile. While no coordinator answers, the error is NOT_ENOUGH_REPLICAS, and producers try
+ * meanwhile. While no coordinator responds, the error is NOT_ENOUGH_REPLICAS, and producers try
  * again.
  */
 public final class ProduceHandler extends Handler<ProduceRequestData> {

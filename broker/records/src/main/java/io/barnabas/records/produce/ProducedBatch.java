@@ -42,7 +42,7 @@ final class ProducedBatch {
   /**
    * Checks that there is exactly one batch, of version 2, and nothing this broker does not serve.
    *
-   * @throws org.apache.kafka.common.errors.ApiException with the code that Kafka answers
+   * @throws org.apache.kafka.common.errors.ApiException with the code that Kafka returns
    */
   static void check(ByteBuffer batches, short version, int firstWithZstd) {
     int at = batches.position();

@@ -31,7 +31,7 @@ final class WaitSample implements AppendListener {
     return isOver;
   }
 
-  /** Called when the write is answered. */
+  /** Called when the write gets its response. */
   void end(ClientActivity client) {
     isOver = true;
     long nanos = clock.nanoTime() - beganNanos;

@@ -38,7 +38,7 @@ final class PeerLogEnds implements LogEnds {
   private static final short VERSION = 11;
   private static final int TIMEOUT_MS = 5_000;
 
-  /** For answers that a page of metrics or a client waits for. */
+  /** For responses that a page of metrics or a client waits for. */
   private static final int SHORT_TIMEOUT_MS = 1_000;
 
   private final NodeIdentity self;

@@ -45,7 +45,7 @@ public final class PeerProposals implements IsrProposals {
   }
 
   /**
-   * Answers with refusals if the proposals were not sent. Fails otherwise, because the outcome is
+   * Returns refusals if the proposals were not sent. Fails otherwise, because the outcome is
    * unknown.
    */
   private static CompletableFuture<List<IsrResponse>> notCarriedOut(

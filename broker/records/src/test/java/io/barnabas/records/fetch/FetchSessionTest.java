@@ -89,7 +89,7 @@ class FetchSessionTest {
         });
   }
 
-  /** Whatever became of the first answer, it can neither delete the same nor get in sync else. */
+  /** Whatever became of the first response, it needs this to delete the same and join the ISR. */
   @Test
   void aFollowerHearsWhereTheLogBeginsUntilItsOwnDoes() {
     run(

@@ -37,7 +37,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What producers are answered. */
+/** The responses to producers. */
 class ProduceHandlerTest {
   private static final DelayRange QUICK = DelayRange.ofMicros(0, 10);
 
@@ -143,7 +143,7 @@ class ProduceHandlerTest {
         });
   }
 
-  /** The other one in sync is gone, and with it the quorum that could say that it is. */
+  /** The other ISR member is gone, and with it the quorum that could say that it is. */
   @Test
   void whatWasTimedOutIsNotKeptUntilItIsReplicated() {
     run(

@@ -96,7 +96,7 @@ class LeaderConnectionTest {
     }
   }
 
-  /** Answers with an empty message and very many further bytes, which the parser ignores. */
+  /** Responds with an empty message and very many further bytes, which the parser ignores. */
   private void respond(Connection connection, int replyMiB) throws IOException {
     ByteBuffer frame = request(connection);
     RequestHeader header = RequestHeader.parse(frame);

@@ -172,7 +172,7 @@ final class ReplicaNode {
     machine.threads().sleep(machine.randomness().nextInt(mostMs) * MILLISECOND);
   }
 
-  /** As over a network: a proposal or its answer may arrive late or never. */
+  /** As over a network: a proposal or its response may arrive late or never. */
   private CompletableFuture<List<IsrProposals.IsrResponse>> propose(
       long brokerEpoch, List<IsrProposals.IsrProposal> proposals) {
     CompletableFuture<List<IsrProposals.IsrResponse>> response = new CompletableFuture<>();

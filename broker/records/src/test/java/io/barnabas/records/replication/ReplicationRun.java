@@ -65,7 +65,7 @@ final class ReplicationRun {
     this.world = world;
   }
 
-  /** The result of a run: the acknowledged records, and the followers' answers with records. */
+  /** The result of a run: the acknowledged records, and the followers' responses with records. */
   record Outcome(int acknowledged, int readAtFollowers) {}
 
   Outcome run(int faults) {

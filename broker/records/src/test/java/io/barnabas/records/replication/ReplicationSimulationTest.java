@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A leader and its followers, with the real code from the request to the disk. They go through
- * crashes, loss of unforced bytes, cut networks and changes of the leader, in any order.
+ * crashes, loss of unflushed bytes, cut networks and changes of the leader, in any order.
  * Acknowledged records stay, and so do records that a consumer has read, from the leader or a
  * follower. All logs become equal. The records of a pipelined idempotent producer exist once and in
  * order. The high watermark never goes back within a leader epoch.
@@ -29,7 +29,7 @@ class ReplicationSimulationTest {
           .withDiskDelays(DelayRange.ofMicros(0, 200), DelayRange.ofMicros(100, 5_000))
           .withNetwork(DelayRange.ofMicros(50, 3_000), 1 << 16);
 
-  /** Slow forces leave enough time to lose records that a node has reported too early. */
+  /** Slow fsyncs leave enough time to lose records that a node has reported too early. */
   private static final SimulationOptions SLOW_FSYNCS =
       OPTIONS.withDiskDelays(DelayRange.ofMicros(0, 200), DelayRange.ofMicros(5_000, 60_000));
 

@@ -14,7 +14,7 @@ import javax.crypto.spec.SecretKeySpec;
 
 /**
  * The settings and the HMACs of delegation tokens, on a node with the secret key. A token's HMAC is
- * its password. It exists only in memory and in answers to clients. Thread-safe.
+ * its password. It exists only in memory and in responses to clients. Thread-safe.
  */
 public final class DelegationTokens {
   public static final int HMAC_BYTES = 64;

@@ -40,7 +40,7 @@ public final class TokenCredentials {
   /**
    * The token that a client names; empty if it is unknown or has ended.
    *
-   * @param login has the token's id as its name
+   * @param user has the token's id as its name
    */
   Optional<Delegation> find(ScramUser login) {
     String id = login.name();

@@ -18,7 +18,7 @@ import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Sets and removes the credentials of users that log in with SCRAM.
+ * Sets and removes the credentials of users that authenticate with SCRAM.
  *
  * <p>Version 0.
  */

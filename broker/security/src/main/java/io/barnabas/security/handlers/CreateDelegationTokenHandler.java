@@ -63,8 +63,8 @@ final class CreateDelegationTokenHandler
   }
 
   /**
-   * Kafka also takes owners of other types. But their tokens log in as the user of the same name,
-   * on which the client may have no right.
+   * Kafka also takes owners of other types. But their tokens authenticate as the user of the same name,
+   * on which the client may have no ACL.
    */
   private static boolean namesOnlyUsers(
       CreateDelegationTokenRequestData request, KafkaPrincipal owner) {
@@ -100,7 +100,7 @@ final class CreateDelegationTokenHandler
     return respond(request, call, error);
   }
 
-  /** An answer with the owner and the requester, and without a token. */
+  /** A response with the owner and the requester, and without a token. */
   private static CreateDelegationTokenResponseData respond(
       CreateDelegationTokenRequestData request, Call call, Errors error) {
     long time = time(error);

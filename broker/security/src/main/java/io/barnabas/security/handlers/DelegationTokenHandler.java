@@ -85,18 +85,18 @@ abstract class DelegationTokenHandler<Q extends ApiMessage> extends Handler<Q> {
         : CompletableFuture.failedFuture(Errors.NOT_CONTROLLER.exception());
   }
 
-  /** Answers a request that has passed {@link #check}. */
+  /** Responds to a request that has passed {@link #check}. */
   abstract void carryOut(Q request, Call call);
 
   abstract ApiMessage refusal(Q request, Call call, Errors error);
 
   /**
-   * Gives the audit's changes for an answer. Called before the request is carried out, because its
+   * Gives the audit's changes for a response. Called before the request is carried out, because its
    * token may be gone afterwards.
    */
   abstract Function<ApiMessage, List<Change>> changes(Q request, Client client);
 
-  /** The time in an answer with an error. Kafka's brokers give -1, and its controllers 0. */
+  /** The time in a response with an error. Kafka's brokers give -1, and its controllers 0. */
   static long time(Errors error) {
     return switch (error) {
       case DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,

@@ -85,7 +85,7 @@ final class DelegationTokenInterceptor<Q extends ApiMessage> extends Handler<Q> 
     return handler.namesNoToken(request) ? Errors.DELEGATION_TOKEN_NOT_FOUND : Errors.NONE;
   }
 
-  /** Whether a client has logged in, or has shown a certificate. */
+  /** Whether a client has authenticated, or has shown a certificate. */
   static boolean hasProvedIdentity(NodeSettings settings, Client client) {
     return switch (settings.securityProtocol(client.listenerName())) {
       case "PLAINTEXT" -> false;

@@ -42,7 +42,7 @@ final class ExpireDelegationTokenHandler
     return request.hmac().length != DelegationTokens.HMAC_BYTES;
   }
 
-  /** Whether the client says that it is the command line or the console. That gives no rights. */
+  /** Whether the client says that it is the command line or the console. That grants nothing. */
   static boolean isOperatorTool(Call call) {
     return call.clientId().equals(ExpireDelegationToken.OPERATOR_CLIENT_ID)
         || call.clientId().startsWith(Client.CONSOLE_ID_PREFIX);

@@ -97,7 +97,7 @@ public final class ListenerNetworks {
     return tls.isPresent() ? new TlsNetwork(world, TlsEngines.load(tls.get())) : world.network();
   }
 
-  /** The controller listener of a lone node, if it has one that can be protected as it asks. */
+  /** The controller listener of a standalone node, if it has one that can be protected as it asks. */
   Optional<StandaloneControllerListener> lone() {
     return lone;
   }

@@ -187,7 +187,7 @@ class DelegationTokenCommandsTest {
     assertRefused(old, create(ID, 1, 1), 0, Errors.UNSUPPORTED_VERSION);
   }
 
-  /** The metadata log may still have the token's facts. */
+  /** The metadata log may still have the token's records. */
   @Test
   void theReleaseIsNotLeftAfterATokenEvenIfThatIsGone() {
     ClusterImage without =

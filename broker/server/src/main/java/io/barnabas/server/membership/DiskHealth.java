@@ -58,8 +58,8 @@ public final class DiskHealth implements Supplier<Health> {
    * Regards the disks as healthy at first.
    *
    * @param failed the failed data directories
-   * @param full the data directories without room for more records
-   * @param busyNanos the time for which a disk has not answered
+   * @param full the data directories without free space for records
+   * @param busyNanos the time for which a disk has not responded
    * @param peerLatenciesNanos as {@link PeerDisks#latenciesNanos}
    * @param directories the number of data directories
    */
@@ -79,7 +79,7 @@ public final class DiskHealth implements Supplier<Health> {
     this.directories = directories;
   }
 
-  /** Whether a disk that has not answered for this long counts as hung. */
+  /** Whether a disk that has not responded for this long counts as hung. */
   public static boolean isHung(long busyNanos) {
     return busyNanos > HUNG_NANOS;
   }

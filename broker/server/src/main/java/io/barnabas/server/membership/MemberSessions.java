@@ -12,7 +12,7 @@ import io.barnabas.settings.ClusterSettings;
 import io.barnabas.world.World;
 
 /**
- * Watches the other nodes and answers their registrations, while this node is the active
+ * Watches the other nodes and handles their registrations, while this node is the active
  * controller.
  */
 public final class MemberSessions implements AutoCloseable {

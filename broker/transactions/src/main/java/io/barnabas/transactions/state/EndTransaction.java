@@ -65,7 +65,7 @@ final class EndTransaction {
     step.respond(held.waiter(), ProducerResult.of(ended.current()));
   }
 
-  /** Answers a request once more, or one after a time-out. */
+  /** Responds to a request once more, or one after a time-out. */
   private static void endAgain(
       TransactionStep step, End asked, Held held, Transaction transaction) {
     if (transaction.status() == TransactionStatus.EMPTY

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class MarkerQueues {
   private static final Logger LOG = LoggerFactory.getLogger(MarkerQueues.class);
 
-  /** The limit for one request, so that a broker can answer it in time. */
+  /** The limit for one request, so that a broker can respond in time. */
   private static final int MAX_MARKERS = 1_000;
 
   /** The way to other brokers and to this one. */
@@ -37,7 +37,7 @@ public final class MarkerQueues {
     /**
      * Has a broker write markers. Never waits.
      *
-     * @return the broker's answer, which must come or fail within a bounded time
+     * @return the broker's response, which must come or fail within a bounded time
      */
     CompletableFuture<WriteTxnMarkersResponseData> write(
         int broker, WriteTxnMarkersRequestData request);
@@ -83,7 +83,7 @@ public final class MarkerQueues {
   /**
    * Has a broker write a marker in some partitions.
    *
-   * @return the error of each partition that the broker has answered for. Never fails
+   * @return the error of each partition that the broker has reported on. Never fails
    */
   CompletableFuture<Map<TopicPartition, Errors>> write(int broker, WritableTxnMarker marker) {
     Waiting added = new Waiting(marker, new CompletableFuture<>());

@@ -20,7 +20,7 @@ import java.util.Optional;
  * @param producer the id and epoch of the open or last transaction, while it ends those of its
  *     markers
  * @param former the id and epoch that the client had before its present ones. A request with them
- *     repeats one whose answer was lost. Empty if the client must not go on with them
+ *     repeats one whose response was lost. Empty if the client must not go on with them
  * @param nextProducerId the client's next producer id, with epoch 0; {@link #NO_ID} if that stays
  * @param timeoutMs after which the coordinator aborts an open transaction
  * @param partitions of the open transaction; while it ends, those without a marker

@@ -12,7 +12,7 @@ public sealed interface TransactionCommand {
   String id();
 
   /**
-   * Gives a producer an id and an epoch, and aborts the open transaction. Answered with a {@link
+   * Gives a producer an id and an epoch, and aborts the open transaction. Returns a {@link
    * ProducerResult}.
    *
    * @param has the client's id and epoch if it goes on with them. Without them it fences all other
@@ -23,7 +23,7 @@ public sealed interface TransactionCommand {
       implements TransactionCommand {}
 
   /**
-   * Adds partitions to the transaction, which begins if none is open. Answered with a {@link
+   * Adds partitions to the transaction, which begins if none is open. Returns a {@link
    * PartitionsResult}.
    *
    * @param onlyVerifies whether it only asks which partitions were not added
@@ -41,7 +41,7 @@ public sealed interface TransactionCommand {
       implements TransactionCommand {}
 
   /**
-   * Ends the transaction. Answered with a {@link ProducerResult} once that is decided for good.
+   * Ends the transaction. Returns a {@link ProducerResult} once that is decided for good.
    *
    * @param version the client's {@code transaction.version}
    * @param newProducerId an unused producer id; empty as long as none was needed
@@ -51,7 +51,7 @@ public sealed interface TransactionCommand {
       implements TransactionCommand {}
 
   /**
-   * Says that partitions have their markers, or need none any more. Answered with the ending.
+   * Says that partitions have their markers, or need none any more. Returns the ending.
    *
    * @param done some of its partitions
    */

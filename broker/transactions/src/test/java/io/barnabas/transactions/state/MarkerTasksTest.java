@@ -34,7 +34,7 @@ class MarkerTasksTest {
   private static final Uuid TOPIC = new Uuid(1, 1);
   private static final int EPOCH = 4;
 
-  /** What a broker is asked, and its answer. */
+  /** What a broker is asked, and its response. */
   private record Asked(
       int broker,
       WriteTxnMarkersRequestData request,

@@ -20,8 +20,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Runs the state machine by hand: with a clock that goes only when it is told to, timers, answers
- * and the records that were written. Every command must be answered exactly once.
+ * Runs the state machine by hand: with a clock that goes only when it is told to, timers, responses
+ * and the records that were written. Every command must get exactly one response.
  */
 final class TransactionDriver {
   static final TransactionLimits LIMITS = new TransactionLimits(900_000, 1_000_000, 100_000);
@@ -79,7 +79,7 @@ final class TransactionDriver {
     state = machine.replay(state, record);
   }
 
-  /** Begins to ask, and returns the number by which the answer is found. */
+  /** Begins to ask, and returns the number by which the response is found. */
   long begin(TransactionCommand command) {
     long waiter = nextWaiter++;
     unanswered.add(waiter);
@@ -87,7 +87,7 @@ final class TransactionDriver {
     return waiter;
   }
 
-  /** The answer, if there is one yet. */
+  /** The response, if there is one yet. */
   <A> Optional<A> respond(long waiter, Class<A> type) {
     return Optional.ofNullable(responses.get(waiter)).map(type::cast);
   }
@@ -197,7 +197,7 @@ final class TransactionDriver {
     }
   }
 
-  /** Another node goes on from the records. The commands that waited get no answer. */
+  /** Another node goes on from the records. The commands that waited get no response. */
   void failOver() {
     TransactionsState replayed = machine.initial();
     for (CoordinatorRecord record : log) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Random requests of several clients with one transactional id, of which some answers are lost,
+ * Random requests of several clients with one transactional id, of which some responds are lost,
  * with time-outs and new coordinators in between, where the epochs of a producer are nearly used
  * up.
  */
@@ -34,7 +34,7 @@ class TransactionSequencesTest {
     private Producer producer;
     private boolean isFenced;
 
-    /** An end whose answer was lost, which it repeats. */
+    /** An end whose response was lost, which it repeats. */
     private Optional<Boolean> lost = Optional.empty();
 
     Client(int version, Producer producer) {

@@ -15,7 +15,7 @@ import java.util.Map;
  * again. Each resource is decided separately. The changes of one resource are made all or none.
  *
  * @param changes every operation of them sets a value
- * @param validateOnly whether to answer only, and change nothing
+ * @param validateOnly whether to only validate
  * @param topicDefaults values of topics' settings where a topic has none
  * @param brokerSettings the settings that can be changed while brokers run
  */

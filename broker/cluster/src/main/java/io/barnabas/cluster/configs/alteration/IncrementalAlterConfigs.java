@@ -16,7 +16,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Changes settings of topics, brokers, groups and subscriptions to clients' metrics. Each resource
  * is decided separately. The changes of one resource are made all or none.
  *
- * @param validateOnly whether to answer only, and change nothing
+ * @param validateOnly whether to only validate
  * @param topicDefaults values of topics' settings where a topic has none, for appending to them
  * @param brokerSettings the settings that can be changed while brokers run
  */
