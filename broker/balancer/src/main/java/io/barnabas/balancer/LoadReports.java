@@ -72,9 +72,9 @@ final class LoadReports implements AutoCloseable {
     }
     Map<Integer, List<BrokerLoads.Directory>> responses = new HashMap<>();
     asked.forEach(
-        (id, answer) ->
+        (id, future) ->
             signal
-                .await(answer, WAIT_NANOS)
+                .await(future, WAIT_NANOS)
                 .map(DescribeLogDirsResponseData.class::cast)
                 .filter(response -> isGranted(id, response))
                 .ifPresent(response -> responses.put(id, directories(response))));
@@ -93,7 +93,7 @@ final class LoadReports implements AutoCloseable {
                     brokers.send(id, ApiKeys.DESCRIBE_CLUSTER, QUERY_VERSION, request, TIMEOUT_MS))
             .toList();
     return asked.stream()
-        .flatMap(answer -> signal.await(answer, WAIT_NANOS).stream())
+        .flatMap(future -> signal.await(future, WAIT_NANOS).stream())
         .flatMap(
             reply -> OperationFields.response((DescribeClusterResponseData) reply, query).stream())
         .flatMap(report -> report.partitions().stream())

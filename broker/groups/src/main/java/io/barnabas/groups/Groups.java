@@ -18,7 +18,7 @@ public record Groups(Coordinator<GroupsState, GroupCommand> coordinator) {
   /**
    * Submits a command to this node's coordinator of a group, and responds with the outcome.
    *
-   * @param operation the client needs this operation on the group
+   * @param operation the ACLs must allow it on the group
    * @param refusal the response if there is no outcome
    */
   <A extends ApiMessage> void decide(

@@ -120,10 +120,10 @@ final class OffsetCommits {
   /** Joins two responses about different partitions, perhaps of the same topics. */
   static OffsetCommitResponseData with(
       OffsetCommitResponseData response, OffsetCommitResponseData unknown) {
-    Map<TopicKey, OffsetCommitResponseTopic> responded = new HashMap<>();
-    response.topics().forEach(topic -> responded.putIfAbsent(TopicKey.of(topic), topic));
+    Map<TopicKey, OffsetCommitResponseTopic> byTopic = new HashMap<>();
+    response.topics().forEach(topic -> byTopic.putIfAbsent(TopicKey.of(topic), topic));
     for (OffsetCommitResponseTopic refused : unknown.topics()) {
-      OffsetCommitResponseTopic same = responded.putIfAbsent(TopicKey.of(refused), refused);
+      OffsetCommitResponseTopic same = byTopic.putIfAbsent(TopicKey.of(refused), refused);
       if (same == null) {
         response.topics().add(refused);
       } else {
@@ -148,9 +148,9 @@ final class OffsetCommits {
             : error;
     OffsetCommitResponseData response = new OffsetCommitResponseData();
     for (OffsetCommitRequestTopic topic : request.topics()) {
-      OffsetCommitResponseTopic responded = responseFor(topic);
-      topic.partitions().forEach(each -> responded.partitions().add(responseFor(each, told)));
-      response.topics().add(responded);
+      OffsetCommitResponseTopic topicResponse = responseFor(topic);
+      topic.partitions().forEach(each -> topicResponse.partitions().add(responseFor(each, told)));
+      response.topics().add(topicResponse);
     }
     return response;
   }

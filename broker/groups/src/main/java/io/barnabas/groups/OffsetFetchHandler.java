@@ -121,7 +121,7 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
       OffsetFetchRequestGroup group, Call call, boolean requireStable) {
     String id = group.groupId();
     if (!requireStable) {
-      return groups.read(id, state -> respond(state, group, call, Set.of()));
+      return groups.read(id, state -> toResponse(state, group, call, Set.of()));
     }
     Set<TopicPartition> newest =
         groups.coordinator().readNewest(id, state -> GroupReads.unstable(state, id));
@@ -130,11 +130,11 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
         state -> {
           Set<TopicPartition> unstable = new HashSet<>(GroupReads.unstable(state, id));
           unstable.addAll(newest);
-          return respond(state, group, call, unstable);
+          return toResponse(state, group, call, unstable);
         });
   }
 
-  private OffsetFetchResponseGroup respond(
+  private OffsetFetchResponseGroup toResponse(
       GroupsState state, OffsetFetchRequestGroup group, Call call, Set<TopicPartition> unstable) {
     Errors refusal =
         GroupReads.mayFetch(
@@ -189,11 +189,11 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
     OffsetFetchResponseGroup response = new OffsetFetchResponseGroup().setGroupId(group.groupId());
     for (OffsetFetchRequestTopics asked : group.topics()) {
       Optional<TopicImage> topic = topics.find(asked.name(), asked.topicId());
-      OffsetFetchResponseTopics responded =
+      OffsetFetchResponseTopics topicResponse =
           new OffsetFetchResponseTopics().setName(asked.name()).setTopicId(asked.topicId());
       Errors refusal = refusal(topic, asked, topics, access);
       for (int number : asked.partitionIndexes()) {
-        responded
+        topicResponse
             .partitions()
             .add(
                 refusal != Errors.NONE
@@ -203,7 +203,7 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
                         .map(committed::at)
                         .orElseGet(() -> none(number)));
       }
-      response.topics().add(responded);
+      response.topics().add(topicResponse);
     }
     return response;
   }
@@ -228,14 +228,14 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
     GroupReads.offsets(committed.state(), committed.group(), topics.image())
         .forEach(
             (topic, offsets) -> {
-              OffsetFetchResponseTopics responded =
+              OffsetFetchResponseTopics topicResponse =
                   new OffsetFetchResponseTopics().setName(topic.name()).setTopicId(topic.id());
               for (int number : offsets.keySet()) {
                 TopicIdPartition id = new TopicIdPartition(topic.id(), number, topic.name());
-                responded.partitions().add(committed.at(id));
+                topicResponse.partitions().add(committed.at(id));
               }
               if (AccessChecks.showsTopic(access, topic.name())) {
-                byName.put(topic.name(), responded);
+                byName.put(topic.name(), topicResponse);
               }
             });
     return new OffsetFetchResponseGroup()

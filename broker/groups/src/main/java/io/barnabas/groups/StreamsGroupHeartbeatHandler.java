@@ -65,7 +65,7 @@ final class StreamsGroupHeartbeatHandler extends Handler<StreamsGroupHeartbeatRe
         groups
             .coordinator()
             .<StreamsResult>submit(request.groupId(), command, call.client().user())
-            .thenApply(answer -> topics.create(request.groupId(), answer, call)),
+            .thenApply(result -> topics.create(request.groupId(), result, call)),
         response -> response.setTopologyDescriptionRequired(asks && runsTopology(response)),
         error -> StreamsResult.refusal(error, error.message()).response());
   }

@@ -128,7 +128,7 @@ final class TxnOffsetCommitHandler extends Handler<TxnOffsetCommitRequestData> {
             call.version() >= FIRST_THAT_ADDS,
             call.version() >= FIRST_WITH_ABORTABLE,
             Errors.COORDINATOR_LOAD_IN_PROGRESS);
-    VerificationRequest question =
+    VerificationRequest verification =
         new VerificationRequest(
             request.transactionalId(),
             request.producerId(),
@@ -137,7 +137,7 @@ final class TxnOffsetCommitHandler extends Handler<TxnOffsetCommitRequestData> {
             told.adds());
     CompletableFuture<Map<TopicPartition, Errors>> _ =
         verifier
-            .verify(question)
+            .verify(verification)
             .whenComplete(
                 (errors, defect) -> {
                   Errors error =
@@ -159,11 +159,11 @@ final class TxnOffsetCommitHandler extends Handler<TxnOffsetCommitRequestData> {
         plain(request),
         call.version() >= FIRST_WITH_TOPIC_IDS ? OffsetCommits.FIRST_WITH_TOPIC_IDS : OLD_ERRORS,
         Optional.of(new OpenTransaction(producer, Optional.of(guard))),
-        TxnOffsetCommitHandler::respond);
+        TxnOffsetCommitHandler::toResponse);
   }
 
   private static void refuse(Call call, TxnOffsetCommitRequestData request, Errors error) {
-    call.respond(respond(OffsetCommits.refusal(plain(request), error)));
+    call.respond(toResponse(OffsetCommits.refusal(plain(request), error)));
   }
 
   /** The same offsets as a commit without a transaction. */
@@ -193,7 +193,7 @@ final class TxnOffsetCommitHandler extends Handler<TxnOffsetCommitRequestData> {
     return plain;
   }
 
-  private static TxnOffsetCommitResponseData respond(OffsetCommitResponseData plain) {
+  private static TxnOffsetCommitResponseData toResponse(OffsetCommitResponseData plain) {
     TxnOffsetCommitResponseData response = new TxnOffsetCommitResponseData();
     plain
         .topics()

@@ -78,7 +78,7 @@ class GroupMemoryTest {
   }
 
   @Test
-  void newGroupsWaitUntilThereIsRoom() {
+  void newGroupsWaitForFreeMemory() {
     run(node -> coordinate(node, MAX_BYTES, GroupMemoryTest::fillWithMembers));
   }
 
@@ -122,7 +122,7 @@ class GroupMemoryTest {
   }
 
   @Test
-  void oneGroupLeavesRoomForKnownAndNewOnes() {
+  void oneGroupLeavesMemoryForKnownAndNewOnes() {
     run(node -> coordinate(node, MAX_BYTES, GroupMemoryTest::fillWithOneGroup));
   }
 

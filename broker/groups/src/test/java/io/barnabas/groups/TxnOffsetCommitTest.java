@@ -153,10 +153,10 @@ class TxnOffsetCommitTest {
     "NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS",
     "COORDINATOR_NOT_AVAILABLE, COORDINATOR_LOAD_IN_PROGRESS"
   })
-  void offsetsOutsideOfTheTransactionAreRefused(Errors responded, Errors told) {
+  void offsetsOutsideOfTheTransactionAreRefused(Errors returned, Errors told) {
     run(
         (node, groups) -> {
-          node.coordinator.decides = _ -> responded;
+          node.coordinator.decides = _ -> returned;
           assertThat(commit(node, groups, 5, 5, 10)).isEqualTo(told);
           assertThat(isUnstable(groups)).isFalse();
         });

@@ -69,14 +69,14 @@ final class DeleteRecordsHandler extends Handler<DeleteRecordsRequestData> {
             (topic, partitions) -> {
               boolean mayDelete =
                   call.access().allows(AclOperation.DELETE, ResourceType.TOPIC, topic);
-              DeleteRecordsTopicResult responded = new DeleteRecordsTopicResult().setName(topic);
-              response.topics().add(responded);
+              DeleteRecordsTopicResult topicResult = new DeleteRecordsTopicResult().setName(topic);
+              response.topics().add(topicResult);
               for (DeleteRecordsPartition partition : partitions.values()) {
                 DeleteRecordsPartitionResult result =
                     new DeleteRecordsPartitionResult()
                         .setPartitionIndex(partition.partitionIndex())
                         .setLowWatermark(UNKNOWN);
-                responded.partitions().add(result);
+                topicResult.partitions().add(result);
                 if (mayDelete) {
                   delete(lookup, topic, partition, result, countdown).ifPresent(deleting::add);
                 } else {

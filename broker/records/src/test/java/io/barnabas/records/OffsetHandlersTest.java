@@ -65,7 +65,7 @@ class OffsetHandlersTest {
     return call.await(ListOffsetsResponseData.class).topics().getFirst().partitions();
   }
 
-  private static List<Errors> answersToReplica(DataNode node, int replicaId) {
+  private static List<Errors> errorsForReplica(DataNode node, int replicaId) {
     FakeCall list = new FakeCall(11);
     ListOffsetsTopic topic = new ListOffsetsTopic().setName("t");
     topic.partitions().add(asked(0, -1));
@@ -104,10 +104,10 @@ class OffsetHandlersTest {
         node -> {
           node.topic("t", 1, Map.of());
           for (int consumer : new int[] {-1, -2}) {
-            assertThat(answersToReplica(node, consumer)).containsOnly(Errors.NONE);
+            assertThat(errorsForReplica(node, consumer)).containsOnly(Errors.NONE);
           }
           for (int broker : new int[] {0, 1, 2, 7, -3, Integer.MIN_VALUE}) {
-            assertThat(answersToReplica(node, broker)).containsOnly(Errors.INVALID_REQUEST);
+            assertThat(errorsForReplica(node, broker)).containsOnly(Errors.INVALID_REQUEST);
           }
         });
   }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * While a topic is created or deleted, a node may have its replica while the image lacks the
- * topic's id. ACLs name topics, and must not be skipped then.
+ * topic's id. ACLs match names, and must not be skipped then.
  */
 class RightsByIdTest {
   private static final Access NO_RIGHTS = (_, _, _) -> false;
@@ -43,7 +43,7 @@ class RightsByIdTest {
   }
 
   @Test
-  void nothingIsWrittenWithoutTheRight() {
+  void nothingIsWrittenWithoutAnAcl() {
     withNamelessTopic(
         (node, topic) -> {
           FakeCall call = new FakeCall(DataNode.PRODUCE, "test", NO_RIGHTS);
@@ -55,7 +55,7 @@ class RightsByIdTest {
   }
 
   @Test
-  void nothingIsReadWithoutTheRight() {
+  void nothingIsReadWithoutAnAcl() {
     withNamelessTopic(
         (node, topic) -> {
           FakeCall call = new FakeCall(DataNode.FETCH, "test", NO_RIGHTS);

@@ -65,7 +65,7 @@ class SecurityGapsTest {
   }
 
   @Test
-  void aListenerWithoutLoginIsOpenIfNodesNeedNoLoginEither() throws SettingsException {
+  void aListenerWithoutAuthenticationIsOpenIfNodesNeedNoneEither() throws SettingsException {
     String[] open = {
       "super.users",
       "User:ANONYMOUS",

@@ -77,7 +77,7 @@ final class MissingVoters implements AutoCloseable {
   private void tell() {
     List<String> missing =
         others.entrySet().stream()
-            .filter(other -> !answers(other.getValue()))
+            .filter(other -> !isReachable(other.getValue()))
             .map(Map.Entry::getKey)
             .toList();
     if (!leaderless) {
@@ -92,7 +92,7 @@ final class MissingVoters implements AutoCloseable {
     }
   }
 
-  private boolean answers(InetSocketAddress address) {
+  private boolean isReachable(InetSocketAddress address) {
     return Network.isListening(world.network(), address, CONNECT_NANOS);
   }
 

@@ -37,7 +37,7 @@ import org.apache.kafka.common.Uuid;
  */
 final class Quorums implements QuorumFactory {
   /** Cannot be a partition's folder, because the names of those end with a number. */
-  private static final String ALONE_FOLDER = "quorum";
+  private static final String STANDALONE_FOLDER = "quorum";
 
   private static final String FOLDER = "raft";
 
@@ -61,18 +61,18 @@ final class Quorums implements QuorumFactory {
   public Opened open(World world, NodeSettings settings, DirectoryIdentity identity)
       throws IOException, StartupException {
     Path path = settings.metadataLogDir();
-    Path alone = path.resolve(ALONE_FOLDER);
+    Path standalone = path.resolve(STANDALONE_FOLDER);
     Path raft = path.resolve(FOLDER);
-    boolean wasAlone = world.disk().exists(alone) && !RatisQuorum.isKnownIn(raft);
+    boolean wasStandalone = world.disk().exists(standalone) && !RatisQuorum.isKnownIn(raft);
     if (!settings.cluster().hasQuorum()) {
-      if (world.disk().exists(raft) && !wasAlone) {
+      if (world.disk().exists(raft) && !wasStandalone) {
         throw new StartupException(
             "The data in %s is of a cluster of several nodes: set controller.quorum.voters."
                 .formatted(path));
       }
-      return alone(world, settings, identity);
+      return standalone(world, settings, identity);
     }
-    if (wasAlone) {
+    if (wasStandalone) {
       refuseIfRestored(world, path);
       refuseIfStrays(world, settings);
     } else if (identity.clusterId().isPresent() && !RatisQuorum.isKnownIn(raft)) {
@@ -81,8 +81,8 @@ final class Quorums implements QuorumFactory {
     return several(
         world,
         options(world, settings, identity)
-            .with(heritage(world, settings, identity, wasAlone, Set.of())),
-        alone);
+            .with(existingData(world, settings, identity, wasStandalone, Set.of())),
+        standalone);
   }
 
   @Override
@@ -92,11 +92,11 @@ final class Quorums implements QuorumFactory {
     DirectoryIdentity expected =
         new DirectoryIdentity(
             Optional.of(orphans.clusterId()), identity.nodeId(), identity.directoryId());
-    ExistingData heritage = heritage(world, settings, expected, false, Set.of());
+    ExistingData existingData = existingData(world, settings, expected, false, Set.of());
     return several(
         world,
-        options(world, settings, expected).with(heritage.withOrphansIn(orphans.directory())),
-        settings.metadataLogDir().resolve(ALONE_FOLDER));
+        options(world, settings, expected).with(existingData.withOrphansIn(orphans.directory())),
+        settings.metadataLogDir().resolve(STANDALONE_FOLDER));
   }
 
   /** Only a standalone start skips the epochs and ids that were given out after the backup. */
@@ -136,25 +136,25 @@ final class Quorums implements QuorumFactory {
    *
    * @param givenUp the nodes that a re-bootstrap leaves out
    */
-  private static ExistingData heritage(
+  private static ExistingData existingData(
       World world,
       NodeSettings settings,
       DirectoryIdentity identity,
-      boolean wasAlone,
+      boolean wasStandalone,
       Set<Integer> givenUp)
       throws IOException {
     Path path = settings.metadataLogDir();
-    Optional<InitialState> alone =
-        wasAlone
+    Optional<InitialState> standalone =
+        wasStandalone
             ? Optional.of(
                 StoredMetadata.ofNodeAlone(
                     world,
                     identity.clusterId().orElseThrow(),
-                    SingleNodeQuorum.stored(world, path.resolve(ALONE_FOLDER))))
+                    SingleNodeQuorum.stored(world, path.resolve(STANDALONE_FOLDER))))
             : Optional.empty();
     boolean restored = takeMark(world, path);
     return new ExistingData(
-        alone,
+        standalone,
         stored ->
             StoredMetadata.perhapsIncomplete(
                 world, identity.clusterId().orElseThrow(), stored, givenUp, restored));
@@ -197,12 +197,12 @@ final class Quorums implements QuorumFactory {
   private Opened several(World world, RatisOptions options, Path former)
       throws IOException, StartupException {
     RatisQuorum quorum = RatisQuorum.open(world, options);
-    boolean founded = false;
+    boolean bootstrapped = false;
     try {
       port.orElseThrow().follow(quorum, options);
       UUID id = quorum.founded().join();
       RatisQuorum.setAside(former, options.directory());
-      founded = true;
+      bootstrapped = true;
       return new Opened(
           quorum, new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits()).toString());
     } catch (CompletionException e) {
@@ -211,7 +211,7 @@ final class Quorums implements QuorumFactory {
       }
       throw e;
     } finally {
-      if (!founded) {
+      if (!bootstrapped) {
         quorum.close();
       }
     }
@@ -227,7 +227,7 @@ final class Quorums implements QuorumFactory {
       throws IOException, StartupException {
     return new Quorums()
         .options(world, settings, identity)
-        .with(heritage(world, settings, identity, false, others));
+        .with(existingData(world, settings, identity, false, others));
   }
 
   private RatisOptions options(World world, NodeSettings settings, DirectoryIdentity identity)
@@ -294,12 +294,12 @@ final class Quorums implements QuorumFactory {
     return new UUID(id.getMostSignificantBits(), id.getLeastSignificantBits());
   }
 
-  private static Opened alone(World world, NodeSettings settings, DirectoryIdentity identity)
+  private static Opened standalone(World world, NodeSettings settings, DirectoryIdentity identity)
       throws IOException {
     ListenerAddress told = settings.advertisedListeners().getFirst();
     QuorumMember self =
         new QuorumMember(settings.nodeId(), uuid(identity.directoryId()), told.host(), told.port());
-    Path folder = settings.metadataLogDir().resolve(ALONE_FOLDER);
+    Path folder = settings.metadataLogDir().resolve(STANDALONE_FOLDER);
     return new Opened(
         SingleNodeQuorum.open(world, self, folder, SingleNodeOptions.defaults()),
         identity.clusterId().orElseThrow());

@@ -149,9 +149,9 @@ public final class StrayRecovery implements AutoCloseable {
         return Optional.of(StoredMetadata.read(world, node.clusterId().get(), stored.get()));
       }
     }
-    boolean isAlone = metadataOfOne().isPresent();
+    boolean isStandalone = metadataOfOne().isPresent();
     for (Path directory : directories) {
-      if (!isAlone
+      if (!isStandalone
           && (disk.exists(directory.resolve(METADATA_OF_SEVERAL))
               || new StrayFolders(disk, directory).isOfCluster())) {
         throw new StartupException(

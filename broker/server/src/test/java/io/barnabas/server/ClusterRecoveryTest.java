@@ -91,7 +91,7 @@ class ClusterRecoveryTest {
   }
 
   @Test
-  void aStoppedNodeWithMetadataFoundsTheClusterAnew() throws Exception {
+  void aStoppedNodeWithMetadataRebootstrapsTheCluster() throws Exception {
     int port = FreePorts.one();
     String self = "1@127.0.0.1:" + port;
     NodeSettings alone = settings(1, port, self);

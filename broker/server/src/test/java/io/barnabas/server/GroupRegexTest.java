@@ -114,14 +114,14 @@ class GroupRegexTest {
           awaitCoordinator(world, client);
           ConsumerGroupHeartbeatRequestData leave = heartbeat().setMemberEpoch(-1);
           client.send(ApiKeys.CONSUMER_GROUP_HEARTBEAT, 1, join("b-.*"), leave);
-          assertThat(responded(client)).isEqualTo(Errors.NONE);
-          assertThat(responded(client)).isEqualTo(Errors.NONE);
+          assertThat(errorOf(client)).isEqualTo(Errors.NONE);
+          assertThat(errorOf(client)).isEqualTo(Errors.NONE);
           client.send(ApiKeys.CONSUMER_GROUP_HEARTBEAT, 1, leave);
-          assertThat(responded(client)).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+          assertThat(errorOf(client)).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
         });
   }
 
-  private static Errors responded(TestClient client) throws IOException {
+  private static Errors errorOf(TestClient client) throws IOException {
     return Errors.forCode(
         client
             .receive(ApiKeys.CONSUMER_GROUP_HEARTBEAT, 1, ConsumerGroupHeartbeatResponseData.class)
@@ -144,7 +144,7 @@ class GroupRegexTest {
         FindCoordinatorResponseData.class);
     for (int i = 0; i < PAUSES; i++) {
       client.send(ApiKeys.CONSUMER_GROUP_HEARTBEAT, 1, heartbeat().setMemberEpoch(1));
-      if (responded(client) == Errors.GROUP_ID_NOT_FOUND) {
+      if (errorOf(client) == Errors.GROUP_ID_NOT_FOUND) {
         return;
       }
       world.threads().sleep(PAUSE_NANOS);

@@ -58,7 +58,7 @@ class MemberDirectoriesTest {
     return start(settings);
   }
 
-  private Node startAlone(int node, String metadata, String data) throws Exception {
+  private Node startStandalone(int node, String metadata, String data) throws Exception {
     Map<String, String> settings = new HashMap<>(directories(node, metadata, data));
     settings.put("listeners", "PLAINTEXT://127.0.0.1:" + FreePorts.one());
     return start(settings);
@@ -83,7 +83,7 @@ class MemberDirectoriesTest {
   private Uuid write(Node node, String topic) throws IOException {
     try (TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
       Uuid id = Requests.createTopicOn(client, topic, List.of(node.nodeId()));
-      // Another node may have answered, before this one has opened the replica.
+      // Another node may have responded, before this one has opened the replica.
       Objects.requireNonNull(replicas.get(node.nodeId()))
           .reconciled(TimeUnit.MINUTES.toNanos(1))
           .join();
@@ -117,7 +117,7 @@ class MemberDirectoriesTest {
 
   @Test
   void partitionsWaitForTheMetadataOfTheirClusterAndThoseOfAnotherStayAsTheyAre() throws Exception {
-    try (Node other = startAlone(2, "other-metadata", "other")) {
+    try (Node other = startStandalone(2, "other-metadata", "other")) {
       var _ = write(other, "theirs");
     }
     // A node that opens the directory removes such folders.
@@ -161,7 +161,7 @@ class MemberDirectoriesTest {
 
   @Test
   void straysComeBackIfTheClusterHasThemOnThisNode() throws Exception {
-    try (Node other = startAlone(1, "other", "other")) {
+    try (Node other = startStandalone(1, "other", "other")) {
       var _ = write(other, "unknown");
     }
     Uuid topic;
@@ -187,9 +187,9 @@ class MemberDirectoriesTest {
   }
 
   @Test
-  void aNodeAloneGrowsOnlyWhenItsStraysAreBack() throws Exception {
+  void aStandaloneNodeGrowsOnlyWhenItsStraysAreBack() throws Exception {
     Uuid topic;
-    try (Node node = startAlone(1, "data", "data")) {
+    try (Node node = startStandalone(1, "data", "data")) {
       topic = write(node, "orders");
     }
     setAside("data", "orders-0");

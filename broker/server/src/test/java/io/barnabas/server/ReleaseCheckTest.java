@@ -46,7 +46,7 @@ class ReleaseCheckTest {
   }
 
   @Test
-  void aLoneNodeOfAnOlderReleaseRefusesToStart() throws Exception {
+  void aStandaloneNodeOfAnOlderReleaseRefusesToStart() throws Exception {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     NodeSettings settings = NodeCatalog.SETTINGS.parse(Map.of("log.dirs", "/data"));
     RunEnd end =

@@ -45,7 +45,7 @@ class StrayPlanTest {
     "1, 3, written, IS_THERE_TWICE",
     "2, 3, none, IS_NO_REPLICA"
   })
-  void aStrayComesBackOnlyIfNoOtherReplicaWouldCutIt(
+  void aStrayComesBackOnlyIfNoOtherReplicaWouldTruncateIt(
       int firstBroker, int lastBroker, String folderInPlace, Outcome outcome) throws IOException {
     List<Integer> replicas = IntStream.rangeClosed(firstBroker, lastBroker).boxed().toList();
     ClusterImage image =

@@ -75,12 +75,12 @@ class TransactionTopicTest {
     return Errors.forCode(response.coordinators().getFirst().errorCode());
   }
 
-  private static void decide(ControlNode node, MetadataRecord... facts) {
+  private static void decide(ControlNode node, MetadataRecord... records) {
     Command<Boolean> command =
         new Command<>() {
           @Override
           public Decision<Boolean> decide(ClusterImage image, long nowMs) {
-            return new Decision<>(List.of(facts), true);
+            return new Decision<>(List.of(records), true);
           }
         };
     assertThat(node.controller().submit(command).join()).isTrue();

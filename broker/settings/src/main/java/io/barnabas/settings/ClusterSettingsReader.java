@@ -69,15 +69,15 @@ final class ClusterSettingsReader {
           "The setting listeners must name this controller's address, such as %s://HOST:9093."
               .formatted(listeners.quorumName()));
     }
-    boolean isAlone = voters.isEmpty() && servers.isEmpty();
-    Optional<ListenerAddress> quorumAddress = isAlone ? Optional.empty() : quorumAddress(voters);
+    boolean isStandalone = voters.isEmpty() && servers.isEmpty();
+    Optional<ListenerAddress> quorumAddress = isStandalone ? Optional.empty() : quorumAddress(voters);
     return new ClusterSettings(
         isBroker,
         isController,
         voters,
         servers,
         !servers.isEmpty() && values.get(AUTO_JOIN),
-        isAlone ? Optional.empty() : listeners.quorum().or(() -> quorumAddress),
+        isStandalone ? Optional.empty() : listeners.quorum().or(() -> quorumAddress),
         quorumAddress,
         interBrokerListener(),
         values.get(ELECTION_TIMEOUT_MS),

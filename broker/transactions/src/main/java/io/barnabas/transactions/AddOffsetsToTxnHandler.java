@@ -59,11 +59,11 @@ final class AddOffsetsToTxnHandler extends Handler<AddOffsetsToTxnRequestData> {
     String id = request.transactionalId();
     String group = request.groupId();
     if (!call.access().allows(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, id)) {
-      call.respond(respond(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, call));
+      call.respond(toResponse(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, call));
     } else if (!call.access().allows(AclOperation.READ, ResourceType.GROUP, group)) {
-      call.respond(respond(Errors.GROUP_AUTHORIZATION_FAILED, call));
+      call.respond(toResponse(Errors.GROUP_AUTHORIZATION_FAILED, call));
     } else if (id.isEmpty()) {
-      call.respond(respond(Errors.INVALID_REQUEST, call));
+      call.respond(toResponse(Errors.INVALID_REQUEST, call));
     } else {
       Futures.respond(
           call,
@@ -75,8 +75,8 @@ final class AddOffsetsToTxnHandler extends Handler<AddOffsetsToTxnRequestData> {
                           new TopicPartition(
                               topic.name(),
                               Coordinator.partitionOf(group, topic.partitions().size())))),
-          response -> respond(response.error(), call),
-          error -> respond(error, call));
+          response -> toResponse(response.error(), call),
+          error -> toResponse(error, call));
     }
   }
 
@@ -117,7 +117,7 @@ final class AddOffsetsToTxnHandler extends Handler<AddOffsetsToTxnRequestData> {
             (short) Transactions.clientVersion(false)));
   }
 
-  private static AddOffsetsToTxnResponseData respond(Errors error, Call call) {
+  private static AddOffsetsToTxnResponseData toResponse(Errors error, Call call) {
     return new AddOffsetsToTxnResponseData()
         .setErrorCode(Transactions.forClient(error, call.version() >= FIRST_WITH_FENCED).code());
   }

@@ -42,11 +42,11 @@ final class EndTxnHandler extends Handler<EndTxnRequestData> {
     boolean hasEpoch = call.version() >= FIRST_WITH_EPOCH;
     if (!call.access().allows(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, id)) {
       call.respond(
-          respond(
+          toResponse(
               ProducerResult.refusal(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED),
               call.version()));
     } else if (id.isEmpty()) {
-      call.respond(respond(ProducerResult.refusal(Errors.INVALID_REQUEST), call.version()));
+      call.respond(toResponse(ProducerResult.refusal(Errors.INVALID_REQUEST), call.version()));
     } else {
       Futures.respond(
           call,
@@ -55,12 +55,12 @@ final class EndTxnHandler extends Handler<EndTxnRequestData> {
               new Producer(request.producerId(), request.producerEpoch()),
               request.committed(),
               Transactions.clientVersion(hasEpoch)),
-          decided -> respond(decided, call.version()),
-          error -> respond(ProducerResult.refusal(error), call.version()));
+          decided -> toResponse(decided, call.version()),
+          error -> toResponse(ProducerResult.refusal(error), call.version()));
     }
   }
 
-  private static EndTxnResponseData respond(ProducerResult decided, short version) {
+  private static EndTxnResponseData toResponse(ProducerResult decided, short version) {
     EndTxnResponseData response =
         new EndTxnResponseData()
             .setErrorCode(

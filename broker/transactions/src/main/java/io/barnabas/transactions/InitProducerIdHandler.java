@@ -73,7 +73,7 @@ final class InitProducerIdHandler extends Handler<InitProducerIdRequestData> {
           id ->
               call.respond(
                   id.isPresent()
-                      ? respond(new Producer(id.getAsLong(), FIRST_EPOCH))
+                      ? toResponse(new Producer(id.getAsLong(), FIRST_EPOCH))
                       : refusal(Errors.COORDINATOR_LOAD_IN_PROGRESS)));
     } else {
       Optional<Producer> has =
@@ -86,7 +86,7 @@ final class InitProducerIdHandler extends Handler<InitProducerIdRequestData> {
           transactional.initialise(
               transactionalId, request.transactionTimeoutMs(), has, call.client().user()),
           decided ->
-              respond(decided.producer())
+              toResponse(decided.producer())
                   .setErrorCode(Transactions.forClient(decided.error(), knowsFenced).code()),
           error -> refusal(Transactions.forClient(error, knowsFenced)));
     }
@@ -110,13 +110,13 @@ final class InitProducerIdHandler extends Handler<InitProducerIdRequestData> {
     return !transactionalId.isEmpty() && Utils.utf8Length(transactionalId) <= Short.MAX_VALUE;
   }
 
-  private static InitProducerIdResponseData respond(Producer producer) {
+  private static InitProducerIdResponseData toResponse(Producer producer) {
     return new InitProducerIdResponseData()
         .setProducerId(producer.id())
         .setProducerEpoch(producer.epoch());
   }
 
   private static InitProducerIdResponseData refusal(Errors error) {
-    return respond(ProducerResult.refusal(error).producer()).setErrorCode(error.code());
+    return toResponse(ProducerResult.refusal(error).producer()).setErrorCode(error.code());
   }
 }

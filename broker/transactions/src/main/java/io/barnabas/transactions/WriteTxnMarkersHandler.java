@@ -86,13 +86,13 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
               call.respond(response);
             });
     for (WritableTxnMarker marker : request.markers()) {
-      WritableTxnMarkerResult responded =
+      WritableTxnMarkerResult markerResult =
           new WritableTxnMarkerResult().setProducerId(marker.producerId());
-      response.markers().add(responded);
+      response.markers().add(markerResult);
       for (WritableTxnMarkerTopic topic : marker.topics()) {
         WritableTxnMarkerTopicResult ofTopic =
             new WritableTxnMarkerTopicResult().setName(topic.name());
-        responded.topics().add(ofTopic);
+        markerResult.topics().add(ofTopic);
         for (int partition : topic.partitionIndexes()) {
           Writing writing = new Writing(partition, countdown);
           all.add(writing);

@@ -174,7 +174,7 @@ class HangingTransactionsTest {
   }
 
   @Test
-  void nothingIsAbortedWhileACoordinatorDoesNotAnswer() {
+  void nothingIsAbortedWhileACoordinatorDoesNotRespond() {
     run(
         _ -> CompletableFuture.failedFuture(new IOException("it is loading")),
         (node, replica) -> {

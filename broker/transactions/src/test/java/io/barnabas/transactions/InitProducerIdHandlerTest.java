@@ -55,7 +55,7 @@ class InitProducerIdHandlerTest {
     return ask(5, null, -1, -1);
   }
 
-  private static InitProducerIdResponseData respond(FakeCall call) {
+  private static InitProducerIdResponseData response(FakeCall call) {
     assertThat(call.hasResponded()).isTrue();
     return call.await(InitProducerIdResponseData.class);
   }
@@ -79,7 +79,7 @@ class InitProducerIdHandlerTest {
       }
     }
     for (FakeCall call : calls) {
-      InitProducerIdResponseData response = respond(call);
+      InitProducerIdResponseData response = response(call);
       assertThat(error(response.errorCode())).isEqualTo(Errors.NONE);
       assertThat(response.producerEpoch()).isZero();
       assertThat(response.producerId()).isGreaterThanOrEqualTo(5_000);
@@ -93,16 +93,16 @@ class InitProducerIdHandlerTest {
     assertThat(first.hasResponded()).isFalse();
     assertThat(allocations).hasSize(1);
     allocate(0, AllocateProducerIds.BLOCK_LENGTH);
-    assertThat(respond(first).producerId()).isZero();
+    assertThat(response(first).producerId()).isZero();
     assertThat(allocations).isEmpty();
     for (int i = 1; i < AllocateProducerIds.BLOCK_LENGTH; i++) {
-      assertThat(respond(ask()).producerId()).isEqualTo(i);
+      assertThat(response(ask()).producerId()).isEqualTo(i);
     }
     assertThat(allocations).as("asked for once, in time").hasSize(1);
     FakeCall waiting = ask();
     assertThat(waiting.hasResponded()).isFalse();
     allocate(7_000, AllocateProducerIds.BLOCK_LENGTH);
-    assertThat(respond(waiting).producerId()).isEqualTo(7_000);
+    assertThat(response(waiting).producerId()).isEqualTo(7_000);
   }
 
   @Test
@@ -116,7 +116,7 @@ class InitProducerIdHandlerTest {
     assertThat(calls.get(4).hasResponded()).isFalse();
     allocate(30, 2);
     assertThat(calls)
-        .extracting(call -> respond(call).producerId())
+        .extracting(call -> response(call).producerId())
         .containsExactly(10L, 11L, 20L, 21L, 30L);
   }
 
@@ -124,17 +124,17 @@ class InitProducerIdHandlerTest {
   void aControllerThatRefusesIsAskedAgain() {
     FakeCall first = ask();
     allocations.remove().completeExceptionally(new NotControllerException("stopping"));
-    assertThat(error(respond(first).errorCode())).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
-    assertThat(respond(first).producerId()).isEqualTo(-1);
+    assertThat(error(response(first).errorCode())).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+    assertThat(response(first).producerId()).isEqualTo(-1);
     FakeCall second = ask();
     allocations
         .remove()
         .complete(
             new AllocateProducerIds.Block(Errors.STALE_BROKER_EPOCH, Optional.of("stale"), -1, 0));
-    assertThat(error(respond(second).errorCode())).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+    assertThat(error(response(second).errorCode())).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
     FakeCall third = ask();
     allocate(1, 1);
-    assertThat(respond(third).producerId()).isEqualTo(1);
+    assertThat(response(third).producerId()).isEqualTo(1);
   }
 
   @Test
@@ -142,12 +142,12 @@ class InitProducerIdHandlerTest {
     List<FakeCall> calls = List.of(ask(), ask(), ask());
     allocate(10, 2);
     allocate(11, 2);
-    assertThat(calls).extracting(call -> respond(call).producerId()).containsExactly(10L, 11L, -1L);
-    assertThat(error(respond(calls.getLast()).errorCode()))
+    assertThat(calls).extracting(call -> response(call).producerId()).containsExactly(10L, 11L, -1L);
+    assertThat(error(response(calls.getLast()).errorCode()))
         .isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
     FakeCall again = ask();
     allocate(12, 2);
-    assertThat(respond(again).producerId()).isEqualTo(12);
+    assertThat(response(again).producerId()).isEqualTo(12);
   }
 
   @Test
@@ -159,21 +159,21 @@ class InitProducerIdHandlerTest {
     assertThat(call.hasResponded()).isFalse();
 
     allocate(image.nextProducerId(), AllocateProducerIds.BLOCK_LENGTH);
-    assertThat(respond(call).producerId()).isEqualTo(image.nextProducerId());
+    assertThat(response(call).producerId()).isEqualTo(image.nextProducerId());
   }
 
   @Test
   void whatIsRefused() {
-    assertThat(error(respond(ask(5, "transactional", -1, -1)).errorCode()))
+    assertThat(error(response(ask(5, "transactional", -1, -1)).errorCode()))
         .isEqualTo(Errors.NOT_COORDINATOR);
-    assertThat(error(respond(ask(5, "", -1, -1)).errorCode())).isEqualTo(Errors.INVALID_REQUEST);
-    assertThat(error(respond(ask(5, "ö".repeat(16_384), -1, -1)).errorCode()))
+    assertThat(error(response(ask(5, "", -1, -1)).errorCode())).isEqualTo(Errors.INVALID_REQUEST);
+    assertThat(error(response(ask(5, "ö".repeat(16_384), -1, -1)).errorCode()))
         .isEqualTo(Errors.INVALID_REQUEST);
-    assertThat(error(respond(ask(5, null, 4, -1)).errorCode())).isEqualTo(Errors.INVALID_REQUEST);
-    assertThat(error(respond(ask(5, null, -1, 4)).errorCode())).isEqualTo(Errors.INVALID_REQUEST);
+    assertThat(error(response(ask(5, null, 4, -1)).errorCode())).isEqualTo(Errors.INVALID_REQUEST);
+    assertThat(error(response(ask(5, null, -1, 4)).errorCode())).isEqualTo(Errors.INVALID_REQUEST);
     FakeCall renewed = ask(5, null, 4, 9);
     allocate(50, 5);
-    assertThat(respond(renewed).producerId()).isEqualTo(50);
-    assertThat(respond(renewed).producerEpoch()).isZero();
+    assertThat(response(renewed).producerId()).isEqualTo(50);
+    assertThat(response(renewed).producerEpoch()).isZero();
   }
 }

@@ -7,7 +7,7 @@ package io.barnabas.api.fetch;
 public interface FetchSource<R extends FetchSource.Result> {
   /** The outcome of one read. It may hold files until it is closed. */
   interface Result {
-    /** Whether the fetch should respond without waiting for more. */
+    /** Whether the fetch should complete without waiting for more. */
     boolean isEnough(int minBytes);
 
     /** Whether a follower lacks a newer high watermark or log start offset. */

@@ -17,7 +17,7 @@ final class CapturedCall implements Call {
   private final String clientId;
   private final Client client;
   private final Access access;
-  private final CompletableFuture<ApiMessage> answer = new CompletableFuture<>();
+  private final CompletableFuture<ApiMessage> result = new CompletableFuture<>();
 
   CapturedCall(short version, String clientId, Client client, Access access) {
     this.version = version;
@@ -28,7 +28,7 @@ final class CapturedCall implements Call {
 
   /** The response; fails with an {@link IOException} if there is none. */
   CompletableFuture<ApiMessage> response() {
-    return answer;
+    return result;
   }
 
   @Override
@@ -64,7 +64,7 @@ final class CapturedCall implements Call {
 
   @Override
   public void respond(ApiMessage response) {
-    answer.complete(response);
+    result.complete(response);
   }
 
   @Override
@@ -74,7 +74,7 @@ final class CapturedCall implements Call {
 
   @Override
   public void close(String reason) {
-    answer.completeExceptionally(new IOException(reason));
+    result.completeExceptionally(new IOException(reason));
   }
 
   @Override

@@ -30,8 +30,8 @@ public final class Quotas {
   private final Supplier<ClusterImage> images;
   private final TokenBuckets<Holder> buckets;
   private final FetchTurns turns = new FetchTurns();
-  private final Memo<SecurityImage, Question, Optional<Limit>> limits =
-      new Memo<>(Quotas::search, Question::characters);
+  private final Memo<SecurityImage, QuotaKey, Optional<Limit>> limits =
+      new Memo<>(Quotas::search, QuotaKey::characters);
   private volatile InUse inUse = new InUse(Map.of(), Set.of());
 
   /** The clients that share a bucket. */
@@ -46,11 +46,11 @@ public final class Quotas {
   }
 
   /** Each request asks for its client's quotas, and a search tries up to nine entities. */
-  private record Question(QuotaKind kind, String user, String clientId)
-      implements Comparable<Question> {
+  private record QuotaKey(QuotaKind kind, String user, String clientId)
+      implements Comparable<QuotaKey> {
     /** Clients choose their ids. A map stays quick with equal hash codes if it can sort them. */
     @Override
-    public int compareTo(Question other) {
+    public int compareTo(QuotaKey other) {
       return clientId.compareTo(other.clientId);
     }
 
@@ -93,7 +93,7 @@ public final class Quotas {
       return Optional.empty();
     }
     return limits
-        .get(security, new Question(kind, call.client().principal().getName(), call.clientId()))
+        .get(security, new QuotaKey(kind, call.client().principal().getName(), call.clientId()))
         .map(
             limit ->
                 new Quota(
@@ -105,7 +105,7 @@ public final class Quotas {
                     call.activity()));
   }
 
-  private static Optional<Limit> search(SecurityImage security, Question asked) {
+  private static Optional<Limit> search(SecurityImage security, QuotaKey asked) {
     return AppliedQuota.find(security, asked.kind().key(), asked.user(), asked.clientId())
         .map(found -> new Limit(Holder.of(asked.kind(), found), found.value()));
   }

@@ -44,28 +44,28 @@ public final class TransactionVerifier {
    *     Ends in a bounded time and never fails. Any thread completes it, so callbacks must not
    *     block
    */
-  public CompletableFuture<Map<TopicPartition, Errors>> verify(VerificationRequest question) {
-    if (Utils.utf8Length(question.transactionalId()) > Short.MAX_VALUE) {
+  public CompletableFuture<Map<TopicPartition, Errors>> verify(VerificationRequest request) {
+    if (Utils.utf8Length(request.transactionalId()) > Short.MAX_VALUE) {
       // No producer has such an id, and no request can bring it to the coordinator.
-      return CompletableFuture.completedFuture(question.all(Errors.INVALID_PRODUCER_ID_MAPPING));
+      return CompletableFuture.completedFuture(request.all(Errors.INVALID_PRODUCER_ID_MAPPING));
     }
     long deadlineNanos = world.clock().nanoTime() + PATIENCE_NANOS;
-    return ask(question, deadlineNanos, FIRST_PAUSE_NANOS);
+    return ask(request, deadlineNanos, FIRST_PAUSE_NANOS);
   }
 
   private CompletableFuture<Map<TopicPartition, Errors>> ask(
-      VerificationRequest question, long deadlineNanos, long pauseNanos) {
-    return ask(question)
+      VerificationRequest request, long deadlineNanos, long pauseNanos) {
+    return ask(request)
         .thenCompose(
             errors ->
-                question.adds()
+                request.adds()
                         && errors.containsValue(Errors.CONCURRENT_TRANSACTIONS)
                         && world.clock().nanoTime() + pauseNanos < deadlineNanos
                     ? pause(pauseNanos)
                         .thenCompose(
                             _ ->
                                 ask(
-                                    question,
+                                    request,
                                     deadlineNanos,
                                     Math.min(2 * pauseNanos, MAX_PAUSE_NANOS)))
                     : CompletableFuture.completedFuture(errors));
@@ -77,12 +77,12 @@ public final class TransactionVerifier {
     return over;
   }
 
-  private CompletableFuture<Map<TopicPartition, Errors>> ask(VerificationRequest question) {
-    OptionalInt node = link.coordinator(question.transactionalId());
+  private CompletableFuture<Map<TopicPartition, Errors>> ask(VerificationRequest request) {
+    OptionalInt node = link.coordinator(request.transactionalId());
     return node.isEmpty()
-        ? CompletableFuture.completedFuture(question.all(Errors.COORDINATOR_NOT_AVAILABLE))
+        ? CompletableFuture.completedFuture(request.all(Errors.COORDINATOR_NOT_AVAILABLE))
         : nodes
             .computeIfAbsent(node.getAsInt(), id -> new VerificationQueue(id, link))
-            .ask(question);
+            .ask(request);
   }
 }

@@ -12,9 +12,9 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public record VerificationErrors(boolean adds, boolean knowsAbortable, Errors again) {
   /** Translates the coordinator's error for the client, and adds a sentence. */
-  public ApiException reason(Errors responded) {
+  public ApiException reason(Errors error) {
     Errors told =
-        switch (responded) {
+        switch (error) {
           case NETWORK_EXCEPTION,
               COORDINATOR_LOAD_IN_PROGRESS,
               COORDINATOR_NOT_AVAILABLE,
@@ -22,13 +22,13 @@ public record VerificationErrors(boolean adds, boolean knowsAbortable, Errors ag
               // The coordinator did not know another partition of the same request yet.
               OPERATION_NOT_ATTEMPTED ->
               again;
-          case CONCURRENT_TRANSACTIONS -> adds ? responded : again;
+          case CONCURRENT_TRANSACTIONS -> adds ? error : again;
           case PRODUCER_FENCED -> Errors.INVALID_PRODUCER_EPOCH;
-          case TRANSACTION_ABORTABLE -> knowsAbortable ? responded : Errors.INVALID_TXN_STATE;
+          case TRANSACTION_ABORTABLE -> knowsAbortable ? error : Errors.INVALID_TXN_STATE;
           case CLUSTER_AUTHORIZATION_FAILED -> Errors.INVALID_TXN_STATE;
-          default -> responded;
+          default -> error;
         };
     return told.exception(
-        "The coordinator of the transaction did not confirm the partition: " + responded);
+        "The coordinator of the transaction did not confirm the partition: " + error);
   }
 }

@@ -34,7 +34,7 @@ final class VerificationQueue {
   private static final int MOST_UNDER_WAY = 16;
 
   private record Asked(
-      VerificationRequest question, CompletableFuture<Map<TopicPartition, Errors>> response) {}
+      VerificationRequest verification, CompletableFuture<Map<TopicPartition, Errors>> response) {}
 
   private final int node;
   private final CoordinatorLink link;
@@ -50,8 +50,8 @@ final class VerificationQueue {
   }
 
   /** Returns the errors of the partitions that are not confirmed. Never fails. */
-  CompletableFuture<Map<TopicPartition, Errors>> ask(VerificationRequest question) {
-    Asked asked = new Asked(question, new CompletableFuture<>());
+  CompletableFuture<Map<TopicPartition, Errors>> ask(VerificationRequest verification) {
+    Asked asked = new Asked(verification, new CompletableFuture<>());
     lock.lock();
     try {
       waiting.add(asked);
@@ -79,7 +79,7 @@ final class VerificationQueue {
       for (Iterator<Asked> each = waiting.iterator();
           each.hasNext() && next.size() < MOST_IN_REQUEST; ) {
         Asked asked = each.next();
-        if (next.putIfAbsent(asked.question().transactionalId(), asked) == null) {
+        if (next.putIfAbsent(asked.verification().transactionalId(), asked) == null) {
           each.remove();
         }
       }
@@ -92,7 +92,7 @@ final class VerificationQueue {
   private void send(Map<String, Asked> asked) {
     AddPartitionsToTxnRequestData.AddPartitionsToTxnTransactionCollection transactions =
         new AddPartitionsToTxnRequestData.AddPartitionsToTxnTransactionCollection(asked.size());
-    asked.values().forEach(each -> transactions.add(each.question().inRequest()));
+    asked.values().forEach(each -> transactions.add(each.verification().inRequest()));
     CompletableFuture<AddPartitionsToTxnResponseData> _ =
         ask(new AddPartitionsToTxnRequestData().setTransactions(transactions))
             .whenComplete(
@@ -118,15 +118,15 @@ final class VerificationQueue {
 
   private void respond(
       Asked asked, @Nullable AddPartitionsToTxnResponseData reply, @Nullable Throwable failure) {
-    VerificationRequest question = asked.question();
-    Map<TopicPartition, Errors> errors = question.all(Errors.NETWORK_EXCEPTION);
+    VerificationRequest verification = asked.verification();
+    Map<TopicPartition, Errors> errors = verification.all(Errors.NETWORK_EXCEPTION);
     if (reply == null) {
-      LOG.debug("Node {} did not respond to {}", node, question, failure);
+      LOG.debug("Node {} did not respond to {}", node, verification, failure);
     } else if (reply.errorCode() != Errors.NONE.code()) {
-      errors = question.all(Errors.forCode(reply.errorCode()));
+      errors = verification.all(Errors.forCode(reply.errorCode()));
     } else {
       AddPartitionsToTxnResult result =
-          reply.resultsByTransaction().find(question.transactionalId());
+          reply.resultsByTransaction().find(verification.transactionalId());
       errors = result == null ? errors : errors(result);
     }
     asked.response().complete(errors);

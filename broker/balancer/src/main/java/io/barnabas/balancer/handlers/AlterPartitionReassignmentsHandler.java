@@ -48,7 +48,7 @@ public final class AlterPartitionReassignmentsHandler
     Futures.respondWithReason(
         call,
         Futures.within(world, request.timeoutMs(), controller.submit(command, request.timeoutMs())),
-        results -> respond(request, results),
+        results -> toResponse(request, results),
         (error, reason) -> refusal(request, error, reason));
   }
 
@@ -69,7 +69,7 @@ public final class AlterPartitionReassignmentsHandler
         targets(request).stream()
             .map(target -> new Result(target.partition(), error, Optional.of(reason)))
             .toList();
-    return respond(request, results).setErrorCode(error.code()).setErrorMessage(reason);
+    return toResponse(request, results).setErrorCode(error.code()).setErrorMessage(reason);
   }
 
   private static List<Target> targets(AlterPartitionReassignmentsRequestData request) {
@@ -87,7 +87,7 @@ public final class AlterPartitionReassignmentsHandler
     return targets;
   }
 
-  private static AlterPartitionReassignmentsResponseData respond(
+  private static AlterPartitionReassignmentsResponseData toResponse(
       AlterPartitionReassignmentsRequestData request, List<Result> results) {
     AlterPartitionReassignmentsResponseData response =
         new AlterPartitionReassignmentsResponseData()

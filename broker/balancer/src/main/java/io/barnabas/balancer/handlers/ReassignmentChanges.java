@@ -23,17 +23,17 @@ public final class ReassignmentChanges implements Auditor {
   private static final int MAX_BROKERS = 20;
 
   @Override
-  public Stream<Change> changes(ApiMessage request, ApiMessage answer, ClusterImage before) {
+  public Stream<Change> changes(ApiMessage request, ApiMessage response, ClusterImage before) {
     var asked = (AlterPartitionReassignmentsRequestData) request;
-    var response = (AlterPartitionReassignmentsResponseData) answer;
-    return Stream.concat(directed(asked, response), moved(asked, response));
+    var result = (AlterPartitionReassignmentsResponseData) response;
+    return Stream.concat(directed(asked, result), moved(asked, result));
   }
 
   /** The moves that a request queues are listed like any others. */
   private static Stream<Change> directed(
       AlterPartitionReassignmentsRequestData request,
-      AlterPartitionReassignmentsResponseData answer) {
-    Errors error = Errors.forCode(answer.errorCode());
+      AlterPartitionReassignmentsResponseData response) {
+    Errors error = Errors.forCode(response.errorCode());
     try {
       return BalancerRequest.in(request).flatMap(asked -> directed(asked, error)).stream();
     } catch (InvalidRequestException e) {
@@ -67,13 +67,13 @@ public final class ReassignmentChanges implements Auditor {
 
   private static Stream<Change> moved(
       AlterPartitionReassignmentsRequestData request,
-      AlterPartitionReassignmentsResponseData answer) {
+      AlterPartitionReassignmentsResponseData response) {
     Map<String, Map<Integer, ReassignablePartition>> asked = new HashMap<>();
     for (var topic : request.topics()) {
       var wishes = asked.computeIfAbsent(topic.name(), _ -> new HashMap<>());
       topic.partitions().forEach(each -> wishes.put(each.partitionIndex(), each));
     }
-    return answer.responses().stream()
+    return response.responses().stream()
         .flatMap(
             topic -> {
               var wishes = asked.getOrDefault(topic.name(), Map.of());
@@ -84,9 +84,9 @@ public final class ReassignmentChanges implements Auditor {
                               Change.partition(topic.name(), each.partitionIndex()),
                               wishes.get(each.partitionIndex()),
                               Errors.forCode(
-                                  answer.errorCode() == 0
+                                  response.errorCode() == 0
                                       ? each.errorCode()
-                                      : answer.errorCode())));
+                                      : response.errorCode())));
             });
   }
 

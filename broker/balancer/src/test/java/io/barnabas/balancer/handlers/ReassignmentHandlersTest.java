@@ -43,21 +43,21 @@ class ReassignmentHandlersTest {
   }
 
   private static Command<Integer> topics() {
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     for (int id = 2; id <= 4; id++) {
-      facts.add(
+      records.add(
           new MetadataRecord.BrokerRegistered(
               new MetadataRecord.BrokerImage(
                   id, id, new Uuid(9, id), Optional.empty(), List.of())));
     }
     for (String name : List.of("a", "b")) {
       Uuid id = new Uuid(5, name.hashCode());
-      facts.add(new MetadataRecord.TopicCreated(name, id));
+      records.add(new MetadataRecord.TopicCreated(name, id));
       PartitionImage state = new PartitionImage(List.of(1, 2), List.of(1, 2), 2, 0, 0);
-      facts.add(new MetadataRecord.PartitionAdded(id, 0, state));
-      facts.add(new MetadataRecord.PartitionAdded(id, 1, state));
+      records.add(new MetadataRecord.PartitionAdded(id, 0, state));
+      records.add(new MetadataRecord.PartitionAdded(id, 1, state));
     }
-    return (image, nowMs) -> new Decision<>(facts, facts.size());
+    return (image, nowMs) -> new Decision<>(records, records.size());
   }
 
   private static ReassignablePartition partition(int index, Integer @Nullable ... replicas) {
@@ -160,7 +160,7 @@ class ReassignmentHandlersTest {
   }
 
   @Test
-  void eachPartitionIsAnsweredWhatIsUnderWayIsListedAndWhatIsCancelledNoLonger() {
+  void eachPartitionGetsAResultAndMovesAreListedUntilCancelled() {
     run(
         node -> {
           node.controller().submit(topics()).join();

@@ -42,9 +42,9 @@ final class AlterClientQuotasHandler extends Handler<AlterClientQuotasRequestDat
     Futures.respond(
         call,
         writer.submit(new AlterClientQuotas(alterations, request.validateOnly())),
-        AlterClientQuotasHandler::respond,
+        AlterClientQuotasHandler::toResponse,
         error ->
-            respond(
+            toResponse(
                 alterations.stream()
                     .map(Alteration::entity)
                     .distinct()
@@ -66,7 +66,7 @@ final class AlterClientQuotasHandler extends Handler<AlterClientQuotasRequestDat
     return new Alteration(new ClientQuotaEntity(entity), ops);
   }
 
-  private static AlterClientQuotasResponseData respond(List<EntityResult> results) {
+  private static AlterClientQuotasResponseData toResponse(List<EntityResult> results) {
     AlterClientQuotasResponseData response = new AlterClientQuotasResponseData();
     for (EntityResult result : results) {
       EntryData entry =

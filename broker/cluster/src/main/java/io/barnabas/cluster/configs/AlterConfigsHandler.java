@@ -37,7 +37,7 @@ final class AlterConfigsHandler extends Handler<AlterConfigsRequestData> {
         /* replacesAll= */ true,
         request.validateOnly(),
         call,
-        AlterConfigsHandler::respond);
+        AlterConfigsHandler::toResponse);
   }
 
   /** The settings that a request gives one resource. */
@@ -49,7 +49,7 @@ final class AlterConfigsHandler extends Handler<AlterConfigsRequestData> {
     return new AlteredConfigs(resource.resourceType(), resource.resourceName(), ops);
   }
 
-  private static AlterConfigsResponseData respond(List<AlteredConfigs.Response> responses) {
+  private static AlterConfigsResponseData toResponse(List<AlteredConfigs.Response> responses) {
     AlterConfigsResponseData response = new AlterConfigsResponseData();
     for (AlteredConfigs.Response one : responses) {
       response

@@ -73,7 +73,7 @@ record AlteredConfigs(byte type, String name, List<Op> ops) {
     return allowed;
   }
 
-  static List<Response> answers(List<AlteredConfigs> asked, List<ResourceResult> results) {
+  static List<Response> responses(List<AlteredConfigs> asked, List<ResourceResult> results) {
     Map<ConfigResource, AlteredConfigs> byResource = new HashMap<>();
     asked.forEach(one -> byResource.putIfAbsent(one.resource(), one));
     List<Response> responses = new ArrayList<>();
@@ -89,7 +89,7 @@ record AlteredConfigs(byte type, String name, List<Op> ops) {
   }
 
   /** The same error for all resources. */
-  static List<Response> answers(List<AlteredConfigs> asked, Errors error) {
+  static List<Response> responses(List<AlteredConfigs> asked, Errors error) {
     return asked.stream()
         .map(one -> new Response(one.type(), one.name(), error, error.message()))
         .toList();

@@ -47,7 +47,7 @@ record ConfigWriter(Supplier<ClusterImage> images, MetadataWriter writer, LiveSe
             validateOnly,
             ResourceResult::error,
             MetadataWriter.DEFAULT_TIMEOUT_MS),
-        results -> withForbidden.apply(AlteredConfigs.answers(asked, results)),
-        error -> withForbidden.apply(AlteredConfigs.answers(asked, error)));
+        results -> withForbidden.apply(AlteredConfigs.responses(asked, results)),
+        error -> withForbidden.apply(AlteredConfigs.responses(asked, error)));
   }
 }

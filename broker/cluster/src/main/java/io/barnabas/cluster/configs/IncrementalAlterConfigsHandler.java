@@ -35,7 +35,7 @@ final class IncrementalAlterConfigsHandler extends Handler<IncrementalAlterConfi
         /* replacesAll= */ false,
         request.validateOnly(),
         call,
-        IncrementalAlterConfigsHandler::respond);
+        IncrementalAlterConfigsHandler::toResponse);
   }
 
   /** The changes that a request asks for in one resource. */
@@ -48,7 +48,7 @@ final class IncrementalAlterConfigsHandler extends Handler<IncrementalAlterConfi
   }
 
   /** The response with the outcome for each resource. */
-  static IncrementalAlterConfigsResponseData respond(List<AlteredConfigs.Response> responses) {
+  static IncrementalAlterConfigsResponseData toResponse(List<AlteredConfigs.Response> responses) {
     IncrementalAlterConfigsResponseData response = new IncrementalAlterConfigsResponseData();
     for (AlteredConfigs.Response one : responses) {
       response

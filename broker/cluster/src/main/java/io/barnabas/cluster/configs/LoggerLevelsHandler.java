@@ -78,7 +78,7 @@ final class LoggerLevelsHandler extends Handler<IncrementalAlterConfigsRequestDa
     for (List<AlteredConfigs> same : byName.values()) {
       responses.add(change(same, request.validateOnly(), call.access()));
     }
-    IncrementalAlterConfigsResponseData mine = IncrementalAlterConfigsHandler.respond(responses);
+    IncrementalAlterConfigsResponseData mine = IncrementalAlterConfigsHandler.toResponse(responses);
     if (rest.isEmpty()) {
       call.respond(mine);
       return;

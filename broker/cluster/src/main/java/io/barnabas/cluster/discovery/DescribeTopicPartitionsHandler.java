@@ -97,9 +97,9 @@ final class DescribeTopicPartitionsHandler extends Handler<DescribeTopicPartitio
       SortedSet<String> names, int firstPartition, int limit, ListenerView view, Access access) {
     DescribeTopicPartitionsResponseData response = new DescribeTopicPartitionsResponseData();
     int first = firstPartition;
-    int room = limit;
+    int remaining = limit;
     for (String name : names) {
-      if (room == 0) {
+      if (remaining == 0) {
         return response.setNextCursor(new Cursor().setTopicName(name).setPartitionIndex(0));
       }
       Optional<TopicImage> topic = view.image().topicByName(name);
@@ -109,12 +109,12 @@ final class DescribeTopicPartitionsHandler extends Handler<DescribeTopicPartitio
       }
       List<ListenerView.Shown> all = view.partitions(topic.get());
       int from = Math.min(first, all.size());
-      int to = Math.min(all.size(), from + room);
+      int to = Math.min(all.size(), from + remaining);
       response.topics().add(described(topic.get(), all.subList(from, to), access));
       if (to < all.size()) {
         return response.setNextCursor(new Cursor().setTopicName(name).setPartitionIndex(to));
       }
-      room -= to - from;
+      remaining -= to - from;
       first = 0;
     }
     return response;

@@ -71,10 +71,10 @@ final class AlterReplicaLogDirsHandler extends Handler<AlterReplicaLogDirsReques
     Futures.respond(
         call,
         replicas.move(targets),
-        moved -> respond(moved, refused),
+        moved -> toResponse(moved, refused),
         error -> {
           targets.keySet().forEach(each -> refused.put(each, error));
-          return respond(Map.of(), refused);
+          return toResponse(Map.of(), refused);
         });
   }
 
@@ -95,7 +95,7 @@ final class AlterReplicaLogDirsHandler extends Handler<AlterReplicaLogDirsReques
     }
   }
 
-  private static AlterReplicaLogDirsResponseData respond(
+  private static AlterReplicaLogDirsResponseData toResponse(
       Map<TopicPartition, Errors> moved, Map<TopicPartition, Errors> refused) {
     Map<String, AlterReplicaLogDirsResponseData.AlterReplicaLogDirTopicResult> topics =
         new TreeMap<>();

@@ -66,7 +66,7 @@ final class ElectLeadersHandler extends Handler<ElectLeadersRequestData> {
                         false,
                         Result::error,
                         request.timeoutMs())),
-        ElectLeadersHandler::respond,
+        ElectLeadersHandler::toResponse,
         error -> refusal(partitions, error));
   }
 
@@ -111,10 +111,10 @@ final class ElectLeadersHandler extends Handler<ElectLeadersRequestData> {
         partitions.orElse(List.of()).stream()
             .map(partition -> new Result(partition, error, Optional.of(error.message())))
             .toList();
-    return respond(results).setErrorCode(error.code());
+    return toResponse(results).setErrorCode(error.code());
   }
 
-  private static ElectLeadersResponseData respond(List<Result> results) {
+  private static ElectLeadersResponseData toResponse(List<Result> results) {
     Map<String, ReplicaElectionResult> topics = new LinkedHashMap<>();
     for (Result result : results) {
       topics

@@ -37,7 +37,7 @@ final class AddRaftVoterHandler extends Handler<AddRaftVoterRequestData> {
   public void handle(AddRaftVoterRequestData request, Call call) {
     Optional<Refusal> refusal = refusal(request);
     if (refusal.isPresent()) {
-      call.respond(respond(refusal.get().error(), refusal.get().message()));
+      call.respond(toResponse(refusal.get().error(), refusal.get().message()));
       return;
     }
     AddRaftVoterRequestData.Listener address = request.listeners().iterator().next();
@@ -50,7 +50,7 @@ final class AddRaftVoterHandler extends Handler<AddRaftVoterRequestData> {
     RaftVoters.respond(
         call,
         Futures.within(world, request.timeoutMs(), controller.addVoter(voter)),
-        AddRaftVoterHandler::respond);
+        AddRaftVoterHandler::toResponse);
   }
 
   private Optional<Refusal> refusal(AddRaftVoterRequestData request) {
@@ -89,7 +89,7 @@ final class AddRaftVoterHandler extends Handler<AddRaftVoterRequestData> {
         : Optional.empty();
   }
 
-  private static ApiMessage respond(Errors error, String message) {
+  private static ApiMessage toResponse(Errors error, String message) {
     return new AddRaftVoterResponseData()
         .setErrorCode(error.code())
         .setErrorMessage(error == Errors.NONE ? null : message);

@@ -64,7 +64,7 @@ final class DescribeQuorumHandler extends Handler<DescribeQuorumRequestData> {
       call.respond(new DescribeQuorumResponseData().setErrorCode(Errors.NOT_CONTROLLER.code()));
       return;
     }
-    DescribeQuorumResponseData response = respond(status, call.version());
+    DescribeQuorumResponseData response = toResponse(status, call.version());
     controller.upgrade().progress().addTo(response);
     ClusterSettings cluster = settings.cluster();
     List<Integer> named = cluster.voters().stream().map(Voter::nodeId).toList();
@@ -104,7 +104,7 @@ final class DescribeQuorumHandler extends Handler<DescribeQuorumRequestData> {
                 .toList());
   }
 
-  private static DescribeQuorumResponseData respond(QuorumStatus status, int version) {
+  private static DescribeQuorumResponseData toResponse(QuorumStatus status, int version) {
     PartitionData partition =
         new PartitionData()
             .setPartitionIndex(0)

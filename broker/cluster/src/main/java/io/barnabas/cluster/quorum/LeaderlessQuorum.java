@@ -90,7 +90,7 @@ public final class LeaderlessQuorum {
         .startVirtual(
             "reach-voter-" + voter.nodeId(),
             () -> {
-              if (answers(voter)) {
+              if (isReachable(voter)) {
                 found.add(voter.nodeId());
               }
               done.complete(null);
@@ -98,17 +98,17 @@ public final class LeaderlessQuorum {
     return done;
   }
 
-  private boolean answers(Voter voter) {
+  private boolean isReachable(Voter voter) {
     InetSocketAddress address = InetSocketAddress.createUnresolved(voter.host(), voter.port());
     return Network.isListening(world.network(), address, CONNECT_NANOS);
   }
 
   /** The response, once it is known which voters can be reached. */
-  CompletableFuture<ApiMessage> respond(Known known, short version) {
-    return reachable(known).thenApply(found -> respond(known, found, version));
+  CompletableFuture<ApiMessage> response(Known known, short version) {
+    return reachable(known).thenApply(found -> response(known, found, version));
   }
 
-  private DescribeQuorumResponseData respond(Known known, Set<Integer> found, short version) {
+  private DescribeQuorumResponseData response(Known known, Set<Integer> found, short version) {
     String missing =
         known.voters().stream()
             .filter(voter -> !found.contains(voter.nodeId()))

@@ -54,27 +54,27 @@ final class QuorumFromAnyNodeHandler extends Handler<DescribeQuorumRequestData> 
 
   @Override
   public void handle(DescribeQuorumRequestData request, Call call) {
-    CompletableFuture<ApiMessage> answer = new CompletableFuture<>();
+    CompletableFuture<ApiMessage> result = new CompletableFuture<>();
     if (isLeaderless()) {
-      answerAlone(call, answer);
+      respondLocally(call, result);
     } else {
-      forward(request, call, answer);
-      giveUpOnceLeaderless(call, answer, MAX_CHECKS);
+      forward(request, call, result);
+      giveUpOnceLeaderless(call, result, MAX_CHECKS);
     }
-    Futures.respond(call, answer);
+    Futures.respond(call, result);
   }
 
   private void forward(
-      DescribeQuorumRequestData request, Call call, CompletableFuture<ApiMessage> answer) {
+      DescribeQuorumRequestData request, Call call, CompletableFuture<ApiMessage> result) {
     next.handle(
         request,
         new InterceptedCall(
             call,
             response -> {
               if (isFromController(response)) {
-                answer.complete(response);
+                result.complete(response);
               } else {
-                answerAlone(call, answer);
+                respondLocally(call, result);
               }
             }));
   }
@@ -84,13 +84,13 @@ final class QuorumFromAnyNodeHandler extends Handler<DescribeQuorumRequestData> 
   }
 
   /** Checks the leader at intervals, until the request has a response. */
-  private void giveUpOnceLeaderless(Call call, CompletableFuture<ApiMessage> answer, int left) {
-    Clock.Timer _ = world.clock().schedule(PAUSE_NANOS, () -> lookForLeader(call, answer, left));
+  private void giveUpOnceLeaderless(Call call, CompletableFuture<ApiMessage> result, int left) {
+    Clock.Timer _ = world.clock().schedule(PAUSE_NANOS, () -> lookForLeader(call, result, left));
   }
 
   /** Probes the leader, because an observer is not told when its leader is gone. */
-  private void lookForLeader(Call call, CompletableFuture<ApiMessage> answer, int left) {
-    if (answer.isDone() || left == 0) {
+  private void lookForLeader(Call call, CompletableFuture<ApiMessage> result, int left) {
+    if (result.isDone() || left == 0) {
       return;
     }
     OptionalInt leader = controller.leadership().leaderId();
@@ -100,20 +100,20 @@ final class QuorumFromAnyNodeHandler extends Handler<DescribeQuorumRequestData> 
             .thenAccept(
                 found -> {
                   if (leader.isPresent() && found.contains(leader.getAsInt())) {
-                    giveUpOnceLeaderless(call, answer, left - 1);
+                    giveUpOnceLeaderless(call, result, left - 1);
                   } else {
-                    answerAlone(call, answer);
+                    respondLocally(call, result);
                   }
                 });
   }
 
-  private void answerAlone(Call call, CompletableFuture<ApiMessage> answer) {
+  private void respondLocally(Call call, CompletableFuture<ApiMessage> result) {
     CompletableFuture<Void> _ =
-        leaderless.respond(known(), call.version()).thenAccept(answer::complete);
+        leaderless.response(known(), call.version()).thenAccept(result::complete);
   }
 
-  private static boolean isFromController(ApiMessage answer) {
-    Errors error = Errors.forCode(((DescribeQuorumResponseData) answer).errorCode());
+  private static boolean isFromController(ApiMessage response) {
+    Errors error = Errors.forCode(((DescribeQuorumResponseData) response).errorCode());
     return error != Errors.NOT_CONTROLLER && error != Errors.REQUEST_TIMED_OUT;
   }
 

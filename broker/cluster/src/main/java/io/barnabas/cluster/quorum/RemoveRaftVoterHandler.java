@@ -42,7 +42,7 @@ final class RemoveRaftVoterHandler extends Handler<RemoveRaftVoterRequestData> {
             request.voterDirectoryId(),
             "Remove");
     if (refusal.isPresent()) {
-      call.respond(respond(refusal.get().error(), refusal.get().message()));
+      call.respond(toResponse(refusal.get().error(), refusal.get().message()));
       return;
     }
     RaftVoters.respond(
@@ -51,10 +51,10 @@ final class RemoveRaftVoterHandler extends Handler<RemoveRaftVoterRequestData> {
             world,
             TIMEOUT_MS,
             controller.removeVoter(request.voterId(), RaftVoters.uuid(request.voterDirectoryId()))),
-        RemoveRaftVoterHandler::respond);
+        RemoveRaftVoterHandler::toResponse);
   }
 
-  private static ApiMessage respond(Errors error, String message) {
+  private static ApiMessage toResponse(Errors error, String message) {
     return new RemoveRaftVoterResponseData()
         .setErrorCode(error.code())
         .setErrorMessage(error == Errors.NONE ? null : message);

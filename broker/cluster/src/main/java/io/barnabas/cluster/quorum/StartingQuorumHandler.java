@@ -29,6 +29,6 @@ public final class StartingQuorumHandler extends Handler<DescribeQuorumRequestDa
 
   @Override
   public void handle(DescribeQuorumRequestData request, Call call) {
-    Futures.respond(call, quorum.respond(known.get(), call.version()));
+    Futures.respond(call, quorum.response(known.get(), call.version()));
   }
 }

@@ -47,18 +47,18 @@ final class GetTelemetrySubscriptionsHandler extends Handler<GetTelemetrySubscri
         request.clientInstanceId().equals(Uuid.ZERO_UUID)
             ? NewIds.draw(randomness)
             : request.clientInstanceId();
-    ClientTelemetry.Response answer = telemetry.subscribe(PushingClient.of(id, call));
+    ClientTelemetry.Response outcome = telemetry.subscribe(PushingClient.of(id, call));
     GetTelemetrySubscriptionsResponseData response = new GetTelemetrySubscriptionsResponseData();
-    if (answer.error() == Errors.NONE) {
+    if (outcome.error() == Errors.NONE) {
       response
           .setClientInstanceId(id)
-          .setSubscriptionId(answer.wanted().id())
-          .setRequestedMetrics(answer.wanted().metrics())
+          .setSubscriptionId(outcome.wanted().id())
+          .setRequestedMetrics(outcome.wanted().metrics())
           .setAcceptedCompressionTypes(COMPRESSIONS)
-          .setPushIntervalMs(answer.wanted().intervalMs())
+          .setPushIntervalMs(outcome.wanted().intervalMs())
           .setTelemetryMaxBytes(settings.get(TelemetryFeature.MAX_BYTES))
           .setDeltaTemporality(false);
     }
-    call.respond(response.setErrorCode(answer.error().code()));
+    call.respond(response.setErrorCode(outcome.error().code()));
   }
 }

@@ -60,7 +60,7 @@ final class CreatePartitionsHandler extends Handler<CreatePartitionsRequestData>
             request.validateOnly(),
             CreatePartitions.TopicResult::error,
             request.timeoutMs()),
-        results -> with(forbidden, respond(results)).setThrottleTimeMs(quota.throttleTimeMs()),
+        results -> with(forbidden, toResponse(results)).setThrottleTimeMs(quota.throttleTimeMs()),
         (error, reason) -> with(forbidden, refusal(topics, error, reason)));
   }
 
@@ -94,7 +94,7 @@ final class CreatePartitionsHandler extends Handler<CreatePartitionsRequestData>
                 .toList());
   }
 
-  private static CreatePartitionsResponseData respond(List<CreatePartitions.TopicResult> results) {
+  private static CreatePartitionsResponseData toResponse(List<CreatePartitions.TopicResult> results) {
     return new CreatePartitionsResponseData()
         .setResults(
             results.stream()

@@ -87,7 +87,7 @@ final class CreateTopicsHandler extends Handler<CreateTopicsRequestData> {
         writer.submitAndReconcile(
             command, request.validateOnly(), CreateTopics.TopicResult::error, request.timeoutMs()),
         results ->
-            with(forbidden, respond(results, access)).setThrottleTimeMs(quota.throttleTimeMs()),
+            with(forbidden, toResponse(results, access)).setThrottleTimeMs(quota.throttleTimeMs()),
         (error, reason) -> with(forbidden, refusal(topics, error, reason)));
   }
 
@@ -144,7 +144,7 @@ final class CreateTopicsHandler extends Handler<CreateTopicsRequestData> {
     return response;
   }
 
-  private CreateTopicsResponseData respond(List<CreateTopics.TopicResult> results, Access access) {
+  private CreateTopicsResponseData toResponse(List<CreateTopics.TopicResult> results, Access access) {
     CreateTopicsResponseData response = new CreateTopicsResponseData();
     ConfigDescriber describer = new ConfigDescriber(settings, images.get());
     for (CreateTopics.TopicResult result : results) {

@@ -98,7 +98,7 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
             DeleteTopics.TopicResult::error,
             request.timeoutMs()),
         results ->
-            with(forbidden, respond(concat(results, notFound)))
+            with(forbidden, toResponse(concat(results, notFound)))
                 .setThrottleTimeMs(quota.throttleTimeMs()),
         error ->
             // A time-out would say that a topic may be deleted, although nothing tried that.
@@ -171,7 +171,7 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
     return response;
   }
 
-  private static DeleteTopicsResponseData respond(List<DeleteTopics.TopicResult> results) {
+  private static DeleteTopicsResponseData toResponse(List<DeleteTopics.TopicResult> results) {
     DeleteTopicsResponseData response = new DeleteTopicsResponseData();
     results.forEach(each -> response.responses().add(result(each)));
     return response;

@@ -20,7 +20,7 @@ class AlteredConfigsTest {
   }
 
   @Test
-  void aRestoreNeedsTheRightToCreateAcls() {
+  void aRestoreNeedsPermissionToCreateAcls() {
     Access onlySettings = (operation, _, _) -> operation == AclOperation.ALTER_CONFIGS;
     assertThat(maySet("log.retention.ms", onlySettings)).isTrue();
     assertThat(maySet("remote.storage.restore.from", onlySettings)).isFalse();

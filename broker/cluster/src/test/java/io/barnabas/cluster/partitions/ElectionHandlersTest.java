@@ -52,7 +52,7 @@ class ElectionHandlersTest {
   }
 
   @Test
-  void electionsAreAnsweredByPartition() {
+  void electionsHaveAResultPerPartition() {
     run(
         (node, topic) -> {
           ElectLeadersRequestData request =

@@ -38,7 +38,7 @@ class CommandSequencesTest {
       Decision<?> decision = command.decide(image, i);
       assertThat(
               RecordCodec.decode(RecordCodec.encode(decision.records(), Features.newestRelease())))
-          .as("facts of %s as bytes", command)
+          .as("records of %s as bytes", command)
           .isEqualTo(decision.records());
       ClusterImage next = image.apply(decision.records());
       checkNames(next);

@@ -154,7 +154,7 @@ class ControlHandlersTest {
   }
 
   @Test
-  void aTopicThatIsBeingCreatedIsNotDeletedWithoutTheRight() {
+  void aTopicThatIsBeingCreatedIsNotDeletedWithoutAnAcl() {
     run(
         node -> {
           CreateTopicsRequestData creation = new CreateTopicsRequestData().setTimeoutMs(WAIT_MS);

@@ -113,7 +113,7 @@ public final class ClassicJoins {
       return Errors.UNKNOWN_MEMBER_ID;
     }
     ClassicGroup group = known.orElseGet(() -> ClassicGroup.empty(request.group()));
-    if (!hasRoom(group, request.data().memberId())) {
+    if (!hasCapacity(group, request.data().memberId())) {
       return Errors.GROUP_MAX_SIZE_REACHED;
     }
     if (metadataBytes(group, request) > MAX_METADATA_BYTES) {
@@ -133,7 +133,7 @@ public final class ClassicJoins {
             .sum();
   }
 
-  private boolean hasRoom(ClassicGroup group, String memberId) {
+  private boolean hasCapacity(ClassicGroup group, String memberId) {
     return switch (group.state()) {
       case EMPTY -> true;
       case PREPARING ->

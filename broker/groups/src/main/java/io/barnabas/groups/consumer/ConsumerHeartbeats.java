@@ -115,7 +115,7 @@ public final class ConsumerHeartbeats {
                 .then(ConsumerChecks.owned(before, request), ConsumerChecks.saysAll(request));
     ConsumerMember after = members.reconcile(step, group, memberId, ownedPartitions, image);
     step.timer(new GroupTimer.Session(group.id(), memberId), settings.sessionTimeoutMs());
-    return respond(before, after, request, settings);
+    return toResponse(before, after, request, settings);
   }
 
   private static boolean replaces(ConsumerGroup group, ConsumerGroupHeartbeatRequestData request) {
@@ -143,7 +143,7 @@ public final class ConsumerHeartbeats {
         Optional.empty());
   }
 
-  private static ConsumerGroupHeartbeatResponseData respond(
+  private static ConsumerGroupHeartbeatResponseData toResponse(
       ConsumerMember before,
       ConsumerMember after,
       ConsumerGroupHeartbeatRequestData request,

@@ -63,7 +63,7 @@ public final class OffsetManager {
     for (OffsetCommitRequestTopic topic : request.topics()) {
       NamedTopic named = new NamedTopic(topic.name(), topic.topicId());
       Errors ofTopic = checkTopic(named, command.version(), image);
-      OffsetCommitResponseTopic responded =
+      OffsetCommitResponseTopic topicResponse =
           new OffsetCommitResponseTopic().setName(topic.name()).setTopicId(topic.topicId());
       for (OffsetCommitRequestPartition partition : topic.partitions()) {
         TopicIdPartition id =
@@ -78,14 +78,14 @@ public final class OffsetManager {
                   ? commit(step, command, topic, partition, Features.release(image))
                   : error;
         }
-        responded
+        topicResponse
             .partitions()
             .add(
                 new OffsetCommitResponsePartition()
                     .setPartitionIndex(partition.partitionIndex())
                     .setErrorCode(error.code()));
       }
-      response.topics().add(responded);
+      response.topics().add(topicResponse);
     }
     if (command.outsider().isPresent()) {
       OffsetResets.record(step, before, request, command.outsider().get());

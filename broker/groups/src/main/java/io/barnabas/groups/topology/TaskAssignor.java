@@ -108,15 +108,15 @@ public final class TaskAssignor {
   }
 
   private void assignActive(List<Task> tasks) {
-    Room room = new Room(tasks.size(), all.size());
+    Capacity capacity = new Capacity(tasks.size(), all.size());
     Set<Task> left = new LinkedHashSet<>(tasks);
     // By partition, so that a member that gives up tasks keeps some of each subtopology.
     for (Task task : byPartition(tasks)) {
-      if (giveWithin(room, task, holders(task))) {
+      if (giveWithin(capacity, task, holders(task))) {
         left.remove(task);
       }
     }
-    left.removeIf(task -> giveWithin(room, task, withStateOf(task)));
+    left.removeIf(task -> giveWithin(capacity, task, withStateOf(task)));
     // By subtopology, so that each of them is spread over the members.
     left.forEach(task -> give(task, smallest.first()));
   }
@@ -162,9 +162,9 @@ public final class TaskAssignor {
   }
 
   /** Gives a task to the first of some members that has capacity; whether one has. */
-  private boolean giveWithin(Room room, Task task, List<Share> candidates) {
+  private boolean giveWithin(Capacity capacity, Task task, List<Share> candidates) {
     for (Share share : candidates) {
-      if (room.take(share.tasks.size())) {
+      if (capacity.take(share.tasks.size())) {
         give(task, share);
         return true;
       }
@@ -187,11 +187,11 @@ public final class TaskAssignor {
   }
 
   /** Each member can take an equal part of the tasks, and some can take one more. */
-  private static final class Room {
+  private static final class Capacity {
     private final int forEach;
     private int forOneMore;
 
-    Room(int tasks, int members) {
+    Capacity(int tasks, int members) {
       forEach = tasks / members;
       forOneMore = tasks % members;
     }

@@ -41,7 +41,7 @@ class ClassicGroupTest {
   }
 
   private JoinGroupResponseData joined(long waiter) {
-    return driver.responded(waiter, JoinGroupResponseData.class);
+    return driver.requireResponse(waiter, JoinGroupResponseData.class);
   }
 
   private Errors errorOfJoin(long waiter) {
@@ -60,19 +60,19 @@ class ClassicGroupTest {
   }
 
   private SyncGroupResponseData synced(long waiter) {
-    return driver.responded(waiter, SyncGroupResponseData.class);
+    return driver.requireResponse(waiter, SyncGroupResponseData.class);
   }
 
   private Errors heartbeat(String memberId, int generation) {
     long waiter = driver.ask(Commands.heartbeat(memberId, generation));
-    return Errors.forCode(driver.responded(waiter, HeartbeatResponseData.class).errorCode());
+    return Errors.forCode(driver.requireResponse(waiter, HeartbeatResponseData.class).errorCode());
   }
 
   private Errors commit(String memberId, int generation, long offset) {
     long waiter = driver.ask(Commands.commit(memberId, generation, T0, offset, "m"));
     return Errors.forCode(
         driver
-            .responded(waiter, OffsetCommitResponseData.class)
+            .requireResponse(waiter, OffsetCommitResponseData.class)
             .topics()
             .getFirst()
             .partitions()
@@ -95,7 +95,7 @@ class ClassicGroupTest {
     String other = leader.equals(a) ? b : a;
     int generation = joined(first).generationId();
     long waiting = driver.ask(Commands.sync(other, generation, Map.of()));
-    assertThat(driver.respond(waiting, SyncGroupResponseData.class)).isEmpty();
+    assertThat(driver.response(waiting, SyncGroupResponseData.class)).isEmpty();
     long assigning =
         driver.ask(Commands.sync(leader, generation, Map.of(leader, "of leader", other, "rest")));
     assertThat(text(synced(assigning))).isEqualTo("of leader");
@@ -110,7 +110,7 @@ class ClassicGroupTest {
     driver.advance(DELAY_MS - 1);
     long second = join("sticky");
     driver.advance(1);
-    assertThat(driver.respond(first, JoinGroupResponseData.class)).isEmpty();
+    assertThat(driver.response(first, JoinGroupResponseData.class)).isEmpty();
     driver.advance(DELAY_MS);
     assertThat(joined(first).generationId()).isEqualTo(1);
     assertThat(joined(second).generationId()).isEqualTo(1);
@@ -142,7 +142,7 @@ class ClassicGroupTest {
     long third = join("range");
     assertThat(heartbeat(two[0], 1)).isEqualTo(Errors.REBALANCE_IN_PROGRESS);
     long first = rejoin(two[0], null);
-    assertThat(driver.respond(third, JoinGroupResponseData.class)).isEmpty();
+    assertThat(driver.response(third, JoinGroupResponseData.class)).isEmpty();
     long second = rejoin(two[1], null);
     assertThat(joined(first).members()).hasSize(3);
     assertThat(joined(second).generationId()).isEqualTo(2);
@@ -213,7 +213,7 @@ class ClassicGroupTest {
   void leavingLetsTheOthersShareAtOnce() {
     String[] two = twoMembers();
     long left = driver.ask(Commands.leave(two[0]));
-    assertThat(driver.responded(left, LeaveGroupResponseData.class).members())
+    assertThat(driver.requireResponse(left, LeaveGroupResponseData.class).members())
         .singleElement()
         .satisfies(one -> assertThat(one.errorCode()).isZero());
     long again = rejoin(two[1], null);
@@ -278,7 +278,7 @@ class ClassicGroupTest {
     long long1 = driver.ask(Commands.commit(two[0], 1, T0, 9, "longer than ten"));
     assertThat(
             driver
-                .responded(long1, OffsetCommitResponseData.class)
+                .requireResponse(long1, OffsetCommitResponseData.class)
                 .topics()
                 .getFirst()
                 .partitions()
@@ -294,7 +294,7 @@ class ClassicGroupTest {
     long waiter = driver.ask(Commands.commit("", -1, T0, 9, "é".repeat(10)));
     assertThat(
             driver
-                .responded(waiter, OffsetCommitResponseData.class)
+                .requireResponse(waiter, OffsetCommitResponseData.class)
                 .topics()
                 .getFirst()
                 .partitions()

@@ -354,7 +354,7 @@ class ConsumerGroupTest {
                             new MemberIdentity().setGroupInstanceId("i"),
                             new MemberIdentity().setMemberId("2"),
                             new MemberIdentity().setMemberId("3")))));
-    assertThat(driver.responded(asked, LeaveGroupResponseData.class).members())
+    assertThat(driver.requireResponse(asked, LeaveGroupResponseData.class).members())
         .extracting(member -> Errors.forCode(member.errorCode()))
         .containsExactly(Errors.NONE, Errors.NONE, Errors.UNKNOWN_MEMBER_ID);
     assertThat(driver.consumers(GROUP).members()).isEmpty();

@@ -62,7 +62,7 @@ class MixedGroupTest {
     void join() {
       joining = driver.ask(request());
       JoinGroupResponseData first =
-          driver.respond(joining, JoinGroupResponseData.class).orElse(null);
+          driver.response(joining, JoinGroupResponseData.class).orElse(null);
       if (first != null && first.errorCode() == Errors.MEMBER_ID_REQUIRED.code()) {
         id = first.memberId();
         joining = driver.ask(request());
@@ -93,7 +93,7 @@ class MixedGroupTest {
 
     /** Takes what it is given; the whole topic if it is the one that assigns. */
     void sync() {
-      JoinGroupResponseData joined = driver.responded(joining, JoinGroupResponseData.class);
+      JoinGroupResponseData joined = driver.requireResponse(joining, JoinGroupResponseData.class);
       assertThat(joined.errorCode()).isZero();
       generation = joined.generationId();
       List<SyncGroupRequestData.SyncGroupRequestAssignment> given = new ArrayList<>();
@@ -117,7 +117,7 @@ class MixedGroupTest {
                       .setGenerationId(generation)
                       .setAssignments(given),
                   IMAGE));
-      SyncGroupResponseData synced = driver.responded(waiter, SyncGroupResponseData.class);
+      SyncGroupResponseData synced = driver.requireResponse(waiter, SyncGroupResponseData.class);
       assertThat(synced.errorCode()).isZero();
       owned =
           new HashSet<>(
@@ -127,7 +127,7 @@ class MixedGroupTest {
 
     Errors heartbeat() {
       long waiter = driver.ask(Commands.heartbeat(id, generation));
-      return Errors.forCode(driver.responded(waiter, HeartbeatResponseData.class).errorCode());
+      return Errors.forCode(driver.requireResponse(waiter, HeartbeatResponseData.class).errorCode());
     }
 
     /** Joins again, until it need not any more. */
@@ -231,7 +231,7 @@ class MixedGroupTest {
     Commands commands = new Commands();
     String id =
         strict
-            .responded(strict.ask(commands.join("", null, "range")), JoinGroupResponseData.class)
+            .requireResponse(strict.ask(commands.join("", null, "range")), JoinGroupResponseData.class)
             .memberId();
     strict.ask(commands.join(id, null, "range"));
     strict.advance(1);

@@ -117,7 +117,7 @@ class RegexSearchTest {
 
   /** It renews its session, and is looked at again when it reports next. */
   @Test
-  void whoseMatchesAreInTheLogDoesNotWaitForRoom() {
+  void aRegexWithStoredMatchesDoesNotWaitForCapacity() {
     MachineDriver driver =
         new MachineDriver(new GroupLimits(6_000, 60_000, 3_000, 100, 10, 1_000_000, 100_000));
     SimulatedConsumer member = new SimulatedConsumer(driver, "m", null).matching("a.*");

@@ -176,13 +176,13 @@ public final class SimulatedConsumer {
                     .flatMap(unknown -> RegexMatches.of(unknown, image))
                     .map(matches -> matches.visible(isVisible)),
                 isVisible));
-    return driver.responded(waiter, ConsumerGroupHeartbeatResponseData.class);
+    return driver.requireResponse(waiter, ConsumerGroupHeartbeatResponseData.class);
   }
 
   /** Reports; the response does not come if it is lost. */
   public Errors heartbeat(ClusterImage image, boolean isLost) {
     if (saysAll) {
-      // While it is about to come to something, nobody could take that it has nothing for a response; Kafka's coordinators do.
+      // While it is about to come to something, nobody could take that it has nothing for an acknowledgement; Kafka's coordinators do.
       finishReconciling();
     }
     ConsumerGroupHeartbeatResponseData response = ask(request(), image);
@@ -292,7 +292,7 @@ public final class SimulatedConsumer {
     Errors error =
         Errors.forCode(
             driver
-                .responded(waiter, OffsetCommitResponseData.class)
+                .requireResponse(waiter, OffsetCommitResponseData.class)
                 .topics()
                 .getFirst()
                 .partitions()

@@ -33,7 +33,7 @@ class VisibleTopicsTest {
   }
 
   @Test
-  void changedRightsCountWithTheNextHeartbeat() {
+  void changedAclsCountWithTheNextHeartbeat() {
     ClusterImage image = Topics.with(Topics.with(Topics.NONE, "a", 1), "b", 1);
     member.seeing("a"::equals);
     assertReads(image, "a");

@@ -40,7 +40,7 @@ class GroupHistoryTest {
   /** Sends a newcomer's two requests, and returns its id. */
   private String join(String reason) {
     long first = driver.ask(commands.join("", null, "range"));
-    String id = driver.responded(first, JoinGroupResponseData.class).memberId();
+    String id = driver.requireResponse(first, JoinGroupResponseData.class).memberId();
     GroupCommand.Join join = commands.join(id, null, "range");
     join.request().setReason(reason);
     driver.ask(join);

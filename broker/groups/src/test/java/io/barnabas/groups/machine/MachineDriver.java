@@ -55,7 +55,7 @@ public final class MachineDriver {
   private final List<UnaryOperator<GroupsState>> log = new ArrayList<>();
 
   private final Map<Long, Object> responses = new HashMap<>();
-  private final Set<Long> unanswered = new HashSet<>();
+  private final Set<Long> pending = new HashSet<>();
   private final Set<String> deleted = new HashSet<>();
   private final List<String> logged = new ArrayList<>();
   private ClusterImage image = Topics.NONE;
@@ -128,7 +128,7 @@ public final class MachineDriver {
   /** Asks, and returns the number by which the response is found. */
   public long ask(GroupCommand command) {
     long waiter = nextWaiter++;
-    unanswered.add(waiter);
+    pending.add(waiter);
     if (command instanceof GroupCommand.Commit commit) {
       commit.request().topics().forEach(topic -> exists(topic.name(), topic.topicId()));
     }
@@ -165,13 +165,13 @@ public final class MachineDriver {
   }
 
   /** The response, if there is one yet. */
-  public <A> Optional<A> respond(long waiter, Class<A> type) {
+  public <A> Optional<A> response(long waiter, Class<A> type) {
     return Optional.ofNullable(responses.get(waiter)).map(type::cast);
   }
 
   /** The response, which must be there. */
-  public <A> A responded(long waiter, Class<A> type) {
-    return respond(waiter, type).orElseThrow(() -> new AssertionError("no answer"));
+  public <A> A requireResponse(long waiter, Class<A> type) {
+    return response(waiter, type).orElseThrow(() -> new AssertionError("no response"));
   }
 
   private void take(CoordinatorDecision<GroupsState, GroupTimer> decision) {
@@ -189,7 +189,7 @@ public final class MachineDriver {
     for (Effect<GroupTimer> effect : decision.effects()) {
       switch (effect) {
         case Effect.Response<GroupTimer>(long waiter, Object response) -> {
-          assertThat(unanswered.remove(waiter)).as("answered once: " + response).isTrue();
+          assertThat(pending.remove(waiter)).as("one response: " + response).isTrue();
           responses.put(waiter, response);
         }
         case Effect.SetTimer<GroupTimer>(GroupTimer key, long delayMs) ->
@@ -251,7 +251,7 @@ public final class MachineDriver {
   /** The same, with settings of groups. */
   public void failOver(ClusterImage now) {
     GroupsState replayed = replayed();
-    unanswered.clear();
+    pending.clear();
     timers.clear();
     state = replayed;
     take(machine.loaded(state, now, nowMs));

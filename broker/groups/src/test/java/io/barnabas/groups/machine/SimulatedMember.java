@@ -77,9 +77,9 @@ final class SimulatedMember {
   /** Does what is due. */
   void poll() {
     if (joining != NONE) {
-      driver.respond(joining, JoinGroupResponseData.class).ifPresent(this::joined);
+      driver.response(joining, JoinGroupResponseData.class).ifPresent(this::joined);
     } else if (syncing != NONE) {
-      driver.respond(syncing, SyncGroupResponseData.class).ifPresent(this::synced);
+      driver.response(syncing, SyncGroupResponseData.class).ifPresent(this::synced);
     } else if (owned.isEmpty()) {
       join();
     } else {
@@ -138,7 +138,7 @@ final class SimulatedMember {
 
   private void heartbeat() {
     long asked = driver.ask(Commands.heartbeat(id, generation));
-    switch (Errors.forCode(driver.responded(asked, HeartbeatResponseData.class).errorCode())) {
+    switch (Errors.forCode(driver.requireResponse(asked, HeartbeatResponseData.class).errorCode())) {
       case NONE -> {}
       case REBALANCE_IN_PROGRESS -> join();
       default -> joinAnew();
@@ -155,7 +155,7 @@ final class SimulatedMember {
     TopicPartition partition = mine.get(which % mine.size());
     long offset = owned.orElseThrow().merge(partition, 1L, Long::sum);
     long asked = driver.ask(Commands.commit(id, generation, partition, offset, ""));
-    OffsetCommitResponseData response = driver.responded(asked, OffsetCommitResponseData.class);
+    OffsetCommitResponseData response = driver.requireResponse(asked, OffsetCommitResponseData.class);
     if (response.topics().getFirst().partitions().getFirst().errorCode() == Errors.NONE.code()) {
       rules.committed(partition, offset);
     } else {

@@ -82,7 +82,7 @@ class DeletedTopicsTest {
     long waiter = driver.ask(commit);
     return Errors.forCode(
         driver
-            .responded(waiter, OffsetCommitResponseData.class)
+            .requireResponse(waiter, OffsetCommitResponseData.class)
             .topics()
             .getFirst()
             .partitions()

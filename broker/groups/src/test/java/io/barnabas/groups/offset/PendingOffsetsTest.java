@@ -110,7 +110,7 @@ class PendingOffsetsTest {
         driver.ask(new GroupCommand.Commit(plain.request(), version, Optional.of(transaction)));
     return Errors.forCode(
         driver
-            .responded(waiter, OffsetCommitResponseData.class)
+            .requireResponse(waiter, OffsetCommitResponseData.class)
             .topics()
             .getFirst()
             .partitions()
@@ -174,7 +174,7 @@ class PendingOffsetsTest {
     long waiter =
         driver.ask(
             new GroupCommand.DeleteOffsets(request, new GroupCommand.Client("tool", "/10.0.0.2")));
-    assertThat(driver.responded(waiter, OffsetDeleteResponseData.class).errorCode()).isZero();
+    assertThat(driver.requireResponse(waiter, OffsetDeleteResponseData.class).errorCode()).isZero();
     assertThat(unstable()).containsExactly(T1);
     driver.end(5, true);
     assertThat(committed(T0)).isEmpty();
@@ -187,7 +187,7 @@ class PendingOffsetsTest {
     commitIn(5, T0, 10);
     commitIn(5, T1, 11);
     long waiter = driver.ask(new GroupCommand.DeleteGroup(GROUP));
-    assertThat(driver.responded(waiter, Errors.class)).isEqualTo(Errors.NONE);
+    assertThat(driver.requireResponse(waiter, Errors.class)).isEqualTo(Errors.NONE);
     driver.end(5, true);
     assertThat(driver.state().ids()).isEmpty();
   }

@@ -97,7 +97,7 @@ class StreamsGroupTest {
             .setGenerationIdOrMemberEpoch(epoch)
             .setTopics(List.of(topic));
     OffsetCommitResponseData response =
-        driver.responded(
+        driver.requireResponse(
             driver.ask(new GroupCommand.Commit(request, 9, Optional.empty())),
             OffsetCommitResponseData.class);
     return Errors.forCode(response.topics().getFirst().partitions().getFirst().errorCode());
@@ -110,7 +110,7 @@ class StreamsGroupTest {
     Bytes description = Bytes.of(new byte[100]);
     for (Bytes each : List.of(Bytes.of(new byte[7]), description)) {
       long waiter = driver.ask(new GroupCommand.UpdateTopologyDescription(GROUP, "a", 0, each));
-      assertThat(driver.responded(waiter, ApiError.class)).isEqualTo(ApiError.NONE);
+      assertThat(driver.requireResponse(waiter, ApiError.class)).isEqualTo(ApiError.NONE);
     }
     assertThat(group().heapBytes()).isEqualTo(bytesBefore + 100);
     send(heartbeat("a", -1));
@@ -210,7 +210,7 @@ class StreamsGroupTest {
   }
 
   @Test
-  void aMemberThatMissedAnAnswerHearsItAgain() {
+  void aMemberThatMissedAResponseGetsItAgain() {
     int waiting = send(join("a", READER)).memberEpoch();
     driver.advance(DELAY_MS);
     int epoch = send(heartbeat("a", waiting)).memberEpoch();

@@ -88,7 +88,7 @@ final class StreamsRequests {
             request,
             Optional.ofNullable(request.topology()).map(Topology::of),
             new GroupCommand.Client("client", "/10.0.0.1"));
-    StreamsResult response = driver.responded(driver.ask(command), StreamsResult.class);
+    StreamsResult response = driver.requireResponse(driver.ask(command), StreamsResult.class);
     driver.checkRecords();
     return response;
   }

@@ -43,7 +43,7 @@ class StreamsSequencesTest {
       this.id = id;
     }
 
-    void beat(MachineDriver driver, boolean missesAnswer) {
+    void beat(MachineDriver driver, boolean missesResponse) {
       StreamsGroupHeartbeatRequestData request =
           hasTold
               ? StreamsRequests.heartbeat(id, epoch)
@@ -52,8 +52,8 @@ class StreamsSequencesTest {
         request = StreamsRequests.join(id, reading("0", "plain"), reading("1", "in", "log"));
       }
       StreamsGroupHeartbeatResponseData response = StreamsRequests.send(driver, request).response();
-      hasTold = !missesAnswer;
-      if (missesAnswer) {
+      hasTold = !missesResponse;
+      if (missesResponse) {
         return;
       }
       Errors error = Errors.forCode(response.errorCode());

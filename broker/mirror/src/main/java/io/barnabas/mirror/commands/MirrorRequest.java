@@ -19,7 +19,7 @@ import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
  * the field, so a client checks the cluster's level first.
  */
 public sealed interface MirrorRequest {
-  /** The limit for the field. It fits the names of 4,000 topics at least. */
+  /** The limit for the field. The names of at least 4,000 topics fit. */
   int MAX_BYTES = 1 << 20;
 
   /** The mirror's name. */

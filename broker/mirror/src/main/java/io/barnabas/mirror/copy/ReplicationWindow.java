@@ -46,7 +46,7 @@ final class ReplicationWindow {
   }
 
   /** Waits until the fetcher may append more, or the signal is closed. */
-  void awaitRoom(Signal signal) {
+  void awaitCapacity(Signal signal) {
     while (!appends.isEmpty() && (bytes > MAX_BYTES || appends.getFirst().isReplicated())) {
       Append oldest = appends.removeFirst();
       bytes -= oldest.bytes();

@@ -66,7 +66,7 @@ final class SourceFetcher {
 
   private void run() {
     while (!signal.isClosed()) {
-      window.awaitRoom(signal);
+      window.awaitCapacity(signal);
       List<FetchPosition> wanted = new ArrayList<>();
       assigned.forEach(each -> each.position(address).ifPresent(wanted::add));
       if (wanted.isEmpty()) {

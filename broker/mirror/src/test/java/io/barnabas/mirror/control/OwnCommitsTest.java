@@ -37,7 +37,7 @@ class OwnCommitsTest {
 
   @ParameterizedTest
   @CsvSource({"gone, orders", "billing, promoted"})
-  void whatIsNoLongerCopiedMakesRoom(String group, String topic) {
+  void whatIsNoLongerCopiedFreesCapacity(String group, String topic) {
     fill(group, topic);
 
     own.prune(Set.of("billing"), "orders"::equals);
@@ -47,7 +47,7 @@ class OwnCommitsTest {
   }
 
   @Test
-  void aGroupThatTheSourceLacksIsRememberedWhileThereIsRoom() {
+  void aGroupThatTheSourceLacksIsRememberedWhileThereIsCapacity() {
     own.expect("billing", ORDERS, 5);
 
     own.prune(Set.of(), "orders"::equals);

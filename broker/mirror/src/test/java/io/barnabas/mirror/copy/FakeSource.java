@@ -121,8 +121,8 @@ final class FakeSource {
   MemoryRecords read(long offset, int maxBytes) {
     ByteBufferOutputStream out = new ByteBufferOutputStream(0);
     for (MemoryRecords each : byLastOffset.tailMap(offset).values()) {
-      int room = out.position() == 0 ? Integer.MAX_VALUE : maxBytes - out.position();
-      out.write(each.buffer().limit(Math.clamp(room, 0, each.sizeInBytes())));
+      int freeBytes = out.position() == 0 ? Integer.MAX_VALUE : maxBytes - out.position();
+      out.write(each.buffer().limit(Math.clamp(freeBytes, 0, each.sizeInBytes())));
     }
     return MemoryRecords.readableRecords(out.buffer().flip());
   }
@@ -149,7 +149,7 @@ final class FakeSource {
         var head = header.toResponseHeader();
         ByteBuffer response =
             RequestUtils.serialize(
-                head.data(), head.headerVersion(), respond(request, session), header.apiVersion());
+                head.data(), head.headerVersion(), response(request, session), header.apiVersion());
         connection.write(
             ByteBuffer.allocate(Integer.BYTES).putInt(0, response.remaining()), response);
       }
@@ -168,7 +168,7 @@ final class FakeSource {
     return bytes.flip();
   }
 
-  private ApiMessage respond(ApiMessage request, Session session) {
+  private ApiMessage response(ApiMessage request, Session session) {
     return switch (request) {
       case ApiVersionsRequestData _ -> versions();
       case MetadataRequestData _ -> metadata();
@@ -237,14 +237,14 @@ final class FakeSource {
       return response;
     }
     var topic = new FetchableTopicResponse().setTopic(TOPIC);
-    int room = request.maxBytes();
+    int freeBytes = request.maxBytes();
     for (FetchPartition each : List.copyOf(session.wanted().values())) {
       PartitionData data = state(each);
       boolean hasChanged = !data.equals(session.told().put(each.partition(), state(each)));
       boolean isGood = data.errorCode() == 0 && data.divergingEpoch().endOffset() < 0;
-      if (isGood && room > 0 && each.fetchOffset() < end()) {
-        data.setRecords(read(each.fetchOffset(), Math.min(room, each.partitionMaxBytes())));
-        room -= data.records().sizeInBytes();
+      if (isGood && freeBytes > 0 && each.fetchOffset() < end()) {
+        data.setRecords(read(each.fetchOffset(), Math.min(freeBytes, each.partitionMaxBytes())));
+        freeBytes -= data.records().sizeInBytes();
         session.wanted().putLast(each.partition(), each);
       }
       if (hasChanged || !isGood || data.records().sizeInBytes() > 0) {

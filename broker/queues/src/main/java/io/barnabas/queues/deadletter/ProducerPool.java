@@ -85,7 +85,7 @@ final class ProducerPool implements AutoCloseable {
     long deadlineNanos = world.clock().nanoTime() + MAX_WAIT_NANOS;
     waitingTickets.add(ticket);
     try {
-      while (!isClosed && (!isNext(ticket) || !hasRoomFor(bytes))) {
+      while (!isClosed && (!isNext(ticket) || !hasSpaceFor(bytes))) {
         if (!monitor.awaitUntil(deadlineNanos)) {
           throw new TimeoutException(
               "The broker is busy with the dead letters of other partitions. Check their topics and"
@@ -108,7 +108,7 @@ final class ProducerPool implements AutoCloseable {
         .equals(Optional.of(ticket));
   }
 
-  private boolean hasRoomFor(int bytes) {
+  private boolean hasSpaceFor(int bytes) {
     // If no other write has heap to give back, waiting would only hold up the smaller ones.
     return bytes <= freeBytes
         && all.size() - idle.size() < MAX_PRODUCERS

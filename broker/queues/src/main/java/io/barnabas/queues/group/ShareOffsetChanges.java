@@ -17,8 +17,8 @@ import org.apache.kafka.common.protocol.Errors;
 /** Lists the offsets of share groups that were reset or deleted, for the audit. */
 final class ShareOffsetChanges implements Auditor {
   @Override
-  public Stream<Change> changes(ApiMessage request, ApiMessage answer, ClusterImage before) {
-    return switch (answer) {
+  public Stream<Change> changes(ApiMessage request, ApiMessage response, ClusterImage before) {
+    return switch (response) {
       case AlterShareGroupOffsetsResponseData it ->
           resets((AlterShareGroupOffsetsRequestData) request, it);
       case DeleteShareGroupOffsetsResponseData it ->

@@ -64,12 +64,12 @@ final class BatchReader {
     try {
       long next = taker.nextOffset(0);
       while (reads.size() < MAX_READS && next < replica.readableEnd(upTo)) {
-        int roomBytes = Math.max(0, maxBytes - sizeBytes);
+        int freeBytes = Math.max(0, maxBytes - sizeBytes);
         ReplicaRead read =
             replica.read(
                 new FetchSpec(
                     next,
-                    Math.min(roomBytes, READ_BYTES),
+                    Math.min(freeBytes, READ_BYTES),
                     true,
                     OptionalInt.of(leaderEpoch),
                     OptionalInt.empty(),
@@ -81,7 +81,7 @@ final class BatchReader {
         if (isPending) {
           break;
         }
-        if (read.records().sizeBytes() > roomBytes && (sizeBytes > 0 || !atLeastOneBatch)) {
+        if (read.records().sizeBytes() > freeBytes && (sizeBytes > 0 || !atLeastOneBatch)) {
           break;
         }
         next = offer(read, next);

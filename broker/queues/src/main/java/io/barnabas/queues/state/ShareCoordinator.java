@@ -42,7 +42,7 @@ record ShareCoordinator(Coordinator<ShareStates, ShareStateCommand> runtime, Hea
   }
 
   /** As {@link StateHeapBudget#of}. */
-  OptionalInt room(SharePartitionKey key) {
+  OptionalInt capacity(SharePartitionKey key) {
     return StateHeapBudget.of(key, heap, () -> runtime.loadedStates().values());
   }
 

@@ -40,8 +40,8 @@ final class WriteShareGroupStateHandler extends Handler<WriteShareGroupStateRequ
         try {
           var command = new ShareStateCommand.Write(key, parse(asked));
           coordinator
-              .room(key)
-              .ifPresent(room -> TaggedField.DELIVERY_LIMIT.putInt(partition, room));
+              .capacity(key)
+              .ifPresent(limit -> TaggedField.DELIVERY_LIMIT.putInt(partition, limit));
           results.add(coordinator.submit(command, result -> fill(partition, result)));
         } catch (IllegalArgumentException e) {
           partition.setErrorCode(Errors.INVALID_REQUEST.code()).setErrorMessage(e.getMessage());

@@ -52,11 +52,11 @@ public final class Acquisition {
 
   /** Whether it takes no further batch. */
   public boolean isComplete() {
-    return room() <= 0 || records >= limits.maxRecords();
+    return capacity() <= 0 || records >= limits.maxRecords();
   }
 
   /** How many more records of the present batch it takes. */
-  long room() {
+  long capacity() {
     long most = limits.wholeBatches() ? fairPart : Math.min(fairPart, limits.maxRecords());
     return ended ? 0 : most - records;
   }

@@ -137,7 +137,7 @@ public final class DeliveryWindow {
       return 0;
     }
     long fresh =
-        delayedUntilMs == NEVER ? Math.clamp(logEnd - endOffset, 0L, freshRoom(config)) : 0;
+        delayedUntilMs == NEVER ? Math.clamp(logEnd - endOffset, 0L, freshCapacity(config)) : 0;
     return unfinished.records(Status.AVAILABLE) + fresh;
   }
 
@@ -150,7 +150,7 @@ public final class DeliveryWindow {
     ShareGroupConfig config = now.config();
     boolean hasTime = batch.maxTimestampMs() >= 0;
     long ageMs = now.wallMs() - batch.maxTimestampMs();
-    while (into.room() > 0 && nextOffset(batch.firstOffset(), config) <= batch.lastOffset()) {
+    while (into.capacity() > 0 && nextOffset(batch.firstOffset(), config) <= batch.lastOffset()) {
       RecordRange found = candidate(batch.firstOffset(), config).orElseThrow();
       RecordRange range = found.at(found.first(), Math.min(found.last(), batch.lastOffset()));
       if (hasTime && config.ttlMs() > 0 && ageMs >= config.ttlMs()) {
@@ -170,7 +170,7 @@ public final class DeliveryWindow {
 
   private void lock(Acquisition into, RecordRange range, StepInputs now) {
     ShareGroupConfig config = now.config();
-    long size = Math.min(range.size(), Math.min(into.room(), freeLocks(config)));
+    long size = Math.min(range.size(), Math.min(into.capacity(), freeLocks(config)));
     if (Redelivery.isSuspect(range, config)) {
       into.end();
       if (into.hasCompany()) {
@@ -327,7 +327,7 @@ public final class DeliveryWindow {
 
   /** Whether a bound stops the delivery of new records. */
   public boolean isFull(ShareGroupConfig config) {
-    return freeLocks(config) <= 0 || freshRoom(config) == 0;
+    return freeLocks(config) <= 0 || freshCapacity(config) == 0;
   }
 
   /** The batch at the end offset, if the delivery delay has stopped a fetch there. */
@@ -372,17 +372,17 @@ public final class DeliveryWindow {
           .filter(range -> range.first() <= lastStorableOffset)
           .map(range -> range.at(range.first(), Math.min(range.last(), lastStorableOffset)));
     }
-    long room = freshRoom(config);
-    return room == 0
+    long free = freshCapacity(config);
+    return free == 0
         ? Optional.empty()
-        : Optional.of(RecordRange.available(endOffset, endOffset + room - 1, 0));
+        : Optional.of(RecordRange.available(endOffset, endOffset + free - 1, 0));
   }
 
   private long freeLocks(ShareGroupConfig config) {
     return config.maxRecordLocks() - unfinished.records(Status.ACQUIRED);
   }
 
-  private long freshRoom(ShareGroupConfig config) {
+  private long freshCapacity(ShareGroupConfig config) {
     long maxUnfinished =
         Math.min((long) UNFINISHED_PER_LOCK * config.maxRecordLocks(), affordableRecords);
     return Math.max(

@@ -57,7 +57,7 @@ class ShareSessionTest {
   }
 
   @Test
-  void theSessionsOfOneGroupLeaveRoomForOthers() {
+  void theSessionsOfOneGroupLeaveCapacityForOthers() {
     ControlNode.run(
         SettingCatalog.of(ShareSettings.ALL),
         control ->

@@ -43,7 +43,7 @@ final class ShareGroupDriver {
   private final Map<GroupTimer, Long> timers = new LinkedHashMap<>();
   private final List<CoordinatorRecord> log = new ArrayList<>();
   private final Map<Long, Object> responses = new HashMap<>();
-  private final Set<Long> unanswered = new HashSet<>();
+  private final Set<Long> pending = new HashSet<>();
   private final List<String> logged = new ArrayList<>();
   private ClusterImage image = ClusterImage.empty("c");
   private GroupsState state = GroupsState.EMPTY;
@@ -117,17 +117,17 @@ final class ShareGroupDriver {
   /** Returns the number by which the response is found. */
   long ask(GroupCommand command) {
     long waiter = nextWaiter++;
-    unanswered.add(waiter);
+    pending.add(waiter);
     take(machine.decide(state, command, waiter, image, nowMs));
     return waiter;
   }
 
-  <A> Optional<A> respond(long waiter, Class<A> type) {
+  <A> Optional<A> response(long waiter, Class<A> type) {
     return Optional.ofNullable(responses.get(waiter)).map(type::cast);
   }
 
-  <A> A responded(long waiter, Class<A> type) {
-    return respond(waiter, type).orElseThrow(() -> new AssertionError("no answer"));
+  <A> A requireResponse(long waiter, Class<A> type) {
+    return response(waiter, type).orElseThrow(() -> new AssertionError("no response"));
   }
 
   private void take(CoordinatorDecision<GroupsState, GroupTimer> decision) {
@@ -136,7 +136,7 @@ final class ShareGroupDriver {
     for (Effect<GroupTimer> effect : decision.effects()) {
       switch (effect) {
         case Effect.Response<GroupTimer>(long waiter, Object response) -> {
-          assertThat(unanswered.remove(waiter)).as("answered once: " + response).isTrue();
+          assertThat(pending.remove(waiter)).as("one response: " + response).isTrue();
           responses.put(waiter, response);
         }
         case Effect.SetTimer<GroupTimer>(GroupTimer key, long delayMs) ->
@@ -163,7 +163,7 @@ final class ShareGroupDriver {
 
   /** Another node goes on from the records. The commands that waited get no response. */
   void failOver() {
-    unanswered.clear();
+    pending.clear();
     timers.clear();
     take(machine.loaded(replayed(), image, nowMs));
   }

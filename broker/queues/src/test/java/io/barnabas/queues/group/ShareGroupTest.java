@@ -61,7 +61,7 @@ class ShareGroupTest {
   }
 
   private Errors errorOf(long waiter) {
-    return driver.responded(waiter, Errors.class);
+    return driver.requireResponse(waiter, Errors.class);
   }
 
   private static Errors errorOf(ShareGroupHeartbeatResponseData response) {
@@ -79,7 +79,7 @@ class ShareGroupTest {
   }
 
   private ShareGroupHeartbeatResponseData beat(String member, int epoch, String... topics) {
-    return driver.responded(
+    return driver.requireResponse(
         ask(heartbeat(member, epoch, topics)), ShareGroupHeartbeatResponseData.class);
   }
 
@@ -210,7 +210,7 @@ class ShareGroupTest {
   @Test
   void aResetCreatesTheGroupAndLeavesOtherPartitionsToTheAutoReset() {
     long waiter = reset(7);
-    assertThat(driver.respond(waiter, Errors.class)).isEmpty();
+    assertThat(driver.response(waiter, Errors.class)).isEmpty();
     complete();
     assertThat(errorOf(waiter)).isEqualTo(Errors.NONE);
     assertThat(assigned(join("a"))).containsExactly(0);
@@ -317,15 +317,15 @@ class ShareGroupTest {
   void anEmptyShareGroupRefusesTheOtherProtocols() {
     useAndLeave();
     long join = joinClassic();
-    assertThat(driver.responded(join, JoinGroupResponseData.class).errorCode())
+    assertThat(driver.requireResponse(join, JoinGroupResponseData.class).errorCode())
         .isEqualTo(Errors.INCONSISTENT_GROUP_PROTOCOL.code());
     long commit = commit();
-    var topic = driver.responded(commit, OffsetCommitResponseData.class).topics().getFirst();
+    var topic = driver.requireResponse(commit, OffsetCommitResponseData.class).topics().getFirst();
     assertThat(topic.partitions().getFirst().errorCode())
         .isEqualTo(Errors.GROUP_ID_NOT_FOUND.code());
     long delete =
         ask(new GroupCommand.DeleteOffsets(new OffsetDeleteRequestData().setGroupId("g"), CLIENT));
-    assertThat(driver.responded(delete, OffsetDeleteResponseData.class).errorCode())
+    assertThat(driver.requireResponse(delete, OffsetDeleteResponseData.class).errorCode())
         .isEqualTo(Errors.GROUP_ID_NOT_FOUND.code());
     assertThat(GroupReads.list(driver.state(), List.of("empty"), List.of("Share"))).hasSize(1);
   }

@@ -25,25 +25,25 @@ class StateHeapBudgetTest {
     return ShareStates.EMPTY.with(key, SharePartitionState.ABSENT.updated(0, 0, ranges));
   }
 
-  private OptionalInt room(SharePartitionKey key, ShareStates... states) {
+  private OptionalInt capacity(SharePartitionKey key, ShareStates... states) {
     return StateHeapBudget.of(key, heap, () -> List.of(states));
   }
 
   @Test
   void aGroupGetsHalfOfWhatOthersLeaveOverAllStatePartitions() {
-    assertThat(room(key("a", 0))).hasValue(1_250);
+    assertThat(capacity(key("a", 0))).hasValue(1_250);
     ShareStates[] states = {with(key("a", 0), 1_500), with(key("a", 1), 1_000)};
-    assertThat(room(key("b", 0), states)).hasValue(623);
+    assertThat(capacity(key("b", 0), states)).hasValue(623);
     assertThat(heap.refusals()).isZero();
-    assertThat(room(key("a", 0), states)).as("the records that it has").hasValue(750);
-    assertThat(room(key("a", 2), states)).hasValue(StateHeapBudget.LEAST_RECORDS);
+    assertThat(capacity(key("a", 0), states)).as("the records that it has").hasValue(750);
+    assertThat(capacity(key("a", 2), states)).hasValue(StateHeapBudget.LEAST_RECORDS);
     assertThat(heap.refusals()).isEqualTo(2);
-    assertThat(room(key("a", 2), states[0].without(key("a", 0)), states[1])).hasValue(749);
+    assertThat(capacity(key("a", 2), states[0].without(key("a", 0)), states[1])).hasValue(749);
   }
 
   @Test
   void beyondTheLimitEachPartitionDeliversOneRecordAtATime() {
-    assertThat(room(key("a", 0), with(key("a", 0), 9_000))).hasValue(1);
+    assertThat(capacity(key("a", 0), with(key("a", 0), 9_000))).hasValue(1);
   }
 
   @Test

@@ -32,14 +32,14 @@ record FetchAuthorization(
 
   /** The check by the client's present permissions. */
   Check now() {
-    Access rights = access.get();
-    if (rights.equals(Access.UNLIMITED)) {
+    Access current = access.get();
+    if (current.equals(Access.UNLIMITED)) {
       return partition -> {};
     }
     if (!isFollower) {
-      return partition -> AccessChecks.require(rights, AclOperation.READ, topic(partition));
+      return partition -> AccessChecks.require(current, AclOperation.READ, topic(partition));
     }
-    boolean isNode = rights.allowsAsNode();
+    boolean isNode = current.allowsAsNode();
     return partition -> {
       if (!isNode) {
         throw new TopicAuthorizationException(Errors.TOPIC_AUTHORIZATION_FAILED.message());

@@ -131,12 +131,12 @@ public final class FetchHandler extends Handler<FetchRequestData> {
     int mostBytes = follower ? Integer.MAX_VALUE : fetchMaxBytes;
     int maxBytes = Math.clamp(request.maxBytes(), 0, mostBytes);
     int minBytes = Math.min(request.minBytes(), maxBytes);
-    FetchAuthorization rights = new FetchAuthorization(call::access, images, follower);
+    FetchAuthorization authorization = new FetchAuthorization(call::access, images, follower);
     FetchReader reader =
         follower
-            ? FetchReader.forFollower(replicas, rights, maxBytes, replicaId, proof(request, call))
-            : FetchReader.forConsumer(replicas, rights, maxBytes, consumer(request, call));
-    Consumer<FetchResult> answer =
+            ? FetchReader.forFollower(replicas, authorization, maxBytes, replicaId, proof(request, call))
+            : FetchReader.forConsumer(replicas, authorization, maxBytes, consumer(request, call));
+    Consumer<FetchResult> responder =
         result -> {
           result.sent(replicas.traffic(), follower);
           if (!follower) {
@@ -159,12 +159,12 @@ public final class FetchHandler extends Handler<FetchRequestData> {
       result = source.readFirst();
     }
     if (request.maxWaitMs() <= 0 || result.isEnough(minBytes)) {
-      answer.accept(result);
+      responder.accept(result);
       return;
     }
     result.close();
     FetchWait<FetchResult> wait =
-        new FetchWait<>(world, source, minBytes, delayedWatermark, answer, call::close);
+        new FetchWait<>(world, source, minBytes, delayedWatermark, responder, call::close);
     call.onDisconnect(wait::abandon);
     call.onDrain(wait::expire);
     wait.start(request.maxWaitMs(), result.hasNews());
@@ -219,11 +219,11 @@ public final class FetchHandler extends Handler<FetchRequestData> {
       boolean committedOnly,
       FetchResult result,
       OptionalInt broker) {
-    FetchResponseBuilder answer = new FetchResponseBuilder(call, leaders, committedOnly);
+    FetchResponseBuilder builder = new FetchResponseBuilder(call, leaders, committedOnly);
     FetchResponseData response =
         switch (context) {
-          case FetchContext.Full full -> answer.full(full, result, sessions, broker);
-          case FetchContext.Incremental incremental -> answer.incremental(incremental, result);
+          case FetchContext.Full full -> builder.full(full, result, sessions, broker);
+          case FetchContext.Incremental incremental -> builder.incremental(incremental, result);
           case FetchContext.Refused(Errors error) -> FetchResponseBuilder.refusal(error, 0);
         };
     call.respondHere(response);

@@ -56,15 +56,15 @@ public final class FetchQuotaHandler extends Handler<FetchRequestData> {
   private static Call pausing(Call call, Quota quota, ToLongFunction<FetchResponseData> owedNanos) {
     return new InterceptedCall(
         call,
-        answer -> {
-          if (answer instanceof FetchResponseData response) {
+        message -> {
+          if (message instanceof FetchResponseData response) {
             long pauseNanos = quota.pause(owedNanos.applyAsLong(response));
             if (pauseNanos > 0) {
               call.holdFor(pauseNanos);
               response.setThrottleTimeMs((int) TimeUnit.NANOSECONDS.toMillis(pauseNanos));
             }
           }
-          call.respond(answer);
+          call.respond(message);
         });
   }
 

@@ -107,7 +107,7 @@ final class FetchSessions {
         evictions.add(ofBrokers.add(broker.getAsInt(), session, fetched));
         return Optional.of(session);
       }
-      if (fetched.isEmpty() || !makeRoom(size, nowMs)) {
+      if (fetched.isEmpty() || !freeSpace(size, nowMs)) {
         return Optional.empty();
       }
       FetchSession session = new FetchSession(newId(), usesTopicIds, nowMs, fetched);
@@ -120,7 +120,7 @@ final class FetchSessions {
     }
   }
 
-  private boolean makeRoom(long size, long nowMs) {
+  private boolean freeSpace(long size, long nowMs) {
     long maxBytes = heap.limitBytes();
     if (size > maxBytes) {
       return false;

@@ -164,8 +164,8 @@ final class FetchedPartition {
   }
 
   /** The order for a read, limited to the space that is left in the response. */
-  FetchSpec spec(int roomBytes, boolean atLeastOneBatch, ReadLimit upTo, boolean leaderOnly) {
-    int most = Math.min(maxBytes, roomBytes);
+  FetchSpec spec(int remainingBytes, boolean atLeastOneBatch, ReadLimit upTo, boolean leaderOnly) {
+    int most = Math.min(maxBytes, remainingBytes);
     FetchSpec last = lastSpec;
     if (last != null
         && last.maxBytes() == most

@@ -34,7 +34,7 @@ final class FollowerSessions {
     this.closer = closer;
   }
 
-  /** Whether a session of this size fits, if the broker's other sessions are evicted. */
+  /** Whether a session of this size fits, if it may evict the broker's other sessions. */
   boolean fits(int broker, long bytes) {
     return bytes <= maxBytes(broker);
   }

@@ -57,13 +57,13 @@ final class PendingProduce {
   }
 
   TopicProduceResponse topic(TopicProduceData topic) {
-    TopicProduceResponse responded =
+    TopicProduceResponse topicResponse =
         new TopicProduceResponse()
             .setName(topic.name())
             .setTopicId(topic.topicId())
             .setPartitionResponses(new ArrayList<>(topic.partitionData().size()));
-    response.responses().add(responded);
-    return responded;
+    response.responses().add(topicResponse);
+    return topicResponse;
   }
 
   /** Begins the part of a partition, which says for now that nothing was appended. */

@@ -221,23 +221,23 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
   private void append(
       ProduceRequestData request, Call call, Executor starter, Waits waits, Guards guards) {
     Acks acks = acks(request.acks());
-    PendingProduce answer = new PendingProduce(call, leaders, acks, request.topicData().size());
+    PendingProduce pending = new PendingProduce(call, leaders, acks, request.topicData().size());
     try {
       for (TopicProduceData topic : request.topicData()) {
-        TopicProduceResponse responded = answer.topic(topic);
+        TopicProduceResponse topicResponse = pending.topic(topic);
         for (PartitionProduceData partition : topic.partitionData()) {
-          PartitionProduceResponse response = answer.partition(responded, partition.index());
+          PartitionProduceResponse response = pending.partition(topicResponse, partition.index());
           if (acks == null) {
             response.setErrorCode(Errors.INVALID_REQUIRED_ACKS.code());
           } else {
-            append(topic, partition, new Conditions(acks, waits, guards), response, answer);
+            append(topic, partition, new Conditions(acks, waits, guards), response, pending);
           }
         }
       }
     } finally {
-      starter.execute(answer::makeSafe);
+      starter.execute(pending::makeSafe);
     }
-    answer.start(world.clock(), request.timeoutMs());
+    pending.start(world.clock(), request.timeoutMs());
   }
 
   private static @Nullable Acks acks(short acks) {
@@ -254,27 +254,27 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
       PartitionProduceData data,
       Conditions conditions,
       PartitionProduceResponse response,
-      PendingProduce answer) {
+      PendingProduce pending) {
     Replica replica = null;
     try {
       Optional<VerificationGuard> guard = conditions.guards().of(data);
-      replica = replica(topic, data.index(), answer.call(), conditions.waits().replicas());
+      replica = replica(topic, data.index(), pending.call(), conditions.waits().replicas());
       ByteBuffer batches = ((MemoryRecords) ProducedBatch.present(data.records())).buffer();
-      ProducedBatch.check(batches, answer.call().version(), FIRST_WITH_ZSTD);
+      ProducedBatch.check(batches, pending.call().version(), FIRST_WITH_ZSTD);
       leadershipWait.await(replica, conditions.waits().newsNanos());
       refused.check(topic, data, knownProducers(replica));
       int sizeBytes = batches.remaining();
       AppendTicket ticket = replica.appendPart(batches, conditions.acks(), guard);
       count(replica, sizeBytes, ticket.appended());
-      answer.call().activity().produced(replica.id().topic(), sizeBytes);
+      pending.call().activity().produced(replica.id().topic(), sizeBytes);
       response
           .setBaseOffset(ticket.appended().firstOffset())
           .setLogAppendTimeMs(ticket.appended().logAppendTimeMs())
           .setLogStartOffset(replica.logStartOffset(ticket.appended()));
-      answer.await(replica, response, ticket);
+      pending.await(replica, response, ticket);
     } catch (RefusedRecordsException e) {
       refuse(response, e.error(), e, replica);
-      note(answer.call(), topic, response, e);
+      note(pending.call(), topic, response, e);
       for (RefusedRecordsException.RecordError record : e.records()) {
         response
             .recordErrors()
@@ -286,7 +286,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
     } catch (ApiException e) {
       refused.note(topic, data, e);
       refuse(response, Errors.forException(e), e, replica);
-      note(answer.call(), topic, response, e);
+      note(pending.call(), topic, response, e);
     }
   }
 

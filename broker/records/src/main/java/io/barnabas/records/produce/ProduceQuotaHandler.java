@@ -41,11 +41,11 @@ public final class ProduceQuotaHandler extends Handler<ProduceRequestData> {
         request,
         new InterceptedCall(
             call,
-            answer -> {
-              if (answer instanceof ProduceResponseData response) {
+            message -> {
+              if (message instanceof ProduceResponseData response) {
                 response.setThrottleTimeMs((int) TimeUnit.NANOSECONDS.toMillis(pauseNanos));
               }
-              call.respond(answer);
+              call.respond(message);
             }));
   }
 

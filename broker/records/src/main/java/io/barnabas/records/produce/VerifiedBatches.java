@@ -100,14 +100,14 @@ final class VerifiedBatches {
       return CompletableFuture.completedFuture(this);
     }
     TransactionStart of = producer.orElseThrow();
-    VerificationRequest question =
+    VerificationRequest request =
         new VerificationRequest(
             transactionalId,
             of.producerId(),
             of.producerEpoch(),
             new HashSet<>(asked.values()),
             told.adds());
-    return verifier.verify(question).thenApply(this::with);
+    return verifier.verify(request).thenApply(this::with);
   }
 
   private VerifiedBatches with(Map<TopicPartition, Errors> errors) {

@@ -280,11 +280,11 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
         .handle(
             (response, failure) ->
                 failure == null
-                    ? responded((AssignReplicasToDirsResponseData) response)
+                    ? outcomeOf((AssignReplicasToDirsResponseData) response)
                     : Outcome.failed(String.valueOf(FutureFailures.cause(failure).getMessage())));
   }
 
-  private static Outcome responded(AssignReplicasToDirsResponseData response) {
+  private static Outcome outcomeOf(AssignReplicasToDirsResponseData response) {
     if (response.errorCode() != 0) {
       return Outcome.failed(Errors.forCode(response.errorCode()).message());
     }

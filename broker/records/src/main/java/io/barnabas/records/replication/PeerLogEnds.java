@@ -69,7 +69,7 @@ final class PeerLogEnds implements LogEnds {
             to ->
                 peers
                     .send(to, ApiKeys.LIST_OFFSETS, VERSION, request(id), TIMEOUT_MS)
-                    .thenCompose(PeerLogEnds::respond))
+                    .thenCompose(PeerLogEnds::toResponse))
         .orElseGet(() -> failed("its address is not known"));
   }
 
@@ -115,7 +115,7 @@ final class PeerLogEnds implements LogEnds {
       int broker,
       int replicaId,
       Collection<TopicIdPartition> ids,
-      Function<TopicIdPartition, ListOffsetsPartition> question) {
+      Function<TopicIdPartition, ListOffsetsPartition> toRequest) {
     Map<TopicPartition, TopicIdPartition> byName = new HashMap<>();
     Map<String, ListOffsetsTopic> topics = new HashMap<>();
     for (TopicIdPartition id : ids) {
@@ -123,7 +123,7 @@ final class PeerLogEnds implements LogEnds {
       topics
           .computeIfAbsent(id.topic(), name -> new ListOffsetsTopic().setName(name))
           .partitions()
-          .add(question.apply(id));
+          .add(toRequest.apply(id));
     }
     ListOffsetsRequestData request =
         new ListOffsetsRequestData()
@@ -168,7 +168,7 @@ final class PeerLogEnds implements LogEnds {
             List.of(new ListOffsetsTopic().setName(id.topic()).setPartitions(List.of(latest(id)))));
   }
 
-  private static CompletableFuture<Response> respond(ApiMessage reply) {
+  private static CompletableFuture<Response> toResponse(ApiMessage reply) {
     ListOffsetsPartitionResponse its =
         ((ListOffsetsResponseData) reply).topics().getFirst().partitions().getFirst();
     Errors error = Errors.forCode(its.errorCode());

@@ -36,7 +36,7 @@ public final class PeerProposals implements IsrProposals {
       long brokerEpoch, List<IsrProposal> proposals) {
     return activeController
         .ask(request(brokerEpoch, proposals), TIMEOUT_MS)
-        .thenApply(reply -> answers((AlterPartitionResponseData) reply, proposals))
+        .thenApply(reply -> responses((AlterPartitionResponseData) reply, proposals))
         .exceptionallyCompose(failure -> notCarriedOut(failure, proposals));
   }
 
@@ -86,7 +86,7 @@ public final class PeerProposals implements IsrProposals {
 
   private record Key(Uuid topicId, int partition) {}
 
-  private static List<IsrResponse> answers(
+  private static List<IsrResponse> responses(
       AlterPartitionResponseData reply, List<IsrProposal> proposals) {
     if (reply.errorCode() != 0) {
       return refused(Errors.forCode(reply.errorCode()), proposals);

@@ -189,7 +189,7 @@ class FetchHandlerTest {
   }
 
   @Test
-  void aFullAnswerDoesNotWaitForBytesThatWouldNotFit() {
+  void aFullResponseDoesNotWaitForBytesThatWouldNotFit() {
     run(
         node -> {
           Uuid id = node.topic("t", 1, Map.of());
@@ -224,7 +224,7 @@ class FetchHandlerTest {
   }
 
   @Test
-  void aNodeThatStopsAnswersWhoWaits() {
+  void aNodeThatStopsRespondsToWaitingFetches() {
     run(
         node -> {
           Uuid id = node.topic("t", 1, Map.of());

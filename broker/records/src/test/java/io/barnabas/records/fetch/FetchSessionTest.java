@@ -89,7 +89,7 @@ class FetchSessionTest {
         });
   }
 
-  /** Whatever became of the first response, it needs this to delete the same and join the ISR. */
+  /** The first response may be lost. The follower needs the offset to delete and join the ISR. */
   @Test
   void aFollowerHearsWhereTheLogBeginsUntilItsOwnDoes() {
     run(
@@ -191,7 +191,7 @@ class FetchSessionTest {
           Uuid id = node.topic("t", 3, Map.of());
           int one = open(node, id, at(0, 0));
           int two = open(node, id, at(0, 0), at(1, 0));
-          assertThat(open(node, id, at(0, 0), at(1, 0), at(2, 0))).as("no room yet").isZero();
+          assertThat(open(node, id, at(0, 0), at(1, 0), at(2, 0))).as("no capacity yet").isZero();
           node.world.threads().sleep(MINUTE_NANOS + MINUTE_NANOS / 2);
           assertThat(partitions(node.fetch(next(one, 1, id)))).isEmpty();
           assertThat(partitions(node.fetch(next(two, 1, id)))).isEmpty();

@@ -119,7 +119,7 @@ class FetchSessionsTest {
   }
 
   @Test
-  void theSessionsOfBrokersThatAreGoneMakeRoom() {
+  void theSessionsOfBrokersThatAreGoneAreEvicted() {
     for (int broker = 2; broker < 10; broker++) {
       assertThat(sessions.open(List.of(partition(LONGEST, 0)), false, OptionalInt.of(broker)))
           .isPresent();

@@ -84,7 +84,7 @@ class ProduceHandlerTest {
   }
 
   @Test
-  void answersComeAfterTheForceAndNotBefore() {
+  void responsesComeAfterTheFsyncAndNotBefore() {
     DelayRange slow = DelayRange.ofMicros(2_000_000, 2_100_000);
     run(
         SimulationOptions.defaults().withDiskDelays(QUICK, slow),
@@ -128,7 +128,7 @@ class ProduceHandlerTest {
 
   /** Kafka does not wait for its disk, so that it never makes a client wait for one. */
   @Test
-  void aClientThatAllowsNoTimeIsAnsweredWhenItsRecordsAreOnDisk() {
+  void aClientThatAllowsNoTimeGetsAResponseWhenItsRecordsAreOnDisk() {
     DelayRange slow = DelayRange.ofMicros(50_000, 60_000);
     run(
         SimulationOptions.defaults().withDiskDelays(QUICK, slow),
@@ -175,7 +175,7 @@ class ProduceHandlerTest {
   }
 
   @Test
-  void acksZeroIsNotAnsweredAndItsErrorsCloseTheConnection() {
+  void acksZeroGetsNoResponseAndItsErrorsCloseTheConnection() {
     run(
         node -> {
           Uuid id = node.topic("t", 1, Map.of());
@@ -339,7 +339,7 @@ class ProduceHandlerTest {
   }
 
   @Test
-  void pipelinedRequestsAreAllAnswered() {
+  void pipelinedRequestsAllGetResponses() {
     run(
         node -> {
           Uuid id = node.topic("t", 1, Map.of());

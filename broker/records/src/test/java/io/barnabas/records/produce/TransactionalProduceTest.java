@@ -142,10 +142,10 @@ class TransactionalProduceTest {
     "CONCURRENT_TRANSACTIONS, NOT_ENOUGH_REPLICAS, CONCURRENT_TRANSACTIONS",
     "OPERATION_NOT_ATTEMPTED, NOT_ENOUGH_REPLICAS, NOT_ENOUGH_REPLICAS"
   })
-  void producersAreToldWhatTheyKnow(Errors responded, Errors toOld, Errors toNew) {
+  void producersAreToldWhatTheyKnow(Errors returned, Errors toOld, Errors toNew) {
     run(
         node -> {
-          node.coordinator.decides = _ -> responded;
+          node.coordinator.decides = _ -> returned;
           assertThat(write(node, OLD, 0, 0)).isEqualTo(toOld);
           assertThat(write(node, NEW, 0, 0)).isEqualTo(toNew);
           assertThat(replica(node).view().logEndOffset()).isZero();
@@ -164,7 +164,7 @@ class TransactionalProduceTest {
   }
 
   @Test
-  void recordsWaitWhileNoCoordinatorAnswers() {
+  void recordsWaitWhileNoCoordinatorResponds() {
     run(
         node -> {
           node.coordinator.node = OptionalInt.empty();
@@ -319,7 +319,7 @@ class TransactionalProduceTest {
   }
 
   @Test
-  void questionsWaitOnlyBehindManyRequestsAndAreAskedTogetherThen() {
+  void verificationsWaitOnlyBehindManyRequestsAndAreSentTogetherThen() {
     run(
         node -> {
           CompletableFuture<Void> reply = new CompletableFuture<>();

@@ -126,8 +126,8 @@ class DirectoryReportsTest {
     }
   }
 
-  private static Command<Boolean> all(List<MetadataRecord> facts) {
-    return (image, nowMs) -> new Decision<>(facts, true);
+  private static Command<Boolean> all(List<MetadataRecord> records) {
+    return (image, nowMs) -> new Decision<>(records, true);
   }
 
   private static MetadataRecord broker(int id, Uuid incarnation, Uuid directory) {
@@ -160,17 +160,17 @@ class DirectoryReportsTest {
         false);
   }
 
-  private static List<MetadataRecord> facts(int lost) {
-    List<MetadataRecord> facts = new ArrayList<>();
-    facts.add(broker(1, EARLIER, OLD_DIRECTORY));
-    facts.add(broker(2, new Uuid(9, 3), new Uuid(8, 3)));
-    facts.add(new MetadataRecord.TopicCreated("t", TOPIC));
-    facts.add(new MetadataRecord.PartitionAdded(TOPIC, 0, partition(List.of(2), 1)));
-    facts.add(new MetadataRecord.TopicCreated("lost", LOST));
+  private static List<MetadataRecord> records(int lost) {
+    List<MetadataRecord> records = new ArrayList<>();
+    records.add(broker(1, EARLIER, OLD_DIRECTORY));
+    records.add(broker(2, new Uuid(9, 3), new Uuid(8, 3)));
+    records.add(new MetadataRecord.TopicCreated("t", TOPIC));
+    records.add(new MetadataRecord.PartitionAdded(TOPIC, 0, partition(List.of(2), 1)));
+    records.add(new MetadataRecord.TopicCreated("lost", LOST));
     for (int i = 0; i < lost; i++) {
-      facts.add(new MetadataRecord.PartitionAdded(LOST, i, partition(List.of(1), 1)));
+      records.add(new MetadataRecord.PartitionAdded(LOST, i, partition(List.of(1), 1)));
     }
-    return facts;
+    return records;
   }
 
   private static Uuid directory(Controller controller, Uuid topic, int partition) {
@@ -182,7 +182,7 @@ class DirectoryReportsTest {
     withReports(
         newWorld(),
         (machine, controller, reports, _) -> {
-          controller.submit(all(facts(0))).join();
+          controller.submit(all(records(0))).join();
           open(reports, TOPIC, 1);
           machine.threads().sleep(60 * SECOND_NANOS);
           assertThat(directory(controller, TOPIC, 0)).isEqualTo(OLD_DIRECTORY);
@@ -218,7 +218,7 @@ class DirectoryReportsTest {
     withReports(
         newWorld(),
         (machine, controller, reports, _) -> {
-          controller.submit(all(facts(LOST_PARTITIONS))).join();
+          controller.submit(all(records(LOST_PARTITIONS))).join();
           open(reports, TOPIC, 1);
           open(reports, LOST, LOST_PARTITIONS);
           controller.submit(all(List.of(brokerWithItsOldDirectory()))).join();
@@ -257,7 +257,7 @@ class DirectoryReportsTest {
     withReports(
         world,
         (machine, controller, reports, quorum) -> {
-          controller.submit(all(facts(0))).join();
+          controller.submit(all(records(0))).join();
           controller.submit(all(List.of(broker(1, NOW, NEW_DIRECTORY)))).join();
           world.cut("n1", "n2");
           machine.threads().sleep(SECOND_NANOS);

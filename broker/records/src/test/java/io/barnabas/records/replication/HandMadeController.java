@@ -150,14 +150,14 @@ final class HandMadeController {
             .toList();
     try {
       return decide(new AlterPartition(broker, epoch, changes)).stream()
-          .map(HandMadeController::respond)
+          .map(HandMadeController::toResponse)
           .toList();
     } catch (ApiException e) {
       return proposals.stream().map(each -> IsrResponse.refused(Errors.forException(e))).toList();
     }
   }
 
-  private static IsrResponse respond(AlterPartition.Result result) {
+  private static IsrResponse toResponse(AlterPartition.Result result) {
     return result
         .state()
         .map(

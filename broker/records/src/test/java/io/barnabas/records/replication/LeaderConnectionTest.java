@@ -43,7 +43,7 @@ class LeaderConnectionTest {
   private final List<Integer> askedMiB = new ArrayList<>();
 
   @Test
-  void anAnswerMayBeAsLongAsTheLongestBatch() {
+  void aResponseMayBeAsLongAsTheLongestBatch() {
     RunEnd end =
         world.run(
             () -> {

@@ -34,7 +34,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 final class PipelinedProducer {
   private static final int IN_FLIGHT = 5;
   private static final int TIMEOUT_MS = 800;
-  private static final int ANSWER_MS = 1_000;
+  private static final int RESPONSE_TIMEOUT_MS = 1_000;
 
   private record Batch(int sequence, List<String> values) {}
 
@@ -108,7 +108,7 @@ final class PipelinedProducer {
       }
       if (!isAcknowledged(flight.removeFirst())) {
         // No batch is sent again while another may be under way.
-        flight.forEach(sent -> sent.response().handle((answer, failure) -> true).join());
+        flight.forEach(sent -> sent.response().handle((reply, failure) -> true).join());
         return;
       }
     }
@@ -147,7 +147,7 @@ final class PipelinedProducer {
                         new PartitionProduceData()
                             .setIndex(partition.partition())
                             .setRecords(stored))));
-    return new Sent(batch, peers.send(leader, ApiKeys.PRODUCE, (short) 13, request, ANSWER_MS));
+    return new Sent(batch, peers.send(leader, ApiKeys.PRODUCE, (short) 13, request, RESPONSE_TIMEOUT_MS));
   }
 
   /**
@@ -155,14 +155,14 @@ final class PipelinedProducer {
    * good.
    */
   private boolean isAcknowledged(Sent oldest) {
-    ProduceResponseData answer;
+    ProduceResponseData reply;
     try {
-      answer = (ProduceResponseData) oldest.response().join();
+      reply = (ProduceResponseData) oldest.response().join();
     } catch (CompletionException e) {
       return false;
     }
     PartitionProduceResponse response =
-        answer.responses().iterator().next().partitionResponses().getFirst();
+        reply.responses().iterator().next().partitionResponses().getFirst();
     Errors error = Errors.forCode(response.errorCode());
     assertThat(error)
         .as("%s at %s", name, oldest.batch())

@@ -185,7 +185,7 @@ final class ReplicaNode {
               int luck = machine.randomness().nextInt(10);
               if (luck == 0) {
                 // The caller gives up. The proposal is carried out much later, or never.
-                response.completeExceptionally(new IOException("no answer"));
+                response.completeExceptionally(new IOException("no response"));
                 pause(2_000);
               }
               if (luck == 1) {
@@ -195,7 +195,7 @@ final class ReplicaNode {
               List<IsrProposals.IsrResponse> decided = controller.alter(id, brokerEpoch, proposals);
               pause(20);
               if (luck == 2) {
-                response.completeExceptionally(new IOException("the answer was lost"));
+                response.completeExceptionally(new IOException("the response was lost"));
               } else {
                 response.complete(decided);
               }

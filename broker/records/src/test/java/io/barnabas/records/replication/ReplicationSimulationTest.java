@@ -45,7 +45,7 @@ class ReplicationSimulationTest {
     if (SEEDS.isFullScale()) {
       assertThat(acknowledged).as("records acknowledged").isGreaterThan(20 * SEEDS.count());
       assertThat(readAtFollowers)
-          .as("answers of followers with records")
+          .as("responses of followers with records")
           .isGreaterThan(5 * SEEDS.count());
     }
   }

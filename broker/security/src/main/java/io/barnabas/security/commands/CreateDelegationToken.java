@@ -66,7 +66,7 @@ public record CreateDelegationToken(
         new DelegationTokenImage(owner, requester, renewers, nowMs, maxMs, maxMs)
             .expiringIn(periodMs, nowMs);
     checkSize(token);
-    checkRoom(image.security().delegationTokens().values());
+    checkCapacity(image.security().delegationTokens().values());
     return new Decision<>(
         List.of(new MetadataRecord.DelegationTokenChanged(id, Optional.of(token))), token);
   }
@@ -83,7 +83,7 @@ public record CreateDelegationToken(
     return token.users().mapToLong(name -> name.getBytes(StandardCharsets.UTF_8).length).sum();
   }
 
-  private void checkRoom(Collection<DelegationTokenImage> tokens) {
+  private void checkCapacity(Collection<DelegationTokenImage> tokens) {
     if (tokens.size() >= MAX_TOKENS
         || tokens.stream().filter(token -> token.requester().equals(requester)).count()
             >= MAX_TOKENS_OF_REQUESTER) {

@@ -42,15 +42,15 @@ public final class TokenCredentials {
    *
    * @param user has the token's id as its name
    */
-  Optional<Delegation> find(ScramUser login) {
-    String id = login.name();
+  Optional<Delegation> find(ScramUser user) {
+    String id = user.name();
     return token(id)
         .filter(token -> leftMs(token) > 0)
         .map(
             token ->
                 new Delegation(
                     token.owner(),
-                    credential(login),
+                    credential(user),
                     () -> token(id).map(this::leftMs).orElse(0L)));
   }
 
@@ -62,16 +62,16 @@ public final class TokenCredentials {
     return token.expiryMs() - world.clock().wallTimeMillis();
   }
 
-  private ScramCredential credential(ScramUser login) {
+  private ScramCredential credential(ScramUser user) {
     if (known.size() > MAX_KNOWN) {
       known.clear();
     }
-    return known.computeIfAbsent(login, this::compute);
+    return known.computeIfAbsent(user, this::compute);
   }
 
-  private ScramCredential compute(ScramUser login) {
-    Password password = new Password(Base64.getEncoder().encodeToString(tokens.hmac(login.name())));
+  private ScramCredential compute(ScramUser user) {
+    Password password = new Password(Base64.getEncoder().encodeToString(tokens.hmac(user.name())));
     return StoredCredentials.credential(
-        InitialUsers.credential(login.mechanism(), password, world.randomness()));
+        InitialUsers.credential(user.mechanism(), password, world.randomness()));
   }
 }

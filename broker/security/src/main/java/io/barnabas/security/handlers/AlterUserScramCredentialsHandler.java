@@ -39,9 +39,9 @@ final class AlterUserScramCredentialsHandler extends Handler<AlterUserScramCrede
     Futures.respond(
         call,
         writer.submit(new AlterScramCredentials(upsertions, deletions)),
-        AlterUserScramCredentialsHandler::respond,
+        AlterUserScramCredentialsHandler::toResponse,
         error ->
-            respond(
+            toResponse(
                 Stream.concat(deletions.stream(), upsertions.stream().map(Upsertion::user))
                     .map(ScramUser::name)
                     .distinct()
@@ -62,7 +62,7 @@ final class AlterUserScramCredentialsHandler extends Handler<AlterUserScramCrede
     return new ScramUser(name, ScramMechanism.fromType(mechanism));
   }
 
-  private static AlterUserScramCredentialsResponseData respond(List<UserResult> results) {
+  private static AlterUserScramCredentialsResponseData toResponse(List<UserResult> results) {
     return new AlterUserScramCredentialsResponseData()
         .setResults(
             results.stream()

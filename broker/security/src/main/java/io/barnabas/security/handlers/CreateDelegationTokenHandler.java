@@ -86,7 +86,7 @@ final class CreateDelegationTokenHandler
                 tokens().settings().maxPeriodMs(),
                 tokens().settings().lifetimeMs(request.maxLifetimeMs()))),
         token ->
-            respond(request, call, Errors.NONE)
+            toResponse(request, call, Errors.NONE)
                 .setIssueTimestampMs(token.issuedMs())
                 .setExpiryTimestampMs(token.expiryMs())
                 .setMaxTimestampMs(token.maxMs())
@@ -97,11 +97,11 @@ final class CreateDelegationTokenHandler
 
   @Override
   ApiMessage refusal(CreateDelegationTokenRequestData request, Call call, Errors error) {
-    return respond(request, call, error);
+    return toResponse(request, call, error);
   }
 
   /** A response with the owner and the requester, and without a token. */
-  private static CreateDelegationTokenResponseData respond(
+  private static CreateDelegationTokenResponseData toResponse(
       CreateDelegationTokenRequestData request, Call call, Errors error) {
     long time = time(error);
     return CreateDelegationTokenResponse.prepareResponse(

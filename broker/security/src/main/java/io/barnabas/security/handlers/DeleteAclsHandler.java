@@ -39,9 +39,9 @@ final class DeleteAclsHandler extends Handler<DeleteAclsRequestData> {
     Futures.respondWithReason(
         call,
         writer.submit(new DeleteAcls(filters)),
-        DeleteAclsHandler::respond,
+        DeleteAclsHandler::toResponse,
         (error, reason) ->
-            respond(
+            toResponse(
                 Collections.nCopies(
                     filters.size(), new FilterResult(error, Optional.of(reason), List.of()))));
   }
@@ -57,7 +57,7 @@ final class DeleteAclsHandler extends Handler<DeleteAclsRequestData> {
             filter.permissionType()));
   }
 
-  private static DeleteAclsResponseData respond(List<FilterResult> results) {
+  private static DeleteAclsResponseData toResponse(List<FilterResult> results) {
     return new DeleteAclsResponseData()
         .setFilterResults(
             results.stream()

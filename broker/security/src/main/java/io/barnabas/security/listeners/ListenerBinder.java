@@ -63,10 +63,10 @@ public final class ListenerBinder {
   /** A standalone node needs no controller listener, so it also starts if that address is not free. */
   private static List<ListenerBinding> ofStandaloneNode(
       World world, ListenerNetworks networks, ScramCredentials credentials) {
-    if (networks.lone().isEmpty()) {
+    if (networks.standaloneListener().isEmpty()) {
       return List.of();
     }
-    StandaloneControllerListener own = networks.lone().get();
+    StandaloneControllerListener own = networks.standaloneListener().get();
     String name = own.address().name();
     try {
       List<ListenerBinding> binding =

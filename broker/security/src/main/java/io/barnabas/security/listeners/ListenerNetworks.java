@@ -38,16 +38,16 @@ public final class ListenerNetworks {
   private final Network amongNodes;
   private final IssuerKeys issuers;
   private final Optional<ControllerPort> port;
-  private final Optional<StandaloneControllerListener> lone;
+  private final Optional<StandaloneControllerListener> standaloneListener;
 
   private ListenerNetworks(
       World world,
       Map<String, Network> byListener,
       NodeSettings settings,
       Optional<ControllerPort> port,
-      Optional<StandaloneControllerListener> lone) {
+      Optional<StandaloneControllerListener> standaloneListener) {
     this.world = world;
-    this.lone = lone;
+    this.standaloneListener = standaloneListener;
     this.port = port;
     this.byListener = Map.copyOf(byListener);
     issuers = new IssuerKeys(world, settings);
@@ -77,20 +77,20 @@ public final class ListenerNetworks {
         throw new StartupException(StartupException.sentence(e), e);
       }
     }
-    Optional<StandaloneControllerListener> lone;
+    Optional<StandaloneControllerListener> standaloneListener;
     try {
-      lone = SecuritySettings.of(settings).standaloneControllerListener();
-      if (lone.isPresent()) {
-        byListener.put(lone.get().address().name(), load(world, lone.get().tls()));
+      standaloneListener = SecuritySettings.of(settings).standaloneControllerListener();
+      if (standaloneListener.isPresent()) {
+        byListener.put(standaloneListener.get().address().name(), load(world, standaloneListener.get().tls()));
       }
     } catch (SettingsException | TlsException e) {
       LOG.warn(
           "The controller listener stays closed, so use --bootstrap-server instead of"
               + " --bootstrap-controller. {}",
           e.getMessage());
-      lone = Optional.empty();
+      standaloneListener = Optional.empty();
     }
-    return new ListenerNetworks(world, byListener, settings, port, lone);
+    return new ListenerNetworks(world, byListener, settings, port, standaloneListener);
   }
 
   private static Network load(World world, Optional<TlsSettings> tls) throws TlsException {
@@ -98,8 +98,8 @@ public final class ListenerNetworks {
   }
 
   /** The controller listener of a standalone node, if it has one that can be protected as it asks. */
-  Optional<StandaloneControllerListener> lone() {
-    return lone;
+  Optional<StandaloneControllerListener> standaloneListener() {
+    return standaloneListener;
   }
 
   /** The network of a listener for Kafka requests. */

@@ -52,11 +52,11 @@ class AuthorizerTest {
   }
 
   private static SecurityImage with(AclBinding... rules) {
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     for (int i = 0; i < rules.length; i++) {
-      facts.add(new MetadataRecord.AclAdded(new Uuid(7, i), rules[i]));
+      records.add(new MetadataRecord.AclAdded(new Uuid(7, i), rules[i]));
     }
-    return ClusterImage.empty("cluster").apply(facts).security();
+    return ClusterImage.empty("cluster").apply(records).security();
   }
 
   private static Verdict decide(SecurityImage rules, AclOperation operation, String topic) {
@@ -73,7 +73,7 @@ class AuthorizerTest {
     "User:alice, DENY,  10.0.0.1,           , true",
     "User:bob,   DENY,  10.1.2.3,   10.1.2.3, false"
   })
-  void aHostIsLimitedIfAnotherCouldHaveMoreRights(
+  void aHostIsLimitedIfAnotherCouldHaveMorePermissions(
       String principal, AclPermissionType permission, String ofRule, String host, boolean limits) {
     SecurityImage rules =
         with(

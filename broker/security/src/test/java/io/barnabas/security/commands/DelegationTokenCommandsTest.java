@@ -33,12 +33,12 @@ class DelegationTokenCommandsTest {
   private static final String ID = "one";
 
   private final ClusterImage old = Images.ofBrokers(1);
-  private final ClusterImage founded =
+  private final ClusterImage bootstrapped =
       old.apply(Features.founding(old))
           .apply(List.of(new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) 1)));
 
   /** Has a token from the time 1,000 that ends at 1,100, and at 1,500 at the latest. */
-  private final ClusterImage image = after(founded, create(ID, 100, 500), 1_000);
+  private final ClusterImage image = after(bootstrapped, create(ID, 100, 500), 1_000);
 
   private static CreateDelegationToken create(String id, long periodMs, long lifetimeMs) {
     return new CreateDelegationToken(
@@ -73,9 +73,9 @@ class DelegationTokenCommandsTest {
   @Test
   void aNewTokenEndsAfterItsPeriodOrItsLifetime() {
     assertThat(image.security().delegationTokens()).containsEntry(ID, token(1_100, 1_500));
-    assertThat(create(ID, 100, 50).decide(founded, 1_000).response())
+    assertThat(create(ID, 100, 50).decide(bootstrapped, 1_000).response())
         .isEqualTo(token(1_050, 1_050));
-    assertThat(create(ID, Long.MAX_VALUE, Long.MAX_VALUE).decide(founded, 1_000).response())
+    assertThat(create(ID, Long.MAX_VALUE, Long.MAX_VALUE).decide(bootstrapped, 1_000).response())
         .isEqualTo(token(Long.MAX_VALUE, Long.MAX_VALUE));
   }
 
@@ -139,7 +139,7 @@ class DelegationTokenCommandsTest {
 
   @Test
   void theNumberOfTokensIsLimitedForARequesterAndForTheCluster() {
-    ClusterImage some = founded.apply(allTokensOf("a"));
+    ClusterImage some = bootstrapped.apply(allTokensOf("a"));
     assertRefused(some, createBy("a", List.of()), 0, Errors.POLICY_VIOLATION);
     assertThat(createBy("owner", List.of()).decide(some, 0).records()).hasSize(1);
     for (int i = 1; i < CreateDelegationToken.MAX_TOKENS / MAX_TOKENS_OF_REQUESTER; i++) {
@@ -149,7 +149,7 @@ class DelegationTokenCommandsTest {
   }
 
   @Test
-  void theAnswerWithAllTokensOfARequesterIsSmall() {
+  void theResponseWithAllTokensOfARequesterIsSmall() {
     KafkaPrincipal user =
         new KafkaPrincipal(
             KafkaPrincipal.USER_TYPE, "u".repeat(MAX_NAME_BYTES / (MAX_RENEWERS + 2) + 1));
@@ -198,7 +198,7 @@ class DelegationTokenCommandsTest {
             List.of(
                 new UpdateFeatures.Update(Features.RELEASE, (short) 0, UpgradeType.SAFE_DOWNGRADE)),
             false);
-    assertThat(down.decide(founded, 0).response().error()).isEqualTo(Errors.NONE);
+    assertThat(down.decide(bootstrapped, 0).response().error()).isEqualTo(Errors.NONE);
     assertThat(down.decide(without, 0).response().message().orElseThrow())
         .contains("The cluster has had delegation tokens");
   }
@@ -208,7 +208,7 @@ class DelegationTokenCommandsTest {
     ClusterImage two = after(image, create("two", 1, 2), 1_000);
     ClusterImage renewed = after(two, renew("owner", 100), 1_050);
     ClusterImage none = after(renewed, new RemoveExpiredTokens(), 9_000);
-    List<ClusterImage> images = List.of(founded, image, two, renewed, none);
+    List<ClusterImage> images = List.of(bootstrapped, image, two, renewed, none);
     assertThat(images).extracting(ClusterImage::digest).doesNotHaveDuplicates();
     for (ClusterImage each : images) {
       assertThat(each.digest()).isEqualTo(ImageDigest.of(each));

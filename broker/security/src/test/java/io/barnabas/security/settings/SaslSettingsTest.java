@@ -69,7 +69,7 @@ class SaslSettingsTest {
   }
 
   @Test
-  void nodesLogInWithTheUserOfTheirListener() throws SettingsException {
+  void nodesAuthenticateWithTheUserOfTheirListener() throws SettingsException {
     String jaas = "listener.name.clients.scram-sha-512.sasl.jaas.config";
     Map<String, String> cluster =
         given(

@@ -105,7 +105,7 @@ class TokenSettingsTest {
   }
 
   @Test
-  void nodesDoNotLogInWithTokens() {
+  void nodesDoNotAuthenticateWithTokens() {
     given.put("listeners", "CLIENTS://h:9092,CONTROLLER://h:9093");
     given.put("listener.security.protocol.map", "CLIENTS:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT");
     given.put("controller.quorum.voters", "1@h:9093");

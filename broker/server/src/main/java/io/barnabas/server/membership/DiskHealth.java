@@ -87,9 +87,9 @@ public final class DiskHealth implements Supplier<Health> {
   @Override
   public Health get() {
     List<Uuid> offline = failed.get().stream().sorted().toList();
-    List<Uuid> withoutRoom = full.get().stream().sorted().toList();
+    List<Uuid> fullIds = full.get().stream().sorted().toList();
     if (offline.size() == directories) {
-      return new Health(true, offline, withoutRoom);
+      return new Health(true, offline, fullIds);
     }
     long now = world.clock().nanoTime();
     if (hangsAlone(busyNanos.getAsLong(), now)) {
@@ -107,7 +107,7 @@ public final class DiskHealth implements Supplier<Health> {
           "The disk responds again or is no slower than others, so this broker may lead again");
       hung = false;
     }
-    return new Health(hung, offline, withoutRoom);
+    return new Health(hung, offline, fullIds);
   }
 
   /** Whether a disk hangs, and other brokers would do better. */

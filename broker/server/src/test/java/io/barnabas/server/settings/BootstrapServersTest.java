@@ -25,7 +25,7 @@ class BootstrapServersTest {
         "broker,controller | localhost:9093              | true  | localhost:9093",
         "controller        | localhost:9093              | false | localhost:9093"
       })
-  void aNodeWithBothRolesThatNamesOnlyItselfIsAlone(
+  void aNodeWithBothRolesThatNamesOnlyItselfIsStandalone(
       String roles, String servers, String autoJoin, String expected) throws SettingsException {
     ClusterSettings cluster =
         NodeCatalog.SETTINGS

@@ -6,7 +6,7 @@ import java.util.OptionalLong;
 
 /**
  * The commands about a transactional id. While its last transaction ends, a client's command waits
- * for that for a moment. After that it is answered CONCURRENT_TRANSACTIONS.
+ * for that for a moment. After that it gets CONCURRENT_TRANSACTIONS.
  */
 public sealed interface TransactionCommand {
   String id();

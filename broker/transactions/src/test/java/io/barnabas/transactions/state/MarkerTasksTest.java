@@ -69,7 +69,7 @@ class MarkerTasksTest {
   }
 
   private final List<Asked> asked = new ArrayList<>();
-  private Optional<Errors> answeredAtOnce = Optional.empty();
+  private Optional<Errors> immediateResponse = Optional.empty();
   private boolean fails;
   private CompletableFuture<ClusterImage> confirmed =
       CompletableFuture.completedFuture(image(false));
@@ -82,7 +82,7 @@ class MarkerTasksTest {
     }
     Asked next = new Asked(broker, request, new CompletableFuture<>());
     asked.add(next);
-    answeredAtOnce.ifPresent(next::respond);
+    immediateResponse.ifPresent(next::respond);
     return next.response();
   }
 
@@ -95,9 +95,9 @@ class MarkerTasksTest {
 
   /** Partition 0 of a topic is led by broker 1, partition 1 by broker 2, and 2 by none. */
   private static ClusterImage image(boolean isFenced) {
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     for (int id = 1; id <= 2; id++) {
-      facts.add(
+      records.add(
           new MetadataRecord.BrokerRegistered(
               new MetadataRecord.BrokerImage(
                   id,
@@ -110,14 +110,14 @@ class MarkerTasksTest {
                   isFenced,
                   false)));
     }
-    facts.add(new MetadataRecord.TopicCreated("a", TOPIC));
+    records.add(new MetadataRecord.TopicCreated("a", TOPIC));
     for (int number = 0; number < 3; number++) {
       int leader = number < 2 ? number + 1 : PartitionImage.NO_LEADER;
-      facts.add(
+      records.add(
           new MetadataRecord.PartitionAdded(
               TOPIC, number, new PartitionImage(List.of(1, 2), List.of(1, 2), leader, 0, 0)));
     }
-    return ClusterImage.empty("c").apply(facts);
+    return ClusterImage.empty("c").apply(records);
   }
 
   private static PendingMarkers ending(TransactionPartitions partitions) {
@@ -177,7 +177,7 @@ class MarkerTasksTest {
 
   @Test
   void aPartitionWithoutALeaderDelaysNoOtherOne() {
-    answeredAtOnce = Optional.of(Errors.NONE);
+    immediateResponse = Optional.of(Errors.NONE);
     TransactionPartitions all = TransactionDriver.partitions(0, 1, 2);
     assertThat(carryOut(all))
         .isEqualTo(new TransactionCommand.Marked(ending(all), TransactionDriver.partitions(0, 1)));
@@ -201,7 +201,7 @@ class MarkerTasksTest {
   /** The transaction's records may be in the new topic. */
   @Test
   void aTopicThatOnlyThisNodeLacksStillNeedsItsMarker() {
-    answeredAtOnce = Optional.of(Errors.NONE);
+    immediateResponse = Optional.of(Errors.NONE);
     TransactionPartitions all =
         TransactionPartitions.of(
             List.of(new TopicPartition("a", 0), new TopicPartition("anew", 0)));
@@ -240,8 +240,8 @@ class MarkerTasksTest {
     "TRANSACTION_COORDINATOR_FENCED, false",
     "REQUEST_TIMED_OUT, false"
   })
-  void whatABrokerMayAnswer(Errors error, boolean isDone) {
-    answeredAtOnce = Optional.of(error);
+  void whatABrokerMayReturn(Errors error, boolean isDone) {
+    immediateResponse = Optional.of(error);
     TransactionPartitions one = TransactionDriver.partitions(0);
     if (isDone) {
       assertThat(carryOut(one)).isEqualTo(new TransactionCommand.Marked(ending(one), one));

@@ -34,7 +34,7 @@ final class TransactionDriver {
   private final Map<TransactionTimer, Long> timers = new LinkedHashMap<>();
   private final List<CoordinatorRecord> log = new ArrayList<>();
   private final Map<Long, Object> responses = new HashMap<>();
-  private final Set<Long> unanswered = new HashSet<>();
+  private final Set<Long> pending = new HashSet<>();
   private TransactionsState state = machine.initial();
   private long nowMs = 1_000_000;
   private long nextWaiter;
@@ -82,18 +82,18 @@ final class TransactionDriver {
   /** Begins to ask, and returns the number by which the response is found. */
   long begin(TransactionCommand command) {
     long waiter = nextWaiter++;
-    unanswered.add(waiter);
+    pending.add(waiter);
     take(machine.decide(state, command, waiter, IMAGE, nowMs));
     return waiter;
   }
 
   /** The response, if there is one yet. */
-  <A> Optional<A> respond(long waiter, Class<A> type) {
+  <A> Optional<A> response(long waiter, Class<A> type) {
     return Optional.ofNullable(responses.get(waiter)).map(type::cast);
   }
 
   private <A> A ask(TransactionCommand command, Class<A> type) {
-    return respond(begin(command), type).orElseThrow(() -> new AssertionError("no answer"));
+    return response(begin(command), type).orElseThrow(() -> new AssertionError("no response"));
   }
 
   OptionalLong newProducerId() {
@@ -165,7 +165,7 @@ final class TransactionDriver {
     for (Effect<TransactionTimer> effect : decision.effects()) {
       switch (effect) {
         case Effect.Response<TransactionTimer>(long waiter, Object response) -> {
-          assertThat(unanswered.remove(waiter)).as("answered once: " + response).isTrue();
+          assertThat(pending.remove(waiter)).as("one response: " + response).isTrue();
           responses.put(waiter, response);
         }
         case Effect.SetTimer<TransactionTimer>(TransactionTimer key, long delayMs) ->
@@ -203,7 +203,7 @@ final class TransactionDriver {
     for (CoordinatorRecord record : log) {
       replayed = machine.replay(replayed, record);
     }
-    unanswered.clear();
+    pending.clear();
     timers.clear();
     state = replayed;
     take(machine.loaded(state, IMAGE, nowMs));

@@ -85,11 +85,11 @@ class TransactionMachineTest {
     opened(old, 0);
     long waiter =
         driver.begin(TransactionDriver.initialise(Optional.empty(), OptionalLong.empty()));
-    assertThat(driver.respond(waiter, ProducerResult.class)).isEmpty();
+    assertThat(driver.response(waiter, ProducerResult.class)).isEmpty();
     PendingMarkers ending = driver.mark();
     assertThat(ending.commits()).isFalse();
     assertThat(ending.producer()).isEqualTo(producer(100, 1));
-    assertThat(driver.respond(waiter, ProducerResult.class).orElseThrow().producer())
+    assertThat(driver.response(waiter, ProducerResult.class).orElseThrow().producer())
         .isEqualTo(producer(100, 2));
     assertThat(driver.initialise(Optional.of(old)).error()).isEqualTo(Errors.PRODUCER_FENCED);
     assertThat(driver.end(old, true, OWN_EPOCHS).error()).isEqualTo(Errors.PRODUCER_FENCED);
@@ -108,7 +108,7 @@ class TransactionMachineTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aRepeatedRequestGetsTheLostAnswerAgain(boolean failsOver) {
+  void aRepeatedRequestGetsTheLostResponseAgain(boolean failsOver) {
     Producer producer = initialised(Optional.empty());
     Producer resumed = initialised(Optional.of(producer));
     assertThat(resumed).isEqualTo(producer(100, 1));
@@ -157,10 +157,10 @@ class TransactionMachineTest {
     opened(producer, 0);
     Producer next = ended(producer, true);
     long added = driver.begin(add(next, OWN_EPOCHS, 1));
-    assertThat(driver.respond(added, PartitionsResult.class)).isEmpty();
+    assertThat(driver.response(added, PartitionsResult.class)).isEmpty();
     driver.advance(DeferredCommands.HOLD_MS - 1);
     driver.mark();
-    assertThat(driver.respond(added, PartitionsResult.class)).contains(PartitionsResult.ALL);
+    assertThat(driver.response(added, PartitionsResult.class)).contains(PartitionsResult.ALL);
     assertThat(driver.transaction().partitions()).isEqualTo(partitions(1));
   }
 
@@ -170,14 +170,14 @@ class TransactionMachineTest {
   }
 
   @Test
-  void aBrokerIsAnsweredWithTheMarkersOfTheLastTransaction() {
+  void aBrokerGetsItsResponseWithTheMarkersOfTheLastTransaction() {
     Producer producer = initialised(Optional.empty());
     opened(producer, 0);
     long added = driver.begin(addOfBroker(ended(producer, true)));
     driver.advance(19);
-    assertThat(driver.respond(added, PartitionsResult.class)).isEmpty();
+    assertThat(driver.response(added, PartitionsResult.class)).isEmpty();
     driver.mark();
-    assertThat(driver.respond(added, PartitionsResult.class)).contains(PartitionsResult.ALL);
+    assertThat(driver.response(added, PartitionsResult.class)).contains(PartitionsResult.ALL);
     assertThat(driver.transaction().partitions()).isEqualTo(partitions(1));
   }
 
@@ -189,9 +189,9 @@ class TransactionMachineTest {
     PartitionsResult refusal = PartitionsResult.refusal(Errors.CONCURRENT_TRANSACTIONS);
     long first = driver.begin(addOfBroker(next));
     driver.advance(20);
-    assertThat(driver.respond(first, PartitionsResult.class)).contains(refusal);
+    assertThat(driver.response(first, PartitionsResult.class)).contains(refusal);
     long second = driver.begin(addOfBroker(next));
-    assertThat(driver.respond(second, PartitionsResult.class)).contains(refusal);
+    assertThat(driver.response(second, PartitionsResult.class)).contains(refusal);
   }
 
   @Test
@@ -201,7 +201,7 @@ class TransactionMachineTest {
     Producer next = ended(producer, true);
     long held = driver.begin(end(next, false, OWN_EPOCHS, OptionalLong.empty()));
     driver.advance(DeferredCommands.HOLD_MS);
-    assertThat(driver.respond(held, ProducerResult.class).orElseThrow().error())
+    assertThat(driver.response(held, ProducerResult.class).orElseThrow().error())
         .isEqualTo(Errors.CONCURRENT_TRANSACTIONS);
     assertThat(driver.open(next, OWN_EPOCHS, 0)).isEqualTo(Errors.CONCURRENT_TRANSACTIONS);
     assertThat(driver.initialise(Optional.empty()).error())
@@ -246,7 +246,7 @@ class TransactionMachineTest {
     Producer next = ended(producer, true);
     long aborted = driver.begin(end(next, false, OWN_EPOCHS, OptionalLong.empty()));
     driver.mark();
-    assertThat(driver.respond(aborted, ProducerResult.class))
+    assertThat(driver.response(aborted, ProducerResult.class))
         .contains(ProducerResult.of(producer(100, 2)));
     opened(producer(100, 2), 0);
   }
@@ -326,8 +326,8 @@ class TransactionMachineTest {
     long added = driver.begin(add(next, OWN_EPOCHS, 1));
     long repeated = driver.begin(end(last, true, OWN_EPOCHS, OptionalLong.empty()));
     driver.mark();
-    assertThat(driver.respond(added, PartitionsResult.class)).contains(PartitionsResult.ALL);
-    assertThat(driver.respond(repeated, ProducerResult.class).orElseThrow().error())
+    assertThat(driver.response(added, PartitionsResult.class)).contains(PartitionsResult.ALL);
+    assertThat(driver.response(repeated, ProducerResult.class).orElseThrow().error())
         .isEqualTo(Errors.INVALID_PRODUCER_ID_MAPPING);
     assertThat(driver.transaction().producer()).isEqualTo(next);
   }
@@ -364,7 +364,7 @@ class TransactionMachineTest {
     long waiter =
         driver.begin(TransactionDriver.initialise(Optional.empty(), OptionalLong.empty()));
     driver.mark();
-    assertThat(driver.respond(waiter, ProducerResult.class))
+    assertThat(driver.response(waiter, ProducerResult.class))
         .contains(ProducerResult.NEEDS_PRODUCER_ID);
     assertThat(initialised(Optional.empty())).isEqualTo(producer(101, 0));
     assertThat(driver.initialise(Optional.of(last)).error()).isEqualTo(Errors.PRODUCER_FENCED);
@@ -408,7 +408,7 @@ class TransactionMachineTest {
     long waiter =
         driver.begin(
             new TransactionCommand.Initialise(ID, timeoutMs, Optional.empty(), OptionalLong.of(1)));
-    assertThat(driver.respond(waiter, ProducerResult.class).orElseThrow().error())
+    assertThat(driver.response(waiter, ProducerResult.class).orElseThrow().error())
         .isEqualTo(Errors.INVALID_TRANSACTION_TIMEOUT);
   }
 

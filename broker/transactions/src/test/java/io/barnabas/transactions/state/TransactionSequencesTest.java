@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Random requests of several clients with one transactional id, of which some responds are lost,
+ * Random requests of several clients with one transactional id, of which some responses are lost,
  * with time-outs and new coordinators in between, where the epochs of a producer are nearly used
  * up.
  */
@@ -84,7 +84,7 @@ class TransactionSequencesTest {
   private void start(int version) {
     long waiter =
         driver.begin(TransactionDriver.initialise(Optional.empty(), driver.newProducerId()));
-    Optional<ProducerResult> response = driver.respond(waiter, ProducerResult.class);
+    Optional<ProducerResult> response = driver.response(waiter, ProducerResult.class);
     if (response.isPresent() && response.get().error() == Errors.NONE) {
       clients.forEach(client -> client.isFenced = true);
       Client client = new Client(version, response.get().producer());
@@ -113,7 +113,7 @@ class TransactionSequencesTest {
       long waiter =
           driver.begin(TransactionDriver.add(client.producer, client.version, random.nextInt(3)));
       driver
-          .respond(waiter, PartitionsResult.class)
+          .response(waiter, PartitionsResult.class)
           .ifPresent(response -> checkFenced(client, response.error()));
     } else {
       end(client, random.nextBoolean(), random.nextInt(4) == 0);
@@ -126,7 +126,7 @@ class TransactionSequencesTest {
         driver.begin(
             TransactionDriver.initialise(Optional.of(client.producer), driver.newProducerId()));
     driver
-        .respond(waiter, ProducerResult.class)
+        .response(waiter, ProducerResult.class)
         .ifPresent(
             response -> {
               checkFenced(client, response.error());
@@ -136,13 +136,13 @@ class TransactionSequencesTest {
             });
   }
 
-  private void end(Client client, boolean commits, boolean losesAnswer) {
+  private void end(Client client, boolean commits, boolean losesResponse) {
     long waiter =
         driver.begin(
             TransactionDriver.end(
                 client.producer, commits, client.version, driver.newProducerId()));
-    Optional<ProducerResult> response = driver.respond(waiter, ProducerResult.class);
-    if (response.isEmpty() || losesAnswer) {
+    Optional<ProducerResult> response = driver.response(waiter, ProducerResult.class);
+    if (response.isEmpty() || losesResponse) {
       client.lost = Optional.of(commits);
       return;
     }

@@ -239,7 +239,7 @@ class IncrementalAlterConfigsTest {
   }
 
   @Test
-  void whatIsAlreadySoIsNoFact() {
+  void anUnchangedValueWritesNoRecord() {
     Decision<List<ResourceResult>> decision =
         alter(false, new Change(TOPIC, List.of(set("retention.ms", "5"))));
     assertThat(decision.records()).isEmpty();
