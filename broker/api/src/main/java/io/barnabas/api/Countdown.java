@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Countdown {
   /**
-   * The time limit for a request with a limit of 0. Kafka writes to memory and can respond at
-   * once. This node must wait for the disk.
+   * The time limit for a request with a limit of 0. Kafka writes to memory and can respond at once.
+   * This node must wait for the disk.
    */
   private static final int WITHOUT_TIME_MS = 1_000;
 

@@ -52,7 +52,7 @@ public final class DiagnosticsFeature implements Feature {
   private final World world;
   private final LiveSettings settings;
   private final Controller controller;
-  private final Storage storage;
+  private final NodeStorage storage;
   private final long startedMs;
   private final RecentTraffic traffic;
   private final DiskUsage disks;
@@ -61,7 +61,7 @@ public final class DiagnosticsFeature implements Feature {
   private final Signal stop;
 
   public DiagnosticsFeature(
-      World world, LiveSettings settings, Controller controller, Storage storage) {
+      World world, LiveSettings settings, Controller controller, NodeStorage storage) {
     this.world = world;
     this.settings = settings;
     this.controller = controller;

@@ -45,12 +45,12 @@ final class DiskUsage {
 
   private final World world;
   private final LiveSettings settings;
-  private final Storage storage;
+  private final NodeStorage storage;
 
   /** At most two, the older first. */
   private volatile List<Reading> readings = List.of();
 
-  DiskUsage(World world, LiveSettings settings, Storage storage) {
+  DiskUsage(World world, LiveSettings settings, NodeStorage storage) {
     this.world = world;
     this.settings = settings;
     this.storage = storage;

@@ -26,14 +26,14 @@ record SetAsideReports(ClusterImage image, List<Damaged> folders) {
     query
         .topic()
         .ifPresentOrElse(
-            topic -> Permissions.requireTopic(access, AclOperation.DESCRIBE, topic),
+            topic -> ReportAcls.requireTopic(access, AclOperation.DESCRIBE, topic),
             () -> OperationAcl.DESCRIBE_CLUSTER.check(access));
     List<Damaged> selected =
         folders.stream()
             .filter(each -> isSelected(each, query, access))
             .sorted(Comparator.comparingLong(Damaged::timeMs).reversed())
             .toList();
-    boolean showsFiles = Permissions.showsCluster(access);
+    boolean showsFiles = ReportAcls.showsCluster(access);
     return new SetAsideReport(
         selected.size(),
         selected.stream().mapToLong(Damaged::bytes).sum(),

@@ -51,7 +51,7 @@ record TopicReports(
     Clock clock,
     LiveSettings settings,
     Supplier<ClusterImage> images,
-    Storage storage,
+    NodeStorage storage,
     RecentTraffic traffic) {
   /** Leaves space for the rest of a report. */
   private static final int MAX_LIST_BYTES = Query.MAX_REPORT_BYTES - (16 << 10);
@@ -136,7 +136,7 @@ record TopicReports(
   PartitionsReport partitions(PartitionsQuery query, Call call) {
     query
         .topic()
-        .ifPresent(name -> Permissions.requireTopic(call.access(), AclOperation.DESCRIBE, name));
+        .ifPresent(name -> ReportAcls.requireTopic(call.access(), AclOperation.DESCRIBE, name));
     ClusterImage image = images.get();
     TopicHealth health = new TopicHealth(image, settings);
     Optional<TopicImage> named = query.topic().flatMap(image::topicByName);
@@ -155,7 +155,7 @@ record TopicReports(
       }
     }
     // The texts of errors may name files and other nodes' addresses.
-    boolean showsErrors = Permissions.showsCluster(call.access());
+    boolean showsErrors = ReportAcls.showsCluster(call.access());
     UnaryOperator<String> reason =
         text ->
             showsErrors
@@ -236,8 +236,8 @@ record TopicReports(
   }
 
   RetentionReport retention(RetentionQuery query, Call call) {
-    Permissions.requireTopic(call.access(), AclOperation.DESCRIBE, query.topic());
-    Permissions.requireTopic(call.access(), AclOperation.DESCRIBE_CONFIGS, query.topic());
+    ReportAcls.requireTopic(call.access(), AclOperation.DESCRIBE, query.topic());
+    ReportAcls.requireTopic(call.access(), AclOperation.DESCRIBE_CONFIGS, query.topic());
     TopicImage topic =
         images
             .get()

@@ -2,7 +2,7 @@ package io.barnabas.queues;
 
 import io.barnabas.api.AccessChecks;
 import io.barnabas.net.Access;
-import io.barnabas.queues.fetch.FetchParts;
+import io.barnabas.queues.fetch.ShareFetchContext;
 import io.barnabas.queues.partition.SharePartition;
 import io.barnabas.queues.window.Acknowledgement;
 import io.barnabas.reports.Query;
@@ -30,9 +30,9 @@ final class QueueReports implements QueueStats {
   private static final long CONFIRM_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** Empty until a share consumer has come. */
-  private final Supplier<Optional<FetchParts>> node;
+  private final Supplier<Optional<ShareFetchContext>> node;
 
-  QueueReports(Supplier<Optional<FetchParts>> node) {
+  QueueReports(Supplier<Optional<ShareFetchContext>> node) {
     this.node = node;
   }
 
@@ -105,7 +105,7 @@ final class QueueReports implements QueueStats {
     return node.get().stream().flatMap(parts -> parts.partitions().all().stream());
   }
 
-  private long count(ToLongFunction<FetchParts> counter) {
+  private long count(ToLongFunction<ShareFetchContext> counter) {
     return node.get().map(counter::applyAsLong).orElse(0L);
   }
 

@@ -9,8 +9,8 @@ import io.barnabas.api.pipeline.InternalClient;
 import io.barnabas.api.quotas.Quotas;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.queues.deadletter.DeadLetterWriter;
-import io.barnabas.queues.fetch.FetchParts;
 import io.barnabas.queues.fetch.ShareAcknowledgeHandler;
+import io.barnabas.queues.fetch.ShareFetchContext;
 import io.barnabas.queues.fetch.ShareFetchHandler;
 import io.barnabas.queues.fetch.ShareSessions;
 import io.barnabas.queues.partition.QueueContext;
@@ -39,7 +39,7 @@ import java.util.function.Supplier;
  * letters. Its parts are built at the first request.
  */
 public final class QueuesFeature implements Feature {
-  private record Running(FetchParts parts, DeadLetterWriter deadLetters) {}
+  private record Running(ShareFetchContext parts, DeadLetterWriter deadLetters) {}
 
   private final World world;
   private final LiveSettings live;
@@ -115,7 +115,7 @@ public final class QueuesFeature implements Feature {
                 }));
   }
 
-  private FetchParts parts() {
+  private ShareFetchContext parts() {
     return running.orElseGet(this::build).parts();
   }
 
@@ -142,7 +142,7 @@ public final class QueuesFeature implements Feature {
         running =
             Optional.of(
                 new Running(
-                    new FetchParts(context, partitions, sessions, replicas, new LongAdder()),
+                    new ShareFetchContext(context, partitions, sessions, replicas, new LongAdder()),
                     deadLetters));
       }
       return running.orElseThrow();

@@ -36,8 +36,9 @@ import org.apache.kafka.common.resource.ResourceType;
  * topics are refused. If a request names a partition more than once, the last mention counts.
  *
  * <p>Kafka waits for all replicas on live brokers, including those that still copy the partition.
- * It does not wait for dead brokers, however few replicas are left. Here as many replicas must be in the ISR as for acks=all. A replica deletes the records before it joins the ISR, so no later leader
- * has them. With too few in-sync replicas, the leader deletes and returns
+ * It does not wait for dead brokers, however few replicas are left. Here as many replicas must be
+ * in the ISR as for acks=all. A replica deletes the records before it joins the ISR, so no later
+ * leader has them. With too few in-sync replicas, the leader deletes and returns
  * NOT_ENOUGH_REPLICAS_AFTER_APPEND. Clients then ask again.
  */
 final class DeleteRecordsHandler extends Handler<DeleteRecordsRequestData> {

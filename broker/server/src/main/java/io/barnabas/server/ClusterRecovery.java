@@ -203,8 +203,8 @@ public final class ClusterRecovery implements AutoCloseable {
   }
 
   /**
-   * Re-bootstraps the cluster with this node's metadata. The other controllers join when they start,
-   * whatever their disks contain. A crash before the end changes nothing.
+   * Re-bootstraps the cluster with this node's metadata. The other controllers join when they
+   * start, whatever their disks contain. A crash before the end changes nothing.
    *
    * @return the number of this bootstrap
    * @throws StartupException if another controller still has the metadata, or if the disk fails

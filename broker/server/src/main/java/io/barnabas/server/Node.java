@@ -13,7 +13,7 @@ import io.barnabas.control.identity.NewIds;
 import io.barnabas.control.membership.BrokerLifecycle.Health;
 import io.barnabas.control.membership.NodeIdentity;
 import io.barnabas.diagnostics.DiagnosticsFeature;
-import io.barnabas.diagnostics.Storage;
+import io.barnabas.diagnostics.NodeStorage;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.batch.CodecLibraries;
@@ -136,7 +136,7 @@ public final class Node implements AutoCloseable {
         new RequestPipeline(world, controller, security.admission(), quotas, audit, forwarder());
     diagnostics =
         new DiagnosticsFeature(
-            world, live, controller, new Storage(replicas, directories, DiskHealth.HUNG_NANOS));
+            world, live, controller, new NodeStorage(replicas, directories, DiskHealth.HUNG_NANOS));
   }
 
   /** Starts the features, registers the broker, and lets the clients' requests in. */
@@ -264,7 +264,8 @@ public final class Node implements AutoCloseable {
   }
 
   /**
-   * Takes requests to the active controller. Empty on a standalone node, which is always active itself.
+   * Takes requests to the active controller. Empty on a standalone node, which is always active
+   * itself.
    */
   private Optional<Forwarder> forwarder() {
     if (!settings.cluster().hasQuorum()) {

@@ -32,9 +32,7 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
-/**
- * The quorums that ship: Apache Ratis if the settings name voters, else a standalone node's.
- */
+/** The quorums that ship: Apache Ratis if the settings name voters, else a standalone node's. */
 final class Quorums implements QuorumFactory {
   /** Cannot be a partition's folder, because the names of those end with a number. */
   private static final String STANDALONE_FOLDER = "quorum";
@@ -161,8 +159,8 @@ final class Quorums implements QuorumFactory {
   }
 
   /**
-   * Moves the operator's mark for restored metadata into the quorum's own file. A bootstrap replaces
-   * that file in one step, and its result no longer counts as a copy.
+   * Moves the operator's mark for restored metadata into the quorum's own file. A bootstrap
+   * replaces that file in one step, and its result no longer counts as a copy.
    *
    * @return whether the quorum's files are a copy
    */
@@ -191,8 +189,8 @@ final class Quorums implements QuorumFactory {
   /**
    * Waits until the node belongs to a cluster.
    *
-   * @param former the folder of the standalone node's metadata; set aside once the quorum has taken that
-   *     over
+   * @param former the folder of the standalone node's metadata; set aside once the quorum has taken
+   *     that over
    */
   private Opened several(World world, RatisOptions options, Path former)
       throws IOException, StartupException {

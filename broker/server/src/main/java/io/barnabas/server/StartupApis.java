@@ -10,9 +10,9 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * The APIs of a starting node for clients that have yet to authenticate. Many clients ask for a node's
- * APIs only once, before authentication. So they get the whole list, although the handlers do not
- * exist yet.
+ * The APIs of a starting node for clients that have yet to authenticate. Many clients ask for a
+ * node's APIs only once, before authentication. So they get the whole list, although the handlers
+ * do not exist yet.
  */
 public final class StartupApis {
   /**

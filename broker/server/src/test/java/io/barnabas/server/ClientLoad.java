@@ -164,8 +164,8 @@ final class ClientLoad {
   }
 
   /**
-   * Starts a node on the disk's content, compares that with the responses, and lets the producers go
-   * on.
+   * Starts a node on the disk's content, compares that with the responses, and lets the producers
+   * go on.
    */
   void check(World world, NodeSettings settings) throws Exception {
     Uuid topic = topicId;

@@ -70,7 +70,8 @@ final class ClusterSettingsReader {
               .formatted(listeners.quorumName()));
     }
     boolean isStandalone = voters.isEmpty() && servers.isEmpty();
-    Optional<ListenerAddress> quorumAddress = isStandalone ? Optional.empty() : quorumAddress(voters);
+    Optional<ListenerAddress> quorumAddress =
+        isStandalone ? Optional.empty() : quorumAddress(voters);
     return new ClusterSettings(
         isBroker,
         isController,

@@ -154,7 +154,7 @@ final class GivenSettings {
         .kafkaOnly()
         .section(ofAll)
         .map(section -> ofKafka(name, ofAll, value, section))
-        .or(() -> OldNames.find(name, ofAll, value))
+        .or(() -> ObsoleteSettings.find(name, ofAll, value))
         .orElseGet(() -> new GivenSetting(name, Use.UNKNOWN, noSetting(name)));
   }
 

@@ -45,7 +45,7 @@ public final class KafkaOnly {
   /** Leaves out the names that a feature has declared. */
   KafkaOnly(Set<String> declared) {
     Declarations.Builder declare = new Declarations.Builder();
-    for (Section section : KafkaRows.SECTIONS) {
+    for (Section section : KafkaSettingsTable.SECTIONS) {
       section
           .rows()
           .lines()

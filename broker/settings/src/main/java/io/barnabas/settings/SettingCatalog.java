@@ -92,7 +92,7 @@ public final class SettingCatalog {
 
   boolean isPrintable(String name) {
     return DOTTED.matcher(name).matches()
-        || OldNames.find(name, name, "").isPresent()
+        || ObsoleteSettings.find(name, name, "").isPresent()
         || SimilarName.of(name, definitions.names()).isPresent();
   }
 

@@ -1,6 +1,6 @@
 package io.barnabas.tiering;
 
-import io.barnabas.tiering.state.Outcomes;
+import io.barnabas.tiering.state.StoreFailures;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
@@ -94,9 +94,10 @@ final class BackgroundTasks {
       }
       return true;
     } catch (IOException e) {
-      status.failed(name, Outcomes.reason(e));
+      status.failed(name, StoreFailures.reason(e));
       if (!signal.isClosed() && failures.isDue(name)) {
-        LOG.warn("Tiered storage's {} task failed, and is repeated: {}", name, Outcomes.reason(e));
+        LOG.warn(
+            "Tiered storage's {} task failed, and is repeated: {}", name, StoreFailures.reason(e));
       }
     } catch (RuntimeException e) {
       status.failed(name, e.toString());

@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  * response is COORDINATOR_LOAD_IN_PROGRESS, and producers ask again.
  *
  * <p>With a transactional id, the coordinator first aborts the transaction that an earlier producer
- * left open. Kafka has the client ask again meanwhile. Here the response waits for the markers for a
- * moment. A producer that brings the epoch of a transaction that timed out gets the next one.
+ * left open. Kafka has the client ask again meanwhile. Here the response waits for the markers for
+ * a moment. A producer that brings the epoch of a transaction that timed out gets the next one.
  * Version 6, with two-phase commits, is not served. Kafka does not serve it by default either.
  */
 final class InitProducerIdHandler extends Handler<InitProducerIdRequestData> {

@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * WriteTxnMarkers, versions 1 and 2: ends transactions in partitions. Coordinators send it.
- * Administrators send it to abort a hanging transaction. Responds when all in-sync replicas have the
- * markers, or REQUEST_TIMED_OUT for markers that take longer than half a minute.
+ * Administrators send it to abort a hanging transaction. Responds when all in-sync replicas have
+ * the markers, or REQUEST_TIMED_OUT for markers that take longer than half a minute.
  *
  * <ul>
  *   <li>2: the transaction.version; from 2 on a marker's epoch is above that of its transaction,

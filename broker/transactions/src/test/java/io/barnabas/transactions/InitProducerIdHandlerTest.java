@@ -142,7 +142,9 @@ class InitProducerIdHandlerTest {
     List<FakeCall> calls = List.of(ask(), ask(), ask());
     allocate(10, 2);
     allocate(11, 2);
-    assertThat(calls).extracting(call -> response(call).producerId()).containsExactly(10L, 11L, -1L);
+    assertThat(calls)
+        .extracting(call -> response(call).producerId())
+        .containsExactly(10L, 11L, -1L);
     assertThat(error(response(calls.getLast()).errorCode()))
         .isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
     FakeCall again = ask();

@@ -105,9 +105,9 @@ public final class AuditLog {
 
   /** A request cannot hide a change among those of a smaller share. */
   private AuditBudget budget(ApiKeys api, List<Change> changes) {
-    List<AuditShare> shares =
-        changes.stream().map(change -> AuditShare.of(api, change.what())).distinct().toList();
-    return switch (shares.size() == 1 ? shares.getFirst() : AuditShare.OTHERS) {
+    List<AuditCategory> shares =
+        changes.stream().map(change -> AuditCategory.of(api, change.what())).distinct().toList();
+    return switch (shares.size() == 1 ? shares.getFirst() : AuditCategory.OTHERS) {
       case TOKENS -> ofTokens;
       case STREAMS -> ofStreams;
       // A client without any permission can cause an unknown outcome, but no change.

@@ -92,7 +92,8 @@ public final class AuditTrail {
   /** Records a change with an unknown outcome. A client without any ACL can cause one. */
   public void mayHaveChanged(AuditRecord record) {
     if (isOn) {
-      boolean hasOwnShare = AuditShare.of(record.api(), record.resource()) != AuditShare.OTHERS;
+      boolean hasOwnShare =
+          AuditCategory.of(record.api(), record.resource()) != AuditCategory.OTHERS;
       add(
           hasOwnShare ? budget(record) : ofUnknown,
           record,
@@ -115,7 +116,7 @@ public final class AuditTrail {
   }
 
   private Budget budget(AuditRecord record) {
-    return switch (AuditShare.of(record.api(), record.resource())) {
+    return switch (AuditCategory.of(record.api(), record.resource())) {
       case TOKENS -> ofTokens;
       case STREAMS -> ofStreams;
       case OTHERS -> ofOthers;

@@ -10,7 +10,7 @@ public final class Quota {
   private final QuotaKind kind;
   private final TokenBucket bucket;
   private final double perSecond;
-  private final FetchTurns turns;
+  private final QuotaFetchOrder turns;
   private final ClientActivity client;
 
   Quota(
@@ -18,7 +18,7 @@ public final class Quota {
       QuotaKind kind,
       TokenBucket bucket,
       double perSecond,
-      FetchTurns turns,
+      QuotaFetchOrder turns,
       ClientActivity client) {
     this.clock = clock;
     this.kind = kind;

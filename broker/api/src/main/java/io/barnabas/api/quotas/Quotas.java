@@ -29,7 +29,7 @@ public final class Quotas {
   private final Clock clock;
   private final Supplier<ClusterImage> images;
   private final TokenBuckets<Holder> buckets;
-  private final FetchTurns turns = new FetchTurns();
+  private final QuotaFetchOrder turns = new QuotaFetchOrder();
   private final Memo<SecurityImage, QuotaKey, Optional<Limit>> limits =
       new Memo<>(Quotas::search, QuotaKey::characters);
   private volatile InUse inUse = new InUse(Map.of(), Set.of());

@@ -28,8 +28,9 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * <p>Versions 0 and 1. Version 1 can forbid to change how many replicas a partition has.
  *
- * <p>Replicas that are being added do not count for min.insync.replicas until all of them are in the ISR. Kafka counts them from the start. There, a partition with fewer replicas than that minimum
- * refuses acks=all until the copies are done.
+ * <p>Replicas that are being added do not count for min.insync.replicas until all of them are in
+ * the ISR. Kafka counts them from the start. There, a partition with fewer replicas than that
+ * minimum refuses acks=all until the copies are done.
  */
 public final class AlterPartitionReassignmentsHandler
     extends Handler<AlterPartitionReassignmentsRequestData> {

@@ -116,8 +116,8 @@ final class MoveSteps {
   }
 
   /**
-   * Gives up the copies on some brokers, none of which is in the ISR. For each, a replica stays that
-   * was to go. If no copy remains, the partition is as it was planned from.
+   * Gives up the copies on some brokers, none of which is in the ISR. For each, a replica stays
+   * that was to go. If no copy remains, the partition is as it was planned from.
    */
   void giveUp(PartitionId id, ManagedMove move, List<Integer> brokers, Cause cause) {
     PartitionImage partition = partition(id);

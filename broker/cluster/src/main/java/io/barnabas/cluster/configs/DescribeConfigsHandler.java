@@ -32,8 +32,8 @@ import org.apache.kafka.common.protocol.Errors;
  * metrics. The response omits the values of secrets.
  *
  * <p>A resource that is named more than once is described once. Kafka describes each mention, so a
- * small request can get a huge response. For the same reason node 1 refuses the name 01, which Kafka
- * accepts.
+ * small request can get a huge response. For the same reason node 1 refuses the name 01, which
+ * Kafka accepts.
  *
  * <p>Versions 1 to 4. Version 2 changed nothing on the wire; 3 has types and documentation; 4 has
  * tagged fields.

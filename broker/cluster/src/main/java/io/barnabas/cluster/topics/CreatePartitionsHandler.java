@@ -94,7 +94,8 @@ final class CreatePartitionsHandler extends Handler<CreatePartitionsRequestData>
                 .toList());
   }
 
-  private static CreatePartitionsResponseData toResponse(List<CreatePartitions.TopicResult> results) {
+  private static CreatePartitionsResponseData toResponse(
+      List<CreatePartitions.TopicResult> results) {
     return new CreatePartitionsResponseData()
         .setResults(
             results.stream()

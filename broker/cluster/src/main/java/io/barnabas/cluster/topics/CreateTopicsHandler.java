@@ -144,7 +144,8 @@ final class CreateTopicsHandler extends Handler<CreateTopicsRequestData> {
     return response;
   }
 
-  private CreateTopicsResponseData toResponse(List<CreateTopics.TopicResult> results, Access access) {
+  private CreateTopicsResponseData toResponse(
+      List<CreateTopics.TopicResult> results, Access access) {
     CreateTopicsResponseData response = new CreateTopicsResponseData();
     ConfigDescriber describer = new ConfigDescriber(settings, images.get());
     for (CreateTopics.TopicResult result : results) {

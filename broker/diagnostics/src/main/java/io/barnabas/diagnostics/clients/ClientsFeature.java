@@ -34,8 +34,8 @@ public record ClientsFeature(
   }
 
   ClientsReport report(ClientsQuery query, Call call) {
-    Visibility caller = Visibility.of(call);
-    Selection selection = new Selection(query);
+    ClientVisibility caller = ClientVisibility.of(call);
+    ClientSelector selection = new ClientSelector(query);
     List<ClientReport> matching =
         table
             .clients(key -> caller.sees(key) && selection.includes(key), query.withPartitions())

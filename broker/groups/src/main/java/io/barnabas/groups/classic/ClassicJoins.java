@@ -1,7 +1,7 @@
 package io.barnabas.groups.classic;
 
 import io.barnabas.coordinator.Bytes;
-import io.barnabas.groups.history.Trigger;
+import io.barnabas.groups.history.GroupTrigger;
 import io.barnabas.groups.state.ClassicGroup;
 import io.barnabas.groups.state.ClassicGroup.Gathering;
 import io.barnabas.groups.state.ClassicGroup.State;
@@ -56,8 +56,8 @@ public final class ClassicJoins {
       return Optional.ofNullable(data().groupInstanceId());
     }
 
-    Trigger trigger(GroupCause cause, ClassicMember member) {
-      return Trigger.of(cause, member.name()).withReason(data().reason());
+    GroupTrigger trigger(GroupCause cause, ClassicMember member) {
+      return GroupTrigger.of(cause, member.name()).withReason(data().reason());
     }
 
     Newcomer as(String memberId) {
@@ -182,7 +182,7 @@ public final class ClassicJoins {
     ClassicGroup changed = group.replacing(before.id(), member);
     step.heard(changed, member);
     boolean sameProtocol = changed.protocol().equals(Optional.of(changed.chooseProtocol()));
-    Trigger trigger = request.trigger(GroupCause.STATIC_MEMBER_REPLACED, member);
+    GroupTrigger trigger = request.trigger(GroupCause.STATIC_MEMBER_REPLACED, member);
     if (group.is(State.STABLE) && sameProtocol) {
       step.store(changed);
       step.history(group.id()).memberChanged(group.generation(), trigger);

@@ -1,7 +1,7 @@
 package io.barnabas.groups.classic;
 
 import io.barnabas.coordinator.Bytes;
-import io.barnabas.groups.history.Trigger;
+import io.barnabas.groups.history.GroupTrigger;
 import io.barnabas.groups.state.ClassicGroup;
 import io.barnabas.groups.state.ClassicGroup.State;
 import io.barnabas.groups.state.ClassicMember;
@@ -189,7 +189,8 @@ public final class ClassicMembers {
 
   private void remove(
       GroupStep step, ClassicGroup group, ClassicMember member, MemberIdentity identity) {
-    Trigger left = Trigger.of(GroupCause.MEMBER_LEFT, member.name()).withReason(identity.reason());
+    GroupTrigger left =
+        GroupTrigger.of(GroupCause.MEMBER_LEFT, member.name()).withReason(identity.reason());
     rebalance.remove(step, group, member, left);
   }
 }

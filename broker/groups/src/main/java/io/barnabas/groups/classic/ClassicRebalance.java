@@ -1,7 +1,7 @@
 package io.barnabas.groups.classic;
 
 import io.barnabas.coordinator.Bytes;
-import io.barnabas.groups.history.Trigger;
+import io.barnabas.groups.history.GroupTrigger;
 import io.barnabas.groups.state.ClassicGroup;
 import io.barnabas.groups.state.ClassicGroup.Gathering;
 import io.barnabas.groups.state.ClassicGroup.State;
@@ -27,7 +27,7 @@ public final class ClassicRebalance {
   }
 
   /** Takes a group in which a member has joined, left or changed. */
-  void changed(GroupStep step, ClassicGroup group, Trigger trigger) {
+  void changed(GroupStep step, ClassicGroup group, GroupTrigger trigger) {
     if (group.is(State.PREPARING)) {
       // All members join during a rebalance. Only those that go are events.
       if (trigger.cause().isTimeout() || trigger.cause() == GroupCause.MEMBER_LEFT) {
@@ -44,7 +44,7 @@ public final class ClassicRebalance {
   }
 
   /** Has all members join again. */
-  public void begin(GroupStep step, ClassicGroup before, Trigger trigger) {
+  public void begin(GroupStep step, ClassicGroup before, GroupTrigger trigger) {
     step.history(before.id())
         .rebalanceStarted(before.generation(), before.is(State.COMPLETING), trigger);
     ClassicGroup group = before.is(State.COMPLETING) ? withoutAssignments(step, before) : before;
@@ -140,8 +140,8 @@ public final class ClassicRebalance {
     }
   }
 
-  private static Trigger late(GroupCause cause, ClassicGroup group, ClassicMember member) {
-    return Trigger.of(cause, member.name()).after(group.rebalanceTimeoutMs());
+  private static GroupTrigger late(GroupCause cause, ClassicGroup group, ClassicMember member) {
+    return GroupTrigger.of(cause, member.name()).after(group.rebalanceTimeoutMs());
   }
 
   /** Empty if there are members and none of them could lead. */
@@ -194,7 +194,7 @@ public final class ClassicRebalance {
     return members;
   }
 
-  void remove(GroupStep step, ClassicGroup group, ClassicMember member, Trigger trigger) {
+  void remove(GroupStep step, ClassicGroup group, ClassicMember member, GroupTrigger trigger) {
     step.refuseJoin(member, "", Errors.UNKNOWN_MEMBER_ID);
     step.refuseSync(member, Errors.UNKNOWN_MEMBER_ID);
     step.cancel(new GroupTimer.Session(group.id(), member.id()));
@@ -211,7 +211,7 @@ public final class ClassicRebalance {
     // A member that waits for a response is not silent. But a newcomer may have gone away.
     if (member.isPresent()
         && (member.get().isNew() || !(member.get().awaitsJoin() || member.get().awaitsSync()))) {
-      Trigger silent = Trigger.of(GroupCause.SESSION_TIMEOUT, member.get().name());
+      GroupTrigger silent = GroupTrigger.of(GroupCause.SESSION_TIMEOUT, member.get().name());
       remove(
           step,
           group,
@@ -237,13 +237,13 @@ public final class ClassicRebalance {
       return;
     }
     ClassicGroup group = before;
-    List<Trigger> removals = new ArrayList<>();
+    List<GroupTrigger> removals = new ArrayList<>();
     for (String memberId : before.pendingSync()) {
       step.cancel(new GroupTimer.Session(group.id(), memberId));
       group = group.without(memberId);
       removals.add(late(GroupCause.SYNC_TIMEOUT, before, before.member(memberId).orElseThrow()));
     }
-    Trigger last = removals.removeLast();
+    GroupTrigger last = removals.removeLast();
     removals.forEach(each -> step.history(before.id()).memberChanged(before.generation(), each));
     begin(step, group, last);
   }

@@ -3,7 +3,7 @@ package io.barnabas.groups.consumer;
 import io.barnabas.groups.assignor.PartitionId;
 import io.barnabas.groups.epoch.CurrentAssignment;
 import io.barnabas.groups.epoch.EpochMember;
-import io.barnabas.groups.history.Trigger;
+import io.barnabas.groups.history.GroupTrigger;
 import io.barnabas.reports.groups.MemberName;
 import java.util.Optional;
 
@@ -30,7 +30,7 @@ public record ConsumerMember(
 
   @Override
   public MemberName name() {
-    return Trigger.name(id, metadata.clientId(), metadata.clientHost());
+    return GroupTrigger.name(id, metadata.clientId(), metadata.clientHost());
   }
 
   @Override

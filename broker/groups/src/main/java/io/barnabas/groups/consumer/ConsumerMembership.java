@@ -5,7 +5,7 @@ import io.barnabas.groups.consumer.ConsumerGroup.ResolvedRegex;
 import io.barnabas.groups.epoch.CurrentAssignment;
 import io.barnabas.groups.epoch.EpochMember;
 import io.barnabas.groups.epoch.Membership;
-import io.barnabas.groups.history.Trigger;
+import io.barnabas.groups.history.GroupTrigger;
 import io.barnabas.groups.state.GroupStep;
 import io.barnabas.groups.state.RegexMatches;
 import io.barnabas.metadata.ClusterImage;
@@ -121,7 +121,7 @@ public final class ConsumerMembership
 
   @Override
   protected Optional<ConsumerGroup> afterRemoval(
-      GroupStep step, ConsumerGroup before, Trigger trigger) {
+      GroupStep step, ConsumerGroup before, GroupTrigger trigger) {
     if (downgrade.isDue(before)) {
       step.history(before.id()).memberChanged(before.epoch(), trigger);
       downgrade.carryOut(step, before);
@@ -167,10 +167,10 @@ public final class ConsumerMembership
         topicsMayDiffer ? ConsumerTargets.hash(group.topics(), image) : group.metadataHash();
     if (changed || hash != group.metadataHash()) {
       GroupCause ofMember = isNew ? GroupCause.MEMBER_JOINED : GroupCause.SUBSCRIPTION_CHANGED;
-      Trigger trigger =
+      GroupTrigger trigger =
           isByMember
-              ? Trigger.of(ofMember, sent.name()).withReason(clientReason)
-              : Trigger.of(GroupCause.TOPICS_CHANGED);
+              ? GroupTrigger.of(ofMember, sent.name()).withReason(clientReason)
+              : GroupTrigger.of(GroupCause.TOPICS_CHANGED);
       group = beginEpoch(step, group.withHash(hash), trigger);
     }
     if (topicsMayDiffer) {

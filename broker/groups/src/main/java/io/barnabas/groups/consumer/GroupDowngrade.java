@@ -2,7 +2,7 @@ package io.barnabas.groups.consumer;
 
 import io.barnabas.coordinator.Bytes;
 import io.barnabas.groups.classic.ClassicRebalance;
-import io.barnabas.groups.history.Trigger;
+import io.barnabas.groups.history.GroupTrigger;
 import io.barnabas.groups.state.ClassicGroup;
 import io.barnabas.groups.state.ClassicGroup.State;
 import io.barnabas.groups.state.ClassicMember;
@@ -51,7 +51,7 @@ public final class GroupDowngrade {
       step.cancelDeadlines(group.id(), member.id());
       step.heard(classic, member);
     }
-    rebalance.begin(step, classic, Trigger.of(GroupCause.PROTOCOL_CHANGED));
+    rebalance.begin(step, classic, GroupTrigger.of(GroupCause.PROTOCOL_CHANGED));
   }
 
   private static ClassicGroup classic(GroupStep step, ConsumerGroup group) {

@@ -2,7 +2,7 @@ package io.barnabas.groups.consumer;
 
 import io.barnabas.groups.assignor.PartitionId;
 import io.barnabas.groups.epoch.CurrentAssignment.State;
-import io.barnabas.groups.history.Trigger;
+import io.barnabas.groups.history.GroupTrigger;
 import io.barnabas.groups.state.ClassicMember.Protocol;
 import io.barnabas.groups.state.GroupStep;
 import io.barnabas.groups.state.GroupTimer;
@@ -137,7 +137,7 @@ public final class MixedMembers {
       GroupStep step, LeaveGroupRequestData request, ConsumerGroup group, long waiter) {
     List<MemberResponse> responses = new ArrayList<>();
     List<ConsumerMember> gone = new ArrayList<>();
-    Map<String, Trigger> why = new HashMap<>();
+    Map<String, GroupTrigger> why = new HashMap<>();
     for (MemberIdentity identity : request.members()) {
       Optional<ConsumerMember> member =
           identity.groupInstanceId() == null
@@ -152,7 +152,8 @@ public final class MixedMembers {
         gone.add(member.get());
         why.put(
             member.get().id(),
-            Trigger.of(GroupCause.MEMBER_LEFT, member.get().name()).withReason(identity.reason()));
+            GroupTrigger.of(GroupCause.MEMBER_LEFT, member.get().name())
+                .withReason(identity.reason()));
       }
       responses.add(
           new MemberResponse()

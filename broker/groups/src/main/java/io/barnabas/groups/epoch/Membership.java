@@ -1,6 +1,6 @@
 package io.barnabas.groups.epoch;
 
-import io.barnabas.groups.history.Trigger;
+import io.barnabas.groups.history.GroupTrigger;
 import io.barnabas.groups.state.ClassicGroup;
 import io.barnabas.groups.state.EventRecorder;
 import io.barnabas.groups.state.Group;
@@ -35,7 +35,7 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
   /**
    * Prepares the next epoch after members were removed. Empty if the group has changed its type.
    */
-  protected abstract Optional<G> afterRemoval(GroupStep step, G group, Trigger trigger);
+  protected abstract Optional<G> afterRemoval(GroupStep step, G group, GroupTrigger trigger);
 
   public EpochRecords<G, M, W> records() {
     return records;
@@ -82,13 +82,13 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
     M successor = member.successor(newId, member.current().stopped(0, 0));
     step.history(group.id())
         .memberChanged(
-            group.epoch(), Trigger.of(GroupCause.STATIC_MEMBER_REPLACED, successor.name()));
+            group.epoch(), GroupTrigger.of(GroupCause.STATIC_MEMBER_REPLACED, successor.name()));
     return add(step, forget(step, group, member.id()), successor, group.targetOf(member.id()));
   }
 
   // --- targets
 
-  protected G beginEpoch(GroupStep step, G before, Trigger trigger) {
+  protected G beginEpoch(GroupStep step, G before, GroupTrigger trigger) {
     G group = before.inEpoch(before.epoch() + 1);
     step.history(group.id()).epochBumped(group.epoch(), trigger);
     return step.write(group, records.epoch(group));
@@ -144,11 +144,11 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
   // --- leaving
 
   public void remove(GroupStep step, G before, M member, GroupCause cause) {
-    remove(step, before, List.of(member), _ -> Trigger.of(cause, member.name()));
+    remove(step, before, List.of(member), _ -> GroupTrigger.of(cause, member.name()));
   }
 
   /** Removes members in one epoch. Other members may then get their work. */
-  public void remove(GroupStep step, G before, List<M> gone, Function<M, Trigger> why) {
+  public void remove(GroupStep step, G before, List<M> gone, Function<M, GroupTrigger> why) {
     if (gone.isEmpty()) {
       return;
     }
@@ -162,7 +162,7 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
     for (M member : gone.subList(0, gone.size() - 1)) {
       step.history(left.id()).memberChanged(left.epoch(), why.apply(member));
     }
-    Trigger last = why.apply(gone.getLast());
+    GroupTrigger last = why.apply(gone.getLast());
     afterRemoval(step, left, last)
         .map(group -> beginEpoch(step, group, last))
         .filter(Group::isVacant)
@@ -208,11 +208,11 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
 
   private void removeIf(
       GroupStep step, String id, String memberId, GroupCause cause, Predicate<M> isDue) {
-    Function<M, Trigger> why =
+    Function<M, GroupTrigger> why =
         member ->
             cause == GroupCause.SESSION_TIMEOUT
-                ? Trigger.of(cause, member.name())
-                : Trigger.of(cause, member.name()).after(member.rebalanceTimeoutMs());
+                ? GroupTrigger.of(cause, member.name())
+                : GroupTrigger.of(cause, member.name()).after(member.rebalanceTimeoutMs());
     records
         .find(step.state(), id)
         .ifPresent(

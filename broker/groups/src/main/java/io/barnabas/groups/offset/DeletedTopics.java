@@ -3,7 +3,7 @@ package io.barnabas.groups.offset;
 import io.barnabas.coordinator.NamedTopic;
 import io.barnabas.groups.consumer.ConsumerGroup;
 import io.barnabas.groups.consumer.ConsumerMember;
-import io.barnabas.groups.history.Trigger;
+import io.barnabas.groups.history.GroupTrigger;
 import io.barnabas.groups.state.CommittedOffset;
 import io.barnabas.groups.state.Group;
 import io.barnabas.groups.state.GroupStep;
@@ -221,7 +221,7 @@ public final class DeletedTopics {
         step.forget(group, place.partition());
       }
     }
-    step.history(group).offsetsChanged(Trigger.of(GroupCause.TOPIC_DELETED), lost);
+    step.history(group).offsetsChanged(GroupTrigger.of(GroupCause.TOPIC_DELETED), lost);
     return isDone;
   }
 

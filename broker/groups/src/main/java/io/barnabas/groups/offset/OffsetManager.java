@@ -2,7 +2,7 @@ package io.barnabas.groups.offset;
 
 import io.barnabas.coordinator.NamedTopic;
 import io.barnabas.groups.epoch.EpochGroup;
-import io.barnabas.groups.history.Trigger;
+import io.barnabas.groups.history.GroupTrigger;
 import io.barnabas.groups.state.ClassicGroup;
 import io.barnabas.groups.state.ClassicGroup.State;
 import io.barnabas.groups.state.CommittedOffset;
@@ -69,7 +69,8 @@ public final class OffsetManager {
         TopicIdPartition id =
             new TopicIdPartition(topic.topicId(), partition.partitionIndex(), topic.name());
         Errors error = ofTopic;
-        // An offset of a deleted topic is acknowledged and not kept. A client would repeat a refused
+        // An offset of a deleted topic is acknowledged and not kept. A client would repeat a
+        // refused
         // commit, and not read on until it succeeds.
         if (error == Errors.NONE && !ofDeleted.test(id)) {
           error = refusal.apply(id);
@@ -179,7 +180,7 @@ public final class OffsetManager {
       }
     }
     step.history(request.groupId())
-        .offsetsChanged(Trigger.of(GroupCause.OFFSETS_DELETED, command.client().name()), lost);
+        .offsetsChanged(GroupTrigger.of(GroupCause.OFFSETS_DELETED, command.client().name()), lost);
     step.respond(waiter, response);
   }
 
@@ -264,7 +265,7 @@ public final class OffsetManager {
           step.forget(id, partition);
         }
       }
-      step.history(id).offsetsChanged(Trigger.of(GroupCause.OFFSETS_EXPIRED), lost);
+      step.history(id).offsetsChanged(GroupTrigger.of(GroupCause.OFFSETS_EXPIRED), lost);
       if (isOver(group)
           && step.state().offsets().of(id).isEmpty()
           && step.state().pending().of(id).isEmpty()) {

@@ -1,6 +1,6 @@
 package io.barnabas.groups.offset;
 
-import io.barnabas.groups.history.Trigger;
+import io.barnabas.groups.history.GroupTrigger;
 import io.barnabas.groups.state.CommittedOffset;
 import io.barnabas.groups.state.Group;
 import io.barnabas.groups.state.GroupCommand;
@@ -39,7 +39,8 @@ final class OffsetResets {
     List<GroupEvent.Offset> moved = moved(before, step.state(), request);
     if (!moved.isEmpty()) {
       (by.isAdmin() ? Optional.of(GroupCause.OFFSETS_RESET) : cause(step, id, moved))
-          .ifPresent(cause -> step.history(id).offsetsChanged(Trigger.of(cause, by.name()), moved));
+          .ifPresent(
+              cause -> step.history(id).offsetsChanged(GroupTrigger.of(cause, by.name()), moved));
     }
   }
 

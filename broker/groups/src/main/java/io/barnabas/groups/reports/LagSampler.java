@@ -1,13 +1,13 @@
 package io.barnabas.groups.reports;
 
-import static io.barnabas.groups.reports.PartitionTrack.NONE;
+import static io.barnabas.groups.reports.SampledPartition.NONE;
 
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.groups.machine.GroupExtension;
 import io.barnabas.groups.machine.GroupProgress;
 import io.barnabas.groups.offset.DeletedTopics;
-import io.barnabas.groups.reports.PartitionTrack.Owners;
-import io.barnabas.groups.reports.PartitionTrack.Seen;
+import io.barnabas.groups.reports.SampledPartition.Owners;
+import io.barnabas.groups.reports.SampledPartition.Seen;
 import io.barnabas.groups.state.CommittedOffset;
 import io.barnabas.groups.state.Group;
 import io.barnabas.groups.state.GroupsState;
@@ -67,7 +67,7 @@ public final class LagSampler {
     void forEach(PositionReader reader);
   }
 
-  /** The offset and its time may be {@link PartitionTrack#NONE}. */
+  /** The offset and its time may be {@link SampledPartition#NONE}. */
   private interface PositionReader {
     void accept(TopicIdPartition id, long offset, long committedMs);
   }
@@ -259,7 +259,7 @@ public final class LagSampler {
     private final Owners owners;
     private final Map<TopicIdPartition, Long> ends;
     private final long nowMs;
-    private final Map<TopicPartition, PartitionTrack> tracks = new HashMap<>();
+    private final Map<TopicPartition, SampledPartition> tracks = new HashMap<>();
     private long lag;
     private long committed;
     private int partitions;
@@ -284,10 +284,10 @@ public final class LagSampler {
       }
       if (end != null) {
         Seen seen = new Seen(nowMs, offset, committedMs, end);
-        PartitionTrack last = before.tracks().get(id.topicPartition());
+        SampledPartition last = before.tracks().get(id.topicPartition());
         tracks.put(
             id.topicPartition(),
-            last == null ? PartitionTrack.first(seen, owners) : last.next(seen, owners));
+            last == null ? SampledPartition.first(seen, owners) : last.next(seen, owners));
       }
     }
 

@@ -1,6 +1,6 @@
 package io.barnabas.groups.reports;
 
-import io.barnabas.groups.reports.PartitionTrack.Owners;
+import io.barnabas.groups.reports.SampledPartition.Owners;
 import io.barnabas.reports.groups.GroupReport.Backlog;
 import io.barnabas.reports.groups.LagSample;
 import io.barnabas.world.heap.HeapShare;
@@ -19,7 +19,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param owners at the last sample
  */
 record LagSeries(
-    List<LagSample> samples, Map<TopicPartition, PartitionTrack> tracks, Owners owners) {
+    List<LagSample> samples, Map<TopicPartition, SampledPartition> tracks, Owners owners) {
   static final LagSeries NONE =
       new LagSeries(List.of(), Map.of(), new Owners(0, OptionalLong.empty()));
 
@@ -30,7 +30,7 @@ record LagSeries(
   private static final int SAMPLE_BYTES = 48;
   private static final int TRACK_BYTES = 192;
 
-  LagSeries with(LagSample sample, Map<TopicPartition, PartitionTrack> tracked, Owners present) {
+  LagSeries with(LagSample sample, Map<TopicPartition, SampledPartition> tracked, Owners present) {
     List<LagSample> all = new ArrayList<>(samples);
     // The clock may have been set back.
     all.removeIf(each -> each.timeMs() >= sample.timeMs());

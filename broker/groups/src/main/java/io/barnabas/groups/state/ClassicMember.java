@@ -1,7 +1,7 @@
 package io.barnabas.groups.state;
 
 import io.barnabas.coordinator.Bytes;
-import io.barnabas.groups.history.Trigger;
+import io.barnabas.groups.history.GroupTrigger;
 import io.barnabas.reports.groups.MemberName;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +49,7 @@ public record ClassicMember(
   }
 
   public MemberName name() {
-    return Trigger.name(id, clientId, clientHost);
+    return GroupTrigger.name(id, clientId, clientHost);
   }
 
   public boolean isStatic() {

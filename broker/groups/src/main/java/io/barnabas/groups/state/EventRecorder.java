@@ -2,7 +2,7 @@ package io.barnabas.groups.state;
 
 import io.barnabas.groups.history.GroupHistories;
 import io.barnabas.groups.history.GroupHistory;
-import io.barnabas.groups.history.Trigger;
+import io.barnabas.groups.history.GroupTrigger;
 import io.barnabas.reports.groups.GroupCause;
 import io.barnabas.reports.groups.GroupEvent;
 import io.barnabas.reports.groups.GroupEvent.Kind;
@@ -41,11 +41,11 @@ public final class EventRecorder {
    *
    * @param goesOn whether the last rebalance was not complete, so that this one prolongs it
    */
-  public void rebalanceStarted(int oldGeneration, boolean goesOn, Trigger trigger) {
+  public void rebalanceStarted(int oldGeneration, boolean goesOn, GroupTrigger trigger) {
     add(rebalancing(goesOn), Kind.REBALANCE_STARTED, oldGeneration, trigger, 0, List.of());
   }
 
-  public void epochBumped(int epoch, Trigger trigger) {
+  public void epochBumped(int epoch, GroupTrigger trigger) {
     add(rebalancing(true), Kind.EPOCH_BUMPED, epoch, trigger, 0, List.of());
   }
 
@@ -56,7 +56,7 @@ public final class EventRecorder {
   }
 
   /** A member was removed or replaced, and starts no rebalance of its own. */
-  public void memberChanged(int generation, Trigger trigger) {
+  public void memberChanged(int generation, GroupTrigger trigger) {
     add(history(), Kind.MEMBER_CHANGED, generation, trigger, 0, List.of());
   }
 
@@ -71,8 +71,8 @@ public final class EventRecorder {
   public void stabilized(int generation, int members) {
     GroupHistory history = history();
     long tookMs = Math.max(0, step.nowMs() - history.rebalanceSinceMs().orElse(step.nowMs()));
-    Trigger end =
-        new Trigger(
+    GroupTrigger end =
+        new GroupTrigger(
             GroupCause.REBALANCE_COMPLETED,
             history.late(),
             Optional.empty(),
@@ -87,7 +87,7 @@ public final class EventRecorder {
   }
 
   /** Does nothing if no offset changed. */
-  public void offsetsChanged(Trigger trigger, List<GroupEvent.Offset> offsets) {
+  public void offsetsChanged(GroupTrigger trigger, List<GroupEvent.Offset> offsets) {
     if (!offsets.isEmpty()) {
       List<GroupEvent.Offset> named = offsets.stream().limit(MAX_NAMED_OFFSETS).toList();
       add(history(), Kind.OFFSETS_CHANGED, NO_GENERATION, trigger, offsets.size(), named);
@@ -98,7 +98,7 @@ public final class EventRecorder {
       GroupHistory history,
       Kind kind,
       int generation,
-      Trigger trigger,
+      GroupTrigger trigger,
       int count,
       List<GroupEvent.Offset> offsets) {
     GroupHistories all = step.state().histories();

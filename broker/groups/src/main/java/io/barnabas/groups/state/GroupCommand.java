@@ -2,7 +2,7 @@ package io.barnabas.groups.state;
 
 import io.barnabas.coordinator.Bytes;
 import io.barnabas.coordinator.OpenTransaction;
-import io.barnabas.groups.history.Trigger;
+import io.barnabas.groups.history.GroupTrigger;
 import io.barnabas.groups.streams.StreamsChecks;
 import io.barnabas.groups.streams.StreamsResult;
 import io.barnabas.groups.topology.Topology;
@@ -140,7 +140,7 @@ public sealed interface GroupCommand {
 
     /** Names a client that is no member. */
     public MemberName name() {
-      return Trigger.name("", id, host);
+      return GroupTrigger.name("", id, host);
     }
   }
 }

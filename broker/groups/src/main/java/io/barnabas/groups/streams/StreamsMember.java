@@ -2,7 +2,7 @@ package io.barnabas.groups.streams;
 
 import io.barnabas.groups.epoch.CurrentAssignment;
 import io.barnabas.groups.epoch.EpochMember;
-import io.barnabas.groups.history.Trigger;
+import io.barnabas.groups.history.GroupTrigger;
 import io.barnabas.groups.state.GroupCommand;
 import io.barnabas.groups.topology.Task;
 import io.barnabas.reports.groups.MemberName;
@@ -58,7 +58,7 @@ record StreamsMember(String id, Metadata metadata, CurrentAssignment<Task> curre
 
   @Override
   public MemberName name() {
-    return Trigger.name(id, metadata.client().id(), metadata.client().host());
+    return GroupTrigger.name(id, metadata.client().id(), metadata.client().host());
   }
 
   @Override

@@ -4,7 +4,7 @@ import io.barnabas.coordinator.FieldWriter;
 import io.barnabas.groups.epoch.CurrentAssignment;
 import io.barnabas.groups.epoch.EpochMember;
 import io.barnabas.groups.epoch.Membership;
-import io.barnabas.groups.history.Trigger;
+import io.barnabas.groups.history.GroupTrigger;
 import io.barnabas.groups.state.GroupStep;
 import io.barnabas.groups.topology.Task;
 import io.barnabas.groups.topology.TaskAssignor;
@@ -95,7 +95,7 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
 
   @Override
   protected Optional<StreamsGroup> afterRemoval(
-      GroupStep step, StreamsGroup group, Trigger trigger) {
+      GroupStep step, StreamsGroup group, GroupTrigger trigger) {
     boolean isReady = group.work().isReady() && group.topology().isPresent();
     return Optional.of(
         afterShutdown(group).with(new StreamsGroup.Work(group.work().planHash(), isReady)));
@@ -162,10 +162,10 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
       step.keep(group);
       return group;
     }
-    Trigger trigger =
+    GroupTrigger trigger =
         joined
-            .map(member -> Trigger.of(GroupCause.MEMBER_JOINED, member.name()))
-            .orElseGet(() -> Trigger.of(changeOf(group.work(), work, planned)));
+            .map(member -> GroupTrigger.of(GroupCause.MEMBER_JOINED, member.name()))
+            .orElseGet(() -> GroupTrigger.of(changeOf(group.work(), work, planned)));
     return beginEpoch(step, group.with(work), trigger);
   }
 

@@ -127,7 +127,8 @@ class MixedGroupTest {
 
     Errors heartbeat() {
       long waiter = driver.ask(Commands.heartbeat(id, generation));
-      return Errors.forCode(driver.requireResponse(waiter, HeartbeatResponseData.class).errorCode());
+      return Errors.forCode(
+          driver.requireResponse(waiter, HeartbeatResponseData.class).errorCode());
     }
 
     /** Joins again, until it need not any more. */
@@ -231,7 +232,8 @@ class MixedGroupTest {
     Commands commands = new Commands();
     String id =
         strict
-            .requireResponse(strict.ask(commands.join("", null, "range")), JoinGroupResponseData.class)
+            .requireResponse(
+                strict.ask(commands.join("", null, "range")), JoinGroupResponseData.class)
             .memberId();
     strict.ask(commands.join(id, null, "range"));
     strict.advance(1);

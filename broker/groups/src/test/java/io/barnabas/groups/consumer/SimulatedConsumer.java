@@ -182,7 +182,8 @@ public final class SimulatedConsumer {
   /** Reports; the response does not come if it is lost. */
   public Errors heartbeat(ClusterImage image, boolean isLost) {
     if (saysAll) {
-      // While it is about to come to something, nobody could take that it has nothing for an acknowledgement; Kafka's coordinators do.
+      // While it is about to come to something, nobody could take that it has nothing for an
+      // acknowledgement; Kafka's coordinators do.
       finishReconciling();
     }
     ConsumerGroupHeartbeatResponseData response = ask(request(), image);

@@ -138,7 +138,8 @@ final class SimulatedMember {
 
   private void heartbeat() {
     long asked = driver.ask(Commands.heartbeat(id, generation));
-    switch (Errors.forCode(driver.requireResponse(asked, HeartbeatResponseData.class).errorCode())) {
+    switch (Errors.forCode(
+        driver.requireResponse(asked, HeartbeatResponseData.class).errorCode())) {
       case NONE -> {}
       case REBALANCE_IN_PROGRESS -> join();
       default -> joinAnew();
@@ -155,7 +156,8 @@ final class SimulatedMember {
     TopicPartition partition = mine.get(which % mine.size());
     long offset = owned.orElseThrow().merge(partition, 1L, Long::sum);
     long asked = driver.ask(Commands.commit(id, generation, partition, offset, ""));
-    OffsetCommitResponseData response = driver.requireResponse(asked, OffsetCommitResponseData.class);
+    OffsetCommitResponseData response =
+        driver.requireResponse(asked, OffsetCommitResponseData.class);
     if (response.topics().getFirst().partitions().getFirst().errorCode() == Errors.NONE.code()) {
       rules.committed(partition, offset);
     } else {

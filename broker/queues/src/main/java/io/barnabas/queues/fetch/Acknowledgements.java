@@ -31,14 +31,14 @@ final class Acknowledgements {
 
   private record Applied(SharePartition partition, long ticket) {}
 
-  private final FetchParts parts;
+  private final ShareFetchContext parts;
   private final String member;
   private final Call call;
   private final boolean mayRenew;
   private final List<Applied> applied = new ArrayList<>();
   private final Map<SharePartitionKey, ApiError> outcomes = new LinkedHashMap<>();
 
-  Acknowledgements(FetchParts parts, String member, Call call, boolean mayRenew) {
+  Acknowledgements(ShareFetchContext parts, String member, Call call, boolean mayRenew) {
     this.parts = parts;
     this.member = member;
     this.call = call;

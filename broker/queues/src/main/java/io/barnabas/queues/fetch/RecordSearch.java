@@ -36,7 +36,7 @@ final class RecordSearch {
   /** The limits of the request. */
   record Wanted(Acquisition.Limits records, int minBytes, int maxBytes, int maxWaitMs) {}
 
-  private final FetchParts parts;
+  private final ShareFetchContext parts;
   private final ShareSession session;
   private final Call call;
   private final Wanted wanted;
@@ -49,7 +49,7 @@ final class RecordSearch {
   private boolean hasError;
 
   RecordSearch(
-      FetchParts parts,
+      ShareFetchContext parts,
       ShareSession session,
       Call call,
       Wanted wanted,

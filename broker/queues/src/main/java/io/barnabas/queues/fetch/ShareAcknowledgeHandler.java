@@ -20,16 +20,16 @@ import org.apache.kafka.common.requests.ApiError;
  * Version 2 can renew locks (KIP-1222).
  */
 public final class ShareAcknowledgeHandler extends Handler<ShareAcknowledgeRequestData> {
-  private final Supplier<FetchParts> node;
+  private final Supplier<ShareFetchContext> node;
 
-  public ShareAcknowledgeHandler(Supplier<FetchParts> node) {
+  public ShareAcknowledgeHandler(Supplier<ShareFetchContext> node) {
     super(ApiKeys.SHARE_ACKNOWLEDGE, 1, 2);
     this.node = node;
   }
 
   @Override
   public void handle(ShareAcknowledgeRequestData request, Call call) {
-    FetchParts parts = node.get();
+    ShareFetchContext parts = node.get();
     ShareSessions sessions = parts.sessions();
     ShareSession session;
     try {

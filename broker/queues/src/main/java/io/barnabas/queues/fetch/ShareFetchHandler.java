@@ -35,11 +35,11 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
   private static final byte BATCH_OPTIMIZED = 0;
   private static final byte RECORD_LIMIT = 1;
 
-  private final Supplier<FetchParts> node;
+  private final Supplier<ShareFetchContext> node;
   private final Quotas quotas;
   private final int fetchMaxBytes;
 
-  public ShareFetchHandler(Supplier<FetchParts> node, Quotas quotas, int fetchMaxBytes) {
+  public ShareFetchHandler(Supplier<ShareFetchContext> node, Quotas quotas, int fetchMaxBytes) {
     super(ApiKeys.SHARE_FETCH, 1, 2);
     this.node = node;
     this.quotas = quotas;
@@ -48,7 +48,7 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
 
   @Override
   public void handle(ShareFetchRequestData request, Call call) {
-    FetchParts parts = node.get();
+    ShareFetchContext parts = node.get();
     ShareFetchResponseBuilder response = new ShareFetchResponseBuilder(parts, call);
     ShareSession session;
     try {
@@ -104,7 +104,8 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
     return 0;
   }
 
-  private static ShareSession session(FetchParts parts, ShareFetchRequestData request, Call call) {
+  private static ShareSession session(
+      ShareFetchContext parts, ShareFetchRequestData request, Call call) {
     ShareSessions sessions = parts.sessions();
     ShareSession.Key key = sessions.admit(request.groupId(), request.memberId(), call);
     check(request);
@@ -133,7 +134,8 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
   }
 
   /** A request names a partition without acknowledgements only to add it to the session. */
-  private static void awaitAdded(FetchParts parts, ShareFetchRequestData request, Call call) {
+  private static void awaitAdded(
+      ShareFetchContext parts, ShareFetchRequestData request, Call call) {
     ReplicaLookup lookup = parts.replicas().lookup(call.client().hasConnection(), call::waited);
     for (var topic : request.topics()) {
       for (var partition : topic.partitions()) {
@@ -194,7 +196,7 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
   }
 
   private static Acknowledgements acknowledge(
-      FetchParts parts, ShareFetchRequestData request, ShareSession session, Call call) {
+      ShareFetchContext parts, ShareFetchRequestData request, ShareSession session, Call call) {
     Acknowledgements acknowledgements =
         new Acknowledgements(parts, session.key().member(), call, request.isRenewAck());
     for (var topic : request.topics()) {
@@ -215,7 +217,8 @@ public final class ShareFetchHandler extends Handler<ShareFetchRequestData> {
   }
 
   /** A client that gets no session asks again at once, so it hears of that only after its wait. */
-  private static void refuse(FetchParts parts, ApiException reason, int maxWaitMs, Call call) {
+  private static void refuse(
+      ShareFetchContext parts, ApiException reason, int maxWaitMs, Call call) {
     Errors error = Errors.forException(reason);
     var response =
         new ShareFetchResponseData()

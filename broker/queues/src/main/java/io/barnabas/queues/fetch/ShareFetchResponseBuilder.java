@@ -20,7 +20,7 @@ import org.apache.kafka.common.requests.ApiError;
 
 /** Collects the records and errors of one ShareFetch. For one thread at a time. */
 final class ShareFetchResponseBuilder {
-  private final FetchParts parts;
+  private final ShareFetchContext parts;
   private final Call call;
   private final ShareFetchResponseData response = new ShareFetchResponseData();
   private final Map<SharePartitionKey, PartitionData> partitions = new HashMap<>();
@@ -29,7 +29,7 @@ final class ShareFetchResponseBuilder {
   private int sizeBytes;
   private boolean isComplete;
 
-  ShareFetchResponseBuilder(FetchParts parts, Call call) {
+  ShareFetchResponseBuilder(ShareFetchContext parts, Call call) {
     this.parts = parts;
     this.call = call;
   }

@@ -3,7 +3,7 @@ package io.barnabas.queues.group;
 import io.barnabas.groups.assignor.PartitionId;
 import io.barnabas.groups.epoch.CurrentAssignment;
 import io.barnabas.groups.epoch.EpochMember;
-import io.barnabas.groups.history.Trigger;
+import io.barnabas.groups.history.GroupTrigger;
 import io.barnabas.reports.groups.MemberName;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -23,7 +23,7 @@ record ShareMember(String id, Metadata metadata, CurrentAssignment<PartitionId> 
 
   @Override
   public MemberName name() {
-    return Trigger.name(id, metadata.clientId(), metadata.clientHost());
+    return GroupTrigger.name(id, metadata.clientId(), metadata.clientHost());
   }
 
   @Override

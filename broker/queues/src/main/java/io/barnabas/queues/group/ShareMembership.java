@@ -5,7 +5,7 @@ import io.barnabas.groups.assignor.AssignorInput;
 import io.barnabas.groups.assignor.PartitionId;
 import io.barnabas.groups.epoch.CurrentAssignment;
 import io.barnabas.groups.epoch.Membership;
-import io.barnabas.groups.history.Trigger;
+import io.barnabas.groups.history.GroupTrigger;
 import io.barnabas.groups.state.GroupStep;
 import io.barnabas.groups.state.GroupsState;
 import io.barnabas.metadata.ClusterImage;
@@ -40,7 +40,8 @@ final class ShareMembership extends Membership<ShareGroup, ShareMember, Partitio
   }
 
   @Override
-  protected Optional<ShareGroup> afterRemoval(GroupStep step, ShareGroup group, Trigger trigger) {
+  protected Optional<ShareGroup> afterRemoval(
+      GroupStep step, ShareGroup group, GroupTrigger trigger) {
     return Optional.of(group.withHash(hash(group)));
   }
 
@@ -70,7 +71,7 @@ final class ShareMembership extends Membership<ShareGroup, ShareMember, Partitio
     group = SharePartitionChanges.initializeSubscribed(step, group, image);
     if (was.isEmpty() || !was.get().topics().equals(sent.metadata().topics())) {
       GroupCause cause = was.isEmpty() ? GroupCause.MEMBER_JOINED : GroupCause.SUBSCRIPTION_CHANGED;
-      group = beginEpoch(step, group.withHash(hash(group)), Trigger.of(cause, sent.name()));
+      group = beginEpoch(step, group.withHash(hash(group)), GroupTrigger.of(cause, sent.name()));
     }
     return retarget(step, group, GroupCause.TOPICS_CHANGED);
   }
@@ -91,7 +92,7 @@ final class ShareMembership extends Membership<ShareGroup, ShareMember, Partitio
     ShareGroup group =
         hash == before.metadataHash()
             ? before
-            : beginEpoch(step, before.withHash(hash), Trigger.of(cause));
+            : beginEpoch(step, before.withHash(hash), GroupTrigger.of(cause));
     return group.needsTargets() ? assign(step, group, targets(group), step.nowMs()) : group;
   }
 

@@ -1,7 +1,7 @@
 package io.barnabas.queues.group;
 
 import io.barnabas.groups.assignor.PartitionId;
-import io.barnabas.groups.history.Trigger;
+import io.barnabas.groups.history.GroupTrigger;
 import io.barnabas.groups.state.GroupStep;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.TopicImage;
@@ -45,7 +45,8 @@ final class ShareOffsets {
       }
     }
     step.history(group.id())
-        .offsetsChanged(Trigger.of(GroupCause.START_OFFSETS_RESET, command.client().name()), moved);
+        .offsetsChanged(
+            GroupTrigger.of(GroupCause.START_OFFSETS_RESET, command.client().name()), moved);
     SharePartitionChanges.storeAndAwait(step, before, group, waiter);
   }
 
@@ -67,7 +68,7 @@ final class ShareOffsets {
         step,
         before,
         command.topics(),
-        Trigger.of(GroupCause.OFFSETS_DELETED, command.client().name()));
+        GroupTrigger.of(GroupCause.OFFSETS_DELETED, command.client().name()));
     SharePartitionChanges.storeAndAwait(step, before, group, waiter);
   }
 

@@ -2,7 +2,7 @@ package io.barnabas.queues.group;
 
 import io.barnabas.coordinator.NamedTopic;
 import io.barnabas.groups.assignor.PartitionId;
-import io.barnabas.groups.history.Trigger;
+import io.barnabas.groups.history.GroupTrigger;
 import io.barnabas.groups.state.GroupStep;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.TopicImage;
@@ -155,13 +155,14 @@ final class SharePartitionChanges {
     Optional<ShareGroup> found = step.state().group(timer.group(), ShareGroup.class);
     if (found.isPresent()) {
       ShareGroup group = found.get();
-      recordLoss(step, group, timer.topics(), Trigger.of(GroupCause.TOPIC_DELETED));
+      recordLoss(step, group, timer.topics(), GroupTrigger.of(GroupCause.TOPIC_DELETED));
       store(step, group, group.withTopics(group.topics().minusAll(timer.topics())));
     }
   }
 
   /** Adds to the group's history that it loses its offsets of these topics. */
-  static void recordLoss(GroupStep step, ShareGroup group, List<Uuid> topics, Trigger trigger) {
+  static void recordLoss(
+      GroupStep step, ShareGroup group, List<Uuid> topics, GroupTrigger trigger) {
     List<GroupEvent.Offset> lost = new ArrayList<>();
     for (ShareTopic topic :
         topics.stream().map(group.topics()::get).filter(Objects::nonNull).toList()) {

@@ -88,7 +88,9 @@ public final class FetchHandler extends Handler<FetchRequestData> {
     handle(request, call, Function.identity());
   }
 
-  /** Responds to a throttled consumer at once, with offsets and errors only. Its session goes on. */
+  /**
+   * Responds to a throttled consumer at once, with offsets and errors only. Its session goes on.
+   */
   void handleWithoutRecords(FetchRequestData request, Call call) {
     handle(request.setMaxWaitMs(0), call, FetchReader::withoutRecords);
   }
@@ -134,7 +136,8 @@ public final class FetchHandler extends Handler<FetchRequestData> {
     FetchAuthorization authorization = new FetchAuthorization(call::access, images, follower);
     FetchReader reader =
         follower
-            ? FetchReader.forFollower(replicas, authorization, maxBytes, replicaId, proof(request, call))
+            ? FetchReader.forFollower(
+                replicas, authorization, maxBytes, replicaId, proof(request, call))
             : FetchReader.forConsumer(replicas, authorization, maxBytes, consumer(request, call));
     Consumer<FetchResult> responder =
         result -> {

@@ -75,7 +75,11 @@ final class FetchReader {
 
   /** For one request of a follower. */
   static FetchReader forFollower(
-      Replicas replicas, FetchAuthorization authorization, int maxBytes, int broker, long brokerEpoch) {
+      Replicas replicas,
+      FetchAuthorization authorization,
+      int maxBytes,
+      int broker,
+      long brokerEpoch) {
     return new FetchReader(
         replicas,
         authorization,
@@ -111,7 +115,8 @@ final class FetchReader {
       boolean atLeastOneBatch = maxBytes != NO_RECORDS;
       for (int i = 0; i < partitions.size(); i++) {
         FetchedPartition partition = partitions.get(i);
-        FetchSpec spec = partition.spec(remainingBytes, atLeastOneBatch, upTo, consumer.leaderOnly());
+        FetchSpec spec =
+            partition.spec(remainingBytes, atLeastOneBatch, upTo, consumer.leaderOnly());
         int size =
             isRefused(partition, i, check, result)
                 ? 0

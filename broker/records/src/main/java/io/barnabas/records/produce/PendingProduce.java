@@ -25,9 +25,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The response to one Produce request, while it waits for its appends. The handler's thread fills it
- * in. The threads that acknowledge appends only set their outcomes. The last of them, or the clock,
- * sends the response.
+ * The response to one Produce request, while it waits for its appends. The handler's thread fills
+ * it in. The threads that acknowledge appends only set their outcomes. The last of them, or the
+ * clock, sends the response.
  */
 final class PendingProduce {
   private static final int FIRST_WITH_LEADERS = 10;

@@ -147,7 +147,8 @@ final class PipelinedProducer {
                         new PartitionProduceData()
                             .setIndex(partition.partition())
                             .setRecords(stored))));
-    return new Sent(batch, peers.send(leader, ApiKeys.PRODUCE, (short) 13, request, RESPONSE_TIMEOUT_MS));
+    return new Sent(
+        batch, peers.send(leader, ApiKeys.PRODUCE, (short) 13, request, RESPONSE_TIMEOUT_MS));
   }
 
   /**

@@ -199,7 +199,7 @@ public final class AclAdmission implements Admission {
     private void refused(AclOperation operation, ResourceType type, String name, Verdict verdict) {
       refusals.line(subject(), operation, type, name, verdict).ifPresent(LOG::info);
       if (enforces) {
-        activity.refused(Denials.of(api, operation, type, name, verdict));
+        activity.refused(DenialDescriber.of(api, operation, type, name, verdict));
       }
       if (enforces && audit.isOn()) {
         audit.refused(record(operation, type, name, verdict));

@@ -158,7 +158,8 @@ public record Authorizer(Set<String> superUsers, boolean allowsWithoutRules) {
   }
 
   /**
-   * Whether a principal may have fewer permissions at one address than at another. Looks at all rules.
+   * Whether a principal may have fewer permissions at one address than at another. Looks at all
+   * rules.
    *
    * @param host the address as text; empty if it is unknown
    */

@@ -34,9 +34,9 @@ public record CreateDelegationToken(
   public static final int MAX_TOKENS = 10_000;
 
   /**
-   * One user alone cannot take the capacity of all others. With the limits of a token, this also keeps
-   * a response with all tokens of a requester below 1 MB. Only the requester is charged, so that no
-   * user can use the capacity of another by naming it as a renewer.
+   * One user alone cannot take the capacity of all others. With the limits of a token, this also
+   * keeps a response with all tokens of a requester below 1 MB. Only the requester is charged, so
+   * that no user can use the capacity of another by naming it as a renewer.
    */
   static final int MAX_TOKENS_OF_REQUESTER = 1_000;
 

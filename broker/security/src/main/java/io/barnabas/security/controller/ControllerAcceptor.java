@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Every other connection begins with Kafka's protocol, and a node may then ask for a {@link
  * ConnectionHandOver}. Thread-safe.
  */
-final class ControllerAcceptor implements SortingListener.Sorter {
+final class ControllerAcceptor implements SniffingListener.Sorter {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerAcceptor.class);
   private static final int MAX_SUBJECTS = 100;
 

@@ -57,7 +57,7 @@ public final class ControllerPort implements AutoCloseable {
   private final ControllerDialer dialer;
   private final RatisStreams streams;
   private final ReverseConnections reverse;
-  private final SortingListener fromControllers;
+  private final SniffingListener fromControllers;
   private final ReverseOffers offers;
   private volatile UUID directoryId = NO_DIRECTORY;
   private volatile Supplier<ClusterImage> image = () -> ClusterImage.empty("");
@@ -81,7 +81,7 @@ public final class ControllerPort implements AutoCloseable {
     dialer = new ControllerDialer(world, security, tls);
     streams = new RatisStreams(world.threads(), new QuorumDialer());
     reverse = new ReverseConnections(world);
-    fromControllers = new SortingListener(world);
+    fromControllers = new SniffingListener(world);
     offers = new ReverseOffers(world, to -> dialer.connect(to, handOver(true)), this::serve);
   }
 
@@ -119,7 +119,7 @@ public final class ControllerPort implements AutoCloseable {
               certificates,
               new ControllerAcceptor.Targets(streams, reverse),
               world.clock());
-      Bind bind = local -> SortingListener.at(world, world.network().listen(local), acceptor);
+      Bind bind = local -> SniffingListener.at(world, world.network().listen(local), acceptor);
       bindings.add(
           new ListenerBinding(
               cluster.quorumListener().orElseThrow().name(),

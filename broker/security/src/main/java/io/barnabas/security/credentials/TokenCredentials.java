@@ -49,9 +49,7 @@ public final class TokenCredentials {
         .map(
             token ->
                 new Delegation(
-                    token.owner(),
-                    credential(user),
-                    () -> token(id).map(this::leftMs).orElse(0L)));
+                    token.owner(), credential(user), () -> token(id).map(this::leftMs).orElse(0L)));
   }
 
   private Optional<DelegationTokenImage> token(String id) {

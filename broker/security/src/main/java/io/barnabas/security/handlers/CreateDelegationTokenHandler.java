@@ -63,8 +63,8 @@ final class CreateDelegationTokenHandler
   }
 
   /**
-   * Kafka also takes owners of other types. But their tokens authenticate as the user of the same name,
-   * on which the client may have no ACL.
+   * Kafka also takes owners of other types. But their tokens authenticate as the user of the same
+   * name, on which the client may have no ACL.
    */
   private static boolean namesOnlyUsers(
       CreateDelegationTokenRequestData request, KafkaPrincipal owner) {

@@ -8,8 +8,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A SASL token, at a listener without SASL. Clients look for this API in ApiVersions before
- * they send a {@link SaslHandshakeHandler handshake}.
+ * A SASL token, at a listener without SASL. Clients look for this API in ApiVersions before they
+ * send a {@link SaslHandshakeHandler handshake}.
  *
  * <p>Versions 0 to 2: 1 has a session's lifetime, 2 compact encoding.
  */

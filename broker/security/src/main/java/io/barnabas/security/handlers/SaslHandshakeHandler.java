@@ -8,8 +8,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The first authentication request, at a listener without SASL. The client hears that no mechanism is
- * enabled; without a response it would only time out.
+ * The first authentication request, at a listener without SASL. The client hears that no mechanism
+ * is enabled; without a response it would only time out.
  *
  * <p>Versions 0 and 1, which differ only in the requests that would follow.
  */

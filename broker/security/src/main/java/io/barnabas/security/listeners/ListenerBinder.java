@@ -60,7 +60,9 @@ public final class ListenerBinder {
     }
   }
 
-  /** A standalone node needs no controller listener, so it also starts if that address is not free. */
+  /**
+   * A standalone node needs no controller listener, so it also starts if that address is not free.
+   */
   private static List<ListenerBinding> ofStandaloneNode(
       World world, ListenerNetworks networks, ScramCredentials credentials) {
     if (networks.standaloneListener().isEmpty()) {

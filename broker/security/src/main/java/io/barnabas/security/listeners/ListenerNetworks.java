@@ -81,7 +81,8 @@ public final class ListenerNetworks {
     try {
       standaloneListener = SecuritySettings.of(settings).standaloneControllerListener();
       if (standaloneListener.isPresent()) {
-        byListener.put(standaloneListener.get().address().name(), load(world, standaloneListener.get().tls()));
+        byListener.put(
+            standaloneListener.get().address().name(), load(world, standaloneListener.get().tls()));
       }
     } catch (SettingsException | TlsException e) {
       LOG.warn(
@@ -97,7 +98,9 @@ public final class ListenerNetworks {
     return tls.isPresent() ? new TlsNetwork(world, TlsEngines.load(tls.get())) : world.network();
   }
 
-  /** The controller listener of a standalone node, if it has one that can be protected as it asks. */
+  /**
+   * The controller listener of a standalone node, if it has one that can be protected as it asks.
+   */
   Optional<StandaloneControllerListener> standaloneListener() {
     return standaloneListener;
   }

@@ -1,9 +1,9 @@
 package io.barnabas.tiering.backup;
 
 import io.barnabas.reports.json.Json;
-import io.barnabas.tiering.format.Envelope;
+import io.barnabas.tiering.format.ChecksumFrame;
 import io.barnabas.tiering.state.Namespaces;
-import io.barnabas.tiering.state.Outcomes;
+import io.barnabas.tiering.state.StoreFailures;
 import io.barnabas.world.Clock;
 import io.barnabas.world.ObjectStore;
 import io.barnabas.world.RareLog;
@@ -93,7 +93,7 @@ public final class Backups {
     HexFormat hex = HexFormat.of();
     String key =
         folder(namespace) + name + "/" + hex.toHexDigits(epoch) + "-" + hex.toHexDigits(timeMs);
-    store.put(key, Envelope.write(key, value.length, out -> out.put(value)));
+    store.put(key, ChecksumFrame.write(key, value.length, out -> out.put(value)));
     deleteAll(versions.stream().filter(version -> version.compareTo(key) < 0).toList());
   }
 
@@ -111,9 +111,9 @@ public final class Backups {
         deletions.succeeded(OLD_BACKUPS);
       } catch (IOException e) {
         failures++;
-        deletions.failed(OLD_BACKUPS, Outcomes.reason(e));
+        deletions.failed(OLD_BACKUPS, StoreFailures.reason(e));
         if (warnings.isDue("")) {
-          LOG.warn("An old backup stays in the bucket for now: {}", Outcomes.reason(e));
+          LOG.warn("An old backup stays in the bucket for now: {}", StoreFailures.reason(e));
         }
       }
     }
@@ -144,7 +144,7 @@ public final class Backups {
 
   byte[] read(String key) throws IOException {
     int maxBytes = Math.clamp(HeapShare.GROUPS.bytes(), 0, 1 << 30);
-    return Envelope.read(key, store.get(key, maxBytes), Utils::toArray);
+    return ChecksumFrame.read(key, store.get(key, maxBytes), Utils::toArray);
   }
 
   <T> Optional<T> readJson(String namespace, String name, Class<T> type) throws IOException {

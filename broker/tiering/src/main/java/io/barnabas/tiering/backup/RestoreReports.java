@@ -5,7 +5,7 @@ import io.barnabas.reports.Query;
 import io.barnabas.reports.json.Json;
 import io.barnabas.reports.tiering.RestoreReport;
 import io.barnabas.tiering.state.Namespaces;
-import io.barnabas.tiering.state.Outcomes;
+import io.barnabas.tiering.state.StoreFailures;
 import io.barnabas.tiering.state.TieringNode;
 import io.barnabas.world.Monitor;
 import java.io.IOException;
@@ -88,7 +88,8 @@ public final class RestoreReports {
         sources.add(source(name, listing));
         readable.put(listing, sources.getLast());
       } catch (IOException | RuntimeException e) {
-        Optional<String> note = Optional.of("Its topics cannot be read: " + Outcomes.reason(e));
+        Optional<String> note =
+            Optional.of("Its topics cannot be read: " + StoreFailures.reason(e));
         sources.add(new RestoreReport.Source(name, Backups.timeMs(key.get()), List.of(), note));
       }
     }
@@ -111,7 +112,7 @@ public final class RestoreReports {
           outcome,
           ancestry.isEmpty() ? Optional.empty() : Optional.of(ancestry.get().origin(backups)));
     } catch (IOException e) {
-      throw new KafkaStorageException("The bucket cannot be read: " + Outcomes.reason(e), e);
+      throw new KafkaStorageException("The bucket cannot be read: " + StoreFailures.reason(e), e);
     }
   }
 }

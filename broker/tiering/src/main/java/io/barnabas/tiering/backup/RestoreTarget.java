@@ -13,9 +13,9 @@ import io.barnabas.replica.remote.TieredRange;
 import io.barnabas.tiering.format.RemoteSegment;
 import io.barnabas.tiering.state.LogKey;
 import io.barnabas.tiering.state.LogSummary;
-import io.barnabas.tiering.state.Outcomes;
 import io.barnabas.tiering.state.SegmentClient;
 import io.barnabas.tiering.state.SegmentCommand;
+import io.barnabas.tiering.state.StoreFailures;
 import io.barnabas.tiering.state.TieringNode;
 import java.io.IOException;
 import java.util.List;
@@ -69,14 +69,15 @@ final class RestoreTarget implements AutoCloseable {
             return new Decision<>(List.of(), Optional.of(String.valueOf(e.getMessage())));
           }
         };
-    return Outcomes.await(node.controller().submit(command));
+    return StoreFailures.await(node.controller().submit(command));
   }
 
   /** Commits the part of a chain that the log lacks. The partition's first leader fences this. */
   TieredRange commit(LogKey key, SegmentsBackup.Chain chain) throws IOException {
-    Outcomes.await(segments.submit(new SegmentCommand.Claim(key, 0, 0, -1)));
+    StoreFailures.await(segments.submit(new SegmentCommand.Claim(key, 0, 0, -1)));
     LogSummary log =
-        Outcomes.await(segments.submit(new SegmentCommand.RaiseStart(key, 0, chain.startOffset())));
+        StoreFailures.await(
+            segments.submit(new SegmentCommand.RaiseStart(key, 0, chain.startOffset())));
     TieredRange present = log.range();
     List<RemoteSegment> missing =
         chain.segments().stream()
@@ -84,7 +85,8 @@ final class RestoreTarget implements AutoCloseable {
             .toList();
     for (List<RemoteSegment> some :
         missing.stream().gather(Gatherers.windowFixed(SEGMENTS_PER_APPEND)).toList()) {
-      log = Outcomes.await(segments.submit(new SegmentCommand.Append(key, log.session(), some)));
+      log =
+          StoreFailures.await(segments.submit(new SegmentCommand.Append(key, log.session(), some)));
     }
     return log.range();
   }
@@ -95,7 +97,7 @@ final class RestoreTarget implements AutoCloseable {
         Coordinator.nodeOf(node.image(), Topic.GROUP_METADATA_TOPIC_NAME, request.groupId());
     var response =
         (OffsetCommitResponseData)
-            Outcomes.await(
+            StoreFailures.await(
                 brokers.send(
                     coordinator,
                     ApiKeys.OFFSET_COMMIT,

@@ -28,7 +28,8 @@ public final class SegmentObjects {
     LogSlice batches = upload.batches();
     SegmentIndex index =
         new SegmentIndex(Chunk.divide(batches.regions()), batches.abortedTransactions());
-    ByteBuffer indexObject = Envelope.write(id.indexKey(), index.encodedBytes(), index::writeTo);
+    ByteBuffer indexObject =
+        ChecksumFrame.write(id.indexKey(), index.encodedBytes(), index::writeTo);
     RemoteSegment segment =
         new RemoteSegment(
             id,
@@ -41,7 +42,7 @@ public final class SegmentObjects {
     store.put(id.indexKey(), indexObject);
     store.put(id.logKey(), batches.regions());
     String key = id.manifestKey();
-    store.put(key, Envelope.write(key, manifest.encodedBytes(), manifest::writeTo));
+    store.put(key, ChecksumFrame.write(key, manifest.encodedBytes(), manifest::writeTo));
     return segment;
   }
 
@@ -49,12 +50,12 @@ public final class SegmentObjects {
     // The producers of a longer one would not fit into this node.
     int maxBytes = Math.clamp(HeapShare.PRODUCERS.bytes(), 0, 1 << 30);
     String key = id.manifestKey();
-    return Envelope.read(key, store.get(key, maxBytes), in -> Manifest.readFrom(id, in));
+    return ChecksumFrame.read(key, store.get(key, maxBytes), in -> Manifest.readFrom(id, in));
   }
 
   public SegmentIndex index(RemoteSegment segment) throws IOException {
     String key = segment.id().indexKey();
-    return Envelope.read(key, store.get(key, segment.indexBytes()), SegmentIndex::readFrom);
+    return ChecksumFrame.read(key, store.get(key, segment.indexBytes()), SegmentIndex::readFrom);
   }
 
   /** Downloads a chunk into buffers that have exactly its size left. Their positions stay. */

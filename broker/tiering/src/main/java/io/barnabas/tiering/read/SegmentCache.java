@@ -43,7 +43,7 @@ final class SegmentCache {
   private final Clock clock;
   private final SegmentObjects objects;
   private final SegmentLookup lookup;
-  private final CutTransactions cut;
+  private final OpenAtRestore cut;
   private final Supplier<NodeSettings> settings;
   private final PagePool pool = new PagePool();
   private final DownloadCache<RemoteSegment> segments;
@@ -60,7 +60,7 @@ final class SegmentCache {
     this.objects = objects;
     this.lookup = lookup;
     this.settings = settings;
-    cut = new CutTransactions(objects, lookup);
+    cut = new OpenAtRestore(objects, lookup);
     clock = world.clock();
     rate = new TokenBucket(RATE, clock.nanoTime());
     closed = new Signal(world);

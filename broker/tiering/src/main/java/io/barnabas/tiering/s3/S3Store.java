@@ -47,7 +47,7 @@ final class S3Store implements ObjectStore {
     bucket = options.bucket();
     root = options.prefix();
     http = new WatchedHttpClient(world, timeout);
-    s3 = Clients.s3(options, http);
+    s3 = AwsClients.s3(options, http);
   }
 
   static ObjectStore open(World world, S3Options options) {

@@ -38,6 +38,6 @@ public record CommittedSegments(SegmentClient client, Supplier<ClusterImage> ima
       TopicIdPartition partition, Goal goal, long offset, long timestampMs) throws IOException {
     LogKey key = LogKey.in(images.get(), partition.topicId(), partition.partition());
     SegmentSearch search = new SegmentSearch(key, goal, offset, timestampMs);
-    return Outcomes.await(client.send(key, SegmentRequests.Request.of(search))).segment();
+    return StoreFailures.await(client.send(key, SegmentRequests.Request.of(search))).segment();
   }
 }

@@ -141,7 +141,7 @@ public final class SharedStore implements AutoCloseable {
     try {
       store.put(query.key(), ByteBuffer.allocate(1));
     } catch (IOException e) {
-      return Optional.of(Outcomes.reason(e));
+      return Optional.of(StoreFailures.reason(e));
     }
     List<CompletableFuture<Vote>> responses =
         asked.stream().map(it -> ask(it.id(), query)).toList();
@@ -149,12 +149,12 @@ public final class SharedStore implements AutoCloseable {
     for (int i = 0; i < asked.size(); i++) {
       BrokerImage broker = asked.get(i);
       try {
-        votes.count(broker, Outcomes.await(responses.get(i)));
+        votes.count(broker, StoreFailures.await(responses.get(i)));
       } catch (IOException e) {
         failure =
             Optional.of(
                 "Node %s has not confirmed that it shares the object store: %s"
-                    .formatted(broker.id(), Outcomes.reason(e)));
+                    .formatted(broker.id(), StoreFailures.reason(e)));
       }
     }
     return failure;
@@ -202,7 +202,7 @@ public final class SharedStore implements AutoCloseable {
     } catch (NoSuchFileException e) {
       return new Sighting(false);
     } catch (IOException e) {
-      throw new KafkaStorageException(Outcomes.reason(e), e);
+      throw new KafkaStorageException(StoreFailures.reason(e), e);
     }
   }
 

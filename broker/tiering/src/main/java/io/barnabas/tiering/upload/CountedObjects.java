@@ -5,7 +5,7 @@ import io.barnabas.reports.tiering.TieringStats.Traffic;
 import io.barnabas.tiering.format.RemoteSegment;
 import io.barnabas.tiering.format.SegmentId;
 import io.barnabas.tiering.format.SegmentObjects;
-import io.barnabas.tiering.state.Outcomes;
+import io.barnabas.tiering.state.StoreFailures;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.World;
 import io.barnabas.world.tasks.BackgroundTask;
@@ -65,10 +65,11 @@ public final class CountedObjects {
       status.succeeded(SEGMENTS);
     } catch (IOException e) {
       deletions.errors().increment();
-      status.failed(SEGMENTS, Outcomes.reason(e));
+      status.failed(SEGMENTS, StoreFailures.reason(e));
       if (warnings.isDue("")) {
         LOG.warn(
-            "A remote segment cannot be deleted; the sweep tries again: {}", Outcomes.reason(e));
+            "A remote segment cannot be deleted; the sweep tries again: {}",
+            StoreFailures.reason(e));
       }
     }
   }

@@ -2,9 +2,9 @@ package io.barnabas.tiering.upload;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.tiering.state.LogKey;
-import io.barnabas.tiering.state.Outcomes;
 import io.barnabas.tiering.state.SegmentCommand;
 import io.barnabas.tiering.state.SegmentCoordinator;
+import io.barnabas.tiering.state.StoreFailures;
 import io.barnabas.tiering.state.TieredLogs;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
@@ -71,7 +71,7 @@ public final class DeletedTopics {
     for (TieredLogs logs : coordinator.runtime().loadedStates().values()) {
       for (LogKey key : logs.byKey().keySet()) {
         if (!logs.get(key).head().isDeleted() && lock.locked(() -> seen.contains(key.topicId()))) {
-          var _ = Outcomes.await(coordinator.submit(new SegmentCommand.MarkDeleted(key)));
+          var _ = StoreFailures.await(coordinator.submit(new SegmentCommand.MarkDeleted(key)));
         }
       }
     }

@@ -8,9 +8,9 @@ import io.barnabas.reports.tiering.TieredPartition;
 import io.barnabas.tiering.read.StoreReader;
 import io.barnabas.tiering.state.LogKey;
 import io.barnabas.tiering.state.LogSummary;
-import io.barnabas.tiering.state.Outcomes;
 import io.barnabas.tiering.state.SegmentClient;
 import io.barnabas.tiering.state.SegmentCommand;
+import io.barnabas.tiering.state.StoreFailures;
 import io.barnabas.world.Clock;
 import java.util.Objects;
 import java.util.Optional;
@@ -111,7 +111,7 @@ final class LedPartition {
   /** Notes a failed attempt, and returns its reason on one line. */
   String failed(Throwable failure) {
     long now = clock.nanoTime();
-    String reason = Outcomes.reason(failure);
+    String reason = StoreFailures.reason(failure);
     failures =
         Optional.of(new Failures(failures.map(Failures::firstNanos).orElse(now), now, reason));
     return reason;

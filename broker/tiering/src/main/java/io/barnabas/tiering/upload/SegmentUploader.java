@@ -11,10 +11,10 @@ import io.barnabas.tiering.s3.StoreSettings;
 import io.barnabas.tiering.state.LogKey;
 import io.barnabas.tiering.state.LogSummary;
 import io.barnabas.tiering.state.Namespaces;
-import io.barnabas.tiering.state.Outcomes;
 import io.barnabas.tiering.state.SegmentClient;
 import io.barnabas.tiering.state.SegmentCommand;
 import io.barnabas.tiering.state.SharedStore;
+import io.barnabas.tiering.state.StoreFailures;
 import io.barnabas.tiering.state.TieringNode;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Monitor;
@@ -63,7 +63,7 @@ final class SegmentUploader {
 
   /** Has a command replicated, and tells the replica the result. */
   void commit(LedPartition partition, SegmentCommand command) throws IOException {
-    TieredRange range = Outcomes.await(partition.submit(client, command));
+    TieredRange range = StoreFailures.await(partition.submit(client, command));
     if (!partition.replica().tiering().take(partition.leaderEpoch(), range)) {
       throw new IOException("the local log does not continue the remote segments");
     }

@@ -4,10 +4,10 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.tiering.format.SegmentId;
 import io.barnabas.tiering.state.LogKey;
-import io.barnabas.tiering.state.Outcomes;
 import io.barnabas.tiering.state.SegmentCommand;
 import io.barnabas.tiering.state.SegmentCoordinator;
 import io.barnabas.tiering.state.SegmentSettings;
+import io.barnabas.tiering.state.StoreFailures;
 import io.barnabas.tiering.state.TieredLog;
 import io.barnabas.tiering.state.TieredLogs;
 import io.barnabas.tiering.state.TieringNode;
@@ -48,7 +48,7 @@ public record Sweep(
       census.see(page);
       for (Map.Entry<LogKey, Set<SegmentId>> entry : uncommitted(page, covered).entrySet()) {
         TieredLog fenced =
-            Outcomes.await(coordinator.submit(new SegmentCommand.Fence(entry.getKey())));
+            StoreFailures.await(coordinator.submit(new SegmentCommand.Fence(entry.getKey())));
         for (SegmentId id : entry.getValue()) {
           if (fenced.segment(id).isEmpty()) {
             objects.delete(id, 0);
@@ -92,7 +92,7 @@ public record Sweep(
       for (LogKey key : logs.byKey().keySet()) {
         TieredLog log = logs.get(key);
         while (log.needsPurge(key.isLiveIn(image())) && !isStillNeeded(namespace, key, log)) {
-          log = Outcomes.await(coordinator.submit(new SegmentCommand.Purge(key)));
+          log = StoreFailures.await(coordinator.submit(new SegmentCommand.Purge(key)));
         }
       }
     }

@@ -10,7 +10,7 @@ import io.barnabas.tiering.format.SegmentId;
 import io.barnabas.tiering.format.SegmentObjects;
 import io.barnabas.tiering.state.LogKey;
 import io.barnabas.tiering.state.Namespaces;
-import io.barnabas.tiering.state.Outcomes;
+import io.barnabas.tiering.state.StoreFailures;
 import io.barnabas.tiering.state.TieredLog;
 import io.barnabas.tiering.state.TieredLogs;
 import io.barnabas.tiering.state.TieringNode;
@@ -143,7 +143,7 @@ public final class UnlistedSegments {
   private void noteUnreadable(LogKey key, IOException failure) {
     Optional.ofNullable(reported.get(key)).ifPresent(loss -> found.putIfAbsent(key, loss));
     if (warnings.isDue("")) {
-      LOG.warn("The sweep keeps a segment without an entry: {}", Outcomes.reason(failure));
+      LOG.warn("The sweep keeps a segment without an entry: {}", StoreFailures.reason(failure));
     }
   }
 

@@ -15,8 +15,8 @@ import org.apache.kafka.common.TopicPartition;
  * Transactional ids as records, in Kafka's formats TransactionLogKey and TransactionLogValue.
  *
  * <p>Versions 0 and 1 of the value are read, and 1 is written. The epoch that the client had before
- * is in a tagged field that Kafka reads past. Without it, a client whose request got its response just
- * before the coordinator moved would be fenced when it repeats the request.
+ * is in a tagged field that Kafka reads past. Without it, a client whose request got its response
+ * just before the coordinator moved would be fenced when it repeats the request.
  */
 final class TransactionRecords {
   private static final int KEY_VERSION = 0;

@@ -8,10 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** Lets threads that work with the object store treat a node's failure like the store's. */
-public final class Outcomes {
+public final class StoreFailures {
   private static final int MAX_REASON_LENGTH = 500;
 
-  private Outcomes() {}
+  private StoreFailures() {}
 
   /** A failure on one line. The message of a file system's exception may be only a path. */
   public static String reason(Throwable failure) {

@@ -18,7 +18,7 @@ import org.apache.kafka.common.TopicIdPartition;
  * but their segments' indexes were written by a cluster in which they may have been committed.
  * Calls block.
  */
-record CutTransactions(SegmentObjects objects, SegmentLookup lookup) {
+record OpenAtRestore(SegmentObjects objects, SegmentLookup lookup) {
   /** A segment's index, in which such transactions are aborted. */
   SegmentIndex addTo(SegmentIndex index, RemoteSegment segment) throws IOException {
     if (!lookup.isRestored(segment)) {

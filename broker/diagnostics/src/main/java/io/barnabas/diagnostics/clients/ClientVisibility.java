@@ -22,10 +22,10 @@ import org.apache.kafka.common.resource.ResourceType;
  *
  * @param seesCluster whether it has Describe on the cluster, which also allows to describe ACLs
  */
-record Visibility(String principal, Access access, boolean seesCluster) {
-  static Visibility of(Call call) {
+record ClientVisibility(String principal, Access access, boolean seesCluster) {
+  static ClientVisibility of(Call call) {
     Access access = call.access();
-    return new Visibility(
+    return new ClientVisibility(
         call.client().principal().toString(),
         access,
         access.shows(AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME));

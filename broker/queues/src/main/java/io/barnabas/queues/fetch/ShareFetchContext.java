@@ -22,13 +22,13 @@ import org.slf4j.LoggerFactory;
  *
  * @param waitingFetches counts the fetches that have no response yet
  */
-public record FetchParts(
+public record ShareFetchContext(
     QueueContext context,
     SharePartitions partitions,
     ShareSessions sessions,
     Replicas replicas,
     LongAdder waitingFetches) {
-  private static final Logger LOG = LoggerFactory.getLogger(FetchParts.class);
+  private static final Logger LOG = LoggerFactory.getLogger(ShareFetchContext.class);
 
   /**
    * The name of a topic that the client may read.

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * Looks at each new connection on a thread of its own, and accepts only those that are for Kafka
  * requests. Thread-safe.
  */
-final class SortingListener implements Listener {
-  private static final Logger LOG = LoggerFactory.getLogger(SortingListener.class);
+final class SniffingListener implements Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(SniffingListener.class);
   private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long ACCEPT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -49,19 +49,19 @@ final class SortingListener implements Listener {
   }
 
   /** Gets its connections only from {@link #sort}. */
-  SortingListener(World world) {
+  SniffingListener(World world) {
     this(world, Optional.empty());
   }
 
-  private SortingListener(World world, Optional<Listener> port) {
+  private SniffingListener(World world, Optional<Listener> port) {
     this.world = world;
     this.port = port;
     monitor = world.threads().newMonitor();
   }
 
   /** Gets its connections from a port, which it closes at its end. */
-  static SortingListener at(World world, Listener port, Sorter sorter) {
-    SortingListener listener = new SortingListener(world, Optional.of(port));
+  static SniffingListener at(World world, Listener port, Sorter sorter) {
+    SniffingListener listener = new SniffingListener(world, Optional.of(port));
     world.threads().startVirtual("controller-accept", () -> listener.acceptAll(port, sorter));
     return listener;
   }

@@ -10,7 +10,7 @@ import io.barnabas.reports.node.DiskState;
  *
  * @param hungNanos a disk that has not responded for this long is hung
  */
-public record Storage(Replicas replicas, LogDirectories directories, long hungNanos) {
+public record NodeStorage(Replicas replicas, LogDirectories directories, long hungNanos) {
   /** Never waits. */
   DiskState stateOf(LogDirectory directory) {
     if (directory.failure().isPresent()) {

@@ -8,7 +8,7 @@ import java.util.List;
  * bounds. {@code -} stands for no value, {@code *} for no bounds, {@code live} marks those that can
  * be changed while a broker runs, {@code hidden} those that Kafka shows only where they are set.
  */
-final class KafkaRows {
+final class KafkaSettingsTable {
   /** Kafka's use of threads, memory and time, and the details of features that Barnabas lacks. */
   private static final String TUNING =
       """
@@ -235,5 +235,5 @@ final class KafkaRows {
               ssl.provider STRING - * live
               """));
 
-  private KafkaRows() {}
+  private KafkaSettingsTable() {}
 }

@@ -1,10 +1,10 @@
 package io.barnabas.groups.reports;
 
-import static io.barnabas.groups.reports.PartitionTrack.NONE;
+import static io.barnabas.groups.reports.SampledPartition.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.groups.reports.PartitionTrack.Owners;
-import io.barnabas.groups.reports.PartitionTrack.Seen;
+import io.barnabas.groups.reports.SampledPartition.Owners;
+import io.barnabas.groups.reports.SampledPartition.Seen;
 import io.barnabas.reports.groups.GroupReport.Backlog;
 import io.barnabas.reports.groups.GroupReport.Course;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A partition that is sampled every ten seconds. Its owner has joined at second 1. */
-class PartitionTrackTest {
+class SampledPartitionTest {
   private static final Owners OWNERS = new Owners(1_000, OptionalLong.of(300_000));
 
   private static long steady(long second) {
@@ -32,7 +32,7 @@ class PartitionTrackTest {
   private static List<Backlog> backlogs(
       int seconds, LongUnaryOperator end, LongUnaryOperator lastCommit, LongUnaryOperator read) {
     List<Backlog> all = new ArrayList<>();
-    PartitionTrack track = null;
+    SampledPartition track = null;
     for (long second = 5; second <= seconds; second += 10) {
       long commit = lastCommit.applyAsLong(second);
       Seen seen =
@@ -41,7 +41,7 @@ class PartitionTrackTest {
               commit == 0 ? NONE : read.applyAsLong(commit),
               commit == 0 ? NONE : commit * 1_000,
               end.applyAsLong(second));
-      track = track == null ? PartitionTrack.first(seen, OWNERS) : track.next(seen, OWNERS);
+      track = track == null ? SampledPartition.first(seen, OWNERS) : track.next(seen, OWNERS);
       track.backlog(OWNERS).ifPresent(all::add);
     }
     return all;
@@ -55,7 +55,7 @@ class PartitionTrackTest {
   void aBacklogKnowsItsRatesAndSinceWhenItsOffsetStands() {
     assertThat(
             backlogs(
-                25, PartitionTrackTest::steady, second -> second < 20 ? 2 : 20, commit -> commit))
+                25, SampledPartitionTest::steady, second -> second < 20 ? 2 : 20, commit -> commit))
         .map(it -> List.of(it.sinceMs(), it.producedPerSecond(), it.consumedPerSecond()).toString())
         .containsExactly("[5000, 0.0, 0.0]", "[5000, 10.0, 0.0]", "[25000, 10.0, 0.9]");
   }
@@ -64,7 +64,8 @@ class PartitionTrackTest {
   @ValueSource(ints = {5, 30, 60, 300})
   void aConsumerThatKeepsUpIsNeverLateHoweverRarelyItCommits(int interval) {
     List<Backlog> all =
-        backlogs(1_800, PartitionTrackTest::steady, every(interval), PartitionTrackTest::steady);
+        backlogs(
+            1_800, SampledPartitionTest::steady, every(interval), SampledPartitionTest::steady);
     assertThat(all).noneMatch(it -> it.trails() || it.is(Course.OVERDUE));
     assertThat(all.subList(interval / 10 + 1, all.size())).allMatch(it -> it.is(Course.EXPECTED));
   }
@@ -75,7 +76,7 @@ class PartitionTrackTest {
     assertThat(
             backlogs(
                     3 * interval + 40,
-                    PartitionTrackTest::steady,
+                    SampledPartitionTest::steady,
                     every(interval),
                     commit -> commit)
                 .getLast())
@@ -86,12 +87,14 @@ class PartitionTrackTest {
   void aConsumerThatStopsIsOverdueAfterTwiceItsInterval() {
     LongUnaryOperator untilSecond240 = second -> Math.min(240, every(60).applyAsLong(second));
     assertThat(
-            backlogs(355, PartitionTrackTest::steady, untilSecond240, PartitionTrackTest::steady)
+            backlogs(
+                    355, SampledPartitionTest::steady, untilSecond240, SampledPartitionTest::steady)
                 .getLast()
                 .course())
         .contains(Course.EXPECTED);
     assertThat(
-            backlogs(365, PartitionTrackTest::steady, untilSecond240, PartitionTrackTest::steady)
+            backlogs(
+                    365, SampledPartitionTest::steady, untilSecond240, SampledPartitionTest::steady)
                 .getLast()
                 .course())
         .contains(Course.OVERDUE);
@@ -106,10 +109,10 @@ class PartitionTrackTest {
 
   @Test
   void aMemberWithoutCommitsIsProvenByOutlastingItsPollInterval() {
-    assertThat(backlogs(295, PartitionTrackTest::steady, _ -> 0, PartitionTrackTest::steady))
+    assertThat(backlogs(295, SampledPartitionTest::steady, _ -> 0, SampledPartitionTest::steady))
         .allMatch(it -> it.is(Course.UNPROVEN));
     assertThat(
-            backlogs(305, PartitionTrackTest::steady, _ -> 0, PartitionTrackTest::steady)
+            backlogs(305, SampledPartitionTest::steady, _ -> 0, SampledPartitionTest::steady)
                 .getLast()
                 .course())
         .contains(Course.POLLING);
@@ -117,9 +120,9 @@ class PartitionTrackTest {
 
   @Test
   void newOwnersAreNotHeldToTheHabitsOfTheOldOnes() {
-    PartitionTrack.Rhythm quick = new PartitionTrack.Rhythm(50_000, 10_000, 10_000);
+    SampledPartition.Rhythm quick = new SampledPartition.Rhythm(50_000, 10_000, 10_000);
     assertThat(quick.of(OWNERS)).isEqualTo(quick);
     assertThat(quick.of(new Owners(60_000, OptionalLong.of(300_000))).movedAt(360_000))
-        .isEqualTo(new PartitionTrack.Rhythm(360_000, 300_000, 0));
+        .isEqualTo(new SampledPartition.Rhythm(360_000, 300_000, 0));
   }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param clientReason the client's own words (KIP-800)
  * @param durationMs the timeout or retention that ran out, or the length of a rebalance
  */
-public record Trigger(
+public record GroupTrigger(
     GroupCause cause,
     Optional<MemberName> member,
     Optional<String> clientReason,
@@ -25,12 +25,12 @@ public record Trigger(
   /** The id of a classic member is its client id and a UUID. */
   private static final int MAX_MEMBER_CHARACTERS = MAX_CLIENT_CHARACTERS + 37;
 
-  public static Trigger of(GroupCause cause) {
-    return new Trigger(cause, Optional.empty(), Optional.empty(), OptionalLong.empty());
+  public static GroupTrigger of(GroupCause cause) {
+    return new GroupTrigger(cause, Optional.empty(), Optional.empty(), OptionalLong.empty());
   }
 
-  public static Trigger of(GroupCause cause, MemberName member) {
-    return new Trigger(cause, Optional.of(member), Optional.empty(), OptionalLong.empty());
+  public static GroupTrigger of(GroupCause cause, MemberName member) {
+    return new GroupTrigger(cause, Optional.of(member), Optional.empty(), OptionalLong.empty());
   }
 
   /**
@@ -45,16 +45,16 @@ public record Trigger(
         host.startsWith("/") ? host.substring(1) : host);
   }
 
-  public Trigger withReason(@Nullable String own) {
+  public GroupTrigger withReason(@Nullable String own) {
     Optional<String> reason =
         Optional.ofNullable(own)
             .filter(text -> !text.isEmpty())
             .map(text -> truncated(text, MAX_REASON_CHARACTERS));
-    return new Trigger(cause, member, reason, durationMs);
+    return new GroupTrigger(cause, member, reason, durationMs);
   }
 
-  public Trigger after(long ms) {
-    return new Trigger(cause, member, clientReason, OptionalLong.of(ms));
+  public GroupTrigger after(long ms) {
+    return new GroupTrigger(cause, member, clientReason, OptionalLong.of(ms));
   }
 
   private static String truncated(String text, int maxCharacters) {

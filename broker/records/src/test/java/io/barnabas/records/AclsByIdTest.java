@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * While a topic is created or deleted, a node may have its replica while the image lacks the
  * topic's id. ACLs match names, and must not be skipped then.
  */
-class RightsByIdTest {
+class AclsByIdTest {
   private static final Access NO_RIGHTS = (_, _, _) -> false;
 
   private interface Body {

@@ -7,8 +7,8 @@ import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** The ACL checks of the reports. */
-final class Permissions {
-  private Permissions() {}
+final class ReportAcls {
+  private ReportAcls() {}
 
   static void requireTopic(Access access, AclOperation operation, String topic) {
     if (!access.allows(operation, ResourceType.TOPIC, topic)) {

@@ -39,7 +39,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 /** On a secured cluster, nodes see all transactions with nothing but the ACL of nodes. */
-class TransactionRightsTest {
+class TransactionAclsTest {
   private static final String ID = "writer";
   private static final String NODE = TransactionCoordinators.CLIENT_ID + "2";
 

@@ -8,7 +8,7 @@ import java.util.Optional;
  * Settings of old Kafka releases and of extensions. Apache Kafka 4 lacks them, but old files still
  * have them.
  */
-final class OldNames {
+final class ObsoleteSettings {
   private static final String WITHOUT_LISTENERS =
       "Say it in listeners and advertised.listeners; without them a node listens on"
           + " 127.0.0.1:9092.";
@@ -53,7 +53,7 @@ final class OldNames {
           leftOver("rsm.config.*", EXTENSION),
           leftOver("rlmm.config.*", EXTENSION));
 
-  private OldNames() {}
+  private ObsoleteSettings() {}
 
   /** The verdict on a setting; empty if the name is not known at all. */
   static Optional<GivenSetting> find(String written, String name, String value) {

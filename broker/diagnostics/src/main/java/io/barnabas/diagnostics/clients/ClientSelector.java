@@ -11,11 +11,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Applies the filters of a query. */
-final class Selection {
+final class ClientSelector {
   private final ClientsQuery query;
   private final Set<String> clientIds;
 
-  Selection(ClientsQuery query) {
+  ClientSelector(ClientsQuery query) {
     this.query = query;
     clientIds =
         query.clientIds().stream().map(ClientsQuery::keptPartOf).collect(Collectors.toSet());

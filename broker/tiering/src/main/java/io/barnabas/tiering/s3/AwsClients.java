@@ -29,8 +29,8 @@ import software.amazon.awssdk.services.sts.auth.StsWebIdentityTokenFileCredentia
  * Builds the SDK's clients. Each gets its region, credentials and defaults mode explicitly, because
  * the SDK's own search for any of them can end at the instance metadata service.
  */
-final class Clients {
-  private Clients() {}
+final class AwsClients {
+  private AwsClients() {}
 
   /** Sends plain bodies without the SDK's checksums, which several compatible stores refuse. */
   static S3Client s3(S3Options options, SdkHttpClient http) {
@@ -60,7 +60,7 @@ final class Clients {
   private static AwsCredentialsProvider credentials(S3Options options, SdkHttpClient http) {
     return switch (options.credentials()) {
       case "environment" -> EnvironmentVariableCredentialsProvider.create();
-      case "profile" -> Clients::keysOfProfile;
+      case "profile" -> AwsClients::keysOfProfile;
       case "web-identity" ->
           StsWebIdentityTokenFileCredentialsProvider.builder()
               .stsClient(

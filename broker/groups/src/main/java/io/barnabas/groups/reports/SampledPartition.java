@@ -14,7 +14,7 @@ import java.util.OptionalLong;
  * @param earlierEnd the high watermark at the sample before the last, or {@link #NONE}
  * @param lateCommits how many commits in a row have left records that were older than a sample
  */
-record PartitionTrack(
+record SampledPartition(
     Seen seen,
     long sinceMs,
     long grownMs,
@@ -71,21 +71,21 @@ record PartitionTrack(
     }
   }
 
-  static PartitionTrack first(Seen seen, Owners owners) {
+  static SampledPartition first(Seen seen, Owners owners) {
     long movedMs = seen.committedMs() == NONE ? seen.timeMs() : seen.committedMs();
     Rhythm rhythm = new Rhythm(movedMs, 0, 0).of(owners);
-    return new PartitionTrack(seen, seen.timeMs(), seen.timeMs(), NONE, 0, 0, 0, rhythm);
+    return new SampledPartition(seen, seen.timeMs(), seen.timeMs(), NONE, 0, 0, 0, rhythm);
   }
 
   /** Older rates fade by half with each sample. */
-  PartitionTrack next(Seen now, Owners owners) {
+  SampledPartition next(Seen now, Owners owners) {
     if (now.offset() < seen.offset() || now.timeMs() <= seen.timeMs()) {
       return first(now, owners);
     }
     boolean hasMoved = now.offset() > seen.offset();
     long consumed = seen.offset() == NONE ? 0 : now.offset() - seen.offset();
     int late = !hasMoved ? lateCommits : now.offset() < earlierEnd ? lateCommits + 1 : 0;
-    return new PartitionTrack(
+    return new SampledPartition(
         now,
         hasMoved || !seen.isBehind() ? now.timeMs() : sinceMs,
         now.end() > seen.end() ? now.timeMs() : grownMs,

@@ -4,7 +4,7 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Kinds of requests with limits of their own in the audit. No kind can crowd out another. */
-public enum AuditShare {
+public enum AuditCategory {
   /** Requests about delegation tokens. Each user may send them without any permission. */
   TOKENS,
   /** Deletions of records in the repartition topics of Kafka Streams, which never end. */
@@ -23,7 +23,7 @@ public enum AuditShare {
    *
    * @param resource its kind and name, such as "partition orders-0"
    */
-  public static AuditShare of(ApiKeys api, String resource) {
+  public static AuditCategory of(ApiKeys api, String resource) {
     return switch (api) {
       case CREATE_DELEGATION_TOKEN,
           RENEW_DELEGATION_TOKEN,

@@ -9,7 +9,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * debt that it last saw is paid, whatever others have taken since. So none of them starves.
  * Thread-safe.
  */
-final class FetchTurns {
+final class QuotaFetchOrder {
   /** The oldest turn is forgotten beyond this number. Its connection then queues again. */
   private static final int MAX_TURNS = 20_000;
 

@@ -15,13 +15,14 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Describes the denials of the ACLs for the table of clients. */
-final class Denials {
-  private Denials() {}
+final class DenialDescriber {
+  private DenialDescriber() {}
 
   /** Only the requests between nodes are denied against a verdict that allows them. */
   static RefusedRequest of(
       ApiKeys api, AclOperation operation, ResourceType type, String name, Verdict verdict) {
-    Optional<DenyingAcl> acl = verdict.rule().filter(_ -> !verdict.isAllowed()).map(Denials::acl);
+    Optional<DenyingAcl> acl =
+        verdict.rule().filter(_ -> !verdict.isAllowed()).map(DenialDescriber::acl);
     Reason reason =
         verdict.isAllowed()
             ? Reason.NOT_A_NODE

@@ -9,11 +9,11 @@ import java.util.function.Function;
 import java.util.zip.CRC32C;
 
 /** Frames a small object: a format version, the content, and a CRC-32C of key and both. */
-public final class Envelope {
+public final class ChecksumFrame {
   private static final byte VERSION = 1;
   private static final int OVERHEAD_BYTES = 1 + Integer.BYTES;
 
-  private Envelope() {}
+  private ChecksumFrame() {}
 
   public static ByteBuffer write(String key, int contentBytes, Consumer<ByteBuffer> content) {
     ByteBuffer object = ByteBuffer.allocate(contentBytes + OVERHEAD_BYTES).put(VERSION);
