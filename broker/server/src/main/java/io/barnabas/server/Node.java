@@ -264,8 +264,7 @@ public final class Node implements AutoCloseable {
   }
 
   /**
-   * Takes requests to the active controller. Empty on a standalone node, which is always active
-   * itself.
+   * Takes requests to the active controller. Empty on a standalone node, which is always active.
    */
   private Optional<Forwarder> forwarder() {
     if (!settings.cluster().hasQuorum()) {

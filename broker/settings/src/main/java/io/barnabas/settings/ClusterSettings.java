@@ -15,8 +15,7 @@ import org.apache.kafka.common.config.ConfigDef.ValidList;
  *     cluster, or has bootstrap servers instead
  * @param bootstrapServers the addresses of controllers whose ids the settings do not name
  * @param autoJoins whether a controller becomes a voter by itself
- * @param quorumListener the controller listener; empty on a broker without one, and on a standalone
- *     node
+ * @param quorumListener the controller listener; empty on a broker without one, or if standalone
  * @param quorumAddress the address of that listener for other nodes
  * @param interBrokerListener the listener at which nodes reach each other with requests; {@code
  *     ControllerEndpoints.CONTROLLER_LISTENER} on a controller without other listeners

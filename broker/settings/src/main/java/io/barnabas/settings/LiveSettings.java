@@ -34,7 +34,6 @@ public final class LiveSettings {
     thisNode = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(atStart.nodeId()));
   }
 
-  /** The defaults of topics' settings, as of an image. */
   public Map<String, String> topicDefaults(ClusterImage image) {
     return asOf(image).topicDefaults();
   }

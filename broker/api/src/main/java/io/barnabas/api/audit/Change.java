@@ -26,7 +26,6 @@ public record Change(Deed deed, String what, String detail, Errors error) {
     RESET_OFFSET("reset the offset of the", "reset the offset of the"),
     /** Gives a topic more partitions. */
     EXTEND("extend the", "extended the"),
-    /** Changes settings. */
     CONFIGURE("change settings of the", "changed settings of the"),
     /** Begins to move a partition. The brokers copy the data later. */
     MOVE("order the move of the", "ordered the move of the"),
@@ -46,7 +45,6 @@ public record Change(Deed deed, String what, String detail, Errors error) {
     RENEW("renew the", "renewed the"),
     /** Ends a delegation token, at once or later. */
     EXPIRE("set the end of the", "set the end of the"),
-    /** Aborts an open transaction. */
     ABORT("abort the transaction of the", "aborted the transaction of the"),
     /** Commits an open transaction in one partition, past its coordinator. */
     COMMIT("commit the transaction of the", "committed the transaction of the"),

@@ -76,8 +76,7 @@ public final class Forwarder {
    * Carries out a client's request.
    *
    * @param handler used if this node is the active controller
-   * @return the response; fails only if there is none, and the caller must close the connection
-   *     then
+   * @return the response; fails only if there is none, and the caller must then disconnect
    */
   public CompletableFuture<ApiMessage> forward(
       ApiHandler<?> handler, EnclosedRequest request, Client client) {

@@ -44,10 +44,7 @@ import org.jspecify.annotations.Nullable;
  * The connection runs the first step, {@link Admission}, before it looks up a handler. Thread-safe.
  */
 public final class RequestPipeline {
-  /**
-   * The only APIs at a standalone node's controller listener. Earlier releases left that port
-   * closed.
-   */
+  /** The only APIs at a standalone node's controller listener. */
   private static final Set<ApiKeys> OF_STANDALONE_CONTROLLER =
       Set.of(ApiKeys.DESCRIBE_QUORUM, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
 

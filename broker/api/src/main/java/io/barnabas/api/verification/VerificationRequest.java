@@ -24,7 +24,6 @@ public record VerificationRequest(
     partitions = Set.copyOf(partitions);
   }
 
-  /** The same error for all partitions. */
   Map<TopicPartition, Errors> all(Errors error) {
     Map<TopicPartition, Errors> errors = new HashMap<>();
     partitions.forEach(partition -> errors.put(partition, error));

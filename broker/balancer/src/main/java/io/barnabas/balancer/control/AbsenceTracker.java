@@ -24,7 +24,6 @@ import org.apache.kafka.common.Uuid;
  * use by one thread.
  */
 public final class AbsenceTracker {
-  /** A broker's log directory. */
   record Directory(int broker, Uuid id) {}
 
   /**

@@ -88,7 +88,6 @@ record AlteredConfigs(byte type, String name, List<Op> ops) {
     return responses;
   }
 
-  /** The same error for all resources. */
   static List<Response> responses(List<AlteredConfigs> asked, Errors error) {
     return asked.stream()
         .map(one -> new Response(one.type(), one.name(), error, error.message()))

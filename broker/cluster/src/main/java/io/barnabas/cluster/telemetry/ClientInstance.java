@@ -68,7 +68,6 @@ final class ClientInstance {
     return Errors.NONE;
   }
 
-  /** The client pushes. */
   Errors pushes(Push push, long nowNanos) {
     Errors error = check(push, nowNanos);
     isTerminating = push.isTerminating();

@@ -92,7 +92,6 @@ public final class ClientTelemetry {
    */
   public record Verdict(Errors error, Wanted wanted, long keptNanos) {}
 
-  /** A client pushes. */
   public Verdict judge(PushingClient client, Push push) {
     lock.lock();
     try {

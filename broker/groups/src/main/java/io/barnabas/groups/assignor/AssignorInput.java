@@ -52,7 +52,6 @@ public record AssignorInput(
     return all;
   }
 
-  /** Whether a member may have a partition. */
   boolean mayHave(Member member, PartitionId partition) {
     Integer count = partitions.get(partition.topic());
     return count != null

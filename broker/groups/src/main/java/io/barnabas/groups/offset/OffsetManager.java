@@ -70,8 +70,7 @@ public final class OffsetManager {
             new TopicIdPartition(topic.topicId(), partition.partitionIndex(), topic.name());
         Errors error = ofTopic;
         // An offset of a deleted topic is acknowledged and not kept. A client would repeat a
-        // refused
-        // commit, and not read on until it succeeds.
+        // refused commit, and not read on until it succeeds.
         if (error == Errors.NONE && !ofDeleted.test(id)) {
           error = refusal.apply(id);
           error =

@@ -22,7 +22,6 @@ public sealed interface MirrorRequest {
   /** The limit for the field. The names of at least 4,000 topics fit. */
   int MAX_BYTES = 1 << 20;
 
-  /** The mirror's name. */
   String name();
 
   record Create(Mirror mirror) implements MirrorRequest {

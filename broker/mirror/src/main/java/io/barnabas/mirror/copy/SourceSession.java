@@ -36,7 +36,6 @@ final class SourceSession {
   /** A partition as a response names it: by topic id, or else by name. */
   private record Key(Uuid topicId, String topic, int partition) {}
 
-  /** One partition of a response. */
   record Fetched(FetchPosition position, FetchResponseData.PartitionData data) {}
 
   /** A response. Its records are valid until the next request to the broker. */

@@ -26,7 +26,6 @@ final class ShareSession {
   /** With its part of a waiting fetch. */
   private static final int PARTITION_BYTES = 400;
 
-  /** A member of a group. */
   record Key(String group, String member) {}
 
   private final Key key;

@@ -126,7 +126,6 @@ public final class ShareSessions {
     return sessions.size();
   }
 
-  /** The sum of all sessions' partitions. */
   public int partitionCount() {
     return sessions.values().stream().mapToInt(ShareSession::size).sum();
   }

@@ -14,7 +14,6 @@ sealed interface ShareCommand extends GroupCommand.Extension {
   /** Joins a group, stays in it or leaves it; returns a ShareGroupHeartbeatResponseData. */
   record Heartbeat(ShareGroupHeartbeatRequestData request, Client client) implements ShareCommand {}
 
-  /** Sets start offsets. */
   record ResetOffsets(String group, SortedMap<PartitionId, Long> startOffsets, Client client)
       implements ShareCommand {}
 

@@ -41,7 +41,6 @@ record SharePositions(Map<TopicIdPartition, StateSummary> summaries) {
         : OptionalLong.of(summary.startOffset() + summary.deliveryCompleteCount());
   }
 
-  /** The positions that are known. */
   Map<TopicIdPartition, Long> known() {
     Map<TopicIdPartition, Long> known = new LinkedHashMap<>();
     summaries.keySet().forEach(id -> position(id).ifPresent(offset -> known.put(id, offset)));

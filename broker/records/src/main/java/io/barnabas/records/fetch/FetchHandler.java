@@ -88,9 +88,7 @@ public final class FetchHandler extends Handler<FetchRequestData> {
     handle(request, call, Function.identity());
   }
 
-  /**
-   * Responds to a throttled consumer at once, with offsets and errors only. Its session goes on.
-   */
+  /** Sends a throttled consumer only offsets and errors, at once. Its session goes on. */
   void handleWithoutRecords(FetchRequestData request, Call call) {
     handle(request.setMaxWaitMs(0), call, FetchReader::withoutRecords);
   }
@@ -133,12 +131,11 @@ public final class FetchHandler extends Handler<FetchRequestData> {
     int mostBytes = follower ? Integer.MAX_VALUE : fetchMaxBytes;
     int maxBytes = Math.clamp(request.maxBytes(), 0, mostBytes);
     int minBytes = Math.min(request.minBytes(), maxBytes);
-    FetchAuthorization authorization = new FetchAuthorization(call::access, images, follower);
+    FetchAuthorization acls = new FetchAuthorization(call::access, images, follower);
     FetchReader reader =
         follower
-            ? FetchReader.forFollower(
-                replicas, authorization, maxBytes, replicaId, proof(request, call))
-            : FetchReader.forConsumer(replicas, authorization, maxBytes, consumer(request, call));
+            ? FetchReader.forFollower(replicas, acls, maxBytes, replicaId, proof(request, call))
+            : FetchReader.forConsumer(replicas, acls, maxBytes, consumer(request, call));
     Consumer<FetchResult> responder =
         result -> {
           result.sent(replicas.traffic(), follower);

@@ -26,7 +26,7 @@ final class FetchReader {
   private static final int NO_RECORDS = -1;
 
   private final Replicas replicas;
-  private final FetchAuthorization authorization;
+  private final FetchAuthorization acls;
   private final int maxBytes;
   private final ReadLimit upTo;
   private final @Nullable FollowerFetch asks;
@@ -46,14 +46,14 @@ final class FetchReader {
 
   private FetchReader(
       Replicas replicas,
-      FetchAuthorization authorization,
+      FetchAuthorization acls,
       int maxBytes,
       ReadLimit upTo,
       Consumer consumer,
       @Nullable FollowerFetch asks,
       @Nullable FollowerFetch waits) {
     this.replicas = replicas;
-    this.authorization = authorization;
+    this.acls = acls;
     this.maxBytes = maxBytes;
     this.upTo = upTo;
     this.consumer = consumer;
@@ -67,22 +67,18 @@ final class FetchReader {
    * @param maxBytes the limit for all records; the first batch may be longer
    */
   static FetchReader forConsumer(
-      Replicas replicas, FetchAuthorization authorization, int maxBytes, Consumer consumer) {
+      Replicas replicas, FetchAuthorization acls, int maxBytes, Consumer consumer) {
     ReadLimit upTo =
         consumer.committedOnly() ? ReadLimit.LAST_STABLE_OFFSET : ReadLimit.HIGH_WATERMARK;
-    return new FetchReader(replicas, authorization, maxBytes, upTo, consumer, null, null);
+    return new FetchReader(replicas, acls, maxBytes, upTo, consumer, null, null);
   }
 
   /** For one request of a follower. */
   static FetchReader forFollower(
-      Replicas replicas,
-      FetchAuthorization authorization,
-      int maxBytes,
-      int broker,
-      long brokerEpoch) {
+      Replicas replicas, FetchAuthorization acls, int maxBytes, int broker, long brokerEpoch) {
     return new FetchReader(
         replicas,
-        authorization,
+        acls,
         maxBytes,
         ReadLimit.LOG_END,
         Consumer.NONE,
@@ -92,7 +88,7 @@ final class FetchReader {
 
   /** A reader that finds the same offsets and errors, and no records. */
   FetchReader withoutRecords() {
-    return new FetchReader(replicas, authorization, NO_RECORDS, upTo, consumer, asks, waits);
+    return new FetchReader(replicas, acls, NO_RECORDS, upTo, consumer, asks, waits);
   }
 
   /** Is called before each read, with the replica that will be read. */
@@ -109,20 +105,19 @@ final class FetchReader {
    */
   FetchResult read(List<FetchedPartition> partitions, int others, boolean first, Watcher watcher) {
     FetchResult result = new FetchResult(partitions, others, upTo);
-    FetchAuthorization.Check check = authorization.now();
+    FetchAuthorization.Check check = acls.now();
     try {
-      int remainingBytes = Math.max(0, maxBytes);
+      int freeBytes = Math.max(0, maxBytes);
       boolean atLeastOneBatch = maxBytes != NO_RECORDS;
       for (int i = 0; i < partitions.size(); i++) {
         FetchedPartition partition = partitions.get(i);
-        FetchSpec spec =
-            partition.spec(remainingBytes, atLeastOneBatch, upTo, consumer.leaderOnly());
+        FetchSpec spec = partition.spec(freeBytes, atLeastOneBatch, upTo, consumer.leaderOnly());
         int size =
             isRefused(partition, i, check, result)
                 ? 0
                 : read(partition, i, spec, first ? asks : waits, watcher, result);
         atLeastOneBatch &= size == 0;
-        remainingBytes = Math.max(0, remainingBytes - size);
+        freeBytes = Math.max(0, freeBytes - size);
       }
       return result;
     } catch (RuntimeException e) {

@@ -67,7 +67,6 @@ public record Authorizer(Set<String> superUsers, boolean allowsWithoutRules) {
   }
 
   public enum Reason {
-    /** The client is a super user. */
     SUPER_USER,
     /** A rule fits. */
     RULE,
@@ -158,8 +157,7 @@ public record Authorizer(Set<String> superUsers, boolean allowsWithoutRules) {
   }
 
   /**
-   * Whether a principal may have fewer permissions at one address than at another. Looks at all
-   * rules.
+   * Whether a principal may have fewer permissions at one address than another. Scans all ACLs.
    *
    * @param host the address as text; empty if it is unknown
    */

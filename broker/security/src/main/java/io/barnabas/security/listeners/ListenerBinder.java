@@ -60,15 +60,13 @@ public final class ListenerBinder {
     }
   }
 
-  /**
-   * A standalone node needs no controller listener, so it also starts if that address is not free.
-   */
+  /** A standalone node needs no controller listener, so it starts even if that address is taken. */
   private static List<ListenerBinding> ofStandaloneNode(
       World world, ListenerNetworks networks, ScramCredentials credentials) {
-    if (networks.standaloneListener().isEmpty()) {
+    if (networks.standalone().isEmpty()) {
       return List.of();
     }
-    StandaloneControllerListener own = networks.standaloneListener().get();
+    StandaloneControllerListener own = networks.standalone().get();
     String name = own.address().name();
     try {
       List<ListenerBinding> binding =

@@ -38,16 +38,16 @@ public final class ListenerNetworks {
   private final Network amongNodes;
   private final IssuerKeys issuers;
   private final Optional<ControllerPort> port;
-  private final Optional<StandaloneControllerListener> standaloneListener;
+  private final Optional<StandaloneControllerListener> standalone;
 
   private ListenerNetworks(
       World world,
       Map<String, Network> byListener,
       NodeSettings settings,
       Optional<ControllerPort> port,
-      Optional<StandaloneControllerListener> standaloneListener) {
+      Optional<StandaloneControllerListener> standalone) {
     this.world = world;
-    this.standaloneListener = standaloneListener;
+    this.standalone = standalone;
     this.port = port;
     this.byListener = Map.copyOf(byListener);
     issuers = new IssuerKeys(world, settings);
@@ -77,32 +77,29 @@ public final class ListenerNetworks {
         throw new StartupException(StartupException.sentence(e), e);
       }
     }
-    Optional<StandaloneControllerListener> standaloneListener;
+    Optional<StandaloneControllerListener> standalone;
     try {
-      standaloneListener = SecuritySettings.of(settings).standaloneControllerListener();
-      if (standaloneListener.isPresent()) {
-        byListener.put(
-            standaloneListener.get().address().name(), load(world, standaloneListener.get().tls()));
+      standalone = SecuritySettings.of(settings).standaloneControllerListener();
+      if (standalone.isPresent()) {
+        byListener.put(standalone.get().address().name(), load(world, standalone.get().tls()));
       }
     } catch (SettingsException | TlsException e) {
       LOG.warn(
           "The controller listener stays closed, so use --bootstrap-server instead of"
               + " --bootstrap-controller. {}",
           e.getMessage());
-      standaloneListener = Optional.empty();
+      standalone = Optional.empty();
     }
-    return new ListenerNetworks(world, byListener, settings, port, standaloneListener);
+    return new ListenerNetworks(world, byListener, settings, port, standalone);
   }
 
   private static Network load(World world, Optional<TlsSettings> tls) throws TlsException {
     return tls.isPresent() ? new TlsNetwork(world, TlsEngines.load(tls.get())) : world.network();
   }
 
-  /**
-   * The controller listener of a standalone node, if it has one that can be protected as it asks.
-   */
-  Optional<StandaloneControllerListener> standaloneListener() {
-    return standaloneListener;
+  /** A standalone node's controller listener, if it has one that can be protected as it asks. */
+  Optional<StandaloneControllerListener> standalone() {
+    return standalone;
   }
 
   /** The network of a listener for Kafka requests. */
