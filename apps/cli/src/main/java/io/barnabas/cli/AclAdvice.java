@@ -48,7 +48,7 @@ final class AclAdvice {
       return "";
     }
     List<Need> all = needs(command.qualifiedName(" ").replaceFirst("^barnabas ", ""));
-    // A node answers CLUSTER_AUTHORIZATION_FAILED if a producer may write to no topic.
+    // A node returns CLUSTER_AUTHORIZATION_FAILED if a producer may write to no topic.
     return all.stream()
         .filter(need -> need.kind() == kind(refusal.get()))
         .findFirst()

@@ -67,14 +67,14 @@ final class ForegroundNode {
     return StartSettings.of(arguments.file(), arguments.settings()).read();
   }
 
-  /** A node that answers clients, and its health and metrics. */
+  /** A node that serves clients, and its health and metrics. */
   record Started(Node node, Console console) {}
 
   static Started start(NodeSettings settings) {
     return start(RealWorld.create(), settings, new NodeWatch());
   }
 
-  /** The node's console answers from the first moment on. */
+  /** The node's console responds from the first moment on. */
   private static Started start(World world, NodeSettings settings, NodeWatch watch) {
     try {
       Console console = Console.start(world, settings, watch);

@@ -37,7 +37,7 @@ final class RehearseCommand implements Callable<Integer> {
   private static final String HTTP = "http.listener=http://127.0.0.1:0";
 
   private enum Kind {
-    /** A node alone, which also starts after a crash and after a stop. */
+    /** A standalone node, which also starts after a crash and after a stop. */
     NODE,
     /** Every command, and the node that they use. */
     COMMANDS,
@@ -64,17 +64,17 @@ final class RehearseCommand implements Callable<Integer> {
     Files.createDirectories(directory);
     boolean isWell =
         switch (kind) {
-          case NODE -> rehearseAlone() && rehearseRestarts();
-          case COMMANDS -> rehearseAlone();
-          case SEVERAL -> rehearseAlone() && rehearseRestarts() && rehearseCluster();
+          case NODE -> rehearseStandalone() && rehearseRestarts();
+          case COMMANDS -> rehearseStandalone();
+          case SEVERAL -> rehearseStandalone() && rehearseRestarts() && rehearseCluster();
         };
     return isWell ? 0 : 1;
   }
 
   /** Also leaves a copy of the running node's directory, which is what a crash would leave. */
-  private boolean rehearseAlone() throws IOException, InterruptedException {
+  private boolean rehearseStandalone() throws IOException, InterruptedException {
     Path data = directory.resolve("data");
-    NodeSettings settings = alone(data);
+    NodeSettings settings = standalone(data);
     ForegroundNode.Started started = ForegroundNode.start(settings);
     try (Node node = started.node()) {
       if (!node.awaitReady()) {
@@ -109,7 +109,7 @@ final class RehearseCommand implements Callable<Integer> {
   }
 
   private boolean rehearseRestarts() {
-    NodeSettings settings = alone(directory.resolve("crashed"));
+    NodeSettings settings = standalone(directory.resolve("crashed"));
     boolean startsAfterCrash = starts(settings);
     boolean startsAfterStop = starts(settings);
     return startsAfterCrash && startsAfterStop;
@@ -141,7 +141,7 @@ final class RehearseCommand implements Callable<Integer> {
     return "127.0.0.1:" + node.addresses().getFirst().getPort();
   }
 
-  private static NodeSettings alone(Path data) {
+  private static NodeSettings standalone(Path data) {
     return settings("listeners=PLAINTEXT://127.0.0.1:0", HTTP, "log.dirs=" + data);
   }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What commands say and answer that need no node. */
+/** What commands print and return that need no node. */
 class CommandsTest {
   private final PrintStream usualOut = System.out;
   private final PrintStream usualErr = System.err;

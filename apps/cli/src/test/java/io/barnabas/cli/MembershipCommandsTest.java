@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands that change the members and replicas of a cluster. Node 1 founds it. */
+/** The commands that change the members and replicas of a cluster. Node 1 bootstraps it. */
 @Timeout(600)
 @Tag("slow")
 class MembershipCommandsTest {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands for settings, quotas, tokens, features and disks, on one node with logins. */
+/** The commands for settings, quotas, tokens, features and disks, on one node with SASL. */
 @Timeout(600)
 @Tag("slow")
 class OperatorCommandsTest {

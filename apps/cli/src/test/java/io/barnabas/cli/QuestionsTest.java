@@ -59,13 +59,13 @@ class QuestionsTest {
   }
 
   /** Runs a command at a terminal, where a person types one line. */
-  private static Terminal.Result typing(String response, String command) throws Exception {
-    return typing(response, atTerminal(command));
+  private static Terminal.Result typing(String answer, String command) throws Exception {
+    return typing(answer, atTerminal(command));
   }
 
-  private static Terminal.Result typing(String response, Process process) throws Exception {
+  private static Terminal.Result typing(String answer, Process process) throws Exception {
     try (OutputStream keys = process.getOutputStream()) {
-      keys.write((response + "\n").getBytes(UTF_8));
+      keys.write((answer + "\n").getBytes(UTF_8));
       keys.flush();
       String screen = new String(process.getInputStream().readAllBytes(), UTF_8);
       return new Terminal.Result(process.waitFor(), screen, "");

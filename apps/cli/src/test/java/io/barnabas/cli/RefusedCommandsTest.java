@@ -75,7 +75,7 @@ class RefusedCommandsTest {
     "groups config get billing, --group billing describe-configs",
     "quotas list, --cluster describe-configs"
   })
-  void eachCommandNamesItsRight(String command, String question) {
-    assertThat(refusal(command)).contains("'barnabas acls test --user NAME " + question + "'");
+  void eachCommandNamesItsOperation(String command, String operation) {
+    assertThat(refusal(command)).contains("'barnabas acls test --user NAME " + operation + "'");
   }
 }

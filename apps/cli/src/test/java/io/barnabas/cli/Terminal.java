@@ -55,7 +55,7 @@ record Terminal(String options) {
     return result.errors();
   }
 
-  /** Asks until the cluster is in the wanted state. Each question waits for its answer. */
+  /** Asks until the cluster is in the wanted state. Each try waits for its result. */
   void await(String command, Predicate<String> wanted) {
     awaitResult(command, result -> wanted.test(result.output()));
   }

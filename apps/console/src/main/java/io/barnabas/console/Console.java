@@ -75,7 +75,7 @@ public final class Console implements AutoCloseable {
   }
 
   /**
-   * Begins to answer.
+   * Begins to respond.
    *
    * @param watch the node, which may not have begun to start
    * @throws StartupException if the address was given and cannot be used

@@ -23,7 +23,7 @@ public final class ConsolePages implements HttpServer.Pages, AutoCloseable {
   /**
    * Has no console yet.
    *
-   * @param others answers all other requests
+   * @param others handles all other requests
    */
   public ConsolePages(Supplier<WebConsole> factory, HttpServer.Pages others) {
     this.factory = factory;

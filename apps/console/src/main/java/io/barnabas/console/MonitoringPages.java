@@ -46,7 +46,7 @@ final class MonitoringPages implements HttpServer.Pages {
   private final Workers scrapes;
 
   /**
-   * Answers at once.
+   * Responds at once.
    *
    * @param hostNames the public names that the Host header may have
    */

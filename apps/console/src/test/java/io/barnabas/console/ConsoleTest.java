@@ -41,7 +41,7 @@ class ConsoleTest {
   private static final int HANGS_MICROS = 20_000_000;
 
   @Test
-  void answersWithoutAQuorum() {
+  void respondsWithoutAQuorum() {
     run(
         1,
         node -> {
@@ -66,7 +66,7 @@ class ConsoleTest {
   }
 
   @Test
-  void answersWithAHungDisk() {
+  void respondsWithAHungDisk() {
     run(
         2,
         node -> {

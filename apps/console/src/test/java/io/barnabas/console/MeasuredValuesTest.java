@@ -54,7 +54,7 @@ class MeasuredValuesTest {
   private static final int SLOW_MICROS = 50_000;
 
   @Test
-  void countsEachErrorCodeOfAnAnswer() {
+  void countsEachErrorCodeOfAResponse() {
     run(
         1,
         node -> {
@@ -182,7 +182,7 @@ class MeasuredValuesTest {
   }
 
   @Test
-  void measuresAnAnswerThatWaitsBehindAFetch() {
+  void measuresAResponseThatWaitsBehindAFetch() {
     run(
         4,
         node -> {
@@ -204,7 +204,7 @@ class MeasuredValuesTest {
   }
 
   @Test
-  void measuresAnAnswerThatItsClientReadsLate() {
+  void measuresAResponseThatItsClientReadsLate() {
     run(
         8,
         node -> {
@@ -259,7 +259,7 @@ class MeasuredValuesTest {
           assertThat(node.value(errors)).isZero();
           assertThat(node.value("kafka_server_raft_metrics_commit_latency_max")).isPositive();
           Controller controller = node.parts().controller();
-          // A slow listener delays the answer to the first command, and the second command waits.
+          // A slow listener delays the response to the first command, and the second command waits.
           controller.onImage(_ -> node.pass(2));
           var _ = controller.submit(newTopic());
           node.pass(1);
@@ -412,7 +412,7 @@ class MeasuredValuesTest {
     assertThat(leader.value(TRAFFIC + "replicationbytesout_total")).isEqualTo(written);
     assertThat(follower.value(TRAFFIC + "replicationbytesin_total")).isEqualTo(written);
     assertThat(leader.value(TRAFFIC + "bytesout_total")).isZero();
-    // A leader without new records answers twice in a second.
+    // A leader without new records responds twice in a second.
     assertThat(follower.value(FETCH_RATE)).isBetween(1.5, 2.5);
     assertThat(leader.value("kafka_server_fetchsessioncache_numincrementalfetchsessions"))
         .isEqualTo(1);
@@ -424,7 +424,7 @@ class MeasuredValuesTest {
     node.pass(1);
   }
 
-  /** Asks for topics that do not exist. The answer has their names, too. */
+  /** Asks for topics that do not exist. The response has their names, too. */
   private static MetadataRequestData longMetadata(int topics) {
     MetadataRequestData request = new MetadataRequestData().setAllowAutoTopicCreation(false);
     for (int i = 0; i < topics; i++) {

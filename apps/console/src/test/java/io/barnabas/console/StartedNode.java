@@ -54,12 +54,12 @@ record StartedNode(
     void run(StartedNode node) throws Exception;
   }
 
-  /** Runs a test with a lone node. */
+  /** Runs a test with a standalone node. */
   static void run(long seed, Body body) {
     run(seed, Map.of(), body);
   }
 
-  /** Runs a test with a lone node that has more settings. */
+  /** Runs a test with a standalone node that has more settings. */
   static void run(long seed, Map<String, String> more, Body body) {
     SimulatedWorld world = new SimulatedWorld(seed, SimulationOptions.defaults());
     assertThat(world.run(() -> run(world, quorumOf(world, 1), 1, more, body)))
@@ -174,7 +174,7 @@ record StartedNode(
     connection.write(bytes);
   }
 
-  /** Sends a request on a connection of its own, and waits for the answer. */
+  /** Sends a request on a connection of its own, and waits for the response. */
   void send(ApiMessage request) throws Exception {
     try (Connection connection = connect()) {
       write(connection, request);

@@ -357,7 +357,7 @@ class AclEnforcementTest {
     }
   }
 
-  /** The refusals in an answer, and what it shows of the resources; no other errors. */
+  /** The refusals in a response, and what it shows of the resources; no other errors. */
   private static String outcome(Probe probe, ApiMessage response) {
     short version = (short) probe.version();
     ObjectSerializationCache cache = new ObjectSerializationCache();

@@ -252,7 +252,7 @@ final class AclProbes {
   }
 
   private void ofStreamsGroups() {
-    // The topic's rights are checked before the epoch, which is wrong for a member that joins.
+    // The topic's ACLs are checked before the epoch, which is wrong for a member that joins.
     var reader =
         new StreamsGroupHeartbeatRequestData.Subtopology()
             .setSubtopologyId("0")

@@ -39,8 +39,8 @@ class BadBatchTest {
   }
 
   /**
-   * What is sent, by name, and what Kafka answers. Where Kafka runs into an exception that it did
-   * not foresee and answers as for a fault of its own, Barnabas says whose fault it is.
+   * What is sent, by name, and what Kafka returns. Where Kafka runs into an exception that it did
+   * not foresee and responds as for a fault of its own, Barnabas says whose fault it is.
    */
   record BadBatch(String name, ByteBuffer bytes, Errors byKafka) {
     Errors expectedOf(Subject subject) {
@@ -131,7 +131,7 @@ class BadBatchTest {
     assertThat(subject.read(topic)).isEqualTo(List.of("one", "two"));
   }
 
-  /** Message formats of before 2017: Kafka's answer depends on the version of the request. */
+  /** Message formats of before 2017: Kafka's response depends on the version of the request. */
   @ParameterizedTest
   @MethodSource("oldMagics")
   void oldFormatsAreRefused(byte magic) throws Exception {

@@ -126,15 +126,15 @@ class BadInputTest {
   }
 
   @Test
-  void apiVersionsFromTheFutureIsAnsweredInVersionZero() throws Exception {
+  void apiVersionsFromTheFutureGetsAResponseInVersionZero() throws Exception {
     try (RawClient client = subject.connect()) {
       ByteBuffer frame = RawClient.frame(ApiKeys.API_VERSIONS, (short) 4, 77, software());
       frame.putShort(6, (short) 88);
       client.sendBytes(frame);
 
-      ByteBufferAccessor answer = new ByteBufferAccessor(client.receiveFrame().orElseThrow());
-      assertThat(answer.readInt()).isEqualTo(77);
-      ApiVersionsResponseData response = new ApiVersionsResponseData(answer, (short) 0);
+      ByteBufferAccessor received = new ByteBufferAccessor(client.receiveFrame().orElseThrow());
+      assertThat(received.readInt()).isEqualTo(77);
+      ApiVersionsResponseData response = new ApiVersionsResponseData(received, (short) 0);
       assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.UNSUPPORTED_VERSION);
       assertThat(response.apiKeys())
           .singleElement()

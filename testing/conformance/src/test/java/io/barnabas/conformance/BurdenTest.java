@@ -77,7 +77,7 @@ class BurdenTest {
     try (Bystander bystander = Bystander.start(subject);
         RawClient client = subject.connect()) {
       client.sendBytes(metadataRequest(1_000_000));
-      // Answered or hung up on, both are right.
+      // A response or a closed connection: both are right.
       assertThatCode(client::receiveFrame).doesNotThrowAnyException();
       bystander.awaitRounds(ROUNDS);
       bystander.assertGrownAtMost(500);

@@ -93,7 +93,7 @@ class ClusterCommandLineTest {
           "{\"node\":2,\"leader\":false,\"state\":\"behind\",\"leaderEpoch\":null,",
           replica(3, true, 1, 4),
           replica(1, false, 1, 4));
-      // With too few in sync, nothing was acknowledged that it lacks.
+      // With too few in the ISR, nothing was acknowledged that it lacks.
       awaitReplicas(careful, "{\"node\":2,\"leader\":false,\"state\":\"eligible\",");
       assertThat(run("topics", "describe", topic.name(), "--replicas").output())
           .containsPattern("0 +3  leader    in sync +1 +0 +4 +4 +0\n");

@@ -115,7 +115,7 @@ class ClusterConnectTest {
     workers.add(ConnectWorker.start(name, group, subject.cluster().size(), settings));
   }
 
-  /** Kills a node, has more lines copied, and waits until the node is in sync again. */
+  /** Kills a node, has more lines copied, and waits until the node is in the ISR again. */
   private void copyWithout(int node, List<String> topics) throws Exception {
     subject.cluster().node(node).kill();
     try {

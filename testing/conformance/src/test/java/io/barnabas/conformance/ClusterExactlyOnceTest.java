@@ -195,7 +195,7 @@ class ClusterExactlyOnceTest {
         });
   }
 
-  /** The next kill must not take the last replica in sync of a partition. */
+  /** The next kill must not take the last in-sync replica of a partition. */
   private void awaitInSync(String topic) throws Exception {
     subject.awaitOnEveryNode(
         topic,

@@ -53,7 +53,7 @@ class ClusterFailureTest {
             .contains("Topic: " + alone.name() + "\tPartition: 0\tLeader: none\tReplicas: 3")
             .doesNotContain(safe.name(), tight.name());
         if (!subject.isBarnabas()) {
-          // Barnabas keeps the last replica in sync in its list, Kafka takes out this one too.
+          // Barnabas keeps the last replica in the ISR, Kafka takes out this one too.
           assertThat(topics(node, "--under-replicated-partitions")).contains(alone.name());
         }
         assertThat(topics(node, "--under-min-isr-partitions"))

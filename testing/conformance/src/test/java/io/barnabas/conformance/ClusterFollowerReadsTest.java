@@ -166,7 +166,7 @@ class ClusterFollowerReadsTest {
   }
 
   @Test
-  void whatAFollowerAnswers() throws Exception {
+  void whatAFollowerServes() throws Exception {
     Topic topic = newTopic();
     subject.produce(topic, 0, List.of("a", "b"));
     try (RawClient follower = subject.connect(2)) {

@@ -111,7 +111,7 @@ class ClusterMetadataTest {
     }
   }
 
-  /** Kafka lets a client wait for the broker that it asks; Barnabas answers when it knows. */
+  /** Kafka lets a client wait for the broker that it asks; Barnabas responds when it knows. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
   void whoeverAcknowledgedATopicKnowsIt(int node) throws Exception {

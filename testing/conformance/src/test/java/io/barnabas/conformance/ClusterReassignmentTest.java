@@ -98,7 +98,7 @@ class ClusterReassignmentTest {
     assertThat(subject.read(topic, 0)).hasSize(BIG_RECORDS);
   }
 
-  /** The rate holds, but for the first second and one answer to the follower. */
+  /** The rate holds, but for the first second and one response to the follower. */
   @Test
   void asFastAsTheToolAllows() throws Exception {
     Topic topic = bigTopic();

@@ -216,7 +216,7 @@ final class ClusterSubject {
     }
   }
 
-  /** Appends records to a partition, acknowledged by all its replicas in sync. */
+  /** Appends records to a partition, acknowledged by its whole ISR. */
   void produce(Subject.Topic topic, int partition, List<String> values) throws Exception {
     Map<String, Object> config =
         Map.of("bootstrap.servers", cluster().bootstrapServers(), "delivery.timeout.ms", 120_000);

@@ -106,7 +106,7 @@ final class ConnectWorker implements AutoCloseable {
     return told.contains("\"RUNNING\"") && told.contains("\"" + address.getAuthority() + "\"");
   }
 
-  /** The body of the answer; empty if the request fails. */
+  /** The body of the response; empty if the request fails. */
   private String respond(HttpRequest request) throws IOException, InterruptedException {
     check();
     try {

@@ -41,7 +41,7 @@ class ConsoleApiTest {
   @TempDir Path directory = Path.of("target");
 
   @Test
-  void everyGetAnswersAsDescribed() throws Exception {
+  void everyGetRespondsAsDescribed() throws Exception {
     String address = "127.0.0.1:" + FreePorts.one();
     Map<String, String> settings =
         Map.of("listeners", "PLAINTEXT://" + address, "group.initial.rebalance.delay.ms", "0");

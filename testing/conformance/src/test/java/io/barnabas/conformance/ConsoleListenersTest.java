@@ -51,7 +51,7 @@ class ConsoleListenersTest {
 
   /** The open listener and the node's certificate would both make the console a super user. */
   @Test
-  void aLoneNodeWithTokensServesItsUsersAlthoughItCannotReachItsAdvertisedAddress()
+  void aStandaloneNodeWithTokensServesItsUsersAlthoughItCannotReachItsAdvertisedAddress()
       throws Exception {
     SignedTokens tokens = new SignedTokens();
     Certificates certificates = new Certificates(directory);

@@ -84,7 +84,7 @@ class ConsoleSecurityTest {
   }
 
   @Test
-  void aUserWithoutRightsIsRefusedAndAudited() throws Exception {
+  void aUserWithoutAclsIsRefusedAndAudited() throws Exception {
     for (Response response :
         List.of(
             as("bob").get("/topics/orders/records/export"),

@@ -94,8 +94,8 @@ class DelegationTokenTest {
       servers = broker.bootstrapServers();
       try {
         DelegationToken token = createWithRenewer();
-        logsInAsTheOwner(token);
-        isShownByRights(token);
+        authenticatesAsTheOwner(token);
+        isShownByAcls(token);
         isRenewedAndEnded(token);
         isCreatedForAnotherOwner();
         expires();
@@ -123,7 +123,7 @@ class DelegationTokenTest {
     return token;
   }
 
-  private void logsInAsTheOwner(DelegationToken token) throws Exception {
+  private void authenticatesAsTheOwner(DelegationToken token) throws Exception {
     allow("alice", AclOperation.DESCRIBE, ResourceType.CLUSTER, "kafka-cluster");
     for (String mechanism : List.of("SCRAM-SHA-256", "SCRAM-SHA-512")) {
       try (Admin job = with(mechanism, id(token), token.hmacAsBase64String())) {
@@ -135,10 +135,10 @@ class DelegationTokenTest {
         assertFails(job.expireDelegationToken(token.hmac()).expiryTimestamp(), refusal);
       }
     }
-    assertNoLogin(id(token), "wrong");
+    assertNotAuthenticated(id(token), "wrong");
   }
 
-  private void isShownByRights(DelegationToken token) throws Exception {
+  private void isShownByAcls(DelegationToken token) throws Exception {
     assertThat(shownTo("alice")).containsExactly(token);
     assertThat(shownTo("bob")).containsExactly(token);
     assertThat(shownTo("carol")).isEmpty();
@@ -164,7 +164,7 @@ class DelegationTokenTest {
     assertThat(expire("bob", token.hmac(), 1_000 * HOUR_MS).get()).isEqualTo(about.maxTimestamp());
     assertThat(expire("bob", token.hmac(), -1).get()).isBetween(about.issueTimestamp(), soonMs);
     Await.until("the token is gone", LIMIT_MS, () -> shownTo("admin").isEmpty());
-    assertNoLogin(id(token), token.hmacAsBase64String());
+    assertNotAuthenticated(id(token), token.hmacAsBase64String());
   }
 
   private void isCreatedForAnotherOwner() throws Exception {
@@ -220,7 +220,7 @@ class DelegationTokenTest {
     return result.output();
   }
 
-  /** Creates a token, and waits until the broker has it. Kafka's brokers answer before that. */
+  /** Creates a token, and waits until the broker has it. Kafka's brokers respond before that. */
   private DelegationToken create(String user, CreateDelegationTokenOptions options)
       throws Exception {
     DelegationToken token = as(user).createDelegationToken(options).delegationToken().get();
@@ -265,7 +265,7 @@ class DelegationTokenTest {
         .expiryTimestamp();
   }
 
-  private void assertNoLogin(String id, String hmac) {
+  private void assertNotAuthenticated(String id, String hmac) {
     try (Admin job = with("SCRAM-SHA-256", id, hmac)) {
       assertFails(job.describeCluster().nodes(), Errors.SASL_AUTHENTICATION_FAILED);
     }

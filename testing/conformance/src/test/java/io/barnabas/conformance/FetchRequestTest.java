@@ -93,10 +93,10 @@ class FetchRequestTest {
     subject.append(topic, "a");
     try (RawClient client = subject.connect()) {
       for (long offset : new long[] {2, Long.MAX_VALUE, -5}) {
-        FetchResponseData.PartitionData answer =
+        FetchResponseData.PartitionData fetched =
             only(call(client, LATEST, fetch(topic, 0, offset)));
-        assertThat(error(answer.errorCode())).isEqualTo(Errors.OFFSET_OUT_OF_RANGE);
-        assertThat(answer.highWatermark()).isEqualTo(-1);
+        assertThat(error(fetched.errorCode())).isEqualTo(Errors.OFFSET_OUT_OF_RANGE);
+        assertThat(fetched.highWatermark()).isEqualTo(-1);
       }
     }
   }
@@ -167,11 +167,11 @@ class FetchRequestTest {
     Topic topic = subject.newTopic(1, Map.of());
     try (RawClient client = subject.connect()) {
       long before = System.nanoTime();
-      FetchResponseData.PartitionData answer =
+      FetchResponseData.PartitionData fetched =
           only(call(client, LATEST, fetch(topic, 0, 0).setMaxWaitMs(300)));
 
-      assertThat(valuesOf(answer)).isEmpty();
-      assertThat(answer.highWatermark()).isZero();
+      assertThat(valuesOf(fetched)).isEmpty();
+      assertThat(fetched.highWatermark()).isZero();
       assertThat(System.nanoTime() - before).isGreaterThan(280_000_000L);
     }
   }

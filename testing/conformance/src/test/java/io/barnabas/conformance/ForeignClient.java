@@ -22,7 +22,7 @@ enum ForeignClient {
   KAFKAJS("Node.js, and run 'npm install' in testing/conformance/src/test/javascript"),
   BROWSER("Debian's chromium and chromium-driver"),
 
-  /** Kafka's Java clients before 3.9.1 log in only with a JDK of their time. */
+  /** Kafka's Java clients before 3.9.1 authenticate only with a JDK of their time. */
   OLD_JAVA("Debian's openjdk-17-jdk-headless");
 
   /** Debian's packages are for the system's own Python. */
@@ -38,7 +38,7 @@ enum ForeignClient {
   }
 
   /**
-   * The program java of a JDK that has the old interfaces for logins, as Debian knows it; a name
+   * The program java of a JDK that has the old interfaces for JAAS, as Debian knows it; a name
    * that no program has if there is none.
    */
   static String oldJava() {

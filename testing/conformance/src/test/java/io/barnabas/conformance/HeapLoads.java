@@ -40,7 +40,7 @@ record HeapLoads(SmallNode small) {
 
   private static final int KEYS_PER_BATCH = 10_000;
 
-  /** Creates topics and configs, while there is room for them. */
+  /** Creates topics and configs, while the node has capacity. */
   void prepare() throws Exception {
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", small.node.bootstrapServers()))) {
       NewTopic compacted =

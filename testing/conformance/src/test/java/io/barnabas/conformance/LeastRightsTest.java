@@ -98,7 +98,7 @@ class LeastRightsTest {
             TARGET.resolve("word-count-secured.log"))) {
       read(node, "counts", 2, counting);
     }
-    hadJustEnoughRights(node, COUNTER, "words");
+    hadJustEnoughAcls(node, COUNTER, "words");
   }
 
   @Test
@@ -128,7 +128,7 @@ class LeastRightsTest {
           });
     }
     assertThat(Files.readAllLines(to)).isEqualTo(lines);
-    hadJustEnoughRights(node, CONNECTOR, "lines");
+    hadJustEnoughAcls(node, CONNECTOR, "lines");
   }
 
   @Test
@@ -160,8 +160,8 @@ class LeastRightsTest {
         changesOfTheTopicAreCopied(atSource, atTarget, mirror);
       }
       assertThat(atTarget.listTopics().names().get()).doesNotContain("old." + FOREIGN);
-      hadJustEnoughRights(node, MIRROR, ORDERS.topic());
-      hadJustEnoughRights(target, MIRROR, COPY.topic());
+      hadJustEnoughAcls(node, MIRROR, ORDERS.topic());
+      hadJustEnoughAcls(target, MIRROR, COPY.topic());
     }
   }
 
@@ -222,7 +222,7 @@ class LeastRightsTest {
    *
    * @param topic a topic with which the program has worked
    */
-  private static void hadJustEnoughRights(SecuredNode at, String user, String topic)
+  private static void hadJustEnoughAcls(SecuredNode at, String user, String topic)
       throws IOException {
     assertThat(at.refusals(user)).isEmpty();
     try (Admin admin = Admin.create(at.login(user));

@@ -19,12 +19,12 @@ import org.apache.kafka.common.security.oauthbearer.OAuthBearerToken;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerTokenCallback;
 
 /**
- * Logs in with Kafka's Java client. Runs in the tests' own process with the newest release, and
+ * Authenticates with Kafka's Java client. Runs in the tests' own process with the newest release, and
  * from its source with old releases and the JDK that these need. So it uses nothing else of the
  * project, and only what Java 17 has.
  */
 final class LoggingIn {
-  /** TLS stands for a login by certificate. */
+  /** TLS stands for authentication by certificate. */
   static final List<String> MECHANISMS =
       List.of("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER", "TLS");
 

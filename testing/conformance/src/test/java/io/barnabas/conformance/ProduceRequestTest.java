@@ -63,17 +63,17 @@ class ProduceRequestTest {
   }
 
   @Test
-  void acksZeroIsNotAnswered() throws Exception {
+  void acksZeroGetsNoResponse() throws Exception {
     Topic topic = subject.newTopic(1, Map.of());
     try (RawClient client = subject.connect()) {
       client.send(ApiKeys.PRODUCE, LATEST, produce(topic, 0, 0, batch("silent")));
-      // The next answer on the connection is the second request's.
+      // The next response on the connection is the second request's.
       assertThat(send(client, LATEST, topic, 0, 1, batch("loud")).baseOffset()).isEqualTo(1);
     }
   }
 
   @Test
-  void pipelinedRequestsAreAnsweredInOrder() throws Exception {
+  void pipelinedRequestsGetResponsesInOrder() throws Exception {
     Topic topic = subject.newTopic(1, Map.of());
     try (RawClient client = subject.connect()) {
       List<Integer> sent = new ArrayList<>();
@@ -151,7 +151,7 @@ class ProduceRequestTest {
   }
 
   @Test
-  void aRepeatedBatchIsAnsweredWithTheTimeOfTheFirst() throws Exception {
+  void aRepeatedBatchGetsTheTimeOfTheFirst() throws Exception {
     Topic topic = subject.newTopic(1, Map.of("message.timestamp.type", "LogAppendTime"));
     try (RawClient client = subject.connect()) {
       long id = newProducer(client, 5).producerId();

@@ -151,7 +151,7 @@ final class RawProducer implements AutoCloseable {
     assertThat(Errors.forCode(Requests.only(response).errorCode())).isEqualTo(Errors.NONE);
   }
 
-  /** EndTxn. The producer goes on with the epoch of the answer, if that has one. */
+  /** EndTxn. The producer goes on with the epoch of the response, if that has one. */
   Errors end(int version, int producerEpoch, boolean commits) throws IOException {
     EndTxnRequestData request =
         new EndTxnRequestData()
@@ -180,7 +180,7 @@ final class RawProducer implements AutoCloseable {
   @Override
   public void close() throws IOException {
     try (RawClient _ = client) {
-      // The answer may be that the abort is under way.
+      // The response may be that the abort is under way.
       InitProducerIdResponseData _ = call(4, initRequest(), InitProducerIdResponseData.class);
     }
   }

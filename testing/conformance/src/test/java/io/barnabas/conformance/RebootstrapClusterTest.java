@@ -166,13 +166,13 @@ class RebootstrapClusterTest {
   }
 
   @Test
-  void aNodeThatWasStartedAloneGetsCompanyLater() throws Exception {
+  void aStandaloneNodeGetsCompanyLater() throws Exception {
     List<String> records = new ArrayList<>(values("alone", 1_000));
     String clusterId;
-    try (BrokerProcess alone =
+    try (BrokerProcess standalone =
         BrokerProcess.barnabas(launcher(), directory.resolve("node-1"), Map.of())) {
-      produce(alone.bootstrapServers(), records);
-      clusterId = clusterId(alone.bootstrapServers());
+      produce(standalone.bootstrapServers(), records);
+      clusterId = clusterId(standalone.bootstrapServers());
     }
     try (ClusterProcess cluster = ClusterProcess.barnabas(launcher(), directory, 3, Map.of())) {
       String servers = cluster.bootstrapServers();
@@ -210,7 +210,7 @@ class RebootstrapClusterTest {
       cluster.node(1).stop();
       copy(data, copy);
       cluster.node(1).restart();
-      // The copy says that node 2 is in sync, and it is preferred.
+      // The copy says that node 2 is in the ISR, and it is preferred.
       cluster.node(2).stop();
       produce(servers, values("after", 100));
       records.addAll(values("after", 100));

@@ -19,12 +19,12 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.Records;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/** Request bodies in one line, and what tests look at in the answers. */
+/** Request bodies in one line, and what tests look at in the responses. */
 final class Requests {
 
   private static final int WAIT_MS = 5_000;
 
-  /** An answer comes as soon as the records are safe, which a busy machine may take long for. */
+  /** A response comes as soon as the records are safe, which a busy machine may take long for. */
   private static final int PRODUCE_LIMIT_MS = 120_000;
 
   private static final int MAX_BYTES = 1_000_000;

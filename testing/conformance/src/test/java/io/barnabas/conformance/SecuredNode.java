@@ -24,7 +24,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** One node of Barnabas that enforces access rules. Its users log in with PLAIN. */
+/** One node of Barnabas that enforces ACLs. Its users authenticate with PLAIN. */
 final class SecuredNode implements AutoCloseable {
   static final String SUPER_USER = "alice";
 
@@ -46,7 +46,7 @@ final class SecuredNode implements AutoCloseable {
   /**
    * Starts a node.
    *
-   * @param users they have no rights at first
+   * @param users they have no ACLs at first
    * @param more further settings, which go before the usual ones
    */
   static SecuredNode start(List<String> users, Map<String, String> more)
@@ -83,7 +83,7 @@ final class SecuredNode implements AutoCloseable {
     return process.output();
   }
 
-  /** The settings with which a client finds this node and logs in as a user. */
+  /** The settings with which a client finds this node and authenticates as a user. */
   Map<String, Object> login(String user) {
     return Map.of(
         "bootstrap.servers",

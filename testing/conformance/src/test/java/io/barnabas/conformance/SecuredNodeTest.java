@@ -29,15 +29,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Clients of all kinds log in with each mechanism that they have: with the right password, token or
+ * Clients of all kinds authenticate with each mechanism that they have: with the right password, token or
  * certificate, and with a wrong one. A client is in if it sees a topic that only its user may see.
- * Kafka's tools take their login from a file.
+ * Kafka's tools take their credentials from a file.
  */
 class SecuredNodeTest {
   private static final String USER = SecuredNode.SUPER_USER;
   private static final List<String> MECHANISMS = LoggingIn.MECHANISMS;
 
-  /** A user without rights. */
+  /** A user without ACLs. */
   private static final String GUEST = "guest";
 
   private static final int LIMIT_SECONDS = 300;
@@ -95,7 +95,7 @@ class SecuredNodeTest {
     tlsNode.close();
   }
 
-  /** The arguments of each program that logs in. */
+  /** The arguments of each program that authenticates. */
   private static List<String> arguments() {
     return List.of(
         node.bootstrapServers(),
@@ -140,7 +140,7 @@ class SecuredNodeTest {
     }
   }
 
-  /** Before release 3.9.1 they cannot log in with the newest JDK, also at Apache Kafka. */
+  /** Before release 3.9.1 they cannot authenticate with the newest JDK, also at Apache Kafka. */
   @ParameterizedTest
   @ValueSource(strings = {"2.8", "3.9"})
   void javaOfOldReleases(String release) throws Exception {
@@ -224,7 +224,7 @@ class SecuredNodeTest {
   }
 
   @Test
-  void toolsTakeTheirLoginFromAFile() throws Exception {
+  void toolsTakeTheirCredentialsFromAFile() throws Exception {
     String topics = "org.apache.kafka.tools.TopicCommand";
     assertThat(tool(topics, USER, "--create", "--topic", "orders").exitCode()).isZero();
     assertThat(tool(topics, USER, "--list").output()).contains("orders");

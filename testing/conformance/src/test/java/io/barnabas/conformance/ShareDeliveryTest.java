@@ -188,7 +188,7 @@ class ShareDeliveryTest {
       if (subject.isBarnabas()) {
         RawShareMember member = queue.member();
         queue.append(100);
-        // These are answered long before their time is up.
+        // These get responses long before their time is up.
         for (int i = 0; i < 100; i++) {
           member.beginFetch(1);
           assertThat(acquired(member.endFetch())).hasSize(1);

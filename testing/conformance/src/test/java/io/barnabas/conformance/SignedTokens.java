@@ -13,7 +13,7 @@ import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.keys.EllipticCurves;
 import org.jose4j.lang.JoseException;
 
-/** Issues tokens for logins with OAUTHBEARER, with a key of its own. */
+/** Issues tokens for OAUTHBEARER, with a key of its own. */
 final class SignedTokens {
   private static final String ISSUER = "me";
   private static final String AUDIENCE = "log";

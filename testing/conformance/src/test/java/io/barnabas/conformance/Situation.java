@@ -64,7 +64,7 @@ record Situation(ClusterProcess cluster, Admin admin, Path transcript, List<Stri
     return cluster.clients();
   }
 
-  /** Creates a topic with a replica on each node, and waits until they are in sync. */
+  /** Creates a topic with a replica on each node, and waits until they are in the ISR. */
   String topic(String name, int partitions, Map<String, String> configs) throws Exception {
     return topic(new NewTopic(name, partitions, (short) cluster.size()).configs(configs));
   }

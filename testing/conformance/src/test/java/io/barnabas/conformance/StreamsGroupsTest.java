@@ -136,7 +136,7 @@ class StreamsGroupsTest {
     return Errors.forCode(send(request, 1).errorCode());
   }
 
-  /** Sends a request, and then plain heartbeats until an answer is as expected. */
+  /** Sends a request, and then plain heartbeats until a response is as expected. */
   private StreamsGroupHeartbeatResponseData until(
       StreamsGroupHeartbeatRequestData first,
       int version,

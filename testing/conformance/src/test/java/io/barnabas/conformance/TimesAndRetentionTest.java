@@ -148,7 +148,7 @@ class TimesAndRetentionTest {
         .getFirst();
   }
 
-  /** What is answered for all of these times, and those that have a meaning of their own. */
+  /** The responses for all of these times, and those that have a meaning of their own. */
   private static Map<String, ListOffsetsPartitionResponse> offsets(
       BrokerProcess broker, String topic, Iterable<Long> times) throws Exception {
     return at(

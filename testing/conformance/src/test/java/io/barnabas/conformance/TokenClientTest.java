@@ -21,7 +21,7 @@ import org.jose4j.keys.EllipticCurves;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Kafka's Java client logs in at a node with a token. */
+/** Kafka's Java client authenticates to a node with a token. */
 class TokenClientTest {
   private static final String MODULE =
       "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required;";
@@ -57,7 +57,7 @@ class TokenClientTest {
   }
 
   @Test
-  void itLogsInWithATokenFromAFile() throws Exception {
+  void itAuthenticatesWithATokenFromAFile() throws Exception {
     EllipticCurveJsonWebKey key = EcJwkGenerator.generateJwk(EllipticCurves.P256);
     key.setKeyId("k");
     Files.writeString(directory.resolve("keys"), new JsonWebKeySet(key).toJson());

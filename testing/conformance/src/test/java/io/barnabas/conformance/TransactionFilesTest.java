@@ -33,7 +33,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 
 /**
- * Apache Kafka writes transactions; then Barnabas serves the same files, and must answer those who
+ * Apache Kafka writes transactions; then Barnabas serves the same files, and must respond to those who
  * want committed records only as Kafka did, and write the same transaction indexes. It also serves
  * a folder that Kafka has compacted.
  */
@@ -45,7 +45,7 @@ class TransactionFilesTest {
   private static final int STEPS = 700;
   private static final int VALUE_BYTES = 4_000;
 
-  /** What a fetch is answered, and how many bytes of records came with it. */
+  /** The response to a fetch, and how many bytes of records came with it. */
   private record Response(long highWatermark, long stable, int bytes, List<String> aborted) {}
 
   /** What a broker tells of the partition. */
@@ -200,7 +200,7 @@ class TransactionFilesTest {
   }
 
   /**
-   * An answer of Barnabas has whole batches only, where Kafka begins one that does not fit, and may
+   * A response of Barnabas has whole batches only, where Kafka begins one that does not fit, and may
    * go on in the next segment. Of the transactions it may name some more behind its records.
    */
   private static void check(View view, View expected) {

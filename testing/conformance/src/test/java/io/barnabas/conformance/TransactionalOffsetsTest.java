@@ -76,7 +76,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Groups commit offsets in transactions of Apache Kafka, which compacts them. Then Barnabas's
- * coordinator gets the same batches. It answers what Kafka answered, and ends the transaction that
+ * coordinator gets the same batches. It responds as Kafka did, and ends the transaction that
  * is still open.
  */
 class TransactionalOffsetsTest {
@@ -91,7 +91,7 @@ class TransactionalOffsetsTest {
   /** So that segments are full soon. */
   private static final String METADATA = "m".repeat(3_000);
 
-  /** In the text of an answer. */
+  /** In the text of a response. */
   private static final Pattern ERROR = Pattern.compile("errorCode=(?!0\\b)");
 
   private record Producer(String name, long id, short epoch) {}

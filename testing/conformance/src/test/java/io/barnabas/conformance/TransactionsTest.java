@@ -90,7 +90,7 @@ class TransactionsTest {
     return List.of(List.of(values), List.of(values), List.of(values));
   }
 
-  /** Markers are written after the producer has its answer. */
+  /** Markers are written after the producer has its response. */
   private void awaitCommitted(String topic, String... values) throws Exception {
     Await.until(
         "committed records", LONG_MS, () -> read(topic, "read_committed").equals(each(values)));

@@ -290,7 +290,7 @@ public final class BrokerProcess implements Closeable {
     return saysReady();
   }
 
-  /** Freezes the process with SIGSTOP: its connections stay open, and nothing answers. */
+  /** Freezes the process with SIGSTOP: its connections stay open, and nothing responds. */
   public void pause() throws IOException, InterruptedException {
     signal("-STOP");
     // On a busy machine its threads go on until one of them has taken the signal.

@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
 
-/** The requests of a login, on a raw connection. */
+/** The requests of an authentication, on a raw connection. */
 public final class RawLogin {
   public static final short HANDSHAKE_VERSION = 1;
   public static final short AUTHENTICATE_VERSION = 2;
@@ -30,14 +30,14 @@ public final class RawLogin {
 
   private RawLogin() {}
 
-  /** Logs in with PLAIN. */
+  /** Authenticates with PLAIN. */
   public static void plain(RawClient client, String user) throws IOException {
     handshake(client, ClientAccess.PLAIN);
     var _ = taken(client, bytes("\0" + user + "\0" + ClientAccess.passwordOf(user)));
   }
 
   /**
-   * Logs in with SCRAM-SHA-512, as Kafka's Java client does.
+   * Authenticates with SCRAM-SHA-512, as Kafka's Java client does.
    *
    * @return whether the node accepts the password
    * @throws IOException if the node neither accepts nor refuses it
@@ -73,7 +73,7 @@ public final class RawLogin {
     }
   }
 
-  /** Begins a login with SCRAM; returns the nonce that the client has to repeat. */
+  /** Begins a SCRAM authentication; returns the nonce that the client has to repeat. */
   public static String beginScram(RawClient client, String user) throws IOException {
     handshake(client, ClientAccess.SCRAM);
     byte[] response = taken(client, bytes("n,,n=" + user + ",r=nonce"));

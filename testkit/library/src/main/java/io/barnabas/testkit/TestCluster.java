@@ -163,7 +163,7 @@ public final class TestCluster implements AutoCloseable {
         Integer.parseInt(callAll("transaction-coordinator", transactionalId, ids(reachable()))));
   }
 
-  /** Makes one of a partition's replicas its leader, once that replica is in sync. */
+  /** Makes one of a partition's replicas its leader, once that replica is in the ISR. */
   public void moveLeader(String topic, int partition, TestNode target) {
     callAny("move-leader", topic, partition, target.id());
     callAll("leader", topic, partition, target.id());

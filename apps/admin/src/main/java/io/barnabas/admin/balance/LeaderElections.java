@@ -110,7 +110,7 @@ public final class LeaderElections {
           .findFirst()
           .map(partition -> withNode(id, partition, nodes));
     } catch (ApiException e) {
-      // The topic is deleted, this user may not describe it, or the cluster answers no more.
+      // The topic is deleted, this user may not describe it, or the cluster no longer responds.
       return Optional.empty();
     }
   }

@@ -8,7 +8,7 @@ import java.util.function.Function;
 
 /** A topic with its new replication factor. */
 public record ReplicationChange(String topic, int replicas, int changedPartitions) {
-  /** Adds or removes replicas, and waits until the new ones are in sync. */
+  /** Adds or removes replicas, and waits until the new ones are in the ISR. */
   public static ReplicationChange run(MoveExecutor executor, String name, int count) {
     BalanceInput input = executor.input();
     if (input.partitions().stream().noneMatch(each -> each.id().topic().equals(name))) {

@@ -164,7 +164,7 @@ public final class NodeClient implements Closeable {
   /**
    * Asks one node.
    *
-   * @param limitMs how long the node may take to connect and to answer
+   * @param limitMs how long the node may take to connect and to respond
    * @throws SocketTimeoutException if the node does not respond in time
    * @throws IOException if the connection fails
    * @throws RuntimeException if the node does not serve the request, or does not trust this client
@@ -172,14 +172,14 @@ public final class NodeClient implements Closeable {
   public AbstractResponse ask(Node node, AbstractRequest.Builder<?> request, int limitMs)
       throws IOException {
     long beganMs = waitedMs();
-    AbstractResponse answer = askAll(List.of(node), () -> request, limitMs).get(node.id());
-    if (answer == null) {
+    AbstractResponse body = askAll(List.of(node), () -> request, limitMs).get(node.id());
+    if (body == null) {
       String problem = "%s:%s does not respond".formatted(node.host(), node.port());
       throw waitedMs() - beganMs >= limitMs
           ? new SocketTimeoutException(problem)
           : new EOFException(problem);
     }
-    return answer;
+    return body;
   }
 
   /**
@@ -189,7 +189,7 @@ public final class NodeClient implements Closeable {
    */
   public Map<Integer, AbstractResponse> askAll(
       Collection<Node> nodes, Supplier<AbstractRequest.Builder<?>> request, int limitMs) {
-    Map<Integer, AbstractResponse> answers = new HashMap<>();
+    Map<Integer, AbstractResponse> bodies = new HashMap<>();
     Set<Node> unasked = beginToConnect(nodes);
     Set<String> awaited = new HashSet<>();
     long beganMs = waitedMs();
@@ -210,12 +210,12 @@ public final class NodeClient implements Closeable {
           throw response.versionMismatch();
         }
         if (response.hasResponse()) {
-          answers.put(Integer.parseInt(response.destination()), response.responseBody());
+          bodies.put(Integer.parseInt(response.destination()), response.responseBody());
         }
       }
     }
     forget(awaited);
-    return answers;
+    return bodies;
   }
 
   /** Polls once, counts the wait, and notes which of the nodes have sent bytes. */
@@ -246,11 +246,11 @@ public final class NodeClient implements Closeable {
   }
 
   /**
-   * Closes connections with unanswered requests. Responses come in order, so the next request would
+   * Closes connections with pending requests. Responses come in order, so the next request would
    * wait for them.
    */
-  private void forget(Set<String> unanswered) {
-    unanswered.forEach(client::disconnect);
+  private void forget(Set<String> stillWaiting) {
+    stillWaiting.forEach(client::disconnect);
     client.poll(0, Time.SYSTEM.milliseconds());
   }
 

@@ -38,7 +38,7 @@ public enum PortProtocol {
   /** Anything else. */
   FOREIGN("the server there is not a broker");
 
-  /** A running node answers sooner. A starting node may stay silent for long. */
+  /** A running node responds sooner. A starting node may stay silent for long. */
   private static final int RESPONSE_LIMIT_MS = 300;
 
   /** An empty line in ASCII. A web server waits for one before it responds. */
@@ -81,7 +81,7 @@ public enum PortProtocol {
     byte[] head = new byte[HEAD_BYTES];
     int read = 0;
     try {
-      socket.getOutputStream().write(question());
+      socket.getOutputStream().write(request());
       InputStream in = socket.getInputStream();
       int more = in.read(head);
       while (more > 0) {
@@ -101,9 +101,9 @@ public enum PortProtocol {
     return read == 0 ? CLOSED : foreign(head);
   }
 
-  private static byte[] question() {
+  private static byte[] request() {
     byte[] name = "barnabas-cli".getBytes(StandardCharsets.US_ASCII);
-    ByteBuffer question =
+    ByteBuffer request =
         ByteBuffer.allocate(2 * Integer.BYTES + 3 * Short.BYTES + name.length)
             .putInt(Integer.BYTES + 3 * Short.BYTES + name.length)
             .putShort(ApiKeys.API_VERSIONS.id)
@@ -111,7 +111,7 @@ public enum PortProtocol {
             .putInt(CORRELATION_ID)
             .putShort((short) name.length)
             .put(name);
-    return question.array();
+    return request.array();
   }
 
   /** Brokers serve Metadata, controllers do not. */

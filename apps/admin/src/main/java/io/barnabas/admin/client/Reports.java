@@ -134,9 +134,9 @@ public final class Reports implements AutoCloseable {
   public <R> Responses<R> askAny(Query<R> query) {
     List<Responses<R>> tried = new ArrayList<>();
     for (Node node : likeliestFirst(brokers())) {
-      Responses<R> answer = askOne(node.id(), query);
-      tried.add(answer);
-      if (answer.missing().stream().allMatch(each -> each.reason() == Reason.REFUSED)) {
+      Responses<R> attempt = askOne(node.id(), query);
+      tried.add(attempt);
+      if (attempt.missing().stream().allMatch(each -> each.reason() == Reason.REFUSED)) {
         break;
       }
     }

@@ -52,7 +52,7 @@ public final class NodeProbe implements Closeable {
   private static final int ID = Integer.MAX_VALUE;
 
   /**
-   * The limit for requests that a running node answers from its memory. The deadline does not cut
+   * The limit for requests that a running node serves from its memory. The deadline does not cut
    * these short: the command has nothing to show without them.
    */
   private static final int RESPONSE_LIMIT_MS = 5_000;
@@ -101,7 +101,7 @@ public final class NodeProbe implements Closeable {
     return config.getProperty(SECURITY_PROTOCOL_CONFIG, "").startsWith("SASL");
   }
 
-  /** A starting node answers DescribeQuorum, but does not say which versions it serves. */
+  /** A starting node serves DescribeQuorum, but does not say which versions it serves. */
   private Optional<QuorumView> quorumOfStarting() {
     try (NodeClient blunt = new NodeClient(config, false)) {
       return quorum(blunt);
@@ -278,7 +278,7 @@ public final class NodeProbe implements Closeable {
     client
         .askAll(
             connected, () -> new DescribeLogDirsRequest.Builder(everything), deadline.beginWait())
-        .forEach((id, answer) -> disks.put(id, BrokerDisks.of((DescribeLogDirsResponse) answer)));
+        .forEach((id, body) -> disks.put(id, BrokerDisks.of((DescribeLogDirsResponse) body)));
     return disks;
   }
 

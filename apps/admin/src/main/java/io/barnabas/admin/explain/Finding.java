@@ -7,7 +7,7 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
- * One answer of an explanation. All texts are whole sentences, and are never markup.
+ * One result of an explanation. All texts are whole sentences, and are never markup.
  *
  * @param cause the name of a {@link Cause}
  * @param what the state now

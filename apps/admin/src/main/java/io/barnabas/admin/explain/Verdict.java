@@ -6,6 +6,6 @@ public enum Verdict {
   WELL,
   /** A finding is an error or a warning. */
   NOT_WELL,
-  /** No problem was found, but facts are missing that could show one. */
+  /** No problem was found, but information is missing that could show one. */
   CANNOT_TELL
 }

@@ -32,7 +32,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param samples the last hour of the lag in offsets, oldest first
  * @param transactions those that hold up partitions with unread records
  * @param rebalances the recent ones, newest first
- * @param missing the nodes that gave no report. Only Kafka's own facts are known of them
+ * @param missing the nodes that gave no report. Of them, only Kafka's own data is known
  * @param queue of a share group. Its start offsets count as committed, its lag is its unfinished
  *     records, and its partitions have no owner
  */
@@ -111,17 +111,17 @@ public record GroupView(
 
   /** The committed offsets of a group; empty if there is no such group. */
   static Map<TopicPartition, Long> committed(Admin admin, String group) {
-    return offsets(answers(admin, group));
+    return offsets(committedOffsets(admin, group));
   }
 
-  static Map<TopicPartition, OffsetAndMetadata> answers(Admin admin, String group) {
+  static Map<TopicPartition, OffsetAndMetadata> committedOffsets(Admin admin, String group) {
     return GroupErrors.await(
         group, admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata());
   }
 
-  static Map<TopicPartition, Long> offsets(Map<TopicPartition, OffsetAndMetadata> responses) {
-    return responses.entrySet().stream()
-        .filter(response -> response.getValue() != null)
-        .collect(Collectors.toMap(Map.Entry::getKey, response -> response.getValue().offset()));
+  static Map<TopicPartition, Long> offsets(Map<TopicPartition, OffsetAndMetadata> fetched) {
+    return fetched.entrySet().stream()
+        .filter(entry -> entry.getValue() != null)
+        .collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue().offset()));
   }
 }

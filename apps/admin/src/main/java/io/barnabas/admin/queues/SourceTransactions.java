@@ -34,7 +34,7 @@ final class SourceTransactions {
   /**
    * Reads the record at both isolation levels.
    *
-   * @throws AdminException if an open transaction hides the answer for now
+   * @throws AdminException if an open transaction hides the result for now
    */
   Verdict of(TopicPartition id, long offset) {
     if (unreadable.contains(id.topic())) {

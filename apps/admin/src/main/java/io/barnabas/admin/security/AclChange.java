@@ -54,7 +54,7 @@ public record AclChange(List<AclBinding> created, List<AclBinding> deleted) {
   /**
    * Creates first, so that a replaced ACL leaves no gap.
    *
-   * @param force whether the caller may lose the right to manage ACLs
+   * @param force whether the caller may lose permission to manage ACLs
    */
   public AclEffect apply(Admin admin, Subject caller, boolean force) {
     AclEffect effect = effect(admin, caller, List.of());

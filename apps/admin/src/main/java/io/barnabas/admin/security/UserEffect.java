@@ -10,8 +10,8 @@ import org.apache.kafka.common.resource.ResourcePatternFilter;
 /**
  * What depends on a user's password.
  *
- * @param deletionRisk why deleting the user needs force
- * @param passwordRisk why a new password needs force
+ * @param deletionRisk why deleting the user needs {@code force}
+ * @param passwordRisk why a new password needs {@code force}
  * @param clients the first of the connected clients with this principal
  * @param acls the ACLs that name the user, which outlast it
  */

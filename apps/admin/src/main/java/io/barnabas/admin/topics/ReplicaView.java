@@ -25,7 +25,7 @@ public record ReplicaView(
     /** The replica has all records that were acknowledged with acks=all. */
     IN_SYNC("in sync"),
     /**
-     * The replica is not in sync, but may lead, because it has all acknowledged records (KIP-966).
+     * The replica is not in the ISR, but may lead, because it has all acknowledged records (KIP-966).
      */
     ELIGIBLE("eligible"),
     /** The replica may lack records. */

@@ -51,11 +51,11 @@ public record HeldUpPartition(
 
   private static List<HeldUpPartition> withProducers(
       Admin admin, SortedMap<TopicPartition, Long> held) {
-    DescribeProducersResult responses = admin.describeProducers(held.keySet());
+    DescribeProducersResult described = admin.describeProducers(held.keySet());
     return held.entrySet().stream()
         .flatMap(
             each ->
-                producer(responses, each.getKey())
+                producer(described, each.getKey())
                     .map(first -> new HeldUpPartition(each.getKey(), each.getValue(), first))
                     .stream())
         .toList();
@@ -66,9 +66,9 @@ public record HeldUpPartition(
    * meanwhile, or the partition's leader does not respond.
    */
   private static Optional<ProducerState> producer(
-      DescribeProducersResult responses, TopicPartition id) {
+      DescribeProducersResult described, TopicPartition id) {
     try {
-      return Blocking.await(responses.partitionResult(id)).activeProducers().stream()
+      return Blocking.await(described.partitionResult(id)).activeProducers().stream()
           .filter(producer -> producer.currentTransactionStartOffset().isPresent())
           .min(
               Comparator.comparingLong(
@@ -84,12 +84,12 @@ public record HeldUpPartition(
    * open both before and after the coordinators were asked.
    */
   static List<HeldUpPartition> stillHeld(Admin admin, List<HeldUpPartition> before) {
-    DescribeProducersResult responses =
+    DescribeProducersResult described =
         admin.describeProducers(before.stream().map(HeldUpPartition::id).toList());
     return before.stream()
         .filter(
             each ->
-                producer(responses, each.id())
+                producer(described, each.id())
                     .map(ProducerState::currentTransactionStartOffset)
                     .filter(each.producer().currentTransactionStartOffset()::equals)
                     .isPresent())

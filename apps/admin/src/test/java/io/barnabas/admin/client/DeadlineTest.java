@@ -45,7 +45,7 @@ class DeadlineTest {
   }
 
   @Test
-  void slowAnswersMakeLaterWaitsLonger() {
+  void slowResponsesMakeLaterWaitsLonger() {
     Deadline deadline = beginAt(QUICK_START_MS);
     uptimeMs = 3_000;
     assertThat(deadline.beginWait()).isEqualTo(3_000 - QUICK_START_MS);
@@ -60,7 +60,7 @@ class DeadlineTest {
   }
 
   @Test
-  void aPauseMustLeaveTimeForTheNextQuestion() {
+  void aPauseMustLeaveTimeForTheNextRequest() {
     Deadline deadline = beginAt(QUICK_START_MS);
     uptimeMs = Deadline.LIMIT_MS - Deadline.SHORTEST_WAIT_MS - 100;
     assertThat(deadline.allowsPause(100)).isTrue();

@@ -294,7 +294,7 @@ class ClusterAdviceTest {
   }
 
   @Test
-  void topicsOfANodeThatWasAloneAreNamedOnceItHasCompany() {
+  void topicsOfAStandaloneNodeAreNamedOnceItHasCompany() {
     QuorumView quorum = quorum(State.LED);
     Member first = member(1, Member.State.OK);
     Member second = member(2, Member.State.OK);

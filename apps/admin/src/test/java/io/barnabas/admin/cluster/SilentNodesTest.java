@@ -54,16 +54,16 @@ class SilentNodesTest {
           CompletableFuture.supplyAsync(() -> client.connect(nodes, 1_000));
       try (Socket toSlow = slow.accept().socket();
           Socket toFrozen = frozen.accept().socket()) {
-        toSlow.getOutputStream().write(0); // The first byte of the answer's length.
+        toSlow.getOutputStream().write(0); // The first byte of the response's length.
         toFrozen.getInputStream().readAllBytes(); // Returns when the client gives this node up.
-        byte[] response = answerToApiVersions(toSlow);
+        byte[] response = apiVersionsResponse(toSlow);
         toSlow.getOutputStream().write(response, 1, response.length - 1);
         assertThat(connected.join()).containsExactly(nodes.getFirst());
       }
     }
   }
 
-  private static byte[] answerToApiVersions(Socket client) throws IOException {
+  private static byte[] apiVersionsResponse(Socket client) throws IOException {
     DataInputStream in = new DataInputStream(client.getInputStream());
     RequestHeader request = RequestHeader.parse(ByteBuffer.wrap(in.readNBytes(in.readInt())));
     ByteBuffer response =

@@ -110,7 +110,7 @@ class StopCheckTest {
   }
 
   @Test
-  void aNodeAloneIsNeeded() {
+  void aStandaloneNodeIsNeeded() {
     ClusterView view = view(nodes(2), nodes(2), member(STOPPED, Member.State.OK));
     assertThat(StopCheck.obstacles(view, STOPPED, Map.of()))
         .containsExactly(

@@ -71,15 +71,15 @@ record Addresses(List<String> all) {
    */
   Found awaitBroker(boolean speaksTls) {
     List<InetSocketAddress> targets = all.stream().map(Addresses::address).toList();
-    BlockingQueue<Found> responses = new LinkedBlockingQueue<>();
+    BlockingQueue<Found> results = new LinkedBlockingQueue<>();
     for (int i = 0; i < targets.size(); i++) {
       int index = i;
-      Thread.ofVirtual().start(() -> responses.add(look(index, targets.get(index), speaksTls)));
+      Thread.ofVirtual().start(() -> results.add(look(index, targets.get(index), speaksTls)));
     }
     Map<Integer, String> problems = new TreeMap<>();
     boolean isSomethingThere = false;
     while (problems.size() < targets.size()) {
-      Found found = take(responses);
+      Found found = take(results);
       if (found.problem().isEmpty()) {
         return found;
       }
@@ -109,9 +109,9 @@ record Addresses(List<String> all) {
     }
   }
 
-  private static Found take(BlockingQueue<Found> responses) {
+  private static Found take(BlockingQueue<Found> results) {
     try {
-      return responses.take();
+      return results.take();
     } catch (InterruptedException e) {
       throw new IllegalStateException("the program never interrupts a thread", e);
     }

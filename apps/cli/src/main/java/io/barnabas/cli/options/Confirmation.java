@@ -45,9 +45,9 @@ public final class Confirmation {
     }
     losses.forEach(out::line);
     out.flush();
-    String response = terminal().orElseThrow().readLine("This cannot be undone. Continue? [y/N] ");
-    if (response == null
-        || !Set.of("y", "yes").contains(response.strip().toLowerCase(Locale.ROOT))) {
+    String answer = terminal().orElseThrow().readLine("This cannot be undone. Continue? [y/N] ");
+    if (answer == null
+        || !Set.of("y", "yes").contains(answer.strip().toLowerCase(Locale.ROOT))) {
       throw new AdminException("Nothing was changed.");
     }
   }

@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What answers at a port, with servers that answer as others do. */
+/** What responds at a port, with servers that respond as others do. */
 class AddressesTest {
-  /** Of the connection's answer: the size, the id that was sent, no error, and one API. */
+  /** Of the connection's response: the size, the id that was sent, no error, and one API. */
   private static final String VERSIONS = "00000010 0d0a0d0a 0000 00000001 ";
 
   @ParameterizedTest
@@ -30,7 +30,7 @@ class AddressesTest {
     "FOREIGN, ffffffff 0d0a0d0a 0000",
     "CLOSED, ''"
   })
-  void whatAnswersIsKnownByItsFirstBytes(PortProtocol port, String bytes) throws Exception {
+  void whatRespondsIsKnownByItsFirstBytes(PortProtocol port, String bytes) throws Exception {
     assertThat(at(HexFormat.of().parseHex(bytes.replace(" ", "")))).isEqualTo(port);
   }
 
@@ -78,7 +78,7 @@ class AddressesTest {
 
   private static void respond(ServerSocket server, byte[] response) {
     try (Socket client = server.accept()) {
-      // All of it, or the system would end the connection before the answer is read.
+      // All of it, or the system would end the connection before the response is read.
       int size = client.getInputStream().readNBytes(4)[3];
       client.getInputStream().readNBytes(size);
       client.getOutputStream().write(response);

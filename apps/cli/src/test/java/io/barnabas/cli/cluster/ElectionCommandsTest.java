@@ -77,7 +77,7 @@ class ElectionCommandsTest {
           new TopicPartition("orders", number),
           Optional.of(Errors.PREFERRED_LEADER_NOT_AVAILABLE.exception()));
     }
-    InvocationHandler responses =
+    InvocationHandler handler =
         (_, method, _) -> {
           Class<?> type = method.getReturnType();
           return switch (method.getName()) {
@@ -90,7 +90,7 @@ class ElectionCommandsTest {
         };
     return (Admin)
         Proxy.newProxyInstance(
-            Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, responses);
+            Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, handler);
   }
 
   /** The results of Kafka's admin client have no public constructors. */

@@ -38,7 +38,7 @@ record SaslAuthenticator(Clock clock, NodeParts node, List<String> listeners, Ra
     implements Cluster.Authenticator {
   private static final Logger LOG = LoggerFactory.getLogger(SaslAuthenticator.class);
 
-  /** The lifetime of a login with an expired token. */
+  /** The lifetime of a session with an expired token. */
   private static final long ONE_REQUEST_MS = 1;
 
   /** SCRAM comes first, because it never sends the password. */

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Serves each connection on a virtual thread. The JDK's own server would be less code. But at its
  * limit it refuses new connections, such as a health check's, and its limits are properties of the
- * whole JVM. It also opens its sockets itself, so no simulation could show that a node answers
+ * whole JVM. It also opens its sockets itself, so no simulation could show that a node responds
  * without a quorum or with a hung disk. Thread-safe.
  */
 public final class HttpServer implements AutoCloseable {

@@ -17,7 +17,7 @@ import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server's connections. There is always room for a new one: it replaces the least recently used
+ * The server's connections. A new one is always accepted: it replaces the least recently used
  * connection of the address that has the most. So neither idle nor slow clients keep a health check
  * out. Thread-safe.
  */

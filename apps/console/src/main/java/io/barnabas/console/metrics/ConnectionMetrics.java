@@ -101,8 +101,8 @@ final class ConnectionMetrics {
     Map<Library, Integer> counts = new LinkedHashMap<>();
     for (Client client : oldestFirst) {
       Library own = new Library(client.listenerName(), client.software());
-      boolean hasRoom = counts.size() < MAX_LIBRARIES || counts.containsKey(own);
-      counts.merge(hasRoom ? own : new Library(client.listenerName(), OTHER), 1, Integer::sum);
+      boolean fits = counts.size() < MAX_LIBRARIES || counts.containsKey(own);
+      counts.merge(fits ? own : new Library(client.listenerName(), OTHER), 1, Integer::sum);
     }
     return counts;
   }

@@ -40,20 +40,20 @@ final class Labels {
   /** These labels and a topic. The name of a topic has no character that needs an escape. */
   Labels andTopic(String topic) {
     byte[] value = bytesOf(topic);
-    byte[] all = withRoom(TOPIC, value.length);
+    byte[] all = withCapacity(TOPIC, value.length);
     System.arraycopy(value, 0, all, all.length - 2 - value.length, value.length);
     return new Labels(all);
   }
 
   Labels andPartition(int partition) {
     int digits = Digits.count(partition);
-    byte[] all = withRoom(PARTITION, digits);
+    byte[] all = withCapacity(PARTITION, digits);
     var _ = Digits.put(partition, all, all.length - 2 - digits);
     return new Labels(all);
   }
 
   /** These labels and one more. Its value is left open before the last two bytes. */
-  private byte[] withRoom(byte[] name, int valueBytes) {
+  private byte[] withCapacity(byte[] name, int valueBytes) {
     int kept = bytes.length == 0 ? 0 : bytes.length - 1;
     byte[] all = new byte[kept + name.length + valueBytes + MARKS];
     System.arraycopy(bytes, 0, all, 0, kept);

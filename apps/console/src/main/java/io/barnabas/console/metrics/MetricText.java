@@ -55,7 +55,7 @@ final class MetricText {
     byte[] text = labels.bytes();
     int mostBytes = name.length + text.length + MAX_NUMBER_BYTES;
     if (buffer.length - length < mostBytes) {
-      makeRoom(mostBytes);
+      ensureCapacity(mostBytes);
     }
     System.arraycopy(name, 0, buffer, length, name.length);
     int at = length + name.length;
@@ -98,13 +98,13 @@ final class MetricText {
 
   private void put(byte[] bytes) throws IOException {
     if (buffer.length - length < bytes.length) {
-      makeRoom(bytes.length);
+      ensureCapacity(bytes.length);
     }
     System.arraycopy(bytes, 0, buffer, length, bytes.length);
     length += bytes.length;
   }
 
-  private void makeRoom(int bytes) throws IOException {
+  private void ensureCapacity(int bytes) throws IOException {
     flush();
     if (buffer.length < bytes) {
       buffer = new byte[bytes];

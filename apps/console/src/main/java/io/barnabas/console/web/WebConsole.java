@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers the requests for the console's page and its API. Thread-safe. */
+/** Handles the requests for the console's page and its API. Thread-safe. */
 public final class WebConsole implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WebConsole.class);
 
@@ -100,7 +100,7 @@ public final class WebConsole implements AutoCloseable {
     if (head.path().startsWith("/api/")) {
       reply.header("Cache-Control", "no-store");
       try {
-        answerApi(request, reply);
+        respondFromApi(request, reply);
       } catch (IOException | RuntimeException e) {
         fail(head, reply, e);
       }
@@ -111,7 +111,7 @@ public final class WebConsole implements AutoCloseable {
     }
   }
 
-  private void answerApi(Request request, Reply reply) throws IOException {
+  private void respondFromApi(Request request, Reply reply) throws IOException {
     RequestHead head = request.head();
     requireSameSite(head);
     Visit visit = access.visit(request, reply);
@@ -213,7 +213,7 @@ public final class WebConsole implements AutoCloseable {
       return;
     }
     if (error.status() == Code.SIGN_IN_REQUIRED.status()) {
-      // A browser would answer a Basic challenge with a dialog, and then remember the password.
+      // A browser would respond to a Basic challenge with a dialog, and then remember the password.
       boolean isBrowser = head.mentions("user-agent", "mozilla");
       reply.header("WWW-Authenticate", (isBrowser ? "Bearer" : "Basic") + " realm=\"Barnabas\"");
     }

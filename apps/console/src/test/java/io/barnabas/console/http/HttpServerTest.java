@@ -93,7 +93,7 @@ class HttpServerTest {
   }
 
   @Test
-  void whatProgramsAskForIsAnswered() {
+  void whatProgramsAskForIsServed() {
     run(
         world -> {
           assertThat(Page.get(world, ADDRESS, "/a?b=c")).isEqualTo(new Page(200, "It is /a"));
@@ -134,7 +134,7 @@ class HttpServerTest {
   }
 
   @Test
-  void silentConnectionsMakeRoomForRequests() {
+  void silentConnectionsGiveWayToRequests() {
     run(
         world -> {
           List<Connection> silent = new ArrayList<>();
@@ -174,7 +174,7 @@ class HttpServerTest {
 
   /** Each sends requests without end and reads nothing, so the server waits to write. */
   @Test
-  void clientsThatDoNotReadMakeRoomButRunningWorkGoesOn() {
+  void clientsThatDoNotReadGiveWayButRunningWorkGoesOn() {
     run(
         world -> {
           Connection working = connect(world);

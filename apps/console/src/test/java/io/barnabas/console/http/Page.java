@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 
 /**
- * An answer over HTTP.
+ * An HTTP response.
  *
  * @param status such as 200
  * @param body without the marks of its chunks
@@ -50,7 +50,7 @@ public record Page(int status, String body) {
     }
   }
 
-  /** Takes an answer apart. */
+  /** Parses a response. */
   public static Page parse(String response) {
     int end = response.indexOf("\r\n\r\n");
     String head = response.substring(0, end);

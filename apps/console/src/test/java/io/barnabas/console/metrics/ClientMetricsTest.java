@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ClientMetricsTest {
   private static final long LONG_NANOS = 1_000_000_000_000L;
 
-  /** More than the page has room for, if each pushes as much as it may. */
+  /** More than the page can hold, if each pushes as much as it may. */
   private static final int CLIENTS = 5;
 
   private static final int MAX_BYTES = 1 << 20;
@@ -202,8 +202,8 @@ class ClientMetricsTest {
 
   @Test
   void clientsThatPushNoValuesAreBounded() throws IOException {
-    int room = MAX_BYTES / ClientMetrics.CLIENT_BYTES;
-    for (int i = 0; i < room + 2; i++) {
+    int capacity = MAX_BYTES / ClientMetrics.CLIENT_BYTES;
+    for (int i = 0; i < capacity + 2; i++) {
       push(new Uuid(7, i), LONG_NANOS);
     }
     assertThat(samples()).last().asString().endsWith(" 2");

@@ -21,7 +21,7 @@ import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * Appends that are acknowledged, so on disk: a thread waits for each of its own before the next.
- * One thread pays for a force of the file alone; sixteen share them.
+ * One thread pays for an fsync of the file alone; sixteen share them.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.Throughput)

@@ -24,7 +24,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Answers of one partition in the newest version, encoded and handed to a connection. */
+/** Responses of one partition in the newest version, encoded and handed to a connection. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -42,7 +42,7 @@ public class ResponseBenchmark {
   private ApiMessage small;
   private ApiMessage large;
 
-  /** Appends what the answers hold. */
+  /** Appends what the responses hold. */
   @Setup
   public void fill() throws IOException {
     log = BenchLog.open(Long.toString(Long.MAX_VALUE));
@@ -61,13 +61,13 @@ public class ResponseBenchmark {
     log.close();
   }
 
-  /** The answer to a produce request. */
+  /** The response to a produce request. */
   @Benchmark
   public int produce() throws IOException {
     return write(produce, produced);
   }
 
-  /** The answer to a fetch with a batch of 16 KB, which is copied to go out with the rest. */
+  /** The response to a fetch with a batch of 16 KB, which is copied to go out with the rest. */
   @Benchmark
   public int fetch16KB() throws IOException {
     return write(fetch, small);

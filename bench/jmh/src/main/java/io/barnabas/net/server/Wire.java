@@ -26,7 +26,7 @@ final class Wire {
             new RequestCounters(world));
   }
 
-  /** All answers are there when they are written, so that no other thread has to do anything. */
+  /** All responses are there when they are written, so that no other thread has to do anything. */
   private static final class OneThread implements ResponseQueue.Owner {
     @Override
     public void startWriter() {}

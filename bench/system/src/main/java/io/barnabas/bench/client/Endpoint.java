@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * How a client reaches a broker.
  *
- * @param user empty if the client does not log in
+ * @param user empty if the client does not authenticate
  * @param trust the settings of the client's trust store; empty if the client speaks no TLS
  */
 public record Endpoint(
@@ -17,7 +17,7 @@ public record Endpoint(
     trust = Map.copyOf(trust);
   }
 
-  /** Without a login and without TLS. */
+  /** Without authentication and TLS. */
   public static Endpoint plain(InetSocketAddress address) {
     return new Endpoint(address, Optional.empty(), Map.of());
   }

@@ -16,9 +16,9 @@ public final class Latencies {
     this(events, events);
   }
 
-  private Latencies(int mostEvents, int room) {
+  private Latencies(int mostEvents, int capacity) {
     this.mostEvents = mostEvents;
-    nanos = new long[room];
+    nanos = new long[capacity];
   }
 
   /** For one of many clients, which may have far fewer events than so many. */

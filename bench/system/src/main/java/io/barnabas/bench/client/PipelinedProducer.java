@@ -66,7 +66,7 @@ public final class PipelinedProducer {
     }
   }
 
-  /** The broker answered with an error code. */
+  /** The broker responded with an error code. */
   public static final class RefusedException extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -83,21 +83,21 @@ public final class PipelinedProducer {
   }
 
   /** The requests that are on their way. */
-  private record InFlight(Semaphore room, Queue<Long> sentNanos, Latencies latencies) {
-    void awaitRoom() {
-      room.acquireUninterruptibly();
+  private record InFlight(Semaphore permits, Queue<Long> sentNanos, Latencies latencies) {
+    void awaitPermit() {
+      permits.acquireUninterruptibly();
     }
 
     void responded() {
       latencies.add(System.nanoTime() - sentNanos.remove());
-      room.release();
+      permits.release();
     }
   }
 
   private PipelinedProducer() {}
 
   /**
-   * Sends records until there are so many or the time is over, and waits for every answer.
+   * Sends records until there are so many or the time is over, and waits for every response.
    *
    * @param limitSeconds when to stop early
    */
@@ -132,7 +132,7 @@ public final class PipelinedProducer {
     Thread reader =
         Thread.ofPlatform().start(() -> readResponses(connection, expected, inFlight, failure));
     for (long sent = 0; sent < expected.get() && failure.get() == null; sent++) {
-      inFlight.awaitRoom();
+      inFlight.awaitPermit();
       if (System.nanoTime() - startNanos > limitSeconds * 1_000_000_000L) {
         // Said before the last request goes out, so that the reader cannot wait for one more.
         expected.set(sent + 1);
@@ -165,7 +165,7 @@ public final class PipelinedProducer {
       }
     } catch (IOException | RuntimeException e) {
       failure.set(e);
-      inFlight.room.release();
+      inFlight.permits.release();
     }
   }
 

@@ -15,7 +15,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.requests.ResponseHeader;
 
-/** A blocking connection that sends prepared frames and reads whole answers. Not thread-safe. */
+/** A blocking connection that sends prepared frames and reads whole responses. Not thread-safe. */
 public final class RawConnection implements Closeable {
   private static final int INITIAL_RECEIVE_BYTES = 1 << 20;
 
@@ -46,7 +46,7 @@ public final class RawConnection implements Closeable {
     return frame.putInt(payload.remaining()).put(payload).flip();
   }
 
-  /** Fails if an answer has a throttle time, because the run would then measure the quota. */
+  /** Fails if a response has a throttle time, because the run would then measure the quota. */
   static void requireNoPause(int throttleTimeMs) throws IOException {
     if (throttleTimeMs > 0) {
       throw new IOException("A quota has paused the client for " + throttleTimeMs + " ms.");
@@ -61,7 +61,7 @@ public final class RawConnection implements Closeable {
     }
   }
 
-  /** The next answer without its length; valid until the next call. */
+  /** The next response without its length; valid until the next call. */
   public ByteBuffer receive() throws IOException {
     fill(Integer.BYTES);
     int length = received.getInt();
@@ -69,17 +69,17 @@ public final class RawConnection implements Closeable {
       throw new IOException("The broker's answer is not in Kafka's protocol.");
     }
     fill(length);
-    ByteBuffer answer = received.slice(received.position(), length);
+    ByteBuffer next = received.slice(received.position(), length);
     received.position(received.position() + length);
-    return answer;
+    return next;
   }
 
-  /** Sends one request and reads its answer past the header. */
+  /** Sends one request and reads its response past the header. */
   public ByteBufferAccessor call(ApiKeys api, short version, ApiMessage body) throws IOException {
     send(frame(api, version, body));
-    ByteBuffer answer = receive();
-    ResponseHeader.parse(answer, api.responseHeaderVersion(version));
-    return new ByteBufferAccessor(answer);
+    ByteBuffer next = receive();
+    ResponseHeader.parse(next, api.responseHeaderVersion(version));
+    return new ByteBufferAccessor(next);
   }
 
   /** The same with the response decoded. */

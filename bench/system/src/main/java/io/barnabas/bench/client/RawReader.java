@@ -30,7 +30,7 @@ public final class RawReader {
   /**
    * Begins at offset 0 of the partitions from the first to before the end.
    *
-   * @param partitionBytes the limit for each partition in an answer; one batch comes in any case
+   * @param partitionBytes the limit for each partition in a response; one batch comes in any case
    */
   public RawReader(RawConnection connection, String topic, int first, int end, int partitionBytes) {
     this.partitionBytes = partitionBytes;
@@ -75,7 +75,7 @@ public final class RawReader {
     return read;
   }
 
-  /** Sends one request and takes its answer. */
+  /** Sends one request and takes its response. */
   public void fetch() throws IOException {
     FetchResponseData response =
         new FetchResponseData(connection.call(ApiKeys.FETCH, VERSION, request()), VERSION);

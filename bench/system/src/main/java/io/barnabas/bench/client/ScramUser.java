@@ -4,7 +4,7 @@ import io.barnabas.harness.RawLogin;
 import java.io.IOException;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
 
-/** A user that logs in with SCRAM. */
+/** A user that authenticates with SCRAM. */
 public record ScramUser(String name, String password) {
   public static final String MECHANISM = "SCRAM-SHA-512";
 
@@ -14,7 +14,7 @@ public record ScramUser(String name, String password) {
         .formatted(ScramLoginModule.class.getName(), name, password);
   }
 
-  /** Logs in on a new connection. */
+  /** Authenticates on a new connection. */
   void logIn(RawConnection connection) throws IOException {
     if (!RawLogin.acceptsScram(connection::call, name, password)) {
       throw new IOException("The broker refused the password of " + name);

@@ -47,7 +47,7 @@ public final class SteadyClients implements Closeable {
   /**
    * Starts both.
    *
-   * @param requestTimeoutMs how long either waits for an answer before it asks somebody else
+   * @param requestTimeoutMs how long either waits for a response before it asks somebody else
    */
   public SteadyClients(String bootstrapServers, String topic, int requestTimeoutMs) {
     partition = new TopicPartition(topic, 0);

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How long a steady producer with acks=all and a consumer are without an answer when the leader of
+ * How long a steady producer with acks=all and a consumer are without a response when the leader of
  * their partition fails: three nodes, three replicas, two of which must be in sync.
  */
 public final class FailoverMeasure implements FreshMeasure {

@@ -12,7 +12,7 @@ import java.util.Locale;
 final class FailoverRound {
 
   /**
-   * How long clients wait for an answer. Their default of 30 s would hide what the brokers do: a
+   * How long clients wait for a response. Their default of 30 s would hide what the brokers do: a
    * node that is frozen or cut off closes no connection.
    */
   private static final int REQUEST_TIMEOUT_MS = 1_000;

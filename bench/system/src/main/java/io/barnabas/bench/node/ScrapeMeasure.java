@@ -57,7 +57,7 @@ public final class ScrapeMeasure implements FreshMeasure {
             new UsedTopics(Math.ceilDiv(turn.sizes().veryManyPartitions(), perTopic), perTopic);
         topics.create(trial);
         trial.createTopic(PACED_TOPIC, PACED_PARTITIONS, Map.of());
-        // The node forces and closes the files of idle partitions meanwhile.
+        // The node fsyncs and closes the files of idle partitions meanwhile.
         Thread.sleep(turn.sizes().idleSeconds() * 1_000L);
         String shape = "%s partitions in topics of %s".formatted(topics.partitions(), perTopic);
         scrapes(trial, page, shape);

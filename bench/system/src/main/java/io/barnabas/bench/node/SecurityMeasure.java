@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 public final class SecurityMeasure implements FreshMeasure {
   private static final double NORMAL_95_PERCENT = 1.96;
 
-  /** A node, with one connection for all loads: a login would count in a load that is so short. */
+  /** A node, with one connection for all loads: authentication would count in a load that is so short. */
   private record Side(Trial trial, RawConnection connection) {
     /** Runs each load once; returns the node's processor time for each, ns. */
     Map<ShortLoad, Long> runLoads() throws IOException {

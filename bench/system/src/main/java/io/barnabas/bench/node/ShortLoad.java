@@ -21,7 +21,7 @@ enum ShortLoad {
   private static final int IN_FLIGHT = 5;
   private static final int LIMIT_SECONDS = 60;
 
-  /** So many batches of 16 KB fit into a partition's part of an answer. */
+  /** So many batches of 16 KB fit into a partition's part of a response. */
   private static final int BATCHES_OF_LARGE_READ = 64;
 
   private final String title;
@@ -52,7 +52,7 @@ enum ShortLoad {
     write(connection, this == LARGE_READS ? requests * BATCHES_OF_LARGE_READ : requests);
   }
 
-  /** Sends the requests and waits for all answers. */
+  /** Sends the requests and waits for all responses. */
   void run(RawConnection connection) throws IOException {
     switch (this) {
       case LARGE_WRITES, SMALL_WRITES, WIDE_WRITES -> write(connection, requests);

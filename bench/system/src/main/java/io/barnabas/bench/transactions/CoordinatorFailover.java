@@ -45,7 +45,7 @@ final class CoordinatorFailover {
       coordinators.await(open.getFirst().id());
       long namedNanos = System.nanoTime();
       for (List<RawTransaction> some : byPartition) {
-        // One id stands for its partition: questions about all ids would slow the load.
+        // One id stands for its partition: requests about all ids would slow the load.
         BrokerProcess node = awaitServed(coordinators, some.getFirst().id());
         moved.computeIfAbsent(node, _ -> new ArrayList<>()).addAll(some);
       }
@@ -65,7 +65,7 @@ final class CoordinatorFailover {
     return moved;
   }
 
-  /** Returns the node that answers for the id. */
+  /** Returns the node that coordinates the id. */
   private static BrokerProcess awaitServed(Coordinators coordinators, String id)
       throws IOException, InterruptedException {
     Deadline deadline = Deadline.fromNow();

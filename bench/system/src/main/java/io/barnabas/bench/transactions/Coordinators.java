@@ -75,7 +75,7 @@ final class Coordinators implements Closeable {
     return found.orElseThrow();
   }
 
-  /** What a node answers about these ids. */
+  /** What a node reports about these ids. */
   List<TransactionState> describe(BrokerProcess node, List<String> ids) throws IOException {
     var request = new DescribeTransactionsRequestData().setTransactionalIds(ids);
     return new DescribeTransactionsResponseData(

@@ -37,7 +37,7 @@ final class RawTransaction {
 
   private static final int PRODUCE_TIMEOUT_MS = 30_000;
 
-  /** Sends a request, and returns the error codes of its answer. */
+  /** Sends a request, and returns the error codes of its response. */
   private interface Request {
     List<Short> send() throws IOException;
   }
@@ -143,7 +143,7 @@ final class RawTransaction {
                     .errorCode()));
   }
 
-  /** Whether an answer has no error. Fails for an error that another try cannot mend. */
+  /** Whether a response has no error. Fails for an error that another try cannot mend. */
   static boolean isAccepted(short errorCode) throws IOException {
     Errors error = Errors.forCode(errorCode);
     if (error != Errors.NONE && !(error.exception() instanceof RetriableException)) {

@@ -28,7 +28,7 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Logins with SCRAM, access rules and quotas on a node of Barnabas, without TLS. The measured
+ * SCRAM, ACLs and quotas on a node of Barnabas, without TLS. The measured
  * clients are an ordinary user among many.
  *
  * @param page the node's metrics, which show whether the quotas count

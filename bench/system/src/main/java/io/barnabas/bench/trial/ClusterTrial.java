@@ -50,7 +50,7 @@ public record ClusterTrial(ClusterProcess cluster, Turn turn) implements Figures
     return new KafkaTools(connection(), turn.classPaths(), turn.scratch());
   }
 
-  /** Creates a topic and waits until all its replicas are in sync. */
+  /** Creates a topic and waits until all its replicas are in the ISR. */
   public void createTopic(String name, int partitions) throws IOException, InterruptedException {
     create(new NewTopic(name, partitions, (short) SIZE));
   }

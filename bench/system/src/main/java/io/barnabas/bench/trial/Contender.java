@@ -18,7 +18,7 @@ public enum Contender {
   BARNABAS(false),
   /** Barnabas, its topics set to Kafka's weaker promise. */
   BARNABAS_NO_FSYNC(false),
-  /** Barnabas as it comes, with logins, access rules and quotas. */
+  /** Barnabas as it comes, with SASL, ACLs and quotas. */
   BARNABAS_SECURED(false),
   /** Barnabas as it comes, with TLS. */
   BARNABAS_TLS(false),
@@ -41,7 +41,7 @@ public enum Contender {
     return topicSettings().isEmpty() && nodeSettings().isEmpty() && !isProtected();
   }
 
-  /** Whether its clients need a login or TLS. */
+  /** Whether its clients need SASL or TLS. */
   public boolean isProtected() {
     return this == KAFKA_TLS || this == BARNABAS_SECURED || this == BARNABAS_TLS;
   }

@@ -8,7 +8,7 @@ public interface NodeMeasure extends FreshMeasure {
   /** Whether a flush before the acknowledgement matters, so that both promises take part. */
   boolean dependsOnFlushing();
 
-  /** Whether the contenders with a login or TLS take part. */
+  /** Whether the contenders with SASL or TLS take part. */
   default boolean takesProtected() {
     return false;
   }

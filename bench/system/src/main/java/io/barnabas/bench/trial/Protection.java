@@ -36,7 +36,7 @@ interface Protection {
   /** Lets the measured clients use a new topic. */
   default void allow(Trial trial, String topic) throws IOException, InterruptedException {}
 
-  /** Fails unless the node drops a client that has neither a login nor TLS. */
+  /** Fails unless the node drops a client that has neither SASL nor TLS. */
   static void requirePlainClientRefused(InetSocketAddress node) throws IOException {
     try (RawConnection connection = new RawConnection(Endpoint.plain(node))) {
       if (hasResponded(connection)) {

@@ -117,7 +117,7 @@ public record Trial(BrokerProcess broker, Turn turn, Protection protection)
     }
   }
 
-  /** A client with all rights, which the caller closes. */
+  /** A client that may do everything, which the caller closes. */
   public Admin admin() {
     return new ClientAccess(protection.admin(broker.address()).settings()).admin();
   }

@@ -35,7 +35,7 @@ public final class CertificateWatch {
   /**
    * A handshake has shown a certificate.
    *
-   * @param process the id of the process that answered
+   * @param process the id of the process that responded
    * @param askedNanos when the handshake began
    */
   public void shown(long serial, long process, long askedNanos) {

@@ -24,10 +24,10 @@ public final class LoginWatch {
   }
 
   /**
-   * A login has ended, well or not. It can excuse only its own refusal.
+   * An authentication has ended, well or not. It can excuse only its own refusal.
    *
    * @param raced whether it was unfinished and overlapped a change of the user's password
-   * @param refusals of logins and TLS handshakes since the client began, with this one
+   * @param refusals of authentications and TLS handshakes since the client began, with this one
    */
   public synchronized void ended(boolean raced, long refusals) {
     if (raced && judged < refusals) {
@@ -43,7 +43,7 @@ public final class LoginWatch {
 
   /**
    * Judges an error that a client has passed to its caller. A refused password is left to {@link
-   * #ended}, which knows the login.
+   * #ended}, which knows the authentication.
    */
   public static void told(String client, Throwable error, Findings findings) {
     for (Throwable cause = error; cause != null; cause = cause.getCause()) {

@@ -14,7 +14,7 @@ import org.apache.kafka.common.TopicPartition;
  * finds those of single records, such as duplicates.
  *
  * <p>The model is the same for each broker, and no fault excuses an anomaly. Apache Kafka does not
- * force records before it acknowledges them, so it breaks the model in a power cut.
+ * fsync records before it acknowledges them, so it breaks the model in a power cut.
  */
 public final class TransactionCheck {
   private final TransactionHistory history;

@@ -3,7 +3,7 @@
  *
  * <p>Owns the anomalies of Jepsen's model of Kafka, for clients that assign partitions, that high
  * watermarks never go back, and that replicas hold the same bytes. For secured runs it also judges
- * refused logins and the certificates that listeners show. {@link
+ * refused authentications and the certificates that listeners show. {@link
  * io.barnabas.chaos.check.TransactionCheck} judges transactions. Promises: nothing here talks to a
  * broker; the checks can be tried on histories made by hand.
  *

@@ -19,7 +19,7 @@ public final class Latencies {
   private List<Long> nanos = new ArrayList<>();
 
   /** When each request without a response was sent, the oldest first. */
-  private final Queue<Long> unanswered = new ArrayDeque<>();
+  private final Queue<Long> pending = new ArrayDeque<>();
 
   /**
    * The waits of one period.
@@ -52,13 +52,13 @@ public final class Latencies {
   /** A wait begins now. Returns the argument for {@link #responded}. */
   public synchronized long asked() {
     long askedNanos = System.nanoTime();
-    unanswered.add(askedNanos);
+    pending.add(askedNanos);
     return askedNanos;
   }
 
   /** A response has come now. */
   public synchronized void responded(long askedNanos) {
-    unanswered.remove(askedNanos);
+    pending.remove(askedNanos);
     add(System.nanoTime() - askedNanos);
   }
 
@@ -74,7 +74,7 @@ public final class Latencies {
     synchronized (this) {
       ended = nanos;
       nanos = new ArrayList<>();
-      Long oldestNanos = unanswered.peek();
+      Long oldestNanos = pending.peek();
       waitingMs = oldestNanos == null ? 0 : (System.nanoTime() - oldestNanos) / 1e6;
     }
     // Without the lock, or the clients would wait for it.

@@ -74,7 +74,7 @@ public final class Writer implements Runnable {
   private final class Life {
     private final KafkaProducer<byte[], byte[]> producer;
     private final int id;
-    private final Semaphore room = new Semaphore(MOST_IN_FLIGHT);
+    private final Semaphore permits = new Semaphore(MOST_IN_FLIGHT);
     private final AtomicBoolean broken = new AtomicBoolean();
 
     Life(KafkaProducer<byte[], byte[]> producer, int id) {
@@ -85,7 +85,7 @@ public final class Writer implements Runnable {
     void live(long endMs) throws InterruptedException {
       long dueNanos = System.nanoTime();
       while (!work.isStopped() && !broken.get() && work.acks().nowMs() < endMs) {
-        if (room.tryAcquire(100, TimeUnit.MILLISECONDS)) {
+        if (permits.tryAcquire(100, TimeUnit.MILLISECONDS)) {
           send(parts.get(random.nextInt(parts.size())));
           // What was missed in a fault is not made up for.
           dueNanos =
@@ -104,7 +104,7 @@ public final class Writer implements Runnable {
 
     private void completed(
         Part part, Value value, RecordMetadata where, @Nullable Exception error) {
-      room.release();
+      permits.release();
       if (error == null) {
         work.acknowledged(part, value, where);
       } else {

@@ -45,9 +45,9 @@ public final class Nemesis {
   private int rounds;
 
   /** Nodes whose disk was full in this round or the last: an end may come a moment later. */
-  private Set<Integer> withoutRoom = new HashSet<>();
+  private Set<Integer> withoutSpace = new HashSet<>();
 
-  private Set<Integer> lastWithoutRoom = Set.of();
+  private Set<Integer> lastWithoutSpace = Set.of();
 
   /**
    * No fault has struck yet.
@@ -100,14 +100,14 @@ public final class Nemesis {
     if (!failures.isEmpty()) {
       throw new IOException("a fault could not be made", failures.getFirst());
     }
-    Set<Integer> nowWithoutRoom =
+    Set<Integer> nowWithoutSpace =
         round.steps().stream()
             .filter(step -> step.fault() == Fault.FULL)
             .map(Step::node)
             .collect(Collectors.toSet());
-    withoutRoom = new HashSet<>(nowWithoutRoom);
-    withoutRoom.addAll(lastWithoutRoom);
-    lastWithoutRoom = nowWithoutRoom;
+    withoutSpace = new HashSet<>(nowWithoutSpace);
+    withoutSpace.addAll(lastWithoutSpace);
+    lastWithoutSpace = nowWithoutSpace;
     healTheRest();
     nurse(round.awaitProgress());
     long endMs = acks.nowMs();
@@ -137,7 +137,7 @@ public final class Nemesis {
   }
 
   /**
-   * To undo a change may need a node that has ended for lack of room, such as one of two voters.
+   * To undo a change may need a node that has ended for lack of disk space, such as one of two voters.
    */
   private void healTheRest() throws IOException, InterruptedException {
     for (ActiveFault wound = unhealed.poll(); wound != null; wound = unhealed.poll()) {
@@ -228,10 +228,10 @@ public final class Nemesis {
       BrokerProcess node = cluster.node(id);
       if (!node.isAlive()) {
         findings.add(
-            withoutRoom.contains(id) ? AnomalyKind.GAVE_UP : AnomalyKind.NOT_WELL,
+            withoutSpace.contains(id) ? AnomalyKind.GAVE_UP : AnomalyKind.NOT_WELL,
             "round %s: node %s ended by itself: %s".formatted(rounds, id, node.lastLine()));
         // Its next end has another reason.
-        withoutRoom.remove(id);
+        withoutSpace.remove(id);
         node.relaunch();
       }
     }

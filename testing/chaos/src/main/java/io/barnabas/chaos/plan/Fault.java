@@ -35,12 +35,12 @@ public enum Fault {
       Needs.NETWORK, false, 500, 12_000, "packets from one node to another in one direction"),
   /** A link that goes away and comes back all the time. */
   FLAP(Needs.NETWORK, false, 2_000, 8_000, "a node's link to the others goes and comes many times"),
-  /** Little room on the line. */
+  /** Little bandwidth on the line. */
   SLOW(
       Needs.NETWORK, false, 2_000, 8_000, "a node sends 64 KB/s at most, packets wait up to 0.4 s"),
   /** No free space on the disk. */
   FULL(Needs.DISK, false, 2_000, 10_000, "no free space on a node's disk"),
-  /** The disk does not answer. */
+  /** The disk does not respond. */
   HANG(Needs.DISK, false, 500, 8_000, "a node's disk takes no writes for a while (FIFREEZE)"),
   /** Unsynced writes of all nodes are lost. */
   POWER(Needs.DISK, true, 0, 2_000, "power cut: all nodes killed, data without fsync is lost"),

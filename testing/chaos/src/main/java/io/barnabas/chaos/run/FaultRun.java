@@ -120,7 +120,7 @@ public final class FaultRun {
       if (queues.isPresent()) {
         queues.get().finish(admin, ends);
       }
-      secured.ifPresent(SecuredRun::checkRelogins);
+      secured.ifPresent(SecuredRun::checkReauthentications);
       cluster.close();
       tell("comparing replicas");
       checkParts(ends);
@@ -236,7 +236,7 @@ public final class FaultRun {
     }
   }
 
-  /** Until all replicas are there and in sync. */
+  /** Until all replicas are there and in the ISR. */
   private void awaitWhole(Admin admin) throws InterruptedException {
     try {
       Until.holds("all replicas are in sync after the healing", () -> isWhole(admin));

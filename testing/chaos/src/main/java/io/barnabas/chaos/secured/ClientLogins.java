@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.apache.kafka.common.Metric;
 
 /**
- * The logins of one client. The client's own metrics say how many were refused, because a producer
+ * The authentications of one client. The client's own metrics say how many were refused, because a producer
  * hides most refusals from its caller. Any thread.
  */
 final class ClientLogins {
@@ -21,7 +21,7 @@ final class ClientLogins {
   private final Map<String, Metric> metrics = new ConcurrentHashMap<>();
 
   /**
-   * The logins of all clients that have ended.
+   * The authentications of all clients that have ended.
    *
    * @param first on new connections
    * @param again on open connections
@@ -47,7 +47,7 @@ final class ClientLogins {
     return password;
   }
 
-  /** Keeps a metric if it counts logins. */
+  /** Keeps a metric if it counts authentications. */
   void offer(Metric metric) {
     if (metric.metricName().name().endsWith("authentication-total")) {
       metrics.put(metric.metricName().name(), metric);
@@ -55,9 +55,9 @@ final class ClientLogins {
   }
 
   /**
-   * A login has ended. The client counts a refusal just before that, on the same thread.
+   * An authentication has ended. The client counts a refusal just before that, on the same thread.
    *
-   * @param raced whether the login was unfinished and overlapped a change of the password
+   * @param raced whether the authentication was unfinished and overlapped a change of the password
    */
   void loginEnded(boolean raced) {
     watch.ended(

@@ -10,7 +10,7 @@ final class Password {
   private long changes;
 
   /**
-   * The state at the beginning of a login.
+   * The state at the beginning of an authentication.
    *
    * @param changes how many had ended
    */
@@ -43,7 +43,7 @@ final class Password {
     value = next;
   }
 
-  /** Each node that can judge a login has the same password as the clients again. */
+  /** Each node that can check a password has the same password as the clients again. */
   synchronized void endChange() {
     changing = false;
     changes++;

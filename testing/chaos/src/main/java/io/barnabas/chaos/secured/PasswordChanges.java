@@ -95,7 +95,7 @@ final class PasswordChanges {
 
   /**
    * Waits until no node has an excuse for another password. A node that starts after the change has
-   * none: it must catch up before it judges a login.
+   * none: it must catch up before it checks a password.
    */
   private void awaitArrival(Password password) throws InterruptedException, TimeoutException {
     Map<Integer, ProcessHandle> running = new TreeMap<>();

@@ -26,7 +26,7 @@ final class Probe {
   /**
    * The serial number of the certificate that a listener shows.
    *
-   * @throws IOException if the listener does not answer
+   * @throws IOException if the listener does not respond
    */
   long serial(InetSocketAddress listener) throws IOException {
     try (SSLSocket socket = socket()) {

@@ -61,14 +61,14 @@ public final class SecuredRun {
     WatchedLogins.install();
   }
 
-  /** The settings with which one new client logs in. Any thread. */
+  /** The settings with which one new client authenticates. Any thread. */
   public Map<String, Object> clientSettings(User user) {
     LoginWatch watch = new LoginWatch(user.label(), findings, nowMs);
     return setup.clientSettings(new ClientLogins(setup.password(user), watch, logins));
   }
 
   /**
-   * Creates the ordinary users with their rights, and begins the renewals and changes.
+   * Creates the ordinary users with their ACLs, and begins the renewals and changes.
    *
    * @param admin of a super user; must stay open until {@link #finish}
    * @param topics that exist
@@ -123,8 +123,8 @@ public final class SecuredRun {
     }
   }
 
-  /** A run without a re-login has not tested re-logins. All clients must be closed. */
-  public void checkRelogins() {
+  /** A run without a re-authentication has not tested it. All clients must be closed. */
+  public void checkReauthentications() {
     if (logins.again().sum() == 0) {
       findings.add(AnomalyKind.NOT_WELL, "no client logged in again on an open connection");
     }

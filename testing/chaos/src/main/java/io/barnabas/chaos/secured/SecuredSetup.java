@@ -11,7 +11,7 @@ import java.util.TreeMap;
 
 /** The certificates, passwords and settings that a secured cluster starts with. Any thread. */
 public final class SecuredSetup {
-  /** How clients and nodes log in. */
+  /** How clients and nodes authenticate. */
   static final String MECHANISM = "SCRAM-SHA-512";
 
   private static final String MODULE = "org.apache.kafka.common.security.scram.ScramLoginModule";

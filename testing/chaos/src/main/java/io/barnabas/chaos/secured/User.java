@@ -14,7 +14,7 @@ public enum User {
   END_READER(AclOperation.DESCRIBE),
   /** Creates topics and users, and makes faults. A super user. */
   OPERATOR(AclOperation.ALL),
-  /** The nodes log in at each other as this super user. */
+  /** The nodes authenticate to each other as this super user. */
   NODE(AclOperation.ALL);
 
   /** The users with one right each. The run changes their passwords. */
@@ -31,7 +31,7 @@ public enum User {
     return right;
   }
 
-  /** The name with which the user logs in. */
+  /** The name with which the user authenticates. */
   String label() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

@@ -52,7 +52,7 @@ class EndWatchTest {
   }
 
   @Test
-  void anAnswerThatWasAskedForEarlierMayBeOlder() {
+  void aResponseThatWasAskedForEarlierMayBeOlder() {
     EndWatch.Known before = watch.known();
     watch.told(watch.known(), 10, 3);
     watch.told(before, 9, 3);

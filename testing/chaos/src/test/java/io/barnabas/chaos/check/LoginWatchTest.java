@@ -33,7 +33,7 @@ class LoginWatchTest {
   }
 
   @Test
-  void aLoginExcusesNoRefusalButItsOwn() {
+  void anAuthenticationExcusesNoRefusalButItsOwn() {
     watch.ended(true, 0);
     watch.ended(false, 1);
     watch.ended(true, 3);

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Which logins overlap a change of their password. */
+/** Which authentications overlap a change of their password. */
 class PasswordTest {
   private final Password password = new Password(User.WRITER);
 
   @Test
-  void aLoginThatBeginsBeforeTheEndOfAChangeOverlapsIt() {
+  void anAuthenticationThatBeginsBeforeTheEndOfAChangeOverlapsIt() {
     Password.Mark before = password.mark();
     password.beginChange();
     Password.Mark during = password.mark();
@@ -21,7 +21,7 @@ class PasswordTest {
   }
 
   @Test
-  void aLoginBeforeOrAfterAChangeDoesNot() {
+  void anAuthenticationBeforeOrAfterAChangeDoesNot() {
     assertThat(password.wasChangingSince(password.mark())).isFalse();
     password.beginChange();
     password.endChange();

@@ -52,7 +52,7 @@ class DamagedReplicaTest {
   /** In the value of the fourth record, where only a checksum shows it. */
   private static final long FLIPPED = 3 * BATCH_BYTES + VALUE_POSITION;
 
-  /** After this time the directory has a new recovery point. Above that, a bad end is cut off. */
+  /** After this time the directory has a new recovery point. Above that, a bad end is truncated. */
   private static final long NOTED_NANOS = 70_000_000_000L;
 
   private final SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
@@ -131,7 +131,7 @@ class DamagedReplicaTest {
                 LIMIT_MS,
                 () -> append(client, producer, sequence, value) != Errors.NOT_LEADER_OR_FOLLOWER);
           }
-          // A repeated first batch is a duplicate and gets the original answer.
+          // A repeated first batch is a duplicate and gets the original response.
           assertThat(append(client, producer, sequence, value)).isEqualTo(Errors.NONE);
           acknowledged.add(value);
         }
@@ -273,7 +273,7 @@ class DamagedReplicaTest {
         });
   }
 
-  /** The unreadable batch may never have been forced, and no other replica can tell. */
+  /** The unreadable batch may never have been fsynced, and no other replica can tell. */
   @Test
   void soonAfterItWasWrittenTheOnlyOneInSyncGoesOnWithoutIt() {
     run(
@@ -294,13 +294,13 @@ class DamagedReplicaTest {
   }
 
   /**
-   * The power fails on all nodes at once. Each disk has some unforced batches, but not the batch
+   * The power fails on all nodes at once. Each disk has some unflushed batches, but not the batch
    * before them. The longest readable log has all acknowledged records.
    */
   @ParameterizedTest
   @CsvSource({"1, 0, 0", "0, 2, 1", "1, 0, 3", "2, 2, 2"})
   @Tag("slow")
-  void nobodyIsDamagedByWhatNoDiskHadForced(int first, int second, int third) {
+  void nobodyIsDamagedByWhatNoDiskHadFsynced(int first, int second, int third) {
     run(
         () -> {
           Cluster it = new Cluster(3, 2);

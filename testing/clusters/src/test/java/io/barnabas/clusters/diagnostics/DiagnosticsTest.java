@@ -62,7 +62,7 @@ class DiagnosticsTest {
     return OperationFields.response(response, query).orElseThrow();
   }
 
-  private record Lone(SimulatedWorld world, TestClient client) {
+  private record Standalone(SimulatedWorld world, TestClient client) {
     Uuid topic(String name, String... settings) throws IOException {
       Map<String, String> configs = new TreeMap<>(Map.of("segment.bytes", "" + SEGMENT_BYTES));
       for (int i = 0; i < settings.length; i += 2) {
@@ -106,10 +106,10 @@ class DiagnosticsTest {
   }
 
   private interface Body {
-    void run(Lone node) throws Exception;
+    void run(Standalone node) throws Exception;
   }
 
-  private static void alone(Body body) {
+  private static void standalone(Body body) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
         world.run(
@@ -118,7 +118,7 @@ class DiagnosticsTest {
                   NodeCatalog.SETTINGS.parse(Map.of("log.dirs", "/data", "node.id", "1"));
               try (Node node = Node.start(world, settings, new NodeWatch());
                   TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
-                body.run(new Lone(world, client));
+                body.run(new Standalone(world, client));
               }
             });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
@@ -126,7 +126,7 @@ class DiagnosticsTest {
 
   @Test
   void retentionDoesWhatItsReportSays() {
-    alone(
+    standalone(
         node -> {
           String hour = "" + 60 * MINUTE_MS;
           node.topic("empty");
@@ -174,7 +174,7 @@ class DiagnosticsTest {
 
   @Test
   void theActiveSegmentRollsWhenItsReportSays() {
-    alone(
+    standalone(
         node -> {
           Uuid topic = node.topic("t", "segment.ms", "" + MINUTE_MS);
           node.write(topic, 0, 10);
@@ -188,7 +188,7 @@ class DiagnosticsTest {
 
   @Test
   void compactionDoesWhatItsReportSays() {
-    alone(
+    standalone(
         node -> {
           node.write(node.topic("active", "cleanup.policy", "compact"), 0, 10);
           node.rolled("due", "cleanup.policy", "compact");
@@ -208,7 +208,7 @@ class DiagnosticsTest {
 
   @Test
   void aSteadyLoadShowsInRatesSamplesAndGrowth() {
-    alone(
+    standalone(
         node -> {
           node.write(node.topic("large"), 0, 900_000);
           Uuid growing = node.topic("growing");
@@ -245,7 +245,7 @@ class DiagnosticsTest {
 
   @Test
   void samplesCoverOneHourEvenAfterTheClockWasSetBack() {
-    alone(
+    standalone(
         node -> {
           for (int i = 0; i < 14; i++) {
             node.pass(5 * MINUTE_MS);
@@ -357,7 +357,7 @@ class DiagnosticsTest {
                             MemoryRecords.withRecords(Compression.NONE, record))
                         .errorCode())
                 .isZero();
-            assertThat(new Lone(cluster.world(), client).compaction("t"))
+            assertThat(new Standalone(cluster.world(), client).compaction("t"))
                 .isEqualTo(Compaction.State.OPEN_TRANSACTION);
             assertThat(replica(client).lastStableOffset()).isZero();
           }

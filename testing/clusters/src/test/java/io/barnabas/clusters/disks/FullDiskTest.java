@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Three whole nodes with a partition on each, some without room for more records. acks=all requires
+ * Three whole nodes with a partition on each, some without space for more records. acks=all requires
  * two in-sync replicas.
  */
 @Tag("slow")
@@ -41,7 +41,7 @@ class FullDiskTest {
    */
   private static final int HANDED_OVER_MS = 1_000 + 250 + 100;
 
-  /** The time until a follower with new room is trusted and in sync again. */
+  /** The time until a follower with new free space is trusted and in the ISR again. */
   private static final int BACK_MS = 15_000;
 
   private final int leader = 1;
@@ -110,7 +110,7 @@ class FullDiskTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void oneFollowerWithoutRoomHoldsUpProducersForAMomentOnly(long seed) {
+  void oneFollowerWithoutSpaceHoldsUpProducersForAMomentOnly(long seed) {
     run(
         seed,
         (cluster, topic) -> {
@@ -124,10 +124,10 @@ class FullDiskTest {
         });
   }
 
-  /** A full disk has room for a moment whenever records are deleted there. */
+  /** A full disk has free space for a moment whenever records are deleted there. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void aFollowerThatHasRoomForAMomentDoesNotHoldUpProducersEachTime(long seed) {
+  void aFollowerThatHasSpaceForAMomentDoesNotHoldUpProducersEachTime(long seed) {
     run(
         seed,
         (cluster, topic) -> {
@@ -145,7 +145,7 @@ class FullDiskTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void whereNoFollowerHasRoomTheyStayInSync(long seed) {
+  void whereNoFollowerHasSpaceTheyStayInSync(long seed) {
     run(
         seed,
         (cluster, topic) -> {
@@ -164,7 +164,7 @@ class FullDiskTest {
           cluster.await(
               "it is acknowledged", NOTICED_MS, () -> response.equals(List.of(Errors.NONE)));
           assertThat(inSync(cluster, topic)).containsExactly(leader, 2);
-          // No other replica can accept records, so any one with room is needed.
+          // No other replica can accept records, so any one with free space is needed.
           resize(cluster, victim, AMPLE_BYTES);
           resize(cluster, 2, 0);
           produceWithin(2 * NOTICED_MS, cluster, topic);
@@ -174,7 +174,7 @@ class FullDiskTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void whereTheLeaderHasNoRoomAnotherOneLeadsThatHas(long seed) {
+  void whereTheLeaderHasNoSpaceAnotherOneLeadsThatHas(long seed) {
     run(
         seed,
         (cluster, topic) -> {
@@ -190,10 +190,10 @@ class FullDiskTest {
         });
   }
 
-  /** The leadership moves once to the last replica with room, and does not circulate. */
+  /** The leadership moves once to the last replica with free space, and does not circulate. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void whereNobodyHasRoomTheLeaderStays(long seed) {
+  void whereNobodyHasSpaceTheLeaderStays(long seed) {
     run(
         seed,
         (cluster, topic) -> {

@@ -176,24 +176,24 @@ class GoneDirectoryTest {
 
   /** The operator moves the folders to another disk and stops using the first. */
   @Test
-  void aNodeAloneServesWhatWasMovedByHand() {
+  void aStandaloneNodeServesWhatWasMovedByHand() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
         world.run(
             () -> {
               Uuid topic;
-              try (Node node = alone(world, "/a,/b");
+              try (Node node = standalone(world, "/a,/b");
                   TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
                 topic = Requests.createTopic(client, "t", 1, Map.of());
                 assertThat(Requests.produce(client, topic, 0, -1, 10)).isEqualTo(Errors.NONE);
               }
               // Without its files the partition is offline, and no new ones are made.
-              try (Node node = alone(world, "/b")) {
+              try (Node node = standalone(world, "/b")) {
                 assertThat(node.awaitReady()).isTrue();
                 assertThat(node.offlinePartitions()).hasSize(1);
               }
               move(world.disk());
-              try (Node node = alone(world, "/b");
+              try (Node node = standalone(world, "/b");
                   TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
                 // The image has the new leader before the replica does.
                 while (Requests.fetch(client, topic, 0, 0, 0).errorCode() != Errors.NONE.code()) {
@@ -205,7 +205,7 @@ class GoneDirectoryTest {
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
-  private static Node alone(SimulatedWorld world, String directories) throws Exception {
+  private static Node standalone(SimulatedWorld world, String directories) throws Exception {
     return Node.start(
         world,
         NodeCatalog.SETTINGS.parse(Map.of("log.dirs", directories, "metadata.log.dir", "/m")));

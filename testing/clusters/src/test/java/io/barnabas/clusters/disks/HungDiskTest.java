@@ -41,7 +41,7 @@ class HungDiskTest {
   private static final int BACK_MS =
       HANGS_MS + (int) (DiskHealth.SOUND_AFTER_NANOS / 1_000_000) + 1_000;
 
-  /** The same, with an append that is given up after two checks, and two questions. */
+  /** The same, with an append that is given up after two checks, and two requests. */
   private static final int MOVED_MS = NOTICED_MS + 2 * 250 + 2 * 100;
 
   private static final int AT_ONCE_MS = 100;

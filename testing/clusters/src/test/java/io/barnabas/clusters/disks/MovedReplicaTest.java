@@ -193,7 +193,7 @@ class MovedReplicaTest {
     void run(SimulatedWorld world) throws Exception;
   }
 
-  private static void alone(Body body) {
+  private static void standalone(Body body) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     assertThat(world.run(() -> body.run(world))).isEqualTo(RunEnd.FINISHED);
   }
@@ -204,7 +204,7 @@ class MovedReplicaTest {
 
   @Test
   void aSlowMoveIsSeenGoesOnAfterAStartAndCanBeGivenUp() {
-    alone(
+    standalone(
         world -> {
           try (Node node = start(world);
               TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
@@ -236,7 +236,7 @@ class MovedReplicaTest {
   /** The old disk fails as the replica leaves it, and replicas on a failed disk count as lost. */
   @Test
   void whatHasLeftADirectoryThatFailsIsServedOn() {
-    alone(
+    standalone(
         world -> {
           try (Node node = start(world);
               TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
@@ -274,7 +274,7 @@ class MovedReplicaTest {
 
   @Test
   void aCordonedDirectoryTakesNothingNew() {
-    alone(
+    standalone(
         world -> {
           try (Node node = start(world);
               TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
@@ -308,7 +308,7 @@ class MovedReplicaTest {
 
   @Test
   void whatCannotBeIsAnErrorCode() {
-    alone(
+    standalone(
         world -> {
           try (Node node = start(world);
               TestClient client = TestClient.connect(world, node.addresses().getFirst())) {

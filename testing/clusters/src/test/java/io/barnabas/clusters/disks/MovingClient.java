@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Follows the leader of one partition as Kafka's Java client does. It asks its present broker for
- * the leader as long as the newest answer lists that broker, and connects to another one only
+ * the leader as long as the newest response lists that broker, and connects to another one only
  * otherwise.
  */
 final class MovingClient implements Closeable {
@@ -45,7 +45,7 @@ final class MovingClient implements Closeable {
     Errors send(TestClient leader) throws IOException;
   }
 
-  /** Sends a request to the present leader until an answer has no error. */
+  /** Sends a request to the present leader until a response has no error. */
   void send(Request request) {
     while (!isSent(request)) {
       askWhoLeads();

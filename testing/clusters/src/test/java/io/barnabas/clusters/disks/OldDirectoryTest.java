@@ -90,7 +90,7 @@ class OldDirectoryTest {
     return DirectoryCopy.of(cluster.world().machine(SimulatedCluster.machine(id)).disk(), DATA);
   }
 
-  /** A copy of the broker's files after a stop. The broker was in sync again afterwards. */
+  /** A copy of the broker's files after a stop. The broker was in the ISR again afterwards. */
   private static DirectoryCopy copyOfStopped(
       SimulatedCluster cluster, int broker, Uuid topic, End end) throws Exception {
     end(cluster, broker, end);

@@ -275,7 +275,7 @@ public class RestoredClusterTest {
         });
   }
 
-  /** The other two nodes are restored. By their metadata, only this node was in sync. */
+  /** The other two nodes are restored. By their metadata, only this node was in the ISR. */
   @Test
   void aNodeWithoutACopyBeginsAnewOnceItsRecordsAreGivenUp() {
     run(
@@ -297,7 +297,7 @@ public class RestoredClusterTest {
         });
   }
 
-  /** Node 3 has the newest records, although it was not in sync when the other nodes failed. */
+  /** Node 3 has the newest records, although it was not in the ISR when the other nodes failed. */
   @Test
   void aNodeThatWasNotRestoredIsComparedToo() {
     run(

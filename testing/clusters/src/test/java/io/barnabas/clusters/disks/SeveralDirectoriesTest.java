@@ -230,7 +230,7 @@ class SeveralDirectoriesTest {
     void run(SimulatedWorld world) throws Exception;
   }
 
-  private static void alone(Body body) {
+  private static void standalone(Body body) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     assertThat(world.run(() -> body.run(world))).isEqualTo(RunEnd.FINISHED);
   }
@@ -265,8 +265,8 @@ class SeveralDirectoriesTest {
   }
 
   @Test
-  void aNodeAloneServesWhatIsLeftUntilTheMetadataIsGone() {
-    alone(
+  void aStandaloneNodeServesWhatIsLeftUntilTheMetadataIsGone() {
+    standalone(
         world -> {
           try (Node node = start(world);
               TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
@@ -301,7 +301,7 @@ class SeveralDirectoriesTest {
   /** Otherwise each change of topics would time out. */
   @Test
   void anAdministratorDoesNotWaitForAHungDisk() {
-    alone(
+    standalone(
         world -> {
           try (Node node = start(world);
               TestClient producer = TestClient.connect(world, node.addresses().getFirst());
@@ -332,7 +332,7 @@ class SeveralDirectoriesTest {
 
   @Test
   void directoriesThatCannotBeTheNodesAreSentences() {
-    alone(
+    standalone(
         world -> {
           start(world).close();
           refused(
@@ -379,7 +379,7 @@ class SeveralDirectoriesTest {
 
   @Test
   void theMetadataMayHaveADirectoryOfItsOwn() {
-    alone(
+    standalone(
         world -> {
           for (int i = 0; i < 2; i++) {
             try (Node node = start(world, "metadata.log.dir", "/m");

@@ -116,7 +116,7 @@ class DeposedCoordinatorTest {
   }
 
   @Test
-  void aClusterWithoutTransactionsAnswersWithoutOtherReplicas() {
+  void aClusterWithoutTransactionsRespondsWithoutOtherReplicas() {
     SimulatedCluster.run(
         1,
         3,

@@ -132,7 +132,7 @@ class RecreatedTopicTest {
         .orElse(0);
   }
 
-  /** Asks the present coordinator of a group until it gives a valid answer. */
+  /** Asks the present coordinator of a group until it gives a valid response. */
   private static <T extends ApiMessage> T ask(
       SimulatedCluster cluster,
       String group,

@@ -31,7 +31,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** The answers of a node that cannot serve yet, or that has lost the other nodes. */
+/** The responses of a node that cannot serve yet, or that has lost the other nodes. */
 class EarlyResponsesTest {
   private static final int NODES = 3;
 
@@ -62,14 +62,14 @@ class EarlyResponsesTest {
   }
 
   /**
-   * The client sends its request for metadata at once, and gets the answer when the node can serve.
+   * The client sends its request for metadata at once, and gets the response when the node can serve.
    */
   @Test
   void aNodeThatStartsSaysWhatItWaitsForAndServesWhoIsThereThen() {
     run(
         cluster -> {
           var _ = cluster.begin(1);
-          cluster.await("its port is taken", 1_000, () -> answers(cluster, 1));
+          cluster.await("its port is taken", 1_000, () -> responds(cluster, 1));
           DescribeQuorumResponseData response = quorum(cluster, 1, 2);
           assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.BROKER_NOT_AVAILABLE);
           assertThat(response.errorMessage())
@@ -95,7 +95,7 @@ class EarlyResponsesTest {
         });
   }
 
-  private static boolean answers(SimulatedCluster cluster, int node) {
+  private static boolean responds(SimulatedCluster cluster, int node) {
     try {
       quorum(cluster, node, 2);
       return true;
@@ -109,7 +109,7 @@ class EarlyResponsesTest {
     run(
         cluster -> {
           var _ = cluster.begin(1);
-          cluster.await("its port is taken", 1_000, () -> answers(cluster, 1));
+          cluster.await("its port is taken", 1_000, () -> responds(cluster, 1));
           try (TestClient early = cluster.client(1)) {
             early.send(ApiKeys.METADATA, 12, new MetadataRequestData().setTopics(List.of()));
             assertThatThrownBy(
@@ -119,7 +119,7 @@ class EarlyResponsesTest {
         });
   }
 
-  private static void runWithLogins(SimulatedCluster.Body body) {
+  private static void runWithSasl(SimulatedCluster.Body body) {
     String plain = "org.apache.kafka.common.security.plain.PlainLoginModule required";
     Map<String, String> logins =
         Map.of(
@@ -163,10 +163,10 @@ class EarlyResponsesTest {
             .errorCode());
   }
 
-  /** Many clients ask once for the versions, so the answer must also be true later. */
+  /** Many clients ask once for the versions, so the response must also be true later. */
   @Test
-  void aClientThatLogsInAtANodeThatStartsIsAnsweredAtOnce() {
-    runWithLogins(
+  void aClientThatAuthenticatesAtAStartingNodeGetsAResponseAtOnce() {
+    runWithSasl(
         cluster -> {
           long beganNanos = cluster.world().clock().nanoTime();
           ApiVersionCollection early;
@@ -204,8 +204,8 @@ class EarlyResponsesTest {
 
   /** A refusal would be final for a client whose password is right. */
   @Test
-  void aLoginThatANodeCannotJudgeYetIsEndedAtOnce() {
-    runWithLogins(
+  void anAuthenticationThatANodeCannotJudgeYetIsEndedAtOnce() {
+    runWithSasl(
         cluster -> {
           long beganNanos = cluster.world().clock().nanoTime();
           try (TestClient client = cluster.client(1)) {

@@ -256,17 +256,17 @@ class ForwardingTest {
                   .setName(name)
                   .setNumPartitions(2)
                   .setReplicationFactor((short) 3));
-      CreateTopicsResponseData answer =
+      CreateTopicsResponseData data =
           ask(node, ApiKeys.CREATE_TOPICS, 7, request, CreateTopicsResponseData.class);
-      return Errors.forCode(answer.topics().find(name).errorCode());
+      return Errors.forCode(data.topics().find(name).errorCode());
     }
 
     boolean sees(int node, String name, boolean creates) {
       MetadataRequestData request = new MetadataRequestData().setAllowAutoTopicCreation(creates);
       request.topics().add(new MetadataRequestTopic().setName(name));
-      MetadataResponseData answer =
+      MetadataResponseData data =
           ask(node, ApiKeys.METADATA, 12, request, MetadataResponseData.class);
-      return answer.topics().find(name).errorCode() == 0;
+      return data.topics().find(name).errorCode() == 0;
     }
 
     /** Creates topics at one node, each once; nobody else has any reason to create the same. */
@@ -392,15 +392,15 @@ class ForwardingTest {
         cluster -> {
           Set<Long> ids = new HashSet<>();
           for (int i = 0; i < 3_500; i++) {
-            InitProducerIdResponseData answer =
+            InitProducerIdResponseData data =
                 cluster.ask(
                     1 + i % NODES,
                     ApiKeys.INIT_PRODUCER_ID,
                     4,
                     new InitProducerIdRequestData().setTransactionalId(null),
                     InitProducerIdResponseData.class);
-            assertThat(Errors.forCode(answer.errorCode())).isEqualTo(Errors.NONE);
-            ids.add(answer.producerId());
+            assertThat(Errors.forCode(data.errorCode())).isEqualTo(Errors.NONE);
+            ids.add(data.producerId());
           }
           assertThat(ids).hasSize(3_500);
         });
@@ -450,9 +450,9 @@ class ForwardingTest {
                   .setRequestData(ByteBuffer.wrap(new byte[] {0, 3, 0, 12, 0, 0, 0, 1, -1, -1, 0}))
                   .setRequestPrincipal(new byte[0])
                   .setClientHostAddress(address);
-          EnvelopeResponseData answer =
+          EnvelopeResponseData data =
               cluster.ask(leader, ApiKeys.ENVELOPE, 0, envelope, EnvelopeResponseData.class);
-          assertThat(Errors.forCode(answer.errorCode()))
+          assertThat(Errors.forCode(data.errorCode()))
               .isEqualTo(Errors.PRINCIPAL_DESERIALIZATION_FAILURE);
           envelope.setRequestPrincipal(
               new DefaultKafkaPrincipalBuilder(null, null).serialize(KafkaPrincipal.ANONYMOUS));

@@ -298,7 +298,7 @@ class MembershipTest {
     return SimulatedCluster.machine(broker);
   }
 
-  /** The answer to a process with the same files as a registered broker. */
+  /** The response to a process with the same files as a registered broker. */
   private static Errors registerCopyOf(
       SimulatedCluster cluster, int controller, BrokerImage broker, String host) throws Exception {
     BrokerRegistrationRequestData request =

@@ -249,7 +249,7 @@ class SharedConnectionTest {
   }
 
   @Test
-  void oneThatGivesUpSoonIsAnsweredSoAndTheOthersAsTheyShould() {
+  void oneThatGivesUpSoonIsToldSoAndTheOthersAsTheyShould() {
     simulate(
         cluster -> {
           CompletableFuture<Errors> patient = cluster.create("patient", 10_000);
@@ -315,7 +315,7 @@ class SharedConnectionTest {
   }
 
   @Test
-  void aDefectIsTheAnswerToItsOwnRequestAlone() {
+  void aDefectIsTheResponseToItsOwnRequestAlone() {
     simulate(
         cluster -> {
           CompletableFuture<Errors> before = cluster.create("before", 10_000);

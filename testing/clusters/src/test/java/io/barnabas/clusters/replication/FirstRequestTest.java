@@ -243,20 +243,20 @@ class FirstRequestTest {
   }
 
   @Test
-  void manyConnectionsShareTheirQuestionsToTheQuorum() {
+  void manyConnectionsShareTheirQueriesToTheQuorum() {
     SimulatedCluster.run(
         1,
         1,
         cluster -> {
-          AtomicInteger questions = new AtomicInteger();
-          CompletableFuture<Void> answer = new CompletableFuture<>();
+          AtomicInteger queries = new AtomicInteger();
+          CompletableFuture<Void> result = new CompletableFuture<>();
           cluster
               .parts(1)
               .replicas()
               .useReadBarrier(
                   () -> {
-                    questions.incrementAndGet();
-                    return answer;
+                    queries.incrementAndGet();
+                    return result;
                   });
           List<TestClient> clients = new ArrayList<>();
           for (int i = 0; i < 50; i++) {
@@ -270,7 +270,7 @@ class FirstRequestTest {
             client.close();
           }
 
-          assertThat(questions.get()).isBetween(1, 32);
+          assertThat(queries.get()).isBetween(1, 32);
         });
   }
 

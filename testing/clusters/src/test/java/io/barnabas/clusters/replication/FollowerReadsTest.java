@@ -196,7 +196,7 @@ class FollowerReadsTest {
   }
 
   @Test
-  void whereTheSettingSaysSoTheLeaderAnswers() {
+  void whereTheSettingSaysSoTheLeaderResponds() {
     run(
         Map.of(
             "broker.rack",
@@ -213,7 +213,7 @@ class FollowerReadsTest {
   }
 
   @Test
-  void whatAFollowerDoesNotAnswer() {
+  void whatAFollowerDoesNotServe() {
     run(
         RACKS,
         (cluster, topic) -> {

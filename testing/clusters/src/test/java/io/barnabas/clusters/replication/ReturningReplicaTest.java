@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Two partitions leave a node and one of them returns, while the node is still deleting the other.
- * The returned replica is in sync at once, with its old log.
+ * The returned replica is in the ISR at once, with its old log.
  */
 @Tag("seeded")
 class ReturningReplicaTest {

@@ -32,8 +32,8 @@ class ThrottledCopyTest {
   private static final int BATCH_BYTES = 100_000;
   private static final long RATE = 500_000;
 
-  /** The most bytes of one partition in an answer to a follower. */
-  private static final long ONE_ANSWER = 1 << 20;
+  /** The most bytes of one partition in a response to a follower. */
+  private static final long ONE_RESPONSE = 1 << 20;
 
   private static final long MILLISECOND_NANOS = 1_000_000;
 
@@ -60,7 +60,7 @@ class ThrottledCopyTest {
             Requests.move(client, "t", List.of(2));
           }
           long took = awaitCopy(cluster);
-          // At the limit, except for the first window and one answer.
+          // At the limit, except for the first window and one response.
           assertThat(took).isBetween(8_000L, 14_000L);
         });
   }
@@ -79,7 +79,7 @@ class ThrottledCopyTest {
         }
         assertThat(copied)
             .as("bytes copied after %s ms", ms)
-            .isLessThanOrEqualTo(RATE * (ms + 1_000) / 1_000 + ONE_ANSWER);
+            .isLessThanOrEqualTo(RATE * (ms + 1_000) / 1_000 + ONE_RESPONSE);
         assertThat(ms).isLessThan(60_000);
         cluster.world().threads().sleep(100 * MILLISECOND_NANOS);
       }

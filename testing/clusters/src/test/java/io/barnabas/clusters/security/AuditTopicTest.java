@@ -90,7 +90,7 @@ class AuditTopicTest {
         });
   }
 
-  /** Logs in as a user who has no rights. */
+  /** Authenticates as a user who has no ACLs. */
   static Errors logIn(TestClient client, String password) throws Exception {
     SaslHandshakeRequestData begin = new SaslHandshakeRequestData().setMechanism("PLAIN");
     var _ = client.call(ApiKeys.SASL_HANDSHAKE, 1, begin, SaslHandshakeResponseData.class);

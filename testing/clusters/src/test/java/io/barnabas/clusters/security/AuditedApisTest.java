@@ -112,7 +112,7 @@ class AuditedApisTest {
   }
 
   @Test
-  void aUserWithoutRightsCausesOnlyRefusals() {
+  void aUserWithoutAclsCausesOnlyRefusals() {
     run(
         cluster -> {
           for (int node = 1; node <= 2; node++) {

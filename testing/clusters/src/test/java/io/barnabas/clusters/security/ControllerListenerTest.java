@@ -225,8 +225,8 @@ class ControllerListenerTest {
   }
 
   @Test
-  void aLoneNodeDescribesItselfAtItsControllerListener() throws Exception {
-    startAlone("PLAINTEXT", Map.of());
+  void aStandaloneNodeDescribesItselfAtItsControllerListener() throws Exception {
+    startStandalone("PLAINTEXT", Map.of());
     try (Admin admin = atControllers(Map.of())) {
       assertThat(admin.describeMetadataQuorum().quorumInfo().get().leaderId()).isEqualTo(1);
       assertThatThrownBy(() -> admin.unregisterBroker(1).all().get())
@@ -235,7 +235,7 @@ class ControllerListenerTest {
   }
 
   @Test
-  void aLoneNodeProtectsItsControllerListenerAsTheFileAsks() throws Exception {
+  void aStandaloneNodeProtectsItsControllerListenerAsTheFileAsks() throws Exception {
     Map<String, String> file = new Certificates(keys).showing("node");
     file.put("sasl.enabled.mechanisms", "PLAIN");
     file.put("sasl.mechanism.controller.protocol", "PLAIN");
@@ -244,7 +244,7 @@ class ControllerListenerTest {
         PLAIN + " required username=node password=good user_node=good user_app=fine;");
     file.put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
     file.put("super.users", "User:node");
-    startAlone("SASL_SSL", file);
+    startStandalone("SASL_SSL", file);
     try (Admin node = withTlsAs("node", "good");
         Admin stranger = withTlsAs("node", "bad");
         Admin app = withTlsAs("app", "fine")) {
@@ -259,13 +259,13 @@ class ControllerListenerTest {
   /** Earlier releases took such files, because they never opened that port. */
   @ParameterizedTest
   @ValueSource(strings = {"SSL", "SASL_PLAINTEXT"})
-  void aLoneNodeWithoutKeysOrCredentialsLeavesItsControllerListenerClosed(String protocol)
+  void aStandaloneNodeWithoutKeysOrCredentialsLeavesItsControllerListenerClosed(String protocol)
       throws Exception {
-    startAlone(protocol, Map.of());
+    startStandalone(protocol, Map.of());
     assertThatThrownBy(() -> connect(world.network(), 1)).isInstanceOf(ConnectException.class);
   }
 
-  private void startAlone(String protocol, Map<String, String> more) throws Exception {
+  private void startStandalone(String protocol, Map<String, String> more) throws Exception {
     Map<String, String> file = new HashMap<>(more);
     file.put("node.id", "1");
     file.put("log.dirs", directory.toString());

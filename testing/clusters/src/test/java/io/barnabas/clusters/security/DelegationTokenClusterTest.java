@@ -84,7 +84,7 @@ class DelegationTokenClusterTest {
       return new Login(token.tokenId(), Base64.getEncoder().encodeToString(token.hmac()), true);
     }
 
-    /** Logs in, and gives the node's last answer. */
+    /** Authenticates, and gives the node's last response. */
     SaslAuthenticateResponseData at(TestClient client) throws Exception {
       SaslHandshakeRequestData begin = new SaslHandshakeRequestData().setMechanism("SCRAM-SHA-256");
       var _ = client.call(ApiKeys.SASL_HANDSHAKE, 1, begin, SaslHandshakeResponseData.class);
@@ -173,7 +173,7 @@ class DelegationTokenClusterTest {
         Errors.forCode(describe(client).errorCode()));
   }
 
-  /** Sends a request in its newest version in an Envelope, and gives the error of its answer. */
+  /** Sends a request in its newest version in an Envelope, and gives the error of its response. */
   private static Errors inEnvelope(
       TestClient sender, KafkaPrincipal user, String clientId, ApiMessage request)
       throws IOException {
@@ -190,7 +190,7 @@ class DelegationTokenClusterTest {
       return Errors.forCode(response.errorCode());
     }
     ResponseHeader.parse(response.responseData(), api.responseHeaderVersion(version));
-    // The answers of all four APIs begin with their error.
+    // The responses of all four APIs begin with their error.
     return Errors.forCode(response.responseData().getShort());
   }
 
@@ -228,7 +228,7 @@ class DelegationTokenClusterTest {
   }
 
   @Test
-  void aLoginEndsWithItsTokenAndTheAuditNamesTheToken() {
+  void aSessionEndsWithItsTokenAndTheAuditNamesTheToken() {
     SimulatedCluster.run(
         1,
         3,
@@ -292,7 +292,7 @@ class DelegationTokenClusterTest {
   }
 
   @Test
-  void onlyTheRightHmacOfAValidTokenLogsIn() {
+  void onlyTheRightHmacOfAValidTokenAuthenticates() {
     SimulatedCluster.run(
         3,
         3,

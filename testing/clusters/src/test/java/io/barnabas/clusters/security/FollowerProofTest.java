@@ -101,7 +101,7 @@ class FollowerProofTest {
     }
   }
 
-  /** The answer to a fetch from the end of the leader's log. */
+  /** The response to a fetch from the end of the leader's log. */
   private static Errors asFollower(
       TestClient client, NodeListenerTest.Led led, int version, long brokerEpoch)
       throws IOException {

@@ -111,9 +111,9 @@ class NodeListenerTest {
     run(cluster -> replicate(cluster));
   }
 
-  /** So an open cluster becomes one with logins while it serves. */
+  /** So an open cluster gains authentication while it serves. */
   @Test
-  void nodesMoveToAListenerWithLoginsOneAfterTheOther() {
+  void nodesMoveToAListenerWithSaslOneAfterTheOther() {
     Map<String, String> settings = new TreeMap<>();
     settings.put(
         "listener.security.protocol.map",

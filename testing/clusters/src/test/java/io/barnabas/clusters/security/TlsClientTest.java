@@ -49,7 +49,7 @@ class TlsClientTest {
 
   @TempDir Path directory;
 
-  /** Answers with an empty message, and notes the clients. */
+  /** Responds with an empty message, and notes the clients. */
   private record Asked(List<Client> clients) implements ApiHandler<MetadataRequestData> {
     @Override
     public ApiKeys api() {

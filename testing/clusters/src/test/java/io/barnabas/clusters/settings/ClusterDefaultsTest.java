@@ -62,7 +62,7 @@ class ClusterDefaultsTest {
                 .isEqualTo("3 " + ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
             assertThat(described(client, node, "default.replication.factor"))
                 .isEqualTo("2 " + ConfigSource.STATIC_BROKER_CONFIG);
-            // Fewer replicas than the file requires are in sync, so one that has left may still
+            // Fewer replicas than the file requires are in the ISR, so one that has left may still
             // lead.
             int gone = replicas(cluster, topic).getFirst();
             int left = replicas(cluster, topic).getLast();

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class MutationQuotaTest {
   private static final int TIMEOUT_MS = 30_000;
 
-  /** What became of a request, and the throttle time in its answer. */
+  /** What became of a request, and the throttle time in its response. */
   private record Outcome(Errors error, int throttleMs) {}
 
   /** One partition in a second; 11 at once, as with Kafka. */

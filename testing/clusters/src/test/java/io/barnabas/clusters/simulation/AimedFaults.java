@@ -32,13 +32,13 @@ public final class AimedFaults {
   public enum Moment {
     /** Nothing: they come at random times only. */
     NONE(0),
-    /** A leader has proposed in-sync replicas, and has no answer. */
+    /** A leader has proposed in-sync replicas, and has no response. */
     PROPOSAL(2),
     /** A node knows an entry of the cluster metadata, and other nodes do not know it yet. */
     COMMIT(4),
-    /** Records are in a log, and not forced. */
+    /** Records are in a log, and not fsynced. */
     APPEND(6),
-    /** Records are forced or in the journal, and other nodes have not heard of that. */
+    /** Records are fsynced or in the journal, and other nodes have not heard of that. */
     FSYNC(6),
     /** A follower tells its leader what it has: the high watermark moves, and is not known. */
     FETCH(6),

@@ -34,7 +34,7 @@ public final class Client implements AutoCloseable {
 
   private static final long MILLISECOND_NANOS = 1_000_000;
 
-  /** What a broker may answer while things go wrong; after a while it is to end. */
+  /** The errors that a broker may return while things go wrong; after a while it is to end. */
   private static final Set<Errors> PASSING =
       Set.of(
           Errors.NONE,
@@ -113,7 +113,7 @@ public final class Client implements AutoCloseable {
     return peers.send(Nodes.address(node), api, (short) version, request, TIMEOUT_MS);
   }
 
-  /** Empty if there was no answer. */
+  /** Empty if there was no response. */
   public static Optional<ApiMessage> await(CompletableFuture<ApiMessage> response) {
     try {
       return Optional.of(response.join());
@@ -132,7 +132,7 @@ public final class Client implements AutoCloseable {
     return await(peers.send(Nodes.address(node), api, (short) version, request, timeoutMs));
   }
 
-  /** Sends what is not answered, over a connection of its own. */
+  /** Sends a request that has no response, over a connection of its own. */
   public void tell(int node, ApiKeys api, int version, ApiMessage request) {
     try {
       Connection connection = talking.get(node);

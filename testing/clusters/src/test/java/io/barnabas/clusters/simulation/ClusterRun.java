@@ -27,8 +27,8 @@ public abstract class ClusterRun {
   public static final long MILLISECOND_NANOS = 1_000_000;
 
   /**
-   * A disk is small, so that its reserve is not most of what a run writes. This one has no room for
-   * a journal: its node forces the files of the partitions.
+   * A disk is small, so that its reserve is not most of what a run writes. This one has no space for
+   * a journal: its node fsyncs the files of the partitions.
    */
   private static final long SMALL_DISK_BYTES = 4L << 20;
 
@@ -42,7 +42,7 @@ public abstract class ClusterRun {
           .withDiskDelays(DelayRange.ofMicros(0, 200), DelayRange.ofMicros(100, 3_000))
           .withNetwork(DelayRange.ofMicros(50, 2_000), 1 << 16);
 
-  /** Forces are slow, so that a crash often finds records that are not on disk yet. */
+  /** Fsyncs are slow, so that a crash often finds records that are not on disk yet. */
   private static final SimulationOptions SLOW_FSYNCS =
       QUICK.withDiskDelays(DelayRange.ofMicros(0, 200), DelayRange.ofMicros(5_000, 40_000));
 
@@ -224,7 +224,7 @@ public abstract class ClusterRun {
   /** Whether a topic begins with one replica: what that replica loses is lost for good. */
   protected abstract boolean isAlone(String topic);
 
-  /** Whether a topic's records are acknowledged before they are forced to disk. */
+  /** Whether a topic's records are acknowledged before they are fsynced. */
   protected abstract boolean isUnflushed(String topic);
 
   /** Whether compaction changes a topic during the run, on each replica in its own time. */

@@ -70,10 +70,10 @@ public final class History {
       implements Event {}
 
   /**
-   * A fetch of a consumer that was answered without an error.
+   * A fetch of a consumer that ended without an error.
    *
    * @param leaderEpoch that it asked for
-   * @param byLeader whether the leader of that epoch answered; a follower may lag
+   * @param byLeader whether the leader of that epoch responded; a follower may lag
    * @param from the offset that it asked for; what comes before it in a batch is not in the records
    */
   record Poll(
@@ -88,7 +88,7 @@ public final class History {
       long endedNanos)
       implements Event {}
 
-  /** A fetch to which the leader's answer was that there is no such offset. */
+  /** A fetch to which the leader's response was that there is no such offset. */
   record OutOfRange(String client, Part part, int leaderEpoch, long from, long endedNanos)
       implements Event {}
 
@@ -112,14 +112,14 @@ public final class History {
   record Trim(Part part, long offset) implements Event {}
 
   /**
-   * The answer that they are deleted, for ever.
+   * The response that they are deleted, for ever.
    *
    * @param offset the first that may be there
    * @param newestEpoch no leader that may have said so has a higher leader epoch
    */
   record Trimmed(Part part, long offset, int newestEpoch, long endedNanos) implements Event {}
 
-  /** An answer that no broker may give. */
+  /** A response that no broker may give. */
   public record Impossible(String what) implements Event {}
 
   private final List<Event> events = new ArrayList<>();

@@ -337,7 +337,7 @@ public final class Nodes {
     return healed;
   }
 
-  /** Whether what was not forced may have been lost somewhere. */
+  /** Whether what was not fsynced may have been lost somewhere. */
   public boolean isPowerLost() {
     return powerLost;
   }

@@ -276,7 +276,7 @@ public final class Operator {
     var _ = client.ask(client.anyNode(), ApiKeys.ELECT_LEADERS, 2, request);
   }
 
-  /** Deletes some of the records that all in sync have, of a topic that there is one of. */
+  /** Deletes some of the records that the whole ISR has, of a topic that there is one of. */
   void deleteRecords() {
     String topic = client.below(2) == 0 ? WholeClusterRun.MAIN : WholeClusterRun.SPARSE;
     Optional<TopicImage> found = run.nodes().newest().topicByName(topic);

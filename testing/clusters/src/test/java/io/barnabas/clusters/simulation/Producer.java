@@ -142,7 +142,7 @@ final class Producer implements Runnable {
 
   private boolean hasProducerId() {
     if (producerId < 0) {
-      Optional<ApiMessage> answer =
+      Optional<ApiMessage> body =
           client.ask(
               client.anyNode(),
               ApiKeys.INIT_PRODUCER_ID,
@@ -150,8 +150,8 @@ final class Producer implements Runnable {
               new InitProducerIdRequestData()
                   .setTransactionalId(null)
                   .setTransactionTimeoutMs(Client.TIMEOUT_MS));
-      if (answer.isPresent()) {
-        InitProducerIdResponseData data = (InitProducerIdResponseData) answer.get();
+      if (body.isPresent()) {
+        InitProducerIdResponseData data = (InitProducerIdResponseData) body.get();
         client.note(ApiKeys.INIT_PRODUCER_ID, Errors.forCode(data.errorCode()));
         producerId = data.producerId();
       }
@@ -244,9 +244,9 @@ final class Producer implements Runnable {
   }
 
   /** Whether all is well. */
-  private boolean take(Route route, Batch batch, Optional<ApiMessage> answer) {
+  private boolean take(Route route, Batch batch, Optional<ApiMessage> body) {
     Optional<PartitionProduceResponse> response =
-        answer.map(
+        body.map(
             message ->
                 ((ProduceResponseData) message)
                     .responses()

@@ -48,7 +48,7 @@ final class Session {
         .setForgottenTopicsData(forgotten);
   }
 
-  /** Whether the answer is of this session, which goes on; else it begins again. */
+  /** Whether the response is of this session, which goes on; else it begins again. */
   boolean goesOn(FetchResponseData response) {
     boolean good = response.errorCode() == Errors.NONE.code();
     if (good && response.sessionId() != 0) {

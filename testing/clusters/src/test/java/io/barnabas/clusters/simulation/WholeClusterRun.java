@@ -14,13 +14,13 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 
 /**
- * One seed: a cluster is founded, clients begin, things go wrong for a while; then all faults end,
+ * One seed: a cluster is bootstrapped, clients begin, things go wrong for a while; then all faults end,
  * and within a bounded time everything must be as it should be again and the clients go on.
  */
 public final class WholeClusterRun extends ClusterRun {
   /**
-   * The topics. The first has several partitions. The second needs one replica in sync; in some
-   * runs it has only one replica at first, or acknowledges records before it forces them. The third
+   * The topics. The first has several partitions. The second needs one replica in the ISR; in some
+   * runs it has only one replica at first, or acknowledges records before it fsyncs them. The third
    * comes and goes.
    */
   public static final String MAIN = "a";
@@ -172,7 +172,7 @@ public final class WholeClusterRun extends ClusterRun {
   }
 
   /**
-   * A replica that lost records of a topic without forces may have lost the note of its start, too.
+   * A replica that lost records of a topic without fsyncs may have lost the note of its start, too.
    */
   @Override
   long deletedTo(Part part) {

@@ -49,7 +49,7 @@ class DeposedTransactionCoordinatorTest {
           OldClient client = OldClient.start(cluster);
           client.untilDone(client::add);
           client.untilDone(node -> client.end(node, commits));
-          // The repeated request is answered when the markers are written.
+          // The repeated request gets its response when the markers are written.
           client.untilDone(node -> client.end(node, commits));
           int deposed = client.depose();
           client.untilDone(client::add);
@@ -91,7 +91,7 @@ class DeposedTransactionCoordinatorTest {
         });
   }
 
-  /** Each in a cluster of its own, because an answer also waits for the records of earlier ones. */
+  /** Each in a cluster of its own, because a response also waits for the records of earlier ones. */
   @ParameterizedTest
   @ValueSource(strings = {"end", "verification", "next epoch"})
   void itDoesNotRefuseAClientFromItsOldState(String request) {
@@ -162,15 +162,15 @@ class DeposedTransactionCoordinatorTest {
 
     /** Asks as the leader of the partition does before it appends the first batch. */
     Errors verify(int node) throws IOException {
-      AddPartitionsToTxnTransaction question =
+      AddPartitionsToTxnTransaction verification =
           new AddPartitionsToTxnTransaction()
               .setTransactionalId(ID)
               .setProducerId(producerId)
               .setProducerEpoch(epoch)
               .setVerifyOnly(true);
-      question.topics().add(new AddPartitionsToTxnTopic().setName(TOPIC).setPartitions(List.of(0)));
+      verification.topics().add(new AddPartitionsToTxnTopic().setName(TOPIC).setPartitions(List.of(0)));
       AddPartitionsToTxnRequestData request = new AddPartitionsToTxnRequestData();
-      request.transactions().add(question);
+      request.transactions().add(verification);
       try (TestClient client = cluster.client(node)) {
         return Errors.forCode(
             client

@@ -24,7 +24,7 @@ class TransactionFailoverTest {
     NEVER,
     WHILE_OPEN,
     WHILE_ENDING,
-    AFTER_THE_ANSWER
+    AFTER_THE_RESPONSE
   }
 
   @ParameterizedTest
@@ -76,7 +76,7 @@ class TransactionFailoverTest {
       cluster.kill(coordinator);
     }
     producer.endTransaction(commits);
-    if (death == Death.AFTER_THE_ANSWER) {
+    if (death == Death.AFTER_THE_RESPONSE) {
       coordinator = producer.coordinator();
       cluster.kill(coordinator);
     }

@@ -113,7 +113,7 @@ public final class Disks implements Closeable {
     }
   }
 
-  /** How much room there is. */
+  /** The free space. */
   public long freeBytes(int node) throws IOException {
     return Files.getFileStore(mountOf(node)).getUsableSpace();
   }
@@ -152,7 +152,7 @@ public final class Disks implements Closeable {
       mount(node, mountOf(node));
       checkBack(node, mountOf(node));
       if (!full.contains(node)) {
-        // That its filler was deleted was not forced, either.
+        // That its filler was deleted was not fsynced, either.
         free(node);
       }
     }
@@ -160,7 +160,7 @@ public final class Disks implements Closeable {
 
   /**
    * Linux keeps a file system that is also mounted elsewhere. Then umount and mount succeed, and
-   * the file system stays shut down. An empty file shows that, and needs no room.
+   * the file system stays shut down. An empty file shows that, and needs no space.
    */
   static void checkBack(int node, Path mount) throws StillShutDownException {
     Path probe = mount.resolve("probe");

@@ -81,8 +81,8 @@ public final class ReleasedData {
     }
     switch (name.replace(KILLED, "")) {
       case "alone" -> {
-        try (BrokerProcess alone = BrokerProcess.barnabas(launcher, home, settings)) {
-          make(name, List.of(alone));
+        try (BrokerProcess standalone = BrokerProcess.barnabas(launcher, home, settings)) {
+          make(name, List.of(standalone));
         }
       }
       case "quorum" -> {

@@ -109,7 +109,7 @@ public final class ChangeClock {
     faultNanos.set(System.nanoTime());
   }
 
-  /** A change that was sent then has just been answered as done. */
+  /** A change that was sent then has just been acknowledged as done. */
   void acknowledged(long sentNanos) {
     long now = System.nanoTime();
     longestGapNanos.accumulateAndGet(now - lastResponseNanos.getAndSet(now), Math::max);

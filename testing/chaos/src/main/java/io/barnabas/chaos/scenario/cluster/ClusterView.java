@@ -72,7 +72,7 @@ public record ClusterView(Map<String, Topic> topics) {
     }
   }
 
-  /** Whether every partition has a leader and all its replicas are in sync. */
+  /** Whether every partition has a leader and all its replicas are in the ISR. */
   public boolean isWhole() {
     return topics.values().stream()
         .flatMap(topic -> topic.partitions().stream())

@@ -24,7 +24,7 @@ final class TopicAudit {
     this.report = report;
   }
 
-  /** Waits until all replicas are in sync, then compares. An empty state is an absent topic. */
+  /** Waits until all replicas are in the ISR, then compares. An empty state is an absent topic. */
   static void check(
       ClusterProcess cluster, Map<String, List<Optional<TopicState>>> possible, Report report)
       throws IOException, InterruptedException {

@@ -25,7 +25,7 @@ final class TopicChanger implements Runnable {
   private static final int MOST_TOPICS = 12;
   private static final int MOST_PARTITIONS = 6;
 
-  /** Answers by which the change may have been made, or may yet be. */
+  /** Responses by which the change may have been made, or may yet be. */
   private static final Set<Errors> OPEN =
       Set.of(
           Errors.NOT_CONTROLLER,
@@ -45,7 +45,7 @@ final class TopicChanger implements Runnable {
   private final List<String> complaints = new ArrayList<>();
   private int made;
 
-  private int unanswered;
+  private int withoutResponse;
   private int turn;
   private @Nullable RawClient connection;
 
@@ -109,7 +109,7 @@ final class TopicChanger implements Runnable {
     try {
       response = change.at(client);
     } catch (IOException e) {
-      unanswered++;
+      withoutResponse++;
       leaveOpen(name, before, after);
       moveOn();
       return;
@@ -177,19 +177,19 @@ final class TopicChanger implements Runnable {
     return possible;
   }
 
-  /** How often each error was answered; only after {@link #run()} has returned. */
+  /** How often each error was returned; only after {@link #run()} has returned. */
   Map<Errors, Integer> responses() {
     return responses;
   }
 
-  /** Answers that must not be; only after {@link #run()} has returned. */
+  /** Responses that must not be; only after {@link #run()} has returned. */
   List<String> complaints() {
     return complaints;
   }
 
   /** Changes to which no response came; only after {@link #run()} has returned. */
-  int unansweredCount() {
-    return unanswered;
+  int countWithoutResponse() {
+    return withoutResponse;
   }
 
   /** One request for a change. */

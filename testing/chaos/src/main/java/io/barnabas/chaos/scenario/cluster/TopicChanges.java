@@ -44,17 +44,17 @@ public final class TopicChanges {
   /** Waits for the clients, whose clocks must end, and complains of responses that must not be. */
   public void join(Report report) throws InterruptedException {
     Map<Errors, Integer> responses = new EnumMap<>(Errors.class);
-    int unanswered = 0;
+    int withoutResponse = 0;
     for (Map.Entry<TopicChanger, Thread> each : running.entrySet()) {
       each.getValue().join();
       TopicChanger changer = each.getKey();
       possible.putAll(changer.possible());
       changer.complaints().forEach(report::complain);
       changer.responses().forEach((error, count) -> responses.merge(error, count, Integer::sum));
-      unanswered += changer.unansweredCount();
+      withoutResponse += changer.countWithoutResponse();
     }
     running.clear();
-    report.tell("- responses to changes of topics: %s; %,d without one", responses, unanswered);
+    report.tell("- responses to changes of topics: %s; %,d without one", responses, withoutResponse);
   }
 
   /** Compares the topics at each node with what was acknowledged, and with the other nodes. */

@@ -25,7 +25,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * Sends each version of each of Kafka's requests before authentication, on a connection of its own.
  */
 final class EarlyRequests {
-  private static final Set<ApiKeys> OF_LOGIN =
+  private static final Set<ApiKeys> OF_AUTHENTICATION =
       Set.of(ApiKeys.API_VERSIONS, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
 
   /** A header of version 1 without a client id. */
@@ -65,22 +65,22 @@ final class EarlyRequests {
     report.table(
         "%s versions of %s APIs".formatted(requests.size(), ApiKeys.values().length),
         "answered APIs");
-    checkBeforeLogin("as the first request", _ -> {}, report);
-    checkBeforeLogin(
+    checkBeforeAuthentication("as the first request", _ -> {}, report);
+    checkBeforeAuthentication(
         "after SaslHandshake", client -> RawLogin.handshake(client, ClientAccess.SCRAM), report);
-    checkBeforeLogin(
+    checkBeforeAuthentication(
         "in the middle of SCRAM", client -> RawLogin.beginScram(client, LoginsRun.GOOD), report);
-    checkAfterLogin(report);
+    checkAfterAuthentication(report);
   }
 
   /**
    * A node also ends a connection for a request that it does not know or cannot read. A response
-   * after authentication shows that only the login was missing before. For the other requests the
+   * after authentication shows that nothing else was missing before. For the other requests the
    * earlier rounds prove less, so the table names those that the node advertises.
    */
-  private void checkAfterLogin(Report report) throws IOException {
+  private void checkAfterAuthentication(Report report) throws IOException {
     UnauthenticatedClients.Behaviour logIn =
-        client -> RawLogin.plain(client, LoginsRun.WITHOUT_RIGHTS);
+        client -> RawLogin.plain(client, LoginsRun.WITHOUT_ACLS);
     List<Request> responded = responded(logIn);
     Set<ApiKeys> apis = apisOf(responded);
     report.row(
@@ -108,11 +108,11 @@ final class EarlyRequests {
     }
   }
 
-  private void checkBeforeLogin(String when, UnauthenticatedClients.Behaviour begin, Report report)
+  private void checkBeforeAuthentication(String when, UnauthenticatedClients.Behaviour begin, Report report)
       throws IOException {
     Set<ApiKeys> responded = apisOf(responded(begin));
     report.row(when, responded.stream().map(api -> api.name).collect(Collectors.joining(", ")));
-    if (!responded.equals(OF_LOGIN)) {
+    if (!responded.equals(OF_AUTHENTICATION)) {
       report.complain(when + " the node answered " + responded);
     }
   }

@@ -18,7 +18,7 @@ import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
-/** The ways in which clients fail to log in. */
+/** The ways in which clients fail to authenticate. */
 final class FailedLogins {
   static final String TOKENS = "OAUTHBEARER";
 

@@ -23,12 +23,12 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
 
 /**
- * A good client logs in again and again and writes records: first alone, and then beside each load
+ * A good client authenticates again and again and writes records: first alone, and then beside each load
  * of {@link UnauthenticatedClients}. For one thread.
  */
 final class LoginsRun {
   static final String GOOD = "good";
-  static final String WITHOUT_RIGHTS = "guest";
+  static final String WITHOUT_ACLS = "guest";
   static final String KEY_ID = "only";
 
   private static final String TOPIC = "orders";
@@ -36,7 +36,7 @@ final class LoginsRun {
   private static final Duration BETWEEN_LOGINS = Duration.ofMillis(50);
   private static final int KEY_BITS = 2048;
 
-  /** A client has 30 s to log in. The node looks once a second, and may be late. */
+  /** A client has 30 s to authenticate. The node looks once a second, and may be late. */
   private static final Duration LONGEST_KEPT = Duration.ofSeconds(33);
 
   /** The memory that any load may cost. */
@@ -53,7 +53,7 @@ final class LoginsRun {
   /**
    * What to measure.
    *
-   * @param clients that begin to log in and stop
+   * @param clients that begin to authenticate and stop
    * @param slowerMs see {@link Latencies.Summary#isLike}
    */
   record Plan(int clients, Duration measured, int recordBytes, double slowerMs) {}
@@ -83,7 +83,7 @@ final class LoginsRun {
     settings.put("initial.scram.users", GOOD + "=" + ClientAccess.passwordOf(GOOD));
     settings.put(
         "listener.name.sasl_plaintext.plain.sasl.jaas.config",
-        ClientAccess.plainJaas(List.of(GOOD, WITHOUT_RIGHTS)));
+        ClientAccess.plainJaas(List.of(GOOD, WITHOUT_ACLS)));
     settings.put("sasl.oauthbearer.jwks.endpoint.url", writeKey(directory).toUri().toString());
     settings.put("sasl.oauthbearer.expected.issuer", "issuer");
     settings.put("sasl.oauthbearer.expected.audience", "log");

@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Clients that never complete a login, each on a virtual thread. Each one does its part, and then
+ * Clients that never complete authentication, each on a virtual thread. Each one does its part, and then
  * waits until the node ends its connection. For one thread.
  */
 final class UnauthenticatedClients {

@@ -23,8 +23,8 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Freezes the active controller, deletes a topic at another node, or creates one, and lets the
  * first node go on. Readers ask that node all the time whether the topic could be created, so that
- * it is frozen in the middle of a read. One more question is sent after the change, and waits for
- * the node. The node may refuse to answer at first, but not answer from before to a question that
+ * it is frozen in the middle of a read. One more request is sent after the change, and waits for
+ * the node. The node may refuse requests at first, but not give a stale response to one that
  * was sent after the change.
  */
 final class FrozenControllerRun {
@@ -32,7 +32,7 @@ final class FrozenControllerRun {
   private static final int READERS = 3;
 
   /** Each client asks at least so often after the change. */
-  private static final int QUESTIONS = 50;
+  private static final int REQUESTS = 50;
 
   /** A node that passes a request to the frozen one gives up after it. */
   private static final int TIMEOUT_MS = 500;
@@ -45,19 +45,19 @@ final class FrozenControllerRun {
     this.report = report;
   }
 
-  /** The questions of one run and their responses. For several threads. */
-  private static final class Questions {
+  /** The requests of one run and their responses. For several threads. */
+  private static final class Requests {
     private final String topic;
     private final Errors before;
     private final Errors after;
     private final CountDownLatch asking = new CountDownLatch(READERS);
 
-    /** The responses to questions that were sent after the change was acknowledged. */
+    /** The responses to requests that were sent after the change was acknowledged. */
     private final Map<Errors, Integer> responses = new ConcurrentHashMap<>();
 
     private volatile boolean isChanged;
 
-    Questions(String topic, boolean deletes) {
+    Requests(String topic, boolean deletes) {
       this.topic = topic;
       before = deletes ? Errors.TOPIC_ALREADY_EXISTS : Errors.NONE;
       after = deletes ? Errors.NONE : Errors.TOPIC_ALREADY_EXISTS;
@@ -78,7 +78,7 @@ final class FrozenControllerRun {
     void askUntilRight(RawClient client) throws IOException {
       long began = System.nanoTime();
       boolean wasRight = false;
-      for (int asked = 0; asked < QUESTIONS || !wasRight; asked++) {
+      for (int asked = 0; asked < REQUESTS || !wasRight; asked++) {
         if (Until.millisSince(began) > Until.LIMIT_MS) {
           throw new IOException("too few right responses for " + topic + ": " + responses);
         }
@@ -102,13 +102,13 @@ final class FrozenControllerRun {
     if (deletes) {
       Until.holds("the topic is created", () -> isCreated(old, topic));
     }
-    Questions questions = new Questions(topic, deletes);
-    long frozenMs = askAcross(cluster.node(old), questions, () -> change(other, topic, deletes));
-    Map<Errors, Integer> responses = questions.responses;
-    if (responses.containsKey(questions.before)) {
+    Requests requests = new Requests(topic, deletes);
+    long frozenMs = askAcross(cluster.node(old), requests, () -> change(other, topic, deletes));
+    Map<Errors, Integer> responses = requests.responses;
+    if (responses.containsKey(requests.before)) {
       report.complain("run %s: node %s said %s".formatted(number, old, responses));
     }
-    int right = responses.getOrDefault(questions.after, 0);
+    int right = responses.getOrDefault(requests.after, 0);
     int all = responses.values().stream().mapToInt(Integer::intValue).sum();
     report.row(
         number,
@@ -116,7 +116,7 @@ final class FrozenControllerRun {
         deletes ? "deleted" : "created",
         frozenMs,
         right,
-        all - right - responses.getOrDefault(questions.before, 0));
+        all - right - responses.getOrDefault(requests.before, 0));
   }
 
   private interface Change {
@@ -124,28 +124,28 @@ final class FrozenControllerRun {
   }
 
   /** Returns for how many milliseconds the node was frozen. */
-  private static long askAcross(BrokerProcess node, Questions questions, Change change)
+  private static long askAcross(BrokerProcess node, Requests requests, Change change)
       throws IOException, InterruptedException {
     try (RawClient client = RawClient.connect(node.address())) {
-      Errors first = ask(client, questions.topic);
-      if (first != questions.before) {
+      Errors first = ask(client, requests.topic);
+      if (first != requests.before) {
         throw new IOException("The active controller said " + first + " before it was frozen");
       }
       List<FutureTask<Boolean>> readers =
-          Stream.generate(() -> startReader(node, questions)).limit(READERS).toList();
-      Until.holds("all readers ask", () -> questions.asking.getCount() == 0);
+          Stream.generate(() -> startReader(node, requests)).limit(READERS).toList();
+      Until.holds("all readers ask", () -> requests.asking.getCount() == 0);
       long began = System.nanoTime();
       node.pause();
       try {
         change.make();
-        questions.isChanged = true;
-        client.send(ApiKeys.CREATE_TOPICS, 7, creation(questions.topic));
+        requests.isChanged = true;
+        client.send(ApiKeys.CREATE_TOPICS, 7, creation(requests.topic));
       } finally {
         node.resume();
       }
       long frozenMs = Until.millisSince(began);
-      questions.count(respond(client));
-      questions.askUntilRight(client);
+      requests.count(receiveError(client));
+      requests.askUntilRight(client);
       for (FutureTask<Boolean> reader : readers) {
         var _ = reader.get();
       }
@@ -155,11 +155,11 @@ final class FrozenControllerRun {
     }
   }
 
-  private static FutureTask<Boolean> startReader(BrokerProcess node, Questions questions) {
+  private static FutureTask<Boolean> startReader(BrokerProcess node, Requests requests) {
     FutureTask<Boolean> reader =
         new FutureTask<>(
             () -> {
-              questions.read(node);
+              requests.read(node);
               return true;
             });
     Thread.ofPlatform().daemon().start(reader);
@@ -192,7 +192,7 @@ final class FrozenControllerRun {
   private boolean isCreated(int at, String topic) throws IOException {
     try (RawClient client = RawClient.connect(cluster.node(at).address())) {
       client.send(ApiKeys.CREATE_TOPICS, 7, creation(topic).setValidateOnly(false));
-      Errors response = respond(client);
+      Errors response = receiveError(client);
       return response == Errors.NONE || response == Errors.TOPIC_ALREADY_EXISTS;
     }
   }
@@ -221,10 +221,10 @@ final class FrozenControllerRun {
 
   private static Errors ask(RawClient client, String topic) throws IOException {
     client.send(ApiKeys.CREATE_TOPICS, 7, creation(topic));
-    return respond(client);
+    return receiveError(client);
   }
 
-  private static Errors respond(RawClient client) throws IOException {
+  private static Errors receiveError(RawClient client) throws IOException {
     CreateTopicsResponseData response =
         (CreateTopicsResponseData) client.receive(ApiKeys.CREATE_TOPICS, 7);
     return Errors.forCode(response.topics().iterator().next().errorCode());

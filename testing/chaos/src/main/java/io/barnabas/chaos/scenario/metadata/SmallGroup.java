@@ -123,7 +123,7 @@ final class SmallGroup {
     void take(RawClient coordinator) throws IOException;
   }
 
-  /** Does it from its beginning until every request has been answered well. */
+  /** Does it from its beginning until every request has succeeded. */
   private void untilDone(Step step) {
     try {
       Until.holds(

@@ -31,7 +31,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * the old ways are open shows that the tries can succeed. For one thread.
  */
 final class AccessProbes {
-  static final String USER_WITHOUT_RIGHTS = "guest";
+  static final String USER_WITHOUT_ACLS = "guest";
 
   private static final int LIMIT_MS = 30_000;
   private static final short METADATA_VERSION = 12;
@@ -65,7 +65,7 @@ final class AccessProbes {
                 "CONTROLLER without a certificate",
                 false,
                 id -> reachesQuorumWithTls(id, TlsStores.sockets(cluster.keys().trusting()))),
-            new Way("CLIENTS without authentication", false, this::getsMetadataWithoutLogin),
+            new Way("CLIENTS without authentication", false, this::getsMetadataUnauthenticated),
             new Way(
                 "CLIENTS with a wrong password",
                 false,
@@ -75,7 +75,7 @@ final class AccessProbes {
                 false,
                 id ->
                     seesTopic(
-                        id, USER_WITHOUT_RIGHTS, ClientAccess.passwordOf(USER_WITHOUT_RIGHTS))));
+                        id, USER_WITHOUT_ACLS, ClientAccess.passwordOf(USER_WITHOUT_ACLS))));
   }
 
   /** The first try. */
@@ -146,11 +146,11 @@ final class AccessProbes {
   }
 
   private static boolean speaksHttp2(Socket socket) throws IOException {
-    byte[] head = answerTo(socket, HTTP_2);
+    byte[] head = responseTo(socket, HTTP_2);
     return head.length == HEAD_BYTES && head[0] == 0 && head[HEAD_BYTES - 1] == SETTINGS_FRAME;
   }
 
-  private boolean getsMetadataWithoutLogin(int id) throws IOException {
+  private boolean getsMetadataUnauthenticated(int id) throws IOException {
     try (SSLSocket socket =
         withTls(TlsStores.sockets(cluster.keys().trusting()), cluster.securedPort(id))) {
       socket.startHandshake();
@@ -158,7 +158,7 @@ final class AccessProbes {
           RawClient.frame(ApiKeys.METADATA, METADATA_VERSION, 1, new MetadataRequestData());
       byte[] bytes = new byte[request.remaining()];
       request.get(bytes);
-      return answerTo(socket, bytes).length > 0;
+      return responseTo(socket, bytes).length > 0;
     }
   }
 
@@ -167,7 +167,7 @@ final class AccessProbes {
   }
 
   /** The first bytes of the response; none if the node ends the connection instead. */
-  private static byte[] answerTo(Socket socket, byte[] request) throws IOException {
+  private static byte[] responseTo(Socket socket, byte[] request) throws IOException {
     socket.setSoTimeout(LIMIT_MS);
     try {
       socket.getOutputStream().write(request);

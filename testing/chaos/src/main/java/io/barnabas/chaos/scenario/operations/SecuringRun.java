@@ -71,7 +71,7 @@ final class SecuringRun {
   private void admitUser() throws IOException, InterruptedException {
     cluster.moveOperator();
     cluster.createUser(USER);
-    cluster.createUser(AccessProbes.USER_WITHOUT_RIGHTS);
+    cluster.createUser(AccessProbes.USER_WITHOUT_ACLS);
     cluster.command("", "acls create --user app --topic " + Traffic.TOPIC + " read write");
     cluster.command("", "acls create --user app --group readers- --prefix read");
   }

@@ -46,7 +46,7 @@ final class StaleWatch {
     return count;
   }
 
-  /** Asks from now on, as soon as the node answers. */
+  /** Asks from now on, as soon as the node responds. */
   void begin() {
     thread.start();
   }

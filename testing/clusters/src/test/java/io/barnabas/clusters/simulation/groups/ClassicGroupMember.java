@@ -90,7 +90,7 @@ final class ClassicGroupMember extends GroupMember {
     }
   }
 
-  /** Whether an answer is no refusal; else what follows from it is done. */
+  /** Whether a response is no refusal; else what follows from it is done. */
   private boolean isGood(Errors error, ApiKeys api) {
     switch (error) {
       case NONE -> {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only what surely came before something else counts as before it: if one was told before the
  * other even asked, and by a leader that was not a later one. A leader that does not know yet that
- * it is none any more may answer as it was in its time.
+ * it is none any more may respond as it was in its time.
  */
 final class GroupHistory {
   /** A partition as a group reads it. */
@@ -23,17 +23,17 @@ final class GroupHistory {
   /**
    * Somebody asks a node.
    *
-   * @param leaderEpoch of the coordinator's partition, no later than that of the answer
+   * @param leaderEpoch of the coordinator's partition, no later than that of the response
    */
   record Asked(int node, int leaderEpoch, long nanos) {}
 
   /**
    * Somebody was told.
    *
-   * @param leaderEpoch no earlier than that of the answer
+   * @param leaderEpoch no earlier than that of the response
    */
   record Told(int leaderEpoch, long nanos) {
-    /** Whether this surely was before the other one's answer. */
+    /** Whether this surely was before the other one's response. */
     boolean isBefore(Asked other) {
       return nanos <= other.nanos() && leaderEpoch <= other.leaderEpoch();
     }
@@ -144,7 +144,7 @@ final class GroupHistory {
     }
   }
 
-  /** A heartbeat was answered as if all were well with what somebody has. */
+  /** A heartbeat got a response as if all were well with what somebody has. */
   void beat(Hold hold, Asked asked) {
     confirm(hold, asked, "heartbeat");
   }
@@ -166,7 +166,7 @@ final class GroupHistory {
   void acknowledged(Commit commit, Told told) {
     commit.outcome = Outcome.ACKNOWLEDGED;
     commit.told = told;
-    // Whatever the node knew when it was asked, it was the leader when it answered.
+    // Whatever the node knew when it was asked, it was the leader when it responded.
     confirm(
         commit.hold,
         new Asked(commit.asked.node(), Integer.MAX_VALUE, commit.asked.nanos()),

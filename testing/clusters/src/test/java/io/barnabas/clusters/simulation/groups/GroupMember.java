@@ -259,7 +259,7 @@ abstract class GroupMember implements Runnable {
 
   /** It was told what it has, and has that and nothing else from now on. */
   final void has(Collection<TopicPartition> told, Asked asked) {
-    // It may have waited already since an answer that was lost.
+    // It may have waited already since a response that was lost.
     isAwaited |= !told.containsAll(held.keySet());
     keep(told);
     run.decided(asked, group);

@@ -294,7 +294,7 @@ public final class GroupsRun extends ClusterRun {
     return new Asked(node, leaderEpoch(node, group).orElse(-1), now());
   }
 
-  /** A coordinator has answered as only one does that has loaded its groups. */
+  /** A coordinator has responded as only one does that has loaded its groups. */
   void decided(Asked asked, String group) {
     if (leaderEpoch(asked.node(), group).equals(Optional.of(asked.leaderEpoch()))) {
       loaded.add(new Loaded(group, asked.node(), asked.leaderEpoch()));
@@ -306,7 +306,7 @@ public final class GroupsRun extends ClusterRun {
     return loaded.contains(new Loaded(group, asked.node(), asked.leaderEpoch()));
   }
 
-  /** The client has the answer. */
+  /** The client has the response. */
   Told told(Asked asked, String group) {
     return new Told(leaderEpoch(asked.node(), group).orElse(Integer.MAX_VALUE), now());
   }

@@ -54,7 +54,7 @@ class GroupsSimulationTest {
   }
 
   /**
-   * A report was undone, as too few were in sync, and the coordinator went on waiting for it from
+   * A report was undone, as too few were in the ISR, and the coordinator went on waiting for it from
    * before: nobody else may be taken for the owner sooner than that.
    */
   @Test

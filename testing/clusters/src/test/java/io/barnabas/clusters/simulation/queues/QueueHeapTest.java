@@ -29,7 +29,7 @@ class QueueHeapTest {
   private static final int POLL_RECORDS = 250;
 
   @Test
-  void aGroupWhoseDeadLettersFailLeavesRoomForOthersAndIsNamed() {
+  void aGroupWhoseDeadLettersFailLeavesCapacityForOthersAndIsNamed() {
     new Script() {
       @Override
       void play() {

@@ -24,7 +24,7 @@ class UserHeapTest {
   private static final short VERSION = 4;
 
   @Test
-  void oneHostLeavesRoomForTheGroupsOfAnother() {
+  void oneHostLeavesCapacityForTheGroupsOfAnother() {
     new Script(
             CoordinatorType.GROUP,
             Topic.GROUP_METADATA_TOPIC_NAME,
@@ -34,7 +34,7 @@ class UserHeapTest {
   }
 
   @Test
-  void oneHostLeavesRoomForTheTransactionalIdsOfAnother() {
+  void oneHostLeavesCapacityForTheTransactionalIdsOfAnother() {
     new Script(
             CoordinatorType.TRANSACTION,
             Topic.TRANSACTION_STATE_TOPIC_NAME,

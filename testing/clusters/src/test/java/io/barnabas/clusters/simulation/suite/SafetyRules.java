@@ -132,7 +132,7 @@ final class SafetyRules {
                 "A follower tells its leader only of what is on its disk",
                 Moment.FETCH,
                 LOSS,
-                followerThatDoesNotForce())
+                followerThatDoesNotFsync())
             .lastFoundBy(950),
         rule(
             "The high watermark counts every in-sync replica",
@@ -154,7 +154,7 @@ final class SafetyRules {
             .lastFoundBy(1814));
   }
 
-  private static Mutation followerThatDoesNotForce() {
+  private static Mutation followerThatDoesNotFsync() {
     ClassDesc runnable = ClassDesc.of("java.lang.Runnable");
     return Mutation.call(
             REPLICA + "fetcher.LeaderFetcher",

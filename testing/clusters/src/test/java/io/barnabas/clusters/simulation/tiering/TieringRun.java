@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>every record that was acknowledged or read is there, unless it was to be deleted
  *   <li>no record is back whose deletion was confirmed
- *   <li>all is uploaded, all replicas are in sync, and the bucket has no orphan
+ *   <li>all is uploaded, all replicas are in the ISR, and the bucket has no orphan
  *   <li>in some runs, another cluster restores the same records, or the topic's deletion empties
  *       the bucket
  * </ul>

@@ -33,7 +33,7 @@ final class CoordinatorRequests {
     this.hasOwnEpochs = hasOwnEpochs;
   }
 
-  /** Asks the coordinator of the producer's transactions; empty if there was no answer. */
+  /** Asks the coordinator of the producer's transactions; empty if there was no response. */
   Optional<ApiMessage> ask(ApiKeys api, int version, ApiMessage request) {
     return ask(Topic.TRANSACTION_STATE_TOPIC_NAME, api, version, request);
   }

@@ -25,7 +25,7 @@ final class TransactionHistory {
     COMMITTED,
     /** No commit was asked for, or all such requests were refused. */
     ABORTED,
-    /** The answer to a commit was lost, and the coordinator did not repeat it. */
+    /** The response to a commit was lost, and the coordinator did not repeat it. */
     UNKNOWN
   }
 

@@ -384,7 +384,7 @@ final class TransactionalProducer implements Runnable {
                 Compression.NONE, producerId, epoch, batch.sequence(), record));
   }
 
-  /** Writes once more without an answer, and starts anew at once: the transaction is aborted. */
+  /** Writes once more without a response, and starts anew at once: the transaction is aborted. */
   private void leaveBehind(Transaction transaction) {
     TopicPartition partition = run.anyPartition();
     List<Sent> _ = send(Map.of(partition, batch(anyWrite(transaction, partition))));

@@ -230,7 +230,7 @@ public final class TransactionsRun extends ClusterRun {
     }
   }
 
-  /** The first question creates a coordinator's topic. */
+  /** The first request creates a coordinator's topic. */
   private boolean areCoordinated(Client client) {
     for (byte type : new byte[] {0, 1}) {
       var _ =
@@ -359,12 +359,12 @@ public final class TransactionsRun extends ClusterRun {
             .setRequireStable(true)
             .setGroups(
                 List.of(new OffsetFetchRequestGroup().setGroupId(group).setTopics(List.of(topic))));
-    Optional<ApiMessage> answer =
+    Optional<ApiMessage> body =
         leader < 0 ? Optional.empty() : observer.ask(leader, ApiKeys.OFFSET_FETCH, 9, request);
-    if (answer.isEmpty()) {
+    if (body.isEmpty()) {
       return Optional.empty();
     }
-    OffsetFetchResponseGroup found = ((OffsetFetchResponseData) answer.get()).groups().getFirst();
+    OffsetFetchResponseGroup found = ((OffsetFetchResponseData) body.get()).groups().getFirst();
     if (found.errorCode() != Errors.NONE.code()) {
       return Optional.empty();
     }
