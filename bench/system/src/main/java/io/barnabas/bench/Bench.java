@@ -35,7 +35,7 @@ import io.barnabas.bench.trial.Fault;
 import io.barnabas.bench.trial.Measure;
 import io.barnabas.bench.trial.Results;
 import io.barnabas.bench.trial.Sizes;
-import io.barnabas.bench.trial.Turn;
+import io.barnabas.bench.trial.ContenderTurn;
 import io.barnabas.harness.ClassPaths;
 import io.barnabas.harness.Directories;
 import io.barnabas.harness.Launchers;
@@ -212,18 +212,18 @@ public final class Bench implements Runnable {
   }
 
   private void take(Measure measure, int turns, Results results) throws Exception {
-    List<Turn> all = new ArrayList<>();
+    List<ContenderTurn> all = new ArrayList<>();
     for (Contender contender : contenders) {
       if (measure.concerns(contender)) {
         Path program = contender == Contender.BASELINE ? baseline.orElseThrow() : launcher;
-        Turn turn =
-            new Turn(contender, sizes(), faults, results, ClassPaths.ofBuild(), program, output);
+        ContenderTurn turn =
+            new ContenderTurn(contender, sizes(), faults, results, ClassPaths.ofBuild(), program, output);
         Directories.delete(turn.directory());
         all.add(turn);
       }
     }
     measure.takeAll(all, turns);
-    for (Turn turn : all) {
+    for (ContenderTurn turn : all) {
       turn.saveResults();
       Directories.delete(turn.directory());
     }

@@ -44,13 +44,13 @@ interface ClientSituations {
     return producer.send(new ProducerRecord<>(topic, 0, null, new byte[bytes]));
   }
 
-  private static void succeeds(Situation situation, String... command) {
+  private static void succeeds(ExplainFixture situation, String... command) {
     CommandLine.Result result = situation.run(List.of(command));
     assertThat(result.exitCode()).as(result.errors()).isZero();
   }
 
   @Test
-  default void writesFailBecauseARecordIsTooLarge(Situation situation) throws Exception {
+  default void writesFailBecauseARecordIsTooLarge(ExplainFixture situation) throws Exception {
     String topic = situation.topic("small", 1, Map.of("max.message.bytes", "2000"));
     String id = "<b>it's $(large)";
     try (var producer = situation.clients().producer(Map.of("client.id", id))) {
@@ -68,7 +68,7 @@ interface ClientSituations {
   }
 
   @Test
-  default void writesWaitForAFollowerAndThenLackReplicas(Situation situation) throws Exception {
+  default void writesWaitForAFollowerAndThenLackReplicas(ExplainFixture situation) throws Exception {
     String topic =
         situation.topic(
             new NewTopic("strict", Map.of(0, List.of(1, 2)))
@@ -87,7 +87,7 @@ interface ClientSituations {
       }
     }
     Explanation slow = situation.explain(ClientCause.WRITE_TIMED_OUT, "client", "conformance");
-    assertThat(Situation.problems(slow)).contains("WRITE_TIMED_OUT", "SLOW_REPLICAS");
+    assertThat(ExplainFixture.problems(slow)).contains("WRITE_TIMED_OUT", "SLOW_REPLICAS");
 
     follower.stop();
     situation.awaitPartitions(topic, each -> each.isr().size() == 1);
@@ -96,9 +96,9 @@ interface ClientSituations {
     }
     Explanation refused =
         situation.explain(ClientCause.NOT_ENOUGH_REPLICAS, "client", "strict-writer");
-    Finding finding = Situation.finding(refused, ClientCause.NOT_ENOUGH_REPLICAS);
+    Finding finding = ExplainFixture.finding(refused, ClientCause.NOT_ENOUGH_REPLICAS);
     assertThat(finding.isProblem()).isTrue();
-    assertThat(Situation.commands(finding)).containsExactly("barnabas explain partition strict 0");
+    assertThat(ExplainFixture.commands(finding)).containsExactly("barnabas explain partition strict 0");
   }
 
   private static boolean lacksReplicas(Future<RecordMetadata> write) throws InterruptedException {
@@ -120,7 +120,7 @@ interface ClientSituations {
   }
 
   @Test
-  default void aClientIsSlowBecauseOfItsQuota(Situation situation) throws Exception {
+  default void aClientIsSlowBecauseOfItsQuota(ExplainFixture situation) throws Exception {
     String topic = situation.topic("metered", 1, Map.of());
     succeeds(situation, "quotas", "set", "--client-id", "metered", "producer_byte_rate=10KiB");
     try (var producer = situation.clients().producer(Map.of("client.id", "metered"))) {
@@ -136,13 +136,13 @@ interface ClientSituations {
     }
 
     Explanation explanation = situation.explain(ClientCause.THROTTLED, "client", "metered");
-    Finding finding = Situation.finding(explanation, ClientCause.THROTTLED);
+    Finding finding = ExplainFixture.finding(explanation, ClientCause.THROTTLED);
     assertThat(finding.isProblem()).isTrue();
     assertThat(finding.why().orElseThrow()).contains("producer_byte_rate", "10.0 KiB/s");
   }
 
   @Test
-  default void aConsumerFetchesOutOfRange(Situation situation) throws Exception {
+  default void aConsumerFetchesOutOfRange(ExplainFixture situation) throws Exception {
     TopicPartition partition = new TopicPartition(situation.topic("short", 1, Map.of()), 0);
     try (var producer = situation.clients().producer(Map.of());
         var consumer =
@@ -157,7 +157,7 @@ interface ClientSituations {
 
     Explanation explanation =
         situation.explain(ClientCause.OFFSET_OUT_OF_RANGE, "client", "beyond");
-    Finding finding = Situation.finding(explanation, ClientCause.OFFSET_OUT_OF_RANGE);
+    Finding finding = ExplainFixture.finding(explanation, ClientCause.OFFSET_OUT_OF_RANGE);
     assertThat(finding.what()).contains("short-0 at offset 77");
     assertThat(finding.why()).contains("The log start offset was 0, and the log end offset 1.");
     assertThat(explanation.facts().getFirst()).contains("fetches from short");
@@ -165,7 +165,7 @@ interface ClientSituations {
 
   /** One node with four listeners. Anonymous clients are super users. */
   @Test
-  default void clientsCannotConnect(Situation shared) throws Exception {
+  default void clientsCannotConnect(ExplainFixture shared) throws Exception {
     Path directory = Path.of("target", "subjects", "listeners-" + System.nanoTime());
     TlsStores tls = TlsStores.create(directory.resolve("tls"));
     List<String> at = FreePorts.several(4).stream().map(port -> "127.0.0.1:" + port).toList();
@@ -193,7 +193,7 @@ interface ClientSituations {
             "io.barnabas.cli.Main",
             List.of());
     try (ClusterProcess node = ClusterProcess.barnabas(launcher, directory, 1, settings)) {
-      Situation situation = shared.withOptions("-b", node.bootstrapServers());
+      ExplainFixture situation = shared.withOptions("-b", node.bootstrapServers());
       succeeds(situation, "topics", "create", "orders");
       Map<String, Object> overTls = new HashMap<>(tls.trusting());
       overTls.put("security.protocol", "SSL");
@@ -221,7 +221,7 @@ interface ClientSituations {
 
   /** Lets a client try until the cause is found. The client's id is the name of the cause. */
   private static Finding attempt(
-      Situation situation, ClientAccess access, Map<String, ?> more, String cause)
+      ExplainFixture situation, ClientAccess access, Map<String, ?> more, String cause)
       throws Exception {
     Map<String, Object> settings = access.with(more);
     settings.put("client.id", cause);
@@ -229,15 +229,15 @@ interface ClientSituations {
     try {
       var _ = admin.describeTopics(List.of("orders"));
       Explanation explanation = situation.explain(ClientCause.valueOf(cause), "client", cause);
-      assertThat(Situation.problems(explanation)).contains(cause);
-      return Situation.finding(explanation, ClientCause.valueOf(cause));
+      assertThat(ExplainFixture.problems(explanation)).contains(cause);
+      return ExplainFixture.finding(explanation, ClientCause.valueOf(cause));
     } finally {
       admin.close(Duration.ZERO);
     }
   }
 
   /** The suggested commands lead to a write that succeeds. */
-  private static void aclsDeny(Situation situation, ClientAccess bob) throws Exception {
+  private static void aclsDeny(ExplainFixture situation, ClientAccess bob) throws Exception {
     succeeds(situation, "acls", "create", "--user", "bob", "--topic", "orders", "describe");
     succeeds(
         situation,
@@ -261,7 +261,7 @@ interface ClientSituations {
       assertThat(finding.what())
           .isEqualTo("User:bob is denied the operation write on the topic orders.");
       assertThat(finding.why().orElseThrow()).startsWith(why);
-      assertThat(situation.runSuggested(Situation.commands(finding).getFirst()).exitCode())
+      assertThat(situation.runSuggested(ExplainFixture.commands(finding).getFirst()).exitCode())
           .isZero();
     }
     try (var producer = bob.producer(settings)) {

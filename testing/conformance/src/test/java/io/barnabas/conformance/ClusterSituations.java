@@ -1,8 +1,8 @@
 package io.barnabas.conformance;
 
-import static io.barnabas.conformance.Situation.commands;
-import static io.barnabas.conformance.Situation.finding;
-import static io.barnabas.conformance.Situation.problems;
+import static io.barnabas.conformance.ExplainFixture.commands;
+import static io.barnabas.conformance.ExplainFixture.finding;
+import static io.barnabas.conformance.ExplainFixture.problems;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.admin.explain.ClusterCause;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The situations of partitions, topics and nodes; see {@link ExplainTest}. */
 interface ClusterSituations {
   @Test
-  default void question9AReplicaOnAKilledNode(Situation situation) throws Exception {
+  default void question9AReplicaOnAKilledNode(ExplainFixture situation) throws Exception {
     List<Integer> nodes = activeControllerFirst(situation);
     int lost = nodes.getLast();
     String wide = situation.topic(new NewTopic("invoices", Map.of(0, nodes)));
@@ -78,7 +78,7 @@ interface ClusterSituations {
   }
 
   @Test
-  default void question10ALeaderThatWasStoppedAndThenKilled(Situation situation) throws Exception {
+  default void question10ALeaderThatWasStoppedAndThenKilled(ExplainFixture situation) throws Exception {
     List<Integer> nodes = activeControllerFirst(situation).reversed();
     int preferred = nodes.getFirst();
     String topic = situation.topic(new NewTopic("shipments", Map.of(0, nodes)));
@@ -107,7 +107,7 @@ interface ClusterSituations {
   }
 
   @Test
-  default void question11OldRecordsThatRetentionKeeps(Situation situation) throws Exception {
+  default void question11OldRecordsThatRetentionKeeps(ExplainFixture situation) throws Exception {
     long nowMs = System.currentTimeMillis();
     long dayMs = Duration.ofDays(1).toMillis();
     Map<String, String> hour = Map.of("retention.ms", "3600000");
@@ -141,7 +141,7 @@ interface ClusterSituations {
   }
 
   @Test
-  default void question12ATopicThatFillsANodeAndTheClientThatLoadsIt(Situation situation)
+  default void question12ATopicThatFillsANodeAndTheClientThatLoadsIt(ExplainFixture situation)
       throws Exception {
     String topic = situation.topic(new NewTopic("video", Map.of(0, List.of(1, 2, 3))));
     try (KafkaProducer<byte[], byte[]> producer =
@@ -170,7 +170,7 @@ interface ClusterSituations {
   }
 
   @Test
-  default void aTopicPointsToRefusedWritesAndAnOpenTransaction(Situation situation)
+  default void aTopicPointsToRefusedWritesAndAnOpenTransaction(ExplainFixture situation)
       throws Exception {
     String topic = situation.topic("refunds", 1, Map.of("max.message.bytes", "1000"));
     Map<String, ?> transactional =
@@ -201,7 +201,7 @@ interface ClusterSituations {
 
   @Test
   default void followingMissesAndRepeatsNoEventAcrossAFailover(
-      Situation situation, @TempDir Path directory) throws Exception {
+      ExplainFixture situation, @TempDir Path directory) throws Exception {
     String topic = situation.topic("followed", 6, Map.of());
     String since = Instant.now().toString();
     List<String> events = List.of("events", "--json", "--max", "2000", "--since", since);
@@ -243,7 +243,7 @@ interface ClusterSituations {
   }
 
   /** The names of these groups put one on each partition of {@code __consumer_offsets}. */
-  private static void joinAndLeave(Situation situation, String topic, String prefix)
+  private static void joinAndLeave(ExplainFixture situation, String topic, String prefix)
       throws Exception {
     for (int i = 0; i < 3; i++) {
       try (KafkaConsumer<byte[], byte[]> consumer =
@@ -264,7 +264,7 @@ interface ClusterSituations {
   }
 
   /** The loss of the active controller has other causes than that of a broker. */
-  static List<Integer> activeControllerFirst(Situation situation) throws Exception {
+  static List<Integer> activeControllerFirst(ExplainFixture situation) throws Exception {
     int active = situation.admin().describeMetadataQuorum().quorumInfo().get().leaderId();
     return situation.cluster().ids().stream()
         .sorted(Comparator.comparing(id -> id != active))
@@ -273,7 +273,7 @@ interface ClusterSituations {
 
   /** A new topic with one record for each timestamp. */
   private static String written(
-      Situation situation, String name, Map<String, String> configs, long... timestampsMs)
+      ExplainFixture situation, String name, Map<String, String> configs, long... timestampsMs)
       throws Exception {
     String topic = situation.topic(name, 1, configs);
     try (KafkaProducer<byte[], byte[]> producer = situation.clients().producer(Map.of())) {

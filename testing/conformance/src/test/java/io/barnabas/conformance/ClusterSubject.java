@@ -49,21 +49,21 @@ final class ClusterSubject {
   private static final long LIMIT_MS = 180_000;
 
   private static final Path TARGET = Path.of("target");
-  private static final Map<Kind, ClusterSubject> SUBJECTS =
+  private static final Map<SubjectKind, ClusterSubject> SUBJECTS =
       Map.of(
-          Kind.APACHE_KAFKA, new ClusterSubject(Kind.APACHE_KAFKA),
-          Kind.BARNABAS, new ClusterSubject(Kind.BARNABAS));
+          SubjectKind.APACHE_KAFKA, new ClusterSubject(SubjectKind.APACHE_KAFKA),
+          SubjectKind.BARNABAS, new ClusterSubject(SubjectKind.BARNABAS));
 
-  private final Kind kind;
+  private final SubjectKind kind;
   private final AtomicInteger topics = new AtomicInteger();
   private @Nullable ClusterProcess cluster;
   private @Nullable IOException failure;
 
-  private ClusterSubject(Kind kind) {
+  private ClusterSubject(SubjectKind kind) {
     this.kind = kind;
   }
 
-  static ClusterSubject of(Kind kind) {
+  static ClusterSubject of(SubjectKind kind) {
     return Objects.requireNonNull(SUBJECTS.get(kind));
   }
 
@@ -74,7 +74,7 @@ final class ClusterSubject {
 
   /** Whether this is the project's own cluster, for what only it promises. */
   boolean isBarnabas() {
-    return kind == Kind.BARNABAS;
+    return kind == SubjectKind.BARNABAS;
   }
 
   /** The running cluster. */

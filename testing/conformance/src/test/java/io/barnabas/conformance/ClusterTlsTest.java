@@ -45,7 +45,7 @@ class ClusterTlsTest {
 
   @TempDir Path directory = Path.of("target");
 
-  private ClusterProcess start(Kind kind, Certificates certificates) throws Exception {
+  private ClusterProcess start(SubjectKind kind, Certificates certificates) throws Exception {
     ClassPaths classPaths = ClassPaths.ofBuild();
     Map<String, String> settings = certificates.inPemFiles("node", "node", "client");
     settings.put("listeners", "SSL://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controller}");
@@ -83,7 +83,7 @@ class ClusterTlsTest {
 
   @ParameterizedTest
   @ArgumentsSource(WantedSubjects.Kinds.class)
-  void whatIsWrittenIsCopiedAndSurvivesABroker(Kind kind) throws Exception {
+  void whatIsWrittenIsCopiedAndSurvivesABroker(SubjectKind kind) throws Exception {
     Certificates certificates = new Certificates(directory);
     try (ClusterProcess cluster = start(kind, certificates)) {
       Map<String, Object> config = config(cluster, certificates.inPemFiles("client", "node"));
@@ -93,7 +93,7 @@ class ClusterTlsTest {
       cluster.node(leader).kill();
       written.addAll(produce(config, "after"));
       assertThat(read(config)).isEqualTo(written);
-      if (kind == Kind.BARNABAS) {
+      if (kind == SubjectKind.BARNABAS) {
         int other = leader % 3 + 1;
         assertThat(directory.resolve("node-" + other).resolve("output.log"))
             .content()

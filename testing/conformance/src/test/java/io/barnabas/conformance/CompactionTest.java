@@ -59,7 +59,7 @@ class CompactionTest {
 
   @ParameterizedTest
   @ArgumentsSource(WantedSubjects.Kinds.class)
-  void whatStaysIsTheNewestOfEachKey(Kind kind) throws Exception {
+  void whatStaysIsTheNewestOfEachKey(SubjectKind kind) throws Exception {
     try (BrokerProcess broker = start(kind);
         RawClient client = RawClient.connect(broker.address())) {
       Topic topic = newTopic(broker, "compacted", Map.of("cleanup.policy", "compact"));
@@ -73,7 +73,7 @@ class CompactionTest {
 
   @ParameterizedTest
   @ArgumentsSource(WantedSubjects.Kinds.class)
-  void deletionsGoWhenTheirTimeIsOver(Kind kind) throws Exception {
+  void deletionsGoWhenTheirTimeIsOver(SubjectKind kind) throws Exception {
     try (BrokerProcess broker = start(kind);
         RawClient client = RawClient.connect(broker.address())) {
       Map<String, String> configs = Map.of("cleanup.policy", "compact", "delete.retention.ms", "1");
@@ -100,7 +100,7 @@ class CompactionTest {
 
   @ParameterizedTest
   @ArgumentsSource(WantedSubjects.Kinds.class)
-  void bothPoliciesTogether(Kind kind) throws Exception {
+  void bothPoliciesTogether(SubjectKind kind) throws Exception {
     try (BrokerProcess broker = start(kind);
         RawClient client = RawClient.connect(broker.address())) {
       Map<String, String> configs =
@@ -119,14 +119,14 @@ class CompactionTest {
     }
   }
 
-  private static BrokerProcess start(Kind kind) throws Exception {
+  private static BrokerProcess start(SubjectKind kind) throws Exception {
     ClassPaths classPaths = ClassPaths.ofBuild();
     Path directory =
         TARGET.resolve("subjects").resolve("compaction-" + kind + "-" + System.nanoTime());
     Map<String, String> settings = new TreeMap<>();
     settings.put("log.cleaner.backoff.ms", "100");
     settings.put("log.retention.check.interval.ms", "500");
-    if (kind == Kind.BARNABAS) {
+    if (kind == SubjectKind.BARNABAS) {
       // Nothing can be written to /proc, as in containers whose own files are read-only.
       List<String> options = List.of("-Xmx512m", "-Djava.io.tmpdir=/proc");
       return BrokerProcess.barnabas(classPaths, directory, options, settings);

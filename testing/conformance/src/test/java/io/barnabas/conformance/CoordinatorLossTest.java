@@ -1,6 +1,6 @@
 package io.barnabas.conformance;
 
-import static io.barnabas.conformance.Situation.finding;
+import static io.barnabas.conformance.ExplainFixture.finding;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.admin.explain.Explanation;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A consumer hangs before its first commit. Its coordinator moves, and then there is none. */
 @Tag("soak")
 class CoordinatorLossTest {
-  @RegisterExtension static final Situation.Provider SITUATIONS = new Situation.Provider();
+  @RegisterExtension static final ExplainFixture.Provider SITUATIONS = new ExplainFixture.Provider();
 
   private static final String NAME = "hung";
   private static final long LIMIT_MS = 180_000;
@@ -32,7 +32,7 @@ class CoordinatorLossTest {
       new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, Utils.abs(NAME.hashCode()) % 3);
 
   @Test
-  void aStuckGroupStaysAProblem(Situation situation) throws Exception {
+  void aStuckGroupStaysAProblem(ExplainFixture situation) throws Exception {
     situation.topic(new NewTopic(NAME, Map.of(0, List.of(1), 1, List.of(1), 2, List.of(1))));
     Map<String, String> settings =
         Map.of(
@@ -69,7 +69,7 @@ class CoordinatorLossTest {
   }
 
   /** Leaves the group's offsets with one replica. */
-  private void coordinateOn(Situation situation, int node) throws Exception {
+  private void coordinateOn(ExplainFixture situation, int node) throws Exception {
     var target = Optional.of(new NewPartitionReassignment(List.of(node)));
     situation.admin().alterPartitionReassignments(Map.of(offsets, target)).all().get();
     situation.awaitPartitions(

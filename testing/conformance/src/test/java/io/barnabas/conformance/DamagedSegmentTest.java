@@ -24,7 +24,7 @@ class DamagedSegmentTest {
 
   @Test
   void itIsFoundAndCopiedAnewAndNoWrongRecordIsServed() throws Exception {
-    ClusterSubject subject = ClusterSubject.of(Kind.BARNABAS);
+    ClusterSubject subject = ClusterSubject.of(SubjectKind.BARNABAS);
     Topic topic = subject.newTopic(Map.of(0, List.of(1, 2, 3)), Map.of("min.insync.replicas", "2"));
     List<String> values = new ArrayList<>();
     for (int i = 0; i < RECORDS; i++) {

@@ -70,19 +70,19 @@ class DelegationTokenTest {
           "delegation.token.secret.key",
           "the secret key");
 
-  private final Kind kind;
+  private final SubjectKind kind;
   private final Map<String, Admin> clients = new HashMap<>();
   private String servers = "";
   @TempDir Path directory = Path.of("target");
 
-  DelegationTokenTest(Kind kind) {
+  DelegationTokenTest(SubjectKind kind) {
     this.kind = kind;
   }
 
   private BrokerProcess start() throws Exception {
     ClassPaths classPaths = ClassPaths.ofBuild();
     Path own = directory.resolve("broker");
-    return kind == Kind.BARNABAS
+    return kind == SubjectKind.BARNABAS
         ? BrokerProcess.barnabas(
             classPaths, own, StartCache.options(classPaths.barnabas(), "-Xmx256m"), SETTINGS)
         : BrokerProcess.kafka(classPaths, own, SETTINGS);

@@ -12,5 +12,5 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("slow")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ExplainTest implements ClientSituations, ClusterSituations, GroupSituations {
-  @RegisterExtension static final Situation.Provider SITUATIONS = new Situation.Provider();
+  @RegisterExtension static final ExplainFixture.Provider SITUATIONS = new ExplainFixture.Provider();
 }

@@ -1,8 +1,8 @@
 package io.barnabas.conformance;
 
-import static io.barnabas.conformance.Situation.commands;
-import static io.barnabas.conformance.Situation.finding;
-import static io.barnabas.conformance.Situation.problems;
+import static io.barnabas.conformance.ExplainFixture.commands;
+import static io.barnabas.conformance.ExplainFixture.finding;
+import static io.barnabas.conformance.ExplainFixture.problems;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.admin.explain.Explanation;
@@ -42,7 +42,7 @@ interface GroupSituations {
 
   /** A member with the group's name as its client id, which has all partitions. */
   private static KafkaConsumer<byte[], byte[]> member(
-      Situation situation, String name, Map<String, String> others) throws Exception {
+      ExplainFixture situation, String name, Map<String, String> others) throws Exception {
     Map<String, Object> settings =
         GroupMember.settings(situation.cluster().bootstrapServers(), name, others);
     settings.putAll(
@@ -74,7 +74,7 @@ interface GroupSituations {
     producer.flush();
   }
 
-  private static void fill(Situation situation, String topic, int records) {
+  private static void fill(ExplainFixture situation, String topic, int records) {
     try (var producer = situation.clients().producer(Map.of())) {
       send(producer, topic, 0, records);
     }
@@ -82,7 +82,7 @@ interface GroupSituations {
 
   /** Explains a group of two partitions while its member polls and commits, and records come. */
   private static Explanation underLoad(
-      Situation situation, String name, KafkaConsumer<byte[], byte[]> consumer, GroupProblem cause)
+      ExplainFixture situation, String name, KafkaConsumer<byte[], byte[]> consumer, GroupProblem cause)
       throws Exception {
     try (var producer = situation.clients().producer(Map.of());
         ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor()) {
@@ -102,7 +102,7 @@ interface GroupSituations {
 
   @Test
   @Order(LAST)
-  default void lagGrowsBecauseTheConsumerIsSlow(Situation situation) throws Exception {
+  default void lagGrowsBecauseTheConsumerIsSlow(ExplainFixture situation) throws Exception {
     String name = situation.topic("slow-reader", 2, Map.of());
     try (var consumer = member(situation, name, Map.of("max.poll.records", "2"))) {
       Explanation explanation =
@@ -118,7 +118,7 @@ interface GroupSituations {
 
   @Test
   @Order(LAST)
-  default void onePartitionIsStuckBecauseItIsPaused(Situation situation) throws Exception {
+  default void onePartitionIsStuckBecauseItIsPaused(ExplainFixture situation) throws Exception {
     String name = situation.topic("paused-reader", 2, Map.of());
     try (var consumer = member(situation, name, Map.of())) {
       consumer.poll(Duration.ofMillis(50));
@@ -147,7 +147,7 @@ interface GroupSituations {
 
   @Test
   @Order(LAST)
-  default void aGroupKeepsRebalancingBecauseAMemberPollsTooRarely(Situation situation)
+  default void aGroupKeepsRebalancingBecauseAMemberPollsTooRarely(ExplainFixture situation)
       throws Exception {
     String name = situation.topic("rare-poller", 1, Map.of());
     try (var consumer = member(situation, name, Map.of("max.poll.interval.ms", "2000"))) {
@@ -197,7 +197,7 @@ interface GroupSituations {
 
   @Test
   @Order(LAST)
-  default void aConsumerGetsNothingBecauseOfAnOpenTransaction(Situation situation)
+  default void aConsumerGetsNothingBecauseOfAnOpenTransaction(ExplainFixture situation)
       throws Exception {
     String name = situation.topic("held-reader", 1, Map.of());
     Map<String, String> open =
@@ -227,7 +227,7 @@ interface GroupSituations {
 
   @Test
   @Order(LAST)
-  default void consumersGetNothingBecauseTheyStartedAtTheEndOrAreTooMany(Situation situation)
+  default void consumersGetNothingBecauseTheyStartedAtTheEndOrAreTooMany(ExplainFixture situation)
       throws Exception {
     String name = situation.topic("late-readers", 1, Map.of());
     fill(situation, name, 5);
@@ -250,7 +250,7 @@ interface GroupSituations {
 
   @Test
   @Order(LAST)
-  default void aConsumerGetsNothingBecauseItMayNotJoin(Situation situation) throws Exception {
+  default void aConsumerGetsNothingBecauseItMayNotJoin(ExplainFixture situation) throws Exception {
     String name = situation.topic("barred-reader", 1, Map.of());
     ResourcePattern group = new ResourcePattern(ResourceType.GROUP, name, PatternType.LITERAL);
     AccessControlEntry describe =
@@ -270,7 +270,7 @@ interface GroupSituations {
 
   @Test
   @Order(LAST)
-  default void recordsAreRepeatedAfterAResetAndSkippedAfterTheirDeletion(Situation situation)
+  default void recordsAreRepeatedAfterAResetAndSkippedAfterTheirDeletion(ExplainFixture situation)
       throws Exception {
     String name = situation.topic("moved-reader", 1, Map.of());
     TopicPartition partition = new TopicPartition(name, 0);

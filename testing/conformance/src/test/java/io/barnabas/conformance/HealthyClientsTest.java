@@ -31,8 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("soak")
 class HealthyClientsTest {
   @RegisterExtension
-  static final Situation.Provider SITUATIONS =
-      new Situation.Provider(Integer.getInteger("healthy.nodes", 3));
+  static final ExplainFixture.Provider SITUATIONS =
+      new ExplainFixture.Provider(Integer.getInteger("healthy.nodes", 3));
 
   private static final long DURATION_NANOS =
       TimeUnit.MINUTES.toNanos(Integer.getInteger("healthy.minutes", 20));
@@ -101,7 +101,7 @@ class HealthyClientsTest {
   }
 
   /** With the commit interval that Kafka Streams has by default. */
-  private Frameworks streams(Situation situation, String name) throws Exception {
+  private Frameworks streams(ExplainFixture situation, String name) throws Exception {
     return Frameworks.start(
         "io.barnabas.frameworks.WordCount",
         List.of(
@@ -118,7 +118,7 @@ class HealthyClientsTest {
 
   @Test
   @Timeout(value = 3, unit = TimeUnit.HOURS)
-  void noExplanationWarns(Situation situation) throws Exception {
+  void noExplanationWarns(ExplainFixture situation) throws Exception {
     for (String topic : TOPICS) {
       situation.topic(topic, UnusualClients.PARTITIONS, Map.of());
     }
@@ -150,7 +150,7 @@ class HealthyClientsTest {
   }
 
   /** Waits until all groups exist. */
-  private static List<List<String>> subjects(Situation situation, UnusualClients clients)
+  private static List<List<String>> subjects(ExplainFixture situation, UnusualClients clients)
       throws Exception {
     List<String> groups = new ArrayList<>(clients.groups());
     groups.addAll(STREAMS);
@@ -177,7 +177,7 @@ class HealthyClientsTest {
     return subjects;
   }
 
-  private void explain(Situation situation, List<String> subject, boolean isSettled) {
+  private void explain(ExplainFixture situation, List<String> subject, boolean isSettled) {
     List<String> command = new ArrayList<>(List.of("explain", "--json"));
     command.addAll(1, subject);
     CommandLine.Result result = situation.run(command);

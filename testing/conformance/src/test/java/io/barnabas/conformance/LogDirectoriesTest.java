@@ -47,10 +47,10 @@ class LogDirectoriesTest {
   private static final String REASSIGN =
       "org.apache.kafka.tools.reassign.ReassignPartitionsCommand";
 
-  private final Kind kind;
+  private final SubjectKind kind;
   @TempDir Path directory = Path.of("target");
 
-  LogDirectoriesTest(Kind kind) {
+  LogDirectoriesTest(SubjectKind kind) {
     this.kind = kind;
   }
 

@@ -61,13 +61,13 @@ class LogFilesTest {
               + "(,\"control\":\"(\\w+)\",\"coordinatorEpoch\":-?\\d+)?"
               + "(,\"key\":\"(.*?)\")?.*?(,\"value\":\"(.*?)\")?,\"headers\".*");
 
-  static List<Kind> kinds() {
-    return Kind.both();
+  static List<SubjectKind> kinds() {
+    return SubjectKind.both();
   }
 
   @ParameterizedTest
   @MethodSource("kinds")
-  void bothToolsReadTheSame(Kind kind) throws Exception {
+  void bothToolsReadTheSame(SubjectKind kind) throws Exception {
     try (BrokerProcess broker = start(kind)) {
       writeTopics(broker);
       writeTransactions(broker);
@@ -87,14 +87,14 @@ class LogFilesTest {
       assertThat(records).containsKeys("transactional", "__transaction_state");
       CommandLine.Result verified = ours("verify", folders);
       assertThat(verified.exitCode()).as(verified.output()).isZero();
-      if (kind == Kind.BARNABAS) {
+      if (kind == SubjectKind.BARNABAS) {
         Files.move(
             broker.dataDirectory().resolve("quorum"),
             broker.dataDirectory().resolveSibling("quorum"));
       }
       refusesToStartOn(
           broker.dataDirectory(),
-          kind == Kind.APACHE_KAFKA
+          kind == SubjectKind.APACHE_KAFKA
               ? " is the data directory of an Apache Kafka broker, "
               : ", but the cluster's metadata is gone, ");
     }
@@ -130,7 +130,7 @@ class LogFilesTest {
     return contents;
   }
 
-  private static BrokerProcess start(Kind kind) throws Exception {
+  private static BrokerProcess start(SubjectKind kind) throws Exception {
     ClassPaths classPaths = ClassPaths.ofBuild();
     Path directory = TARGET.resolve("subjects").resolve("files-" + kind + "-" + System.nanoTime());
     Map<String, String> settings = new TreeMap<>();
@@ -138,7 +138,7 @@ class LogFilesTest {
     settings.put("offsets.topic.num.partitions", "2");
     settings.put("transaction.state.log.num.partitions", "1");
     settings.put("group.initial.rebalance.delay.ms", "0");
-    if (kind == Kind.BARNABAS) {
+    if (kind == SubjectKind.BARNABAS) {
       return BrokerProcess.barnabas(
           classPaths, directory, StartCache.options(classPaths.barnabas(), "-Xmx512m"), settings);
     }

@@ -14,19 +14,19 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** What the last of three voters says. It has a cluster of its own, which it leaves unsteady. */
 @Tag("soak")
 class LostQuorumTest {
-  @RegisterExtension static final Situation.Provider SITUATIONS = new Situation.Provider();
+  @RegisterExtension static final ExplainFixture.Provider SITUATIONS = new ExplainFixture.Provider();
 
   @Test
-  void oneVoterIsKilledAndOneIsFrozen(Situation all) throws Exception {
+  void oneVoterIsKilledAndOneIsFrozen(ExplainFixture all) throws Exception {
     String topic = all.topic("orders", 1, Map.of());
-    Situation first = all.withOptions("-b", all.cluster().node(1).bootstrapServers());
+    ExplainFixture first = all.withOptions("-b", all.cluster().node(1).bootstrapServers());
 
     all.cluster().node(2).pause();
     try {
       all.cluster().node(3).kill();
 
       Explanation cluster = first.explain(ClusterCause.NO_ACTIVE_CONTROLLER, "cluster");
-      Finding finding = Situation.finding(cluster, ClusterCause.NO_ACTIVE_CONTROLLER);
+      Finding finding = ExplainFixture.finding(cluster, ClusterCause.NO_ACTIVE_CONTROLLER);
       assertThat(finding.steps().getFirst().text())
           .isEqualTo("Start nodes 2 and 3 again: 2 of the 3 controllers must run.");
       assertThat(first.explain(_ -> true, "topic", topic).findings())

@@ -7,7 +7,7 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ArgumentsSource;
 
-/** A test class that runs on one broker of each {@link Kind#wanted() wanted kind}. */
+/** A test class that runs on one broker of each {@link SubjectKind#wanted() wanted kind}. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 @ParameterizedClass(name = "{0}")

@@ -28,7 +28,7 @@ class QueueExtensionsTest {
   private static final String HUNDRED_LOCKS = "share.partition.max.record.locks=100";
   private static final long TEN_MINUTES_MS = 600_000;
 
-  private final Subject subject = Subject.of(Kind.BARNABAS);
+  private final Subject subject = Subject.of(SubjectKind.BARNABAS);
   private final DeadLetterTopic deadLetters = new DeadLetterTopic(subject);
 
   @Test

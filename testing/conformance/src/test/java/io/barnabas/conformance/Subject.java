@@ -49,21 +49,21 @@ final class Subject {
   static final int MAX_SHARE_SESSIONS = 50;
 
   private static final Path TARGET = Path.of("target");
-  private static final Map<Kind, Subject> SUBJECTS =
+  private static final Map<SubjectKind, Subject> SUBJECTS =
       Map.of(
-          Kind.APACHE_KAFKA, new Subject(Kind.APACHE_KAFKA),
-          Kind.BARNABAS, new Subject(Kind.BARNABAS));
+          SubjectKind.APACHE_KAFKA, new Subject(SubjectKind.APACHE_KAFKA),
+          SubjectKind.BARNABAS, new Subject(SubjectKind.BARNABAS));
 
-  private final Kind kind;
+  private final SubjectKind kind;
   private final AtomicInteger topics = new AtomicInteger();
   private @Nullable BrokerProcess broker;
   private int consolePort;
 
-  private Subject(Kind kind) {
+  private Subject(SubjectKind kind) {
     this.kind = kind;
   }
 
-  static Subject of(Kind kind) {
+  static Subject of(SubjectKind kind) {
     return Objects.requireNonNull(SUBJECTS.get(kind));
   }
 
@@ -74,7 +74,7 @@ final class Subject {
 
   /** Whether this is the project's own node, for what only it promises. */
   boolean isBarnabas() {
-    return kind == Kind.BARNABAS;
+    return kind == SubjectKind.BARNABAS;
   }
 
   /** The running broker, started by the first caller. */

@@ -11,7 +11,7 @@ final class WantedSubjects implements ArgumentsProvider {
   @Override
   public Stream<Arguments> provideArguments(
       ParameterDeclarations parameters, ExtensionContext context) {
-    return Kind.wanted().map(Subject::of).map(Arguments::of);
+    return SubjectKind.wanted().map(Subject::of).map(Arguments::of);
   }
 
   /** The clusters that a test class is to run on. */
@@ -19,7 +19,7 @@ final class WantedSubjects implements ArgumentsProvider {
     @Override
     public Stream<Arguments> provideArguments(
         ParameterDeclarations parameters, ExtensionContext context) {
-      return Kind.wanted().map(ClusterSubject::of).map(Arguments::of);
+      return SubjectKind.wanted().map(ClusterSubject::of).map(Arguments::of);
     }
   }
 
@@ -28,7 +28,7 @@ final class WantedSubjects implements ArgumentsProvider {
     @Override
     public Stream<Arguments> provideArguments(
         ParameterDeclarations parameters, ExtensionContext context) {
-      return Kind.wanted().map(Arguments::of);
+      return SubjectKind.wanted().map(Arguments::of);
     }
   }
 }

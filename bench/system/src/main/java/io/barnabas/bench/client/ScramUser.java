@@ -1,6 +1,6 @@
 package io.barnabas.bench.client;
 
-import io.barnabas.harness.RawLogin;
+import io.barnabas.harness.RawSasl;
 import java.io.IOException;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
 
@@ -16,7 +16,7 @@ public record ScramUser(String name, String password) {
 
   /** Authenticates on a new connection. */
   void logIn(RawConnection connection) throws IOException {
-    if (!RawLogin.acceptsScram(connection::call, name, password)) {
+    if (!RawSasl.acceptsScram(connection::call, name, password)) {
       throw new IOException("The broker refused the password of " + name);
     }
   }

@@ -33,8 +33,8 @@ public final class SteadyClients implements Closeable {
   private final TopicPartition partition;
   private final KafkaProducer<byte[], byte[]> producer;
   private final KafkaConsumer<byte[], byte[]> consumer;
-  private final Moments acknowledged = new Moments();
-  private final Moments consumed = new Moments();
+  private final EventTimes acknowledged = new EventTimes();
+  private final EventTimes consumed = new EventTimes();
   private final AtomicLong nextAcknowledged = new AtomicLong();
   private final AtomicLong nextConsumed = new AtomicLong();
   private final AtomicLong refused = new AtomicLong();
@@ -122,12 +122,12 @@ public final class SteadyClients implements Closeable {
   }
 
   /** When records were acknowledged. */
-  public Moments acknowledged() {
+  public EventTimes acknowledged() {
     return acknowledged;
   }
 
   /** When records were received. */
-  public Moments consumed() {
+  public EventTimes consumed() {
     return consumed;
   }
 

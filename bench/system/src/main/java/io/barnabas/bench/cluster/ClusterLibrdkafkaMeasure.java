@@ -3,7 +3,7 @@ package io.barnabas.bench.cluster;
 import io.barnabas.bench.client.KcatProducer;
 import io.barnabas.bench.trial.ClusterMeasure;
 import io.barnabas.bench.trial.ClusterTrial;
-import io.barnabas.bench.trial.Turn;
+import io.barnabas.bench.trial.ContenderTurn;
 
 /** Records per second and the CPU of all nodes, with librdkafka and acks=all. */
 public final class ClusterLibrdkafkaMeasure implements ClusterMeasure {
@@ -17,7 +17,7 @@ public final class ClusterLibrdkafkaMeasure implements ClusterMeasure {
   @Override
   public void run(ClusterTrial trial) throws Exception {
     trial.createTopic("produce", PARTITIONS);
-    Turn turn = trial.turn();
+    ContenderTurn turn = trial.turn();
     try (KcatProducer kcat =
         new KcatProducer(
             trial.cluster().bootstrapServers(), turn.scratch(), turn.sizes().toolMiB())) {

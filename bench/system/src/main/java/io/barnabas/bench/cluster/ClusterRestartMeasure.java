@@ -4,7 +4,7 @@ import io.barnabas.bench.client.SteadyClients;
 import io.barnabas.bench.trial.ClusterTrial;
 import io.barnabas.bench.trial.Contender;
 import io.barnabas.bench.trial.FreshMeasure;
-import io.barnabas.bench.trial.Turn;
+import io.barnabas.bench.trial.ContenderTurn;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.NodeHost;
@@ -32,7 +32,7 @@ public final class ClusterRestartMeasure implements FreshMeasure {
   }
 
   @Override
-  public void take(Turn turn) throws Exception {
+  public void take(ContenderTurn turn) throws Exception {
     try (ClusterProcess cluster = turn.startCluster(ClusterTrial.SIZE, _ -> NodeHost.LOCAL)) {
       new ClusterTrial(cluster, turn).createTopic(TOPIC, 1);
       try (SteadyClients clients =

@@ -4,7 +4,7 @@ import io.barnabas.bench.trial.ClusterTrial;
 import io.barnabas.bench.trial.Contender;
 import io.barnabas.bench.trial.Fault;
 import io.barnabas.bench.trial.FreshMeasure;
-import io.barnabas.bench.trial.Turn;
+import io.barnabas.bench.trial.ContenderTurn;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.faults.Disks;
 import io.barnabas.harness.faults.Site;
@@ -29,7 +29,7 @@ public final class FailoverMeasure implements FreshMeasure {
   }
 
   @Override
-  public void take(Turn turn) throws Exception {
+  public void take(ContenderTurn turn) throws Exception {
     List<Fault> faults = turn.faults().stream().filter(FailoverMeasure::isPossible).toList();
     boolean hasNetwork = faults.stream().anyMatch(Fault::needsNetwork);
     Optional<Disks.Kind> disks =

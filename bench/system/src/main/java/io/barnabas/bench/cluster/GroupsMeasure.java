@@ -4,7 +4,7 @@ import io.barnabas.bench.meter.ProcessUsage;
 import io.barnabas.bench.trial.ClusterTrial;
 import io.barnabas.bench.trial.Contender;
 import io.barnabas.bench.trial.FreshMeasure;
-import io.barnabas.bench.trial.Turn;
+import io.barnabas.bench.trial.ContenderTurn;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.NodeHost;
@@ -66,7 +66,7 @@ public final class GroupsMeasure implements FreshMeasure {
   }
 
   @Override
-  public void take(Turn turn) throws Exception {
+  public void take(ContenderTurn turn) throws Exception {
     try (ClusterProcess cluster =
         turn.startCluster(ClusterTrial.SIZE, SETTINGS, _ -> NodeHost.LOCAL)) {
       ClusterTrial trial = new ClusterTrial(cluster, turn);

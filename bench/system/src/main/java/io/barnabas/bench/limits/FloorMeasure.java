@@ -4,7 +4,7 @@ import io.barnabas.bench.client.KafkaTools;
 import io.barnabas.bench.client.KcatProducer;
 import io.barnabas.bench.trial.Contender;
 import io.barnabas.bench.trial.FreshMeasure;
-import io.barnabas.bench.trial.Turn;
+import io.barnabas.bench.trial.ContenderTurn;
 import java.util.Map;
 
 /** The rate that each client of the produce measures reaches if its records are discarded. */
@@ -23,7 +23,7 @@ public final class FloorMeasure implements FreshMeasure {
   }
 
   @Override
-  public void take(Turn turn) throws Exception {
+  public void take(ContenderTurn turn) throws Exception {
     javaProducer(turn, PARTITIONS, 1_000, 1);
     javaProducer(turn, PARTITIONS, 100, 1);
     javaProducer(turn, turn.sizes().partitions(), 1_000, 2);
@@ -35,7 +35,7 @@ public final class FloorMeasure implements FreshMeasure {
   }
 
   /** Sends as many records as the measure that it is compared with, or a part of them. */
-  private static void javaProducer(Turn turn, int partitions, int recordBytes, int part)
+  private static void javaProducer(ContenderTurn turn, int partitions, int recordBytes, int part)
       throws Exception {
     try (DiscardingBroker broker = new DiscardingBroker(partitions)) {
       KafkaTools tools =

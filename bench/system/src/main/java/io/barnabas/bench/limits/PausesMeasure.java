@@ -3,7 +3,7 @@ package io.barnabas.bench.limits;
 import io.barnabas.bench.client.PacedProducer;
 import io.barnabas.bench.trial.Contender;
 import io.barnabas.bench.trial.FreshMeasure;
-import io.barnabas.bench.trial.Turn;
+import io.barnabas.bench.trial.ContenderTurn;
 import io.barnabas.harness.BrokerProcess;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,12 +44,12 @@ public final class PausesMeasure implements FreshMeasure {
   }
 
   @Override
-  public void take(Turn turn) throws Exception {
+  public void take(ContenderTurn turn) throws Exception {
     take(turn, "Serial");
     take(turn, "G1");
   }
 
-  private static void take(Turn turn, String collector) throws Exception {
+  private static void take(ContenderTurn turn, String collector) throws Exception {
     Path folder = Files.createDirectories(turn.directory().resolve(collector)).toAbsolutePath();
     Path log = folder.resolve("gc.log");
     String all =
@@ -74,7 +74,7 @@ public final class PausesMeasure implements FreshMeasure {
     }
   }
 
-  private static void produce(Turn turn, BrokerProcess node) throws Exception {
+  private static void produce(ContenderTurn turn, BrokerProcess node) throws Exception {
     int records = turn.sizes().fixedRateSeconds() * PacedProducer.PER_SECOND;
     var _ =
         PacedProducer.run(

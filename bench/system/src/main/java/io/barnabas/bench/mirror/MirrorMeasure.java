@@ -6,7 +6,7 @@ import io.barnabas.bench.meter.ProcessUsage;
 import io.barnabas.bench.trial.Contender;
 import io.barnabas.bench.trial.FreshMeasure;
 import io.barnabas.bench.trial.Trial;
-import io.barnabas.bench.trial.Turn;
+import io.barnabas.bench.trial.ContenderTurn;
 import io.barnabas.harness.ChildProcess;
 import io.barnabas.harness.Commands;
 import io.barnabas.harness.JavaProcess;
@@ -65,7 +65,7 @@ public record MirrorMeasure(int recordBytes) implements FreshMeasure {
   }
 
   @Override
-  public void take(Turn turn) throws Exception {
+  public void take(ContenderTurn turn) throws Exception {
     try (Trial source = Trial.start(turn.of(Contender.KAFKA), "source", Map.of());
         Trial target =
             Trial.start(turn, "target", Map.of("group.initial.rebalance.delay.ms", "0"))) {

@@ -6,7 +6,7 @@ import io.barnabas.bench.meter.ProcessUsage;
 import io.barnabas.bench.trial.Contender;
 import io.barnabas.bench.trial.FreshMeasure;
 import io.barnabas.bench.trial.Trial;
-import io.barnabas.bench.trial.Turn;
+import io.barnabas.bench.trial.ContenderTurn;
 import io.barnabas.harness.Offsets;
 import io.barnabas.harness.Until;
 import java.io.IOException;
@@ -33,7 +33,7 @@ public final class MirrorPartitionsMeasure implements FreshMeasure {
   }
 
   @Override
-  public void take(Turn turn) throws Exception {
+  public void take(ContenderTurn turn) throws Exception {
     Map<String, Long> records = new LinkedHashMap<>();
     try (Trial source = Trial.start(turn, "source", Map.of());
         Admin admin = source.admin()) {

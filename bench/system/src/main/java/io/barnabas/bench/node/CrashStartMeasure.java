@@ -5,7 +5,7 @@ import io.barnabas.bench.client.RawConnection;
 import io.barnabas.bench.trial.Contender;
 import io.barnabas.bench.trial.FreshMeasure;
 import io.barnabas.bench.trial.Trial;
-import io.barnabas.bench.trial.Turn;
+import io.barnabas.bench.trial.ContenderTurn;
 import io.barnabas.harness.faults.Disks;
 import io.barnabas.harness.faults.Site;
 import java.io.IOException;
@@ -41,7 +41,7 @@ public final class CrashStartMeasure implements FreshMeasure {
   }
 
   @Override
-  public void take(Turn turn) throws Exception {
+  public void take(ContenderTurn turn) throws Exception {
     try (Trial trial = Trial.start(turn, "killed", Map.of())) {
       crashes(trial, Optional.empty());
     }

@@ -9,7 +9,7 @@ import io.barnabas.bench.trial.Contender;
 import io.barnabas.bench.trial.FreshMeasure;
 import io.barnabas.bench.trial.Results;
 import io.barnabas.bench.trial.Trial;
-import io.barnabas.bench.trial.Turn;
+import io.barnabas.bench.trial.ContenderTurn;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -48,7 +48,7 @@ public final class ScrapeMeasure implements FreshMeasure {
   }
 
   @Override
-  public void take(Turn turn) throws Exception {
+  public void take(ContenderTurn turn) throws Exception {
     for (int perTopic : PARTITIONS_PER_TOPIC) {
       MetricsPage page = MetricsPage.onFreePort();
       Map<String, String> settings = Map.of("http.listener", page.listener());

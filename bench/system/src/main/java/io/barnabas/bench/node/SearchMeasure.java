@@ -12,7 +12,7 @@ import io.barnabas.bench.meter.ProcessUsage;
 import io.barnabas.bench.trial.Contender;
 import io.barnabas.bench.trial.FreshMeasure;
 import io.barnabas.bench.trial.Trial;
-import io.barnabas.bench.trial.Turn;
+import io.barnabas.bench.trial.ContenderTurn;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -65,7 +65,7 @@ public final class SearchMeasure implements FreshMeasure {
   }
 
   @Override
-  public void take(Turn turn) throws Exception {
+  public void take(ContenderTurn turn) throws Exception {
     String console = MetricsPage.onFreePort().listener();
     try (Trial trial = Trial.start(turn, "node", Map.of("http.listener", console));
         HttpClient http = HttpClient.newHttpClient()) {

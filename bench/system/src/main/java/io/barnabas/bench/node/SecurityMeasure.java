@@ -7,7 +7,7 @@ import io.barnabas.bench.trial.Contender;
 import io.barnabas.bench.trial.FreshMeasure;
 import io.barnabas.bench.trial.Results;
 import io.barnabas.bench.trial.Trial;
-import io.barnabas.bench.trial.Turn;
+import io.barnabas.bench.trial.ContenderTurn;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -81,7 +81,7 @@ public final class SecurityMeasure implements FreshMeasure {
   }
 
   @Override
-  public void take(Turn turn) throws Exception {
+  public void take(ContenderTurn turn) throws Exception {
     try (Trial open = Trial.start(turn.of(Contender.BARNABAS), "open", Map.of());
         Trial contender = Trial.start(turn, "contender", Map.of());
         RawConnection toOpen = new RawConnection(open.client());

@@ -5,7 +5,7 @@ import io.barnabas.bench.trial.ClusterTrial;
 import io.barnabas.bench.trial.Contender;
 import io.barnabas.bench.trial.Measure;
 import io.barnabas.bench.trial.NodesTrial;
-import io.barnabas.bench.trial.Turn;
+import io.barnabas.bench.trial.ContenderTurn;
 import io.barnabas.harness.NodeHost;
 import io.barnabas.harness.faults.CpuGroup;
 import io.barnabas.harness.faults.Neighbours;
@@ -37,7 +37,7 @@ public record OverloadMeasure(Overload overload) implements Measure {
   }
 
   @Override
-  public void takeAll(List<Turn> turns, int repetitions) throws Exception {
+  public void takeAll(List<ContenderTurn> turns, int repetitions) throws Exception {
     if (overload == Overload.QUOTA && CpuGroup.missing().isPresent()) {
       System.err.printf("left out, %s: %s%n", CpuGroup.missing().get(), name());
       return;
@@ -45,7 +45,7 @@ public record OverloadMeasure(Overload overload) implements Measure {
     Deque<AutoCloseable> started = new ArrayDeque<>();
     try {
       List<WatchedCluster> clusters = new ArrayList<>();
-      for (Turn turn : turns) {
+      for (ContenderTurn turn : turns) {
         List<NodeHost> hosts = hosts(started);
         NodesTrial trial = NodesTrial.start(turn, Map.of(), id -> hosts.get(id - 1));
         started.push(trial);
@@ -78,20 +78,20 @@ public record OverloadMeasure(Overload overload) implements Measure {
   }
 
   /** Ends in time, also if a cluster takes no change for as long as the overload lasts. */
-  private void overload(List<Turn> turns, int seconds) throws IOException, InterruptedException {
+  private void overload(List<ContenderTurn> turns, int seconds) throws IOException, InterruptedException {
     Path folder = turns.getFirst().scratch();
     try (Neighbours neighbours = new Neighbours()) {
       neighbours.startLoops(overload.loops(), List.of());
       neighbours.startWriters(overload.writers(), WRITER_MIB, folder);
       double slowestMs = PlainWriter.run(folder, seconds).longestNanos(0) / 1e6;
-      for (Turn turn : turns) {
+      for (ContenderTurn turn : turns) {
         turn.add(overload.title() + ": a plain program's slowest fsync, ms", slowestMs);
       }
     }
   }
 
-  private void run(List<Turn> turns, List<WatchedCluster> clusters) throws Exception {
-    Turn first = turns.getFirst();
+  private void run(List<ContenderTurn> turns, List<WatchedCluster> clusters) throws Exception {
+    ContenderTurn first = turns.getFirst();
     int seconds = first.sizes().minuteSeconds();
     List<Workers.Job> jobs = new ArrayList<>();
     for (WatchedCluster cluster : clusters) {

@@ -4,7 +4,7 @@ import io.barnabas.bench.meter.Figures;
 import io.barnabas.bench.trial.Contender;
 import io.barnabas.bench.trial.Measure;
 import io.barnabas.bench.trial.NodesTrial;
-import io.barnabas.bench.trial.Turn;
+import io.barnabas.bench.trial.ContenderTurn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,11 +35,11 @@ public record WarmMeasure(String name, boolean isCluster, int warmUpMinutes) imp
   }
 
   @Override
-  public void takeAll(List<Turn> turns, int repetitions) throws Exception {
+  public void takeAll(List<ContenderTurn> turns, int repetitions) throws Exception {
     List<NodesTrial> trials = new ArrayList<>();
     List<ProduceLoads> loads = new ArrayList<>();
     try {
-      for (Turn turn : turns) {
+      for (ContenderTurn turn : turns) {
         trials.add(NodesTrial.start(turn, isCluster, SETTINGS));
         loads.add(warm(trials.getLast()));
       }

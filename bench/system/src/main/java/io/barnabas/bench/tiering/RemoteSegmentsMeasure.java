@@ -5,7 +5,7 @@ import io.barnabas.bench.meter.ProcessUsage;
 import io.barnabas.bench.trial.Contender;
 import io.barnabas.bench.trial.FreshMeasure;
 import io.barnabas.bench.trial.Trial;
-import io.barnabas.bench.trial.Turn;
+import io.barnabas.bench.trial.ContenderTurn;
 import io.barnabas.harness.Directories;
 import io.barnabas.harness.Offsets;
 import io.barnabas.harness.Until;
@@ -44,7 +44,7 @@ public final class RemoteSegmentsMeasure implements FreshMeasure {
   }
 
   @Override
-  public void take(Turn turn) throws Exception {
+  public void take(ContenderTurn turn) throws Exception {
     Path memory = Files.createTempDirectory(Path.of("/dev/shm"), "barnabas-bench");
     Path store = memory.resolve("store");
     Map<String, String> settings =

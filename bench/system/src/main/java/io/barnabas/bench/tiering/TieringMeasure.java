@@ -9,7 +9,7 @@ import io.barnabas.bench.client.Workers;
 import io.barnabas.bench.meter.Figures;
 import io.barnabas.bench.trial.Contender;
 import io.barnabas.bench.trial.FreshMeasure;
-import io.barnabas.bench.trial.Turn;
+import io.barnabas.bench.trial.ContenderTurn;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.Commands;
 import io.barnabas.harness.Configs;
@@ -66,7 +66,7 @@ public final class TieringMeasure implements FreshMeasure {
   }
 
   @Override
-  public void take(Turn turn) throws Exception {
+  public void take(ContenderTurn turn) throws Exception {
     boolean fits = MEMORY.toFile().getUsableSpace() > 2 * backlogBytes(turn);
     Path objects = Files.createTempDirectory(fits ? MEMORY : turn.scratch(), "barnabas-store");
     turn.add("tiering, the store shares the node's disk: 1 if so", fits ? 0 : 1);
@@ -77,11 +77,11 @@ public final class TieringMeasure implements FreshMeasure {
     }
   }
 
-  private static long backlogBytes(Turn turn) {
+  private static long backlogBytes(ContenderTurn turn) {
     return 2L * turn.sizes().fixedRateSeconds() * UPLOAD_BYTES_PER_SECOND;
   }
 
-  private static void take(Turn turn, Path objects) throws Exception {
+  private static void take(ContenderTurn turn, Path objects) throws Exception {
     try (SeaweedFs store = SeaweedFs.start(objects);
         BrokerProcess node = start(turn, store);
         Admin admin = node.clients().admin()) {
@@ -105,7 +105,7 @@ public final class TieringMeasure implements FreshMeasure {
     }
   }
 
-  private static BrokerProcess start(Turn turn, SeaweedFs store)
+  private static BrokerProcess start(ContenderTurn turn, SeaweedFs store)
       throws IOException, InterruptedException {
     Map<String, String> settings = new HashMap<>(store.nodeSettings());
     settings.putAll(
@@ -125,7 +125,7 @@ public final class TieringMeasure implements FreshMeasure {
   }
 
   /** Writes more than is uploaded during one load, and returns the number of records. */
-  private static long fill(Turn turn, BrokerProcess node) throws IOException, InterruptedException {
+  private static long fill(ContenderTurn turn, BrokerProcess node) throws IOException, InterruptedException {
     node.clients().createTopic(new NewTopic(NEW, PARTITIONS, (short) 1));
     node.clients()
         .createTopic(
@@ -147,7 +147,7 @@ public final class TieringMeasure implements FreshMeasure {
         .records();
   }
 
-  private static void produceBesideReaders(Turn turn, Endpoint client) throws Exception {
+  private static void produceBesideReaders(ContenderTurn turn, Endpoint client) throws Exception {
     AtomicBoolean goOn = new AtomicBoolean(true);
     AtomicLong read = new AtomicLong();
     List<Workers.Job> jobs = new ArrayList<>();
@@ -170,7 +170,7 @@ public final class TieringMeasure implements FreshMeasure {
   }
 
   /** Returns how many seconds it took. */
-  private static double produce(Turn turn, Endpoint client, Figures figures, String beside)
+  private static double produce(ContenderTurn turn, Endpoint client, Figures figures, String beside)
       throws Exception {
     int records = turn.sizes().fixedRateSeconds() * PacedProducer.PER_SECOND;
     int warmUp = records / 3;

@@ -16,7 +16,7 @@ public interface ClusterMeasure extends FreshMeasure {
   }
 
   @Override
-  default void take(Turn turn) throws Exception {
+  default void take(ContenderTurn turn) throws Exception {
     try (ClusterProcess cluster = turn.startCluster(ClusterTrial.SIZE, _ -> NodeHost.LOCAL)) {
       run(new ClusterTrial(cluster, turn));
     }

@@ -20,7 +20,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
  * @param cluster the running nodes
  * @param turn whose turn it is, and where values go
  */
-public record ClusterTrial(ClusterProcess cluster, Turn turn) implements Figures {
+public record ClusterTrial(ClusterProcess cluster, ContenderTurn turn) implements Figures {
   public static final int SIZE = 3;
   public static final String MIN_IN_SYNC = "2";
 

@@ -6,12 +6,12 @@ import java.util.List;
 /** A measure that starts a contender anew for each repetition. */
 public interface FreshMeasure extends Measure {
   /** Starts the contender, measures it, notes the figures and ends it. */
-  void take(Turn turn) throws Exception;
+  void take(ContenderTurn turn) throws Exception;
 
   @Override
-  default void takeAll(List<Turn> turns, int repetitions) throws Exception {
+  default void takeAll(List<ContenderTurn> turns, int repetitions) throws Exception {
     for (int repetition = 1; repetition <= repetitions; repetition++) {
-      for (Turn turn : turns) {
+      for (ContenderTurn turn : turns) {
         System.err.printf("%s, %s, turn %s%n", name(), turn.contender(), repetition);
         take(turn);
         turn.saveResults();

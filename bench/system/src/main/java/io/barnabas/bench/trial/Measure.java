@@ -17,5 +17,5 @@ public interface Measure {
   boolean concerns(Contender contender);
 
   /** Starts the contenders, measures each this many times, notes the figures and ends them. */
-  void takeAll(List<Turn> turns, int repetitions) throws Exception;
+  void takeAll(List<ContenderTurn> turns, int repetitions) throws Exception;
 }

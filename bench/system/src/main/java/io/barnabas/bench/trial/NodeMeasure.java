@@ -24,7 +24,7 @@ public interface NodeMeasure extends FreshMeasure {
   }
 
   @Override
-  default void take(Turn turn) throws Exception {
+  default void take(ContenderTurn turn) throws Exception {
     try (Trial trial = Trial.start(turn, "node", Map.of())) {
       run(trial);
     }

@@ -29,7 +29,7 @@ public record NodesMeasure(
   }
 
   @Override
-  public void take(Turn turn) throws Exception {
+  public void take(ContenderTurn turn) throws Exception {
     try (NodesTrial trial = NodesTrial.start(turn, isCluster, settings)) {
       run(trial);
     }

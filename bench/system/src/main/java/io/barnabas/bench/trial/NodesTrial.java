@@ -31,7 +31,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param nodes the running nodes; the last one was the active controller after the start
  * @param turn names the contender and takes the values
  */
-public record NodesTrial(List<BrokerProcess> nodes, Topics topics, Turn turn)
+public record NodesTrial(List<BrokerProcess> nodes, Topics topics, ContenderTurn turn)
     implements Figures, AutoCloseable {
   public static final int PARTITIONS = ClusterMeasure.PARTITIONS;
 
@@ -45,7 +45,7 @@ public record NodesTrial(List<BrokerProcess> nodes, Topics topics, Turn turn)
   }
 
   /** Starts the contender on one node or on three, with these settings. */
-  public static NodesTrial start(Turn turn, boolean isCluster, Map<String, String> settings)
+  public static NodesTrial start(ContenderTurn turn, boolean isCluster, Map<String, String> settings)
       throws Exception {
     if (!isCluster) {
       Trial trial = Trial.start(turn, "node", settings);
@@ -56,7 +56,7 @@ public record NodesTrial(List<BrokerProcess> nodes, Topics topics, Turn turn)
 
   /** Starts the contender on three nodes, each on its host. */
   public static NodesTrial start(
-      Turn turn, Map<String, String> settings, IntFunction<NodeHost> hosts)
+      ContenderTurn turn, Map<String, String> settings, IntFunction<NodeHost> hosts)
       throws IOException, InterruptedException {
     ClusterProcess cluster = turn.startCluster(ClusterTrial.SIZE, settings, hosts);
     try {

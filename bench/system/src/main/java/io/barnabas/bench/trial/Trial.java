@@ -23,7 +23,7 @@ import org.apache.kafka.clients.admin.NewTopic;
  * @param turn whose turn it is, and where values go
  * @param protection what the broker demands of its clients
  */
-public record Trial(BrokerProcess broker, Turn turn, Protection protection)
+public record Trial(BrokerProcess broker, ContenderTurn turn, Protection protection)
     implements Figures, AutoCloseable {
 
   /**
@@ -32,7 +32,7 @@ public record Trial(BrokerProcess broker, Turn turn, Protection protection)
    * @param name of the node's folder in the turn's directory
    * @param settings on top of the contender's
    */
-  public static Trial start(Turn turn, String name, Map<String, String> settings) throws Exception {
+  public static Trial start(ContenderTurn turn, String name, Map<String, String> settings) throws Exception {
     Path folder = turn.directory().resolve(name);
     Protection protection = turn.contender().protection(folder);
     Map<String, String> all = new HashMap<>(protection.nodeSettings());

@@ -1,7 +1,7 @@
 package io.barnabas.chaos.clients;
 
 import io.barnabas.chaos.check.Findings;
-import io.barnabas.chaos.check.LoginWatch;
+import io.barnabas.chaos.check.AuthenticationWatch;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -15,7 +15,7 @@ public final class ClientErrors {
   }
 
   synchronized void add(String client, Throwable error) {
-    LoginWatch.told(client, error, findings);
+    AuthenticationWatch.told(client, error, findings);
     Throwable cause = error;
     while (cause.getCause() != null && isWrapper(cause)) {
       cause = cause.getCause();

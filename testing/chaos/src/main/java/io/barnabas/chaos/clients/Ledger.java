@@ -53,7 +53,7 @@ public final class Ledger {
   /** A share group on the topic, which has not begun. Its anomalies count as this ledger's. */
   public QueueRun queue(ClientAccess access) {
     Clients clients = new Clients(access.bootstrapServers(), Optional.empty());
-    Acks clock = new Acks(parts.all().size(), 0);
+    AckTimes clock = new AckTimes(parts.all().size(), 0);
     return new QueueRun(new Workload(clients, parts, clock, findings, seed, MEMBER_LIFE_MS));
   }
 

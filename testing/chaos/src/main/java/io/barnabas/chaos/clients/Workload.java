@@ -34,7 +34,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 public record Workload(
     Clients clients,
     Parts parts,
-    Acks acks,
+    AckTimes acks,
     ClientErrors trouble,
     Findings findings,
     long seed,
@@ -44,7 +44,7 @@ public record Workload(
 
   /** Before any client has started. */
   public Workload(
-      Clients clients, Parts parts, Acks acks, Findings findings, long seed, int lifeMs) {
+      Clients clients, Parts parts, AckTimes acks, Findings findings, long seed, int lifeMs) {
     this(
         clients,
         parts,

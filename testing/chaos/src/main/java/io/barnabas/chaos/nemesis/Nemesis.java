@@ -2,7 +2,7 @@ package io.barnabas.chaos.nemesis;
 
 import io.barnabas.chaos.check.AnomalyKind;
 import io.barnabas.chaos.check.Findings;
-import io.barnabas.chaos.clients.Acks;
+import io.barnabas.chaos.clients.AckTimes;
 import io.barnabas.chaos.clients.Parts;
 import io.barnabas.chaos.clients.Workload;
 import io.barnabas.chaos.plan.Fault;
@@ -31,7 +31,7 @@ public final class Nemesis {
   private static final long PAUSE_MS = 20;
 
   private final ClusterProcess cluster;
-  private final Acks acks;
+  private final AckTimes acks;
   private final Findings findings;
   private final Parts parts;
   private final ProcessFaults processes;

@@ -5,7 +5,7 @@ import io.barnabas.chaos.check.Findings;
 import io.barnabas.chaos.check.PartitionHistory;
 import io.barnabas.chaos.check.ReplicaFiles;
 import io.barnabas.chaos.check.Transaction;
-import io.barnabas.chaos.clients.Acks;
+import io.barnabas.chaos.clients.AckTimes;
 import io.barnabas.chaos.clients.ClientThreads;
 import io.barnabas.chaos.clients.Clients;
 import io.barnabas.chaos.clients.EndReader;
@@ -74,7 +74,7 @@ public final class FaultRun {
     this.plan = plan;
     List<String> topics = IntStream.range(0, plan.topics()).mapToObj(i -> "chaos-" + i).toList();
     Parts parts = new Parts(topics, plan.partitions(), findings);
-    Acks acks = new Acks(parts.all().size(), (plan.seconds() + 1_800) * 1_000L);
+    AckTimes acks = new AckTimes(parts.all().size(), (plan.seconds() + 1_800) * 1_000L);
     this.secured =
         setup.isPresent()
             ? Optional.of(new SecuredRun(cluster, setup.get(), findings, acks::nowMs))

@@ -6,7 +6,7 @@ import io.barnabas.chaos.check.Findings;
 import io.barnabas.chaos.check.PartitionHistory;
 import io.barnabas.chaos.check.QueueHistory;
 import io.barnabas.chaos.check.Transaction;
-import io.barnabas.chaos.clients.Acks;
+import io.barnabas.chaos.clients.AckTimes;
 import io.barnabas.chaos.clients.Part;
 import io.barnabas.chaos.clients.Parts;
 import io.barnabas.chaos.nemesis.FaultInterval;
@@ -82,7 +82,7 @@ public final class Summary {
 
   private List<List<String>> figuresOfLoad() {
     Parts parts = outcome.work().parts();
-    Acks acks = outcome.work().acks();
+    AckTimes acks = outcome.work().acks();
     return List.of(
         List.of("partitions", Integer.toString(parts.all().size())),
         List.of("records sent", number(parts.sum(PartitionHistory::sentCount))),

@@ -70,7 +70,7 @@ final class PasswordChanges {
     changingNanos += System.nanoTime() - beganNanos;
     count++;
     for (int id : cluster.ids()) {
-      Patience.until(
+      FaultRetry.until(
           "node %s judges the passwords of %s".formatted(id, password.user().label()),
           PAUSE_MS,
           () -> {
@@ -84,7 +84,7 @@ final class PasswordChanges {
       throws InterruptedException, TimeoutException {
     List<UserScramCredentialAlteration> change =
         List.of(new UserScramCredentialUpsertion(user.label(), CREDENTIAL, password));
-    Patience.until(
+    FaultRetry.until(
         "the cluster stores the password of " + user.label(),
         PAUSE_MS,
         () -> {
@@ -105,7 +105,7 @@ final class PasswordChanges {
     for (Map.Entry<Integer, ProcessHandle> each : running.entrySet()) {
       int id = each.getKey();
       BrokerProcess node = cluster.node(id);
-      Patience.until(
+      FaultRetry.until(
           "node %s accepts the new password of %s".formatted(id, password.user().label()),
           PAUSE_MS,
           () ->

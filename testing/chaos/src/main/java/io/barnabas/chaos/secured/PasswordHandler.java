@@ -18,7 +18,7 @@ public final class PasswordHandler implements AuthenticateCallbackHandler {
   @Override
   public void configure(
       Map<String, ?> settings, String mechanism, List<AppConfigurationEntry> entries) {
-    password = ClientLogins.in(settings).password();
+    password = ClientAuthentications.in(settings).password();
   }
 
   @Override

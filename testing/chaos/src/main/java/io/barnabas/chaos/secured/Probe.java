@@ -1,7 +1,7 @@
 package io.barnabas.chaos.secured;
 
 import io.barnabas.harness.RawClient;
-import io.barnabas.harness.RawLogin;
+import io.barnabas.harness.RawSasl;
 import io.barnabas.harness.TlsStores;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -44,7 +44,7 @@ final class Probe {
   boolean accepts(InetSocketAddress listener, User user, String password) throws IOException {
     try (SSLSocket socket = socket()) {
       shakeHands(socket, listener);
-      return RawLogin.acceptsScram(RawClient.over(socket)::call, user.label(), password);
+      return RawSasl.acceptsScram(RawClient.over(socket)::call, user.label(), password);
     }
   }
 

@@ -2,7 +2,7 @@ package io.barnabas.chaos.secured;
 
 import io.barnabas.chaos.check.AnomalyKind;
 import io.barnabas.chaos.check.Findings;
-import io.barnabas.chaos.check.LoginWatch;
+import io.barnabas.chaos.check.AuthenticationWatch;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -33,15 +33,15 @@ final class Rehearsal {
   private void expectCutOff(String reason, Password password)
       throws IOException, InterruptedException {
     Findings findings = new Findings();
-    LoginWatch watch = new LoginWatch(reason, findings, () -> 0);
+    AuthenticationWatch watch = new AuthenticationWatch(reason, findings, () -> 0);
     Map<String, Object> settings =
-        setup.clientSettings(new ClientLogins(password, watch, new ClientLogins.Totals()));
+        setup.clientSettings(new ClientAuthentications(password, watch, new ClientAuthentications.Totals()));
     settings.put(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrapServers);
     String outcome = "it created a topic";
     try (Admin admin = Admin.create(settings)) {
       admin.createTopics(List.of(new NewTopic("forbidden", 1, (short) 1))).all().get();
     } catch (ExecutionException e) {
-      LoginWatch.told(reason, e, findings);
+      AuthenticationWatch.told(reason, e, findings);
       outcome = e.toString();
     }
     if (findings.count(AnomalyKind.CUT_OFF) == 0) {

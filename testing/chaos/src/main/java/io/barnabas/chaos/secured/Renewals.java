@@ -51,7 +51,7 @@ final class Renewals {
     count++;
     clients.renewed(serial, System.nanoTime());
     quorum.renewed(serial, System.nanoTime());
-    Patience.until(
+    FaultRetry.until(
         "node %s shows its new certificate".formatted(id),
         PAUSE_MS,
         () -> {

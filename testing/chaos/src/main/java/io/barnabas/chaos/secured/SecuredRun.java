@@ -2,7 +2,7 @@ package io.barnabas.chaos.secured;
 
 import io.barnabas.chaos.check.AnomalyKind;
 import io.barnabas.chaos.check.Findings;
-import io.barnabas.chaos.check.LoginWatch;
+import io.barnabas.chaos.check.AuthenticationWatch;
 import io.barnabas.harness.ClusterProcess;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ public final class SecuredRun {
   private final SecuredSetup setup;
   private final Findings findings;
   private final LongSupplier nowMs;
-  private final ClientLogins.Totals logins = new ClientLogins.Totals();
+  private final ClientAuthentications.Totals logins = new ClientAuthentications.Totals();
   private final PasswordChanges passwords;
   private final List<Renewals> renewals;
   private final CountDownLatch healed = new CountDownLatch(1);
@@ -58,13 +58,13 @@ public final class SecuredRun {
         cluster.ids().stream()
             .map(id -> new Renewals(cluster, id, setup.authority(), probe, findings))
             .toList();
-    WatchedLogins.install();
+    WatchedSaslClients.install();
   }
 
   /** The settings with which one new client authenticates. Any thread. */
   public Map<String, Object> clientSettings(User user) {
-    LoginWatch watch = new LoginWatch(user.label(), findings, nowMs);
-    return setup.clientSettings(new ClientLogins(setup.password(user), watch, logins));
+    AuthenticationWatch watch = new AuthenticationWatch(user.label(), findings, nowMs);
+    return setup.clientSettings(new ClientAuthentications(setup.password(user), watch, logins));
   }
 
   /**

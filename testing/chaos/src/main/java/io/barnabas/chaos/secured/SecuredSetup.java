@@ -72,14 +72,14 @@ public final class SecuredSetup {
   }
 
   /** The settings of one client, which must not be used for a second one. */
-  Map<String, Object> clientSettings(ClientLogins logins) {
+  Map<String, Object> clientSettings(ClientAuthentications logins) {
     Map<String, Object> settings = new HashMap<>(authority.trusting());
     settings.put("security.protocol", "SASL_SSL");
     settings.put("sasl.mechanism", MECHANISM);
     settings.put("sasl.jaas.config", MODULE + " required;");
     settings.put("sasl.client.callback.handler.class", PasswordHandler.class);
-    settings.put("metric.reporters", LoginMetrics.class.getName());
-    settings.put(ClientLogins.SETTING, logins);
+    settings.put("metric.reporters", AuthenticationMetrics.class.getName());
+    settings.put(ClientAuthentications.SETTING, logins);
     return settings;
   }
 

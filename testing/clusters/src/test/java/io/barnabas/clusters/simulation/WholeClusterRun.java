@@ -89,7 +89,7 @@ public final class WholeClusterRun extends ClusterRun {
     }
     aimed.hitRecovery(clientNames);
     sleep(below(400));
-    Wholeness wholeness = new Wholeness(this, events::restoreTopics);
+    HealedClusterChecks wholeness = new HealedClusterChecks(this, events::restoreTopics);
     events.remember();
     nodes().heal(clientNames);
     journalHits = aimed.journalHits();
@@ -102,7 +102,7 @@ public final class WholeClusterRun extends ClusterRun {
     await("clients end", () -> clients.stream().noneMatch(WorldThread::isAlive), this::states);
     await("all replicas are the same", wholeness::isSettled, wholeness::toString);
     operator.close();
-    new Ending(this, events, wholeness).check();
+    new FinalChecks(this, events, wholeness).check();
   }
 
   @Override

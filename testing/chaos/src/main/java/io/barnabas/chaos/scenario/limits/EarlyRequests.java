@@ -3,7 +3,7 @@ package io.barnabas.chaos.scenario.limits;
 import io.barnabas.chaos.scenario.Report;
 import io.barnabas.harness.ClientAccess;
 import io.barnabas.harness.RawClient;
-import io.barnabas.harness.RawLogin;
+import io.barnabas.harness.RawSasl;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -67,9 +67,9 @@ final class EarlyRequests {
         "answered APIs");
     checkBeforeAuthentication("as the first request", _ -> {}, report);
     checkBeforeAuthentication(
-        "after SaslHandshake", client -> RawLogin.handshake(client, ClientAccess.SCRAM), report);
+        "after SaslHandshake", client -> RawSasl.handshake(client, ClientAccess.SCRAM), report);
     checkBeforeAuthentication(
-        "in the middle of SCRAM", client -> RawLogin.beginScram(client, LoginsRun.GOOD), report);
+        "in the middle of SCRAM", client -> RawSasl.beginScram(client, LoginsRun.GOOD), report);
     checkAfterAuthentication(report);
   }
 
@@ -80,7 +80,7 @@ final class EarlyRequests {
    */
   private void checkAfterAuthentication(Report report) throws IOException {
     UnauthenticatedClients.Behaviour logIn =
-        client -> RawLogin.plain(client, LoginsRun.WITHOUT_ACLS);
+        client -> RawSasl.plain(client, LoginsRun.WITHOUT_ACLS);
     List<Request> responded = responded(logIn);
     Set<ApiKeys> apis = apisOf(responded);
     report.row(

@@ -2,7 +2,7 @@ package io.barnabas.chaos.scenario.limits;
 
 import io.barnabas.chaos.clients.Repeater;
 import io.barnabas.harness.RawClient;
-import io.barnabas.harness.RawLogin;
+import io.barnabas.harness.RawSasl;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -85,7 +85,7 @@ final class HeedlessClient implements ThrottledClient {
     for (int i = 0; i < CONNECTIONS; i++) {
       RawClient connection = RawClient.connect(node);
       connections.add(connection);
-      RawLogin.plain(connection, user);
+      RawSasl.plain(connection, user);
       threads.add(
           new Repeater(user + " sending", Duration.ZERO, () -> connection.sendBytes(frame)));
       threads.add(new Repeater(user + " receiving", Duration.ZERO, () -> receive(connection)));

@@ -6,7 +6,7 @@ import io.barnabas.chaos.scenario.Report;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.ClientAccess;
 import io.barnabas.harness.RawClient;
-import io.barnabas.harness.RawLogin;
+import io.barnabas.harness.RawSasl;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -131,10 +131,10 @@ final class LoginsRun {
     // The JVMs compile meanwhile.
     Thread.sleep(plan.measured().dividedBy(2));
     Period alone = watch("none", List.of(), new UnauthenticatedClients(node.address()), producer);
-    load("wrong passwords", FailedLogins.wrongPasswords(), 0, alone, producer);
-    load("clients that stop", FailedLogins.stopping(plan.clients()), 0, alone, producer);
+    load("wrong passwords", FailedAuthentications.wrongPasswords(), 0, alone, producer);
+    load("clients that stop", FailedAuthentications.stopping(plan.clients()), 0, alone, producer);
     // By default the unfinished messages are more than the node's memory for all requests.
-    List<UnauthenticatedClients.Kind> longMessages = FailedLogins.longMessages(plan.clients() / 3);
+    List<UnauthenticatedClients.Kind> longMessages = FailedAuthentications.longMessages(plan.clients() / 3);
     load("long messages", longMessages, LOGIN_SHARE_BYTES, alone, producer);
     loggingIn.finish();
     producer.finish();
@@ -145,7 +145,7 @@ final class LoginsRun {
   private void logIn() throws IOException {
     long beganNanos = logins.asked();
     try (RawClient client = RawClient.connect(node.address())) {
-      if (!RawLogin.acceptsScram(client::call, GOOD, ClientAccess.passwordOf(GOOD))) {
+      if (!RawSasl.acceptsScram(client::call, GOOD, ClientAccess.passwordOf(GOOD))) {
         throw new IOException("the node refused the right password");
       }
       logins.responded(beganNanos);

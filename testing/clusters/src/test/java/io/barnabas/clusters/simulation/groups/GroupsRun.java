@@ -4,7 +4,7 @@ import io.barnabas.clusters.simulation.AimedFaults;
 import io.barnabas.clusters.simulation.ClusterRun;
 import io.barnabas.clusters.simulation.Faults;
 import io.barnabas.clusters.simulation.HistoryChecker;
-import io.barnabas.clusters.simulation.Wholeness;
+import io.barnabas.clusters.simulation.HealedClusterChecks;
 import io.barnabas.clusters.simulation.groups.GroupHistory.Asked;
 import io.barnabas.clusters.simulation.groups.GroupHistory.Place;
 import io.barnabas.clusters.simulation.groups.GroupHistory.Told;
@@ -123,7 +123,7 @@ public final class GroupsRun extends ClusterRun {
     }
     aimed.hitRecovery(clientNames);
     sleep(below(600));
-    Wholeness wholeness = new Wholeness(this, () -> {});
+    HealedClusterChecks wholeness = new HealedClusterChecks(this, () -> {});
     nodes().heal(clientNames);
     long peace = now();
     await("the cluster is whole again", wholeness::isWhole, () -> wholeness + " " + nodes());

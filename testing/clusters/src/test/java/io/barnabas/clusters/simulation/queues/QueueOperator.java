@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.clusters.simulation.Client;
 import io.barnabas.clusters.simulation.Nodes;
-import io.barnabas.clusters.simulation.Wholeness;
+import io.barnabas.clusters.simulation.HealedClusterChecks;
 import io.barnabas.clusters.simulation.causes.InjectedFaults;
 import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.metadata.PartitionImage;
@@ -209,7 +209,7 @@ final class QueueOperator {
 
   /** A partition's batches, once its replicas have the same. */
   MemoryRecords log(String topic, int number) {
-    Wholeness wholeness = new Wholeness(run, () -> {});
+    HealedClusterChecks wholeness = new HealedClusterChecks(run, () -> {});
     return MemoryRecords.readableRecords(
         run.awaitResult(
             "all replicas are the same",

@@ -3,7 +3,7 @@ package io.barnabas.clusters.simulation.transactions;
 import io.barnabas.clusters.simulation.ClusterRun;
 import io.barnabas.clusters.simulation.Faults;
 import io.barnabas.clusters.simulation.Operator;
-import io.barnabas.clusters.simulation.Wholeness;
+import io.barnabas.clusters.simulation.HealedClusterChecks;
 import io.barnabas.clusters.simulation.transactions.CommittedReader.Response;
 import io.barnabas.clusters.simulation.transactions.TransactionHistory.Transaction;
 import io.barnabas.world.simulated.filesystem.CrashMode;
@@ -100,8 +100,8 @@ final class LongAbsence {
 
   private void awaitPasses(int node, int count, Runnable meanwhile) {
     for (int i = 0; i < count && node >= 0; i++) {
-      long before = Wholeness.compactedEnd(run.nodes(), node, partition);
-      if (!await(() -> Wholeness.compactedEnd(run.nodes(), node, partition) > before, meanwhile)) {
+      long before = HealedClusterChecks.compactedEnd(run.nodes(), node, partition);
+      if (!await(() -> HealedClusterChecks.compactedEnd(run.nodes(), node, partition) > before, meanwhile)) {
         return;
       }
     }

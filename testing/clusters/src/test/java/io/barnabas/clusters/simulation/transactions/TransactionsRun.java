@@ -8,7 +8,7 @@ import io.barnabas.clusters.simulation.Faults;
 import io.barnabas.clusters.simulation.HistoryChecker;
 import io.barnabas.clusters.simulation.Operator;
 import io.barnabas.clusters.simulation.WholeClusterRun;
-import io.barnabas.clusters.simulation.Wholeness;
+import io.barnabas.clusters.simulation.HealedClusterChecks;
 import io.barnabas.clusters.simulation.transactions.CommittedReader.Response;
 import io.barnabas.clusters.simulation.transactions.TransactionHistory.Outcome;
 import io.barnabas.clusters.simulation.transactions.TransactionHistory.Write;
@@ -171,7 +171,7 @@ public final class TransactionsRun extends ClusterRun {
     }
     aimed.hitRecovery(clientNames);
     sleep(below(500));
-    Wholeness wholeness = new Wholeness(this, operator::restoreTopics);
+    HealedClusterChecks wholeness = new HealedClusterChecks(this, operator::restoreTopics);
     peaceNanos = now();
     nodes().heal(clientNames);
     await("the cluster is whole again", wholeness::isWhole, () -> wholeness + " " + nodes());
@@ -217,7 +217,7 @@ public final class TransactionsRun extends ClusterRun {
   private boolean haveAllCompacted() {
     return state(COMPACTED).isPresent()
         && replicas(COMPACTED).stream()
-            .allMatch(node -> Wholeness.compactedEnd(nodes(), node, COMPACTED) > 0);
+            .allMatch(node -> HealedClusterChecks.compactedEnd(nodes(), node, COMPACTED) > 0);
   }
 
   private void crashCoordinator() {
@@ -390,8 +390,8 @@ public final class TransactionsRun extends ClusterRun {
 
   /** More segments would only keep a slow disk from the cleaner. */
   private boolean hasEnoughToCompact(int node) {
-    return Wholeness.compactedEnd(nodes(), node, COMPACTED) > 0
-        || Wholeness.segments(nodes(), node, COMPACTED) >= ENOUGH_SEGMENTS;
+    return HealedClusterChecks.compactedEnd(nodes(), node, COMPACTED) > 0
+        || HealedClusterChecks.segments(nodes(), node, COMPACTED) >= ENOUGH_SEGMENTS;
   }
 
   /** Whether clients are to come to an end. */

@@ -14,12 +14,12 @@ import java.util.Map;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /** What is compared once a cluster is whole again and its clients have ended. */
-final class Ending {
+final class FinalChecks {
   private final WholeClusterRun run;
   private final Operator operator;
-  private final Wholeness wholeness;
+  private final HealedClusterChecks wholeness;
 
-  Ending(WholeClusterRun run, Operator operator, Wholeness wholeness) {
+  FinalChecks(WholeClusterRun run, Operator operator, HealedClusterChecks wholeness) {
     this.run = run;
     this.operator = operator;
     this.wholeness = wholeness;

@@ -6,10 +6,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Repeats a step that fails while a fault lasts. */
-final class Patience {
+final class FaultRetry {
   private static final long LIMIT_SECONDS = 300;
 
-  private Patience() {}
+  private FaultRetry() {}
 
   /** A step that says whether it has reached its aim. */
   interface Attempt {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /** When acknowledgements came. Any thread. */
-public final class Acks {
+public final class AckTimes {
   /** The grain of time. */
   static final int GRAIN_MS = 10;
 
@@ -30,7 +30,7 @@ public final class Acks {
    *
    * @param mostMs after which times are not told apart any more
    */
-  public Acks(int parts, long mostMs) {
+  public AckTimes(int parts, long mostMs) {
     grains = new AtomicIntegerArray(Math.toIntExact(mostMs / GRAIN_MS) + 1);
     lastMs = new long[parts];
   }

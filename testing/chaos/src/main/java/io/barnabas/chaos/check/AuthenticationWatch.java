@@ -6,7 +6,7 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 
 /** Judges the refusals that reach one client with valid credentials and ACLs. Any thread. */
-public final class LoginWatch {
+public final class AuthenticationWatch {
   private final String user;
   private final Findings findings;
   private final LongSupplier nowMs;
@@ -17,7 +17,7 @@ public final class LoginWatch {
    *
    * @param nowMs the time since the run began
    */
-  public LoginWatch(String user, Findings findings, LongSupplier nowMs) {
+  public AuthenticationWatch(String user, Findings findings, LongSupplier nowMs) {
     this.user = user;
     this.findings = findings;
     this.nowMs = nowMs;

@@ -24,7 +24,7 @@ import java.util.function.IntFunction;
  * @param launcher what starts Barnabas
  * @param scratch a directory for the output of tools, which outlives the turn
  */
-public record Turn(
+public record ContenderTurn(
     Contender contender,
     Sizes sizes,
     List<Fault> faults,
@@ -33,7 +33,7 @@ public record Turn(
     Path launcher,
     Path scratch)
     implements Figures {
-  public Turn {
+  public ContenderTurn {
     faults = List.copyOf(faults);
   }
 
@@ -54,8 +54,8 @@ public record Turn(
   }
 
   /** The same turn with another contender. The nodes of both run side by side. */
-  public Turn of(Contender other) {
-    return new Turn(other, sizes, faults, results, classPaths, launcher, scratch);
+  public ContenderTurn of(Contender other) {
+    return new ContenderTurn(other, sizes, faults, results, classPaths, launcher, scratch);
   }
 
   /** Starts the contender on one node, in a folder that has no data yet. */

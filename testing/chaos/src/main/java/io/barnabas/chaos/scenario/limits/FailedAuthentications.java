@@ -2,7 +2,7 @@ package io.barnabas.chaos.scenario.limits;
 
 import io.barnabas.harness.ClientAccess;
 import io.barnabas.harness.RawClient;
-import io.barnabas.harness.RawLogin;
+import io.barnabas.harness.RawSasl;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;
@@ -19,7 +19,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /** The ways in which clients fail to authenticate. */
-final class FailedLogins {
+final class FailedAuthentications {
   static final String TOKENS = "OAUTHBEARER";
 
   private static final int MEGABYTE = 1 << 20;
@@ -34,7 +34,7 @@ final class FailedLogins {
   private static final Optional<Duration> AT_ONCE = Optional.of(Duration.ZERO);
   private static final Optional<Duration> SOON = Optional.of(Duration.ofMillis(200));
 
-  private FailedLogins() {}
+  private FailedAuthentications() {}
 
   /** Each names the good client's user. A proof of zeros costs this process no hashing. */
   static List<UnauthenticatedClients.Kind> wrongPasswords() {
@@ -45,16 +45,16 @@ final class FailedLogins {
             GUESSERS,
             AT_ONCE,
             client -> {
-              String nonce = RawLogin.beginScram(client, LoginsRun.GOOD);
-              RawLogin.refused(client, RawLogin.bytes("c=biws,r=" + nonce + ",p=" + proof));
+              String nonce = RawSasl.beginScram(client, LoginsRun.GOOD);
+              RawSasl.refused(client, RawSasl.bytes("c=biws,r=" + nonce + ",p=" + proof));
             }),
         new UnauthenticatedClients.Kind(
             "a wrong password, PLAIN",
             GUESSERS,
             AT_ONCE,
             client -> {
-              RawLogin.handshake(client, ClientAccess.PLAIN);
-              RawLogin.refused(client, RawLogin.bytes("\0" + LoginsRun.GOOD + "\0wrong"));
+              RawSasl.handshake(client, ClientAccess.PLAIN);
+              RawSasl.refused(client, RawSasl.bytes("\0" + LoginsRun.GOOD + "\0wrong"));
             }));
   }
 
@@ -66,15 +66,15 @@ final class FailedLogins {
         once(
             "stops after SaslHandshake",
             clients / 4,
-            client -> RawLogin.handshake(client, ClientAccess.SCRAM)),
+            client -> RawSasl.handshake(client, ClientAccess.SCRAM)),
         once(
             "stops in the middle of SCRAM",
             clients / 4,
-            client -> RawLogin.beginScram(client, LoginsRun.GOOD)),
+            client -> RawSasl.beginScram(client, LoginsRun.GOOD)),
         once(
             "stops in the middle of a message",
             clients / 4,
-            sending(ClientAccess.SCRAM, RawLogin.HANDSHAKE_VERSION, unfinished)));
+            sending(ClientAccess.SCRAM, RawSasl.HANDSHAKE_VERSION, unfinished)));
   }
 
   /**
@@ -85,7 +85,7 @@ final class FailedLogins {
   static List<UnauthenticatedClients.Kind> longMessages(int unfinished) {
     byte[] token = token(MEGABYTE);
     byte[] longestToken = token(LONGEST_BYTES);
-    byte[] longestName = RawLogin.bytes("n,,n=" + "a".repeat(LONGEST_BYTES) + ",r=nonce");
+    byte[] longestName = RawSasl.bytes("n,,n=" + "a".repeat(LONGEST_BYTES) + ",r=nonce");
     ByteBuffer bare =
         ByteBuffer.allocate(Integer.BYTES + token.length).putInt(token.length).put(token).flip();
     ApiVersionsRequestData padded = new ApiVersionsRequestData();
@@ -93,7 +93,7 @@ final class FailedLogins {
     ByteBuffer versions =
         RawClient.frame(ApiKeys.API_VERSIONS, (short) API_VERSIONS_VERSION, 1, padded);
     return List.of(
-        again("a token of 1 MiB", sending(TOKENS, RawLogin.HANDSHAKE_VERSION, authenticate(token))),
+        again("a token of 1 MiB", sending(TOKENS, RawSasl.HANDSHAKE_VERSION, authenticate(token))),
         again("a token of 1 MiB without a request around it", sending(TOKENS, 0, bare)),
         again("ApiVersions of 1 MiB", client -> sendUntilClosed(client, versions)),
         again("a token of 500 kB", refused(TOKENS, longestToken)),
@@ -101,7 +101,7 @@ final class FailedLogins {
         once(
             "a token of 500 kB without its last byte",
             unfinished,
-            sending(TOKENS, RawLogin.HANDSHAKE_VERSION, withoutEnd(authenticate(longestToken)))));
+            sending(TOKENS, RawSasl.HANDSHAKE_VERSION, withoutEnd(authenticate(longestToken)))));
   }
 
   private static UnauthenticatedClients.Kind once(
@@ -116,9 +116,9 @@ final class FailedLogins {
 
   private static UnauthenticatedClients.Behaviour refused(String mechanism, byte[] token) {
     return client -> {
-      RawLogin.handshake(client, mechanism);
+      RawSasl.handshake(client, mechanism);
       try {
-        RawLogin.refused(client, token);
+        RawSasl.refused(client, token);
       } catch (EOFException | SocketException e) {
         // While memory is scarce, a node ends the connection in the middle of such a message.
         return;
@@ -129,7 +129,7 @@ final class FailedLogins {
   private static UnauthenticatedClients.Behaviour sending(
       String mechanism, int version, ByteBuffer bytes) {
     return client -> {
-      RawLogin.handshake(client, mechanism, version);
+      RawSasl.handshake(client, mechanism, version);
       sendUntilClosed(client, bytes);
     };
   }
@@ -150,15 +150,15 @@ final class FailedLogins {
         Stream.of("{\"alg\":\"RS256\",\"kid\":\"" + LoginsRun.KEY_ID + "\"}", claims, "signature")
             .map(
                 part ->
-                    Base64.getUrlEncoder().withoutPadding().encodeToString(RawLogin.bytes(part)))
+                    Base64.getUrlEncoder().withoutPadding().encodeToString(RawSasl.bytes(part)))
             .collect(Collectors.joining("."));
-    return RawLogin.bytes("n,,\1auth=Bearer " + token + "\1\1");
+    return RawSasl.bytes("n,,\1auth=Bearer " + token + "\1\1");
   }
 
   private static ByteBuffer authenticate(byte[] token) {
     return RawClient.frame(
         ApiKeys.SASL_AUTHENTICATE,
-        RawLogin.AUTHENTICATE_VERSION,
+        RawSasl.AUTHENTICATE_VERSION,
         1,
         new SaslAuthenticateRequestData().setAuthBytes(token));
   }

@@ -1,6 +1,6 @@
 package io.barnabas.chaos.secured;
 
-import io.barnabas.chaos.check.LoginWatch;
+import io.barnabas.chaos.check.AuthenticationWatch;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,12 +11,12 @@ import org.apache.kafka.common.Metric;
  * The authentications of one client. The client's own metrics say how many were refused, because a producer
  * hides most refusals from its caller. Any thread.
  */
-final class ClientLogins {
+final class ClientAuthentications {
   /** The setting in which a client carries this object to the classes that it creates. */
   static final String SETTING = "chaos.logins";
 
   private final Password password;
-  private final LoginWatch watch;
+  private final AuthenticationWatch watch;
   private final Totals totals;
   private final Map<String, Metric> metrics = new ConcurrentHashMap<>();
 
@@ -32,15 +32,15 @@ final class ClientLogins {
     }
   }
 
-  ClientLogins(Password password, LoginWatch watch, Totals totals) {
+  ClientAuthentications(Password password, AuthenticationWatch watch, Totals totals) {
     this.password = password;
     this.watch = watch;
     this.totals = totals;
   }
 
   /** The object in a client's settings. */
-  static ClientLogins in(Map<String, ?> settings) {
-    return (ClientLogins) Objects.requireNonNull(settings.get(SETTING));
+  static ClientAuthentications in(Map<String, ?> settings) {
+    return (ClientAuthentications) Objects.requireNonNull(settings.get(SETTING));
   }
 
   Password password() {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Makes Kafka's own SCRAM clients for this JVM, and notes which authentications overlap a
  * change of the password. A callback handler cannot tell those of one client apart.
  */
-public final class WatchedLogins implements SaslClientFactory {
+public final class WatchedSaslClients implements SaslClientFactory {
 
   /** Puts this factory before Kafka's. Safe to repeat. */
   static void install() {
@@ -32,11 +32,11 @@ public final class WatchedLogins implements SaslClientFactory {
       @Nullable Map<String, ?> settings,
       CallbackHandler handler)
       throws SaslException {
-    if (settings == null || !settings.containsKey(ClientLogins.SETTING)) {
+    if (settings == null || !settings.containsKey(ClientAuthentications.SETTING)) {
       return null;
     }
     try {
-      return new Login(ClientLogins.in(settings), handler);
+      return new Login(ClientAuthentications.in(settings), handler);
     } catch (NoSuchAlgorithmException e) {
       throw new SaslException("This JDK has no " + SecuredSetup.MECHANISM, e);
     }
@@ -50,7 +50,7 @@ public final class WatchedLogins implements SaslClientFactory {
   private static final class Offer extends Provider {
     Offer() {
       super("chaos", "1", "Watched logins with SCRAM");
-      put("SaslClientFactory." + SecuredSetup.MECHANISM, WatchedLogins.class.getName());
+      put("SaslClientFactory." + SecuredSetup.MECHANISM, WatchedSaslClients.class.getName());
     }
   }
 
@@ -59,11 +59,11 @@ public final class WatchedLogins implements SaslClientFactory {
    * the second. So only a change between these two messages can make the passwords differ.
    */
   private static final class Login extends ScramSaslClient {
-    private final ClientLogins logins;
+    private final ClientAuthentications logins;
     private Password.@Nullable Mark begun;
     private boolean overlapsChange;
 
-    Login(ClientLogins logins, CallbackHandler handler) throws NoSuchAlgorithmException {
+    Login(ClientAuthentications logins, CallbackHandler handler) throws NoSuchAlgorithmException {
       super(ScramMechanism.forMechanismName(SecuredSetup.MECHANISM), handler);
       this.logins = logins;
     }

@@ -18,7 +18,7 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
 
 /** The requests of an authentication, on a raw connection. */
-public final class RawLogin {
+public final class RawSasl {
   public static final short HANDSHAKE_VERSION = 1;
   public static final short AUTHENTICATE_VERSION = 2;
 
@@ -28,7 +28,7 @@ public final class RawLogin {
         throws IOException;
   }
 
-  private RawLogin() {}
+  private RawSasl() {}
 
   /** Authenticates with PLAIN. */
   public static void plain(RawClient client, String user) throws IOException {

@@ -7,13 +7,13 @@ import org.apache.kafka.common.metrics.KafkaMetric;
 import org.apache.kafka.common.metrics.MetricsReporter;
 import org.jspecify.annotations.Nullable;
 
-/** Hands a client's metrics to its {@link ClientLogins}. Kafka's client creates it. */
-public final class LoginMetrics implements MetricsReporter {
-  private @Nullable ClientLogins logins;
+/** Hands a client's metrics to its {@link ClientAuthentications}. Kafka's client creates it. */
+public final class AuthenticationMetrics implements MetricsReporter {
+  private @Nullable ClientAuthentications logins;
 
   @Override
   public void configure(Map<String, ?> settings) {
-    logins = ClientLogins.in(settings);
+    logins = ClientAuthentications.in(settings);
   }
 
   @Override

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  *
  * @param options name the cluster in each command
  */
-record Situation(ClusterProcess cluster, Admin admin, Path transcript, List<String> options) {
+record ExplainFixture(ClusterProcess cluster, Admin admin, Path transcript, List<String> options) {
   private static final Path TARGET = Path.of("target");
   private static final long LIMIT_MS = 180_000;
 
@@ -56,8 +56,8 @@ record Situation(ClusterProcess cluster, Admin admin, Path transcript, List<Stri
   private static final long LOOK_PAUSE_MS = 300;
 
   /** The same with commands for another cluster or another user. */
-  Situation withOptions(String... others) {
-    return new Situation(cluster, admin, transcript, List.of(others));
+  ExplainFixture withOptions(String... others) {
+    return new ExplainFixture(cluster, admin, transcript, List.of(others));
   }
 
   ClientAccess clients() {
@@ -245,7 +245,7 @@ record Situation(ClusterProcess cluster, Admin admin, Path transcript, List<Stri
             Map.entry("log.retention.check.interval.ms", "86400000"));
 
     private final int nodes;
-    private @Nullable Situation shared;
+    private @Nullable ExplainFixture shared;
 
     Provider() {
       this(3);
@@ -257,18 +257,18 @@ record Situation(ClusterProcess cluster, Admin admin, Path transcript, List<Stri
 
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-      return parameter.getParameter().getType() == Situation.class;
+      return parameter.getParameter().getType() == ExplainFixture.class;
     }
 
     @Override
-    public Situation resolveParameter(ParameterContext parameter, ExtensionContext context) {
+    public ExplainFixture resolveParameter(ParameterContext parameter, ExtensionContext context) {
       try {
         Path directory = Files.createDirectories(TARGET.resolve("explain"));
         Path transcript = directory.resolve(context.getRequiredTestMethod().getName() + ".txt");
         if (shared == null) {
           shared = start(transcript);
         }
-        return new Situation(
+        return new ExplainFixture(
             shared.cluster, shared.admin, Files.writeString(transcript, ""), shared.options);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
@@ -278,7 +278,7 @@ record Situation(ClusterProcess cluster, Admin admin, Path transcript, List<Stri
       }
     }
 
-    private Situation start(Path transcript) throws IOException, InterruptedException {
+    private ExplainFixture start(Path transcript) throws IOException, InterruptedException {
       String classPath = ClassPaths.ofBuild().barnabas();
       List<String> jvm = StartCache.options(classPath, "-Xmx256m");
       ClusterProcess cluster =
@@ -287,7 +287,7 @@ record Situation(ClusterProcess cluster, Admin admin, Path transcript, List<Stri
               TARGET.resolve("subjects").resolve("situations-" + System.nanoTime()),
               nodes,
               SETTINGS);
-      return new Situation(
+      return new ExplainFixture(
           cluster,
           cluster.clients().admin(),
           transcript,
@@ -321,7 +321,7 @@ record Situation(ClusterProcess cluster, Admin admin, Path transcript, List<Stri
     }
     cluster.awaitAllReady();
     for (int id : cluster.ids()) {
-      Situation at = withOptions("-b", cluster.node(id).bootstrapServers());
+      ExplainFixture at = withOptions("-b", cluster.node(id).bootstrapServers());
       Await.until(
           "a healthy cluster",
           LIMIT_MS,

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Kafka Streams, Kafka Connect and MirrorMaker 2 work with the rules of {@code barnabas acls grant}
  * and the rules for their topics. The nodes refuse them nothing, and their users can do no more.
  */
-class LeastRightsTest {
+class LeastPrivilegeTest {
   private static final String COUNTER = "counter";
   private static final String CONNECTOR = "connector";
   private static final String MIRROR = "mirror";

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** When something happened that should happen all the time, by {@link System#nanoTime()}. */
-public final class Moments {
+public final class EventTimes {
   private final List<Long> nanos = new ArrayList<>();
 
   /** It happens now. */

@@ -24,14 +24,14 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.Records;
 
 /** How a cluster must be once all faults have ended. */
-public final class Wholeness {
+public final class HealedClusterChecks {
   private static final int LAST_OFFSET_DELTA = 23;
 
   private final ClusterRun run;
   private final Runnable restoreTopics;
 
   /** With what makes topics again that are gone and are to be there. */
-  public Wholeness(ClusterRun run, Runnable restoreTopics) {
+  public HealedClusterChecks(ClusterRun run, Runnable restoreTopics) {
     this.run = run;
     this.restoreTopics = restoreTopics;
   }
@@ -46,7 +46,7 @@ public final class Wholeness {
         && run.topics().stream().allMatch(topic -> newest.topicByName(topic).isPresent())
         && newest.brokers().values().stream().allMatch(BrokerImage::isActive)
         && newest.brokers().size() == run.nodes().ids().size()
-        && newest.topics().values().stream().allMatch(Wholeness::isWhole);
+        && newest.topics().values().stream().allMatch(HealedClusterChecks::isWhole);
   }
 
   private static boolean isWhole(TopicImage topic) {

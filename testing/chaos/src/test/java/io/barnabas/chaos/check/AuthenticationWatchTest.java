@@ -11,9 +11,9 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.junit.jupiter.api.Test;
 
 /** Which refusals cut a client off. */
-class LoginWatchTest {
+class AuthenticationWatchTest {
   private final Findings findings = new Findings();
-  private final LoginWatch watch = new LoginWatch("writer", findings, () -> 1_500);
+  private final AuthenticationWatch watch = new AuthenticationWatch("writer", findings, () -> 1_500);
 
   @Test
   void aRefusalWithoutAChangeIsForbiddenAndCountedOnce() {
@@ -44,15 +44,15 @@ class LoginWatchTest {
   @Test
   void errorsOfTlsAndOfAccessRulesAreForbiddenInAnyWrapping() {
     Exception denied = new KafkaException(new TopicAuthorizationException("denied"));
-    LoginWatch.told("producer", new ExecutionException(denied), findings);
-    LoginWatch.told("consumer", new SslAuthenticationException("expired"), findings);
+    AuthenticationWatch.told("producer", new ExecutionException(denied), findings);
+    AuthenticationWatch.told("consumer", new SslAuthenticationException("expired"), findings);
     assertThat(findings.count(AnomalyKind.CUT_OFF)).isEqualTo(2);
   }
 
   @Test
   void otherErrorsAreNotJudgedWhereTheyAreTold() {
-    LoginWatch.told("producer", new TimeoutException("late"), findings);
-    LoginWatch.told("consumer", new SaslAuthenticationException("wrong"), findings);
+    AuthenticationWatch.told("producer", new TimeoutException("late"), findings);
+    AuthenticationWatch.told("consumer", new SaslAuthenticationException("wrong"), findings);
     assertThat(findings.isClean()).isTrue();
   }
 }
