@@ -31,11 +31,11 @@ import io.barnabas.bench.tiering.RemoteSegmentsMeasure;
 import io.barnabas.bench.tiering.TieringMeasure;
 import io.barnabas.bench.transactions.TransactionMeasure;
 import io.barnabas.bench.trial.Contender;
+import io.barnabas.bench.trial.ContenderTurn;
 import io.barnabas.bench.trial.Fault;
 import io.barnabas.bench.trial.Measure;
 import io.barnabas.bench.trial.Results;
 import io.barnabas.bench.trial.Sizes;
-import io.barnabas.bench.trial.ContenderTurn;
 import io.barnabas.harness.ClassPaths;
 import io.barnabas.harness.Directories;
 import io.barnabas.harness.Launchers;
@@ -217,7 +217,8 @@ public final class Bench implements Runnable {
       if (measure.concerns(contender)) {
         Path program = contender == Contender.BASELINE ? baseline.orElseThrow() : launcher;
         ContenderTurn turn =
-            new ContenderTurn(contender, sizes(), faults, results, ClassPaths.ofBuild(), program, output);
+            new ContenderTurn(
+                contender, sizes(), faults, results, ClassPaths.ofBuild(), program, output);
         Directories.delete(turn.directory());
         all.add(turn);
       }

@@ -68,7 +68,8 @@ interface ClientSituations {
   }
 
   @Test
-  default void writesWaitForAFollowerAndThenLackReplicas(ExplainFixture situation) throws Exception {
+  default void writesWaitForAFollowerAndThenLackReplicas(ExplainFixture situation)
+      throws Exception {
     String topic =
         situation.topic(
             new NewTopic("strict", Map.of(0, List.of(1, 2)))
@@ -98,7 +99,8 @@ interface ClientSituations {
         situation.explain(ClientCause.NOT_ENOUGH_REPLICAS, "client", "strict-writer");
     Finding finding = ExplainFixture.finding(refused, ClientCause.NOT_ENOUGH_REPLICAS);
     assertThat(finding.isProblem()).isTrue();
-    assertThat(ExplainFixture.commands(finding)).containsExactly("barnabas explain partition strict 0");
+    assertThat(ExplainFixture.commands(finding))
+        .containsExactly("barnabas explain partition strict 0");
   }
 
   private static boolean lacksReplicas(Future<RecordMetadata> write) throws InterruptedException {

@@ -78,7 +78,8 @@ interface ClusterSituations {
   }
 
   @Test
-  default void question10ALeaderThatWasStoppedAndThenKilled(ExplainFixture situation) throws Exception {
+  default void question10ALeaderThatWasStoppedAndThenKilled(ExplainFixture situation)
+      throws Exception {
     List<Integer> nodes = activeControllerFirst(situation).reversed();
     int preferred = nodes.getFirst();
     String topic = situation.topic(new NewTopic("shipments", Map.of(0, nodes)));

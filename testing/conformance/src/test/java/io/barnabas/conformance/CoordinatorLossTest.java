@@ -23,7 +23,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A consumer hangs before its first commit. Its coordinator moves, and then there is none. */
 @Tag("soak")
 class CoordinatorLossTest {
-  @RegisterExtension static final ExplainFixture.Provider SITUATIONS = new ExplainFixture.Provider();
+  @RegisterExtension
+  static final ExplainFixture.Provider SITUATIONS = new ExplainFixture.Provider();
 
   private static final String NAME = "hung";
   private static final long LIMIT_MS = 180_000;

@@ -12,5 +12,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("slow")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ExplainTest implements ClientSituations, ClusterSituations, GroupSituations {
-  @RegisterExtension static final ExplainFixture.Provider SITUATIONS = new ExplainFixture.Provider();
+  @RegisterExtension
+  static final ExplainFixture.Provider SITUATIONS = new ExplainFixture.Provider();
 }

@@ -38,8 +38,8 @@ enum ForeignClient {
   }
 
   /**
-   * The program java of a JDK that has the old interfaces for JAAS, as Debian knows it; a name
-   * that no program has if there is none.
+   * The program java of a JDK that has the old interfaces for JAAS, as Debian knows it; a name that
+   * no program has if there is none.
    */
   static String oldJava() {
     try {

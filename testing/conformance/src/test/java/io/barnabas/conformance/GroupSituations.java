@@ -82,7 +82,10 @@ interface GroupSituations {
 
   /** Explains a group of two partitions while its member polls and commits, and records come. */
   private static Explanation underLoad(
-      ExplainFixture situation, String name, KafkaConsumer<byte[], byte[]> consumer, GroupProblem cause)
+      ExplainFixture situation,
+      String name,
+      KafkaConsumer<byte[], byte[]> consumer,
+      GroupProblem cause)
       throws Exception {
     try (var producer = situation.clients().producer(Map.of());
         ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor()) {

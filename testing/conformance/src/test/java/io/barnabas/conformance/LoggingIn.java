@@ -19,8 +19,8 @@ import org.apache.kafka.common.security.oauthbearer.OAuthBearerToken;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerTokenCallback;
 
 /**
- * Authenticates with Kafka's Java client. Runs in the tests' own process with the newest release, and
- * from its source with old releases and the JDK that these need. So it uses nothing else of the
+ * Authenticates with Kafka's Java client. Runs in the tests' own process with the newest release,
+ * and from its source with old releases and the JDK that these need. So it uses nothing else of the
  * project, and only what Java 17 has.
  */
 final class LoggingIn {

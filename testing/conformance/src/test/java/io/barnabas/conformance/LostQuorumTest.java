@@ -14,7 +14,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** What the last of three voters says. It has a cluster of its own, which it leaves unsteady. */
 @Tag("soak")
 class LostQuorumTest {
-  @RegisterExtension static final ExplainFixture.Provider SITUATIONS = new ExplainFixture.Provider();
+  @RegisterExtension
+  static final ExplainFixture.Provider SITUATIONS = new ExplainFixture.Provider();
 
   @Test
   void oneVoterIsKilledAndOneIsFrozen(ExplainFixture all) throws Exception {

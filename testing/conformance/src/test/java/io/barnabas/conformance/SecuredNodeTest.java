@@ -29,9 +29,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Clients of all kinds authenticate with each mechanism that they have: with the right password, token or
- * certificate, and with a wrong one. A client is in if it sees a topic that only its user may see.
- * Kafka's tools take their credentials from a file.
+ * Clients of all kinds authenticate with each mechanism that they have: with the right password,
+ * token or certificate, and with a wrong one. A client is in if it sees a topic that only its user
+ * may see. Kafka's tools take their credentials from a file.
  */
 class SecuredNodeTest {
   private static final String USER = SecuredNode.SUPER_USER;

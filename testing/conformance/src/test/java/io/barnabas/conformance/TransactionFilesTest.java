@@ -33,9 +33,9 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 
 /**
- * Apache Kafka writes transactions; then Barnabas serves the same files, and must respond to those who
- * want committed records only as Kafka did, and write the same transaction indexes. It also serves
- * a folder that Kafka has compacted.
+ * Apache Kafka writes transactions; then Barnabas serves the same files, and must respond to those
+ * who want committed records only as Kafka did, and write the same transaction indexes. It also
+ * serves a folder that Kafka has compacted.
  */
 class TransactionFilesTest {
   private static final Path TARGET = Path.of("target");
@@ -200,8 +200,8 @@ class TransactionFilesTest {
   }
 
   /**
-   * A response of Barnabas has whole batches only, where Kafka begins one that does not fit, and may
-   * go on in the next segment. Of the transactions it may name some more behind its records.
+   * A response of Barnabas has whole batches only, where Kafka begins one that does not fit, and
+   * may go on in the next segment. Of the transactions it may name some more behind its records.
    */
   private static void check(View view, View expected) {
     assertThat(view.committed).isEqualTo(expected.committed);

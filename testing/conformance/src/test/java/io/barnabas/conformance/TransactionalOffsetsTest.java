@@ -76,8 +76,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Groups commit offsets in transactions of Apache Kafka, which compacts them. Then Barnabas's
- * coordinator gets the same batches. It responds as Kafka did, and ends the transaction that
- * is still open.
+ * coordinator gets the same batches. It responds as Kafka did, and ends the transaction that is
+ * still open.
  */
 class TransactionalOffsetsTest {
   private static final Path TARGET = Path.of("target");

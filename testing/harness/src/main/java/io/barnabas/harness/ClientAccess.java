@@ -19,7 +19,9 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** How a client reaches a cluster: the addresses, the protocol and the credentials, as its settings. */
+/**
+ * How a client reaches a cluster: the addresses, the protocol and the credentials, as its settings.
+ */
 public record ClientAccess(Map<String, String> settings) {
   private static final Duration SILENCE_LIMIT = Duration.ofMinutes(1);
   public static final String SCRAM = "SCRAM-SHA-512";
@@ -54,7 +56,9 @@ public record ClientAccess(Map<String, String> settings) {
     return jaas(SCRAM, user, passwordOf(user), "");
   }
 
-  /** A node's sasl.jaas.config with these users of PLAIN. The node authenticates as the first one. */
+  /**
+   * A node's sasl.jaas.config with these users of PLAIN. The node authenticates as the first one.
+   */
   public static String plainJaas(List<String> users) {
     String options =
         users.stream()

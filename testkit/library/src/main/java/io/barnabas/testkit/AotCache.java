@@ -15,7 +15,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The AOT cache from which nodes start several times as fast. The first test run on a machine makes
- * it in the background. A standalone node has its own, because the JVM loads all classes of a cache.
+ * it in the background. A standalone node has its own, because the JVM loads all classes of a
+ * cache.
  */
 final class AotCache {
   private static final String PROPERTY = "barnabas.testkit.aot";

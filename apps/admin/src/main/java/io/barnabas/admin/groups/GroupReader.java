@@ -64,7 +64,7 @@ final class GroupReader {
       known.addAll(progress.offsets().partitions());
     } else {
       queue = Optional.empty();
-      Map<TopicPartition, OffsetAndMetadata> offsets = GroupView.committedOffsets(admin, group.groupId());
+      Map<TopicPartition, OffsetAndMetadata> offsets = GroupView.commits(admin, group.groupId());
       before = GroupView.offsets(offsets);
       // Some clients commit a negative offset. Kafka's client reports such a partition without one.
       known.addAll(offsets.keySet());
@@ -99,7 +99,7 @@ final class GroupReader {
     if (overtaken.isEmpty()) {
       return before;
     }
-    Map<TopicPartition, Long> now = GroupView.offsets(GroupView.committedOffsets(admin, group.groupId()));
+    Map<TopicPartition, Long> now = GroupView.offsets(GroupView.commits(admin, group.groupId()));
     Map<TopicPartition, Long> offsets = new HashMap<>(before);
     for (TopicPartition id : overtaken) {
       long end = unread.ends().getOrDefault(id, Long.MAX_VALUE);

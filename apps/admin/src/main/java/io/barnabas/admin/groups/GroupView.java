@@ -111,10 +111,10 @@ public record GroupView(
 
   /** The committed offsets of a group; empty if there is no such group. */
   static Map<TopicPartition, Long> committed(Admin admin, String group) {
-    return offsets(committedOffsets(admin, group));
+    return offsets(commits(admin, group));
   }
 
-  static Map<TopicPartition, OffsetAndMetadata> committedOffsets(Admin admin, String group) {
+  static Map<TopicPartition, OffsetAndMetadata> commits(Admin admin, String group) {
     return GroupErrors.await(
         group, admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata());
   }

@@ -24,9 +24,7 @@ public record ReplicaView(
   enum State {
     /** The replica has all records that were acknowledged with acks=all. */
     IN_SYNC("in sync"),
-    /**
-     * The replica is not in the ISR, but may lead, because it has all acknowledged records (KIP-966).
-     */
+    /** Not in the ISR, but may lead, because it has all acknowledged records (KIP-966). */
     ELIGIBLE("eligible"),
     /** The replica may lack records. */
     BEHIND("behind");

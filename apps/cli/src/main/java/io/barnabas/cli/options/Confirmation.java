@@ -46,8 +46,7 @@ public final class Confirmation {
     losses.forEach(out::line);
     out.flush();
     String answer = terminal().orElseThrow().readLine("This cannot be undone. Continue? [y/N] ");
-    if (answer == null
-        || !Set.of("y", "yes").contains(answer.strip().toLowerCase(Locale.ROOT))) {
+    if (answer == null || !Set.of("y", "yes").contains(answer.strip().toLowerCase(Locale.ROOT))) {
       throw new AdminException("Nothing was changed.");
     }
   }

@@ -89,8 +89,7 @@ class ElectionCommandsTest {
           };
         };
     return (Admin)
-        Proxy.newProxyInstance(
-            Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, handler);
+        Proxy.newProxyInstance(Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, handler);
   }
 
   /** The results of Kafka's admin client have no public constructors. */

@@ -2,9 +2,9 @@ package io.barnabas.bench.cluster;
 
 import io.barnabas.bench.trial.ClusterTrial;
 import io.barnabas.bench.trial.Contender;
+import io.barnabas.bench.trial.ContenderTurn;
 import io.barnabas.bench.trial.Fault;
 import io.barnabas.bench.trial.FreshMeasure;
-import io.barnabas.bench.trial.ContenderTurn;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.faults.Disks;
 import io.barnabas.harness.faults.Site;

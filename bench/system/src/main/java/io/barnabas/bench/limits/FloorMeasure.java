@@ -3,8 +3,8 @@ package io.barnabas.bench.limits;
 import io.barnabas.bench.client.KafkaTools;
 import io.barnabas.bench.client.KcatProducer;
 import io.barnabas.bench.trial.Contender;
-import io.barnabas.bench.trial.FreshMeasure;
 import io.barnabas.bench.trial.ContenderTurn;
+import io.barnabas.bench.trial.FreshMeasure;
 import java.util.Map;
 
 /** The rate that each client of the produce measures reaches if its records are discarded. */

@@ -2,8 +2,8 @@ package io.barnabas.bench.limits;
 
 import io.barnabas.bench.client.PacedProducer;
 import io.barnabas.bench.trial.Contender;
-import io.barnabas.bench.trial.FreshMeasure;
 import io.barnabas.bench.trial.ContenderTurn;
+import io.barnabas.bench.trial.FreshMeasure;
 import io.barnabas.harness.BrokerProcess;
 import java.io.IOException;
 import java.io.InputStream;

@@ -4,10 +4,10 @@ import io.barnabas.bench.client.RawConnection;
 import io.barnabas.bench.meter.Figures;
 import io.barnabas.bench.meter.ProcessClock;
 import io.barnabas.bench.trial.Contender;
+import io.barnabas.bench.trial.ContenderTurn;
 import io.barnabas.bench.trial.FreshMeasure;
 import io.barnabas.bench.trial.Results;
 import io.barnabas.bench.trial.Trial;
-import io.barnabas.bench.trial.ContenderTurn;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -26,7 +26,10 @@ import java.util.concurrent.TimeUnit;
 public final class SecurityMeasure implements FreshMeasure {
   private static final double NORMAL_95_PERCENT = 1.96;
 
-  /** A node, with one connection for all loads: authentication would count in a load that is so short. */
+  /**
+   * A node, with one connection for all loads: authentication would count in a load that is so
+   * short.
+   */
   private record Side(Trial trial, RawConnection connection) {
     /** Runs each load once; returns the node's processor time for each, ns. */
     Map<ShortLoad, Long> runLoads() throws IOException {

@@ -3,9 +3,9 @@ package io.barnabas.bench.steady;
 import io.barnabas.bench.client.Workers;
 import io.barnabas.bench.trial.ClusterTrial;
 import io.barnabas.bench.trial.Contender;
+import io.barnabas.bench.trial.ContenderTurn;
 import io.barnabas.bench.trial.Measure;
 import io.barnabas.bench.trial.NodesTrial;
-import io.barnabas.bench.trial.ContenderTurn;
 import io.barnabas.harness.NodeHost;
 import io.barnabas.harness.faults.CpuGroup;
 import io.barnabas.harness.faults.Neighbours;
@@ -78,7 +78,8 @@ public record OverloadMeasure(Overload overload) implements Measure {
   }
 
   /** Ends in time, also if a cluster takes no change for as long as the overload lasts. */
-  private void overload(List<ContenderTurn> turns, int seconds) throws IOException, InterruptedException {
+  private void overload(List<ContenderTurn> turns, int seconds)
+      throws IOException, InterruptedException {
     Path folder = turns.getFirst().scratch();
     try (Neighbours neighbours = new Neighbours()) {
       neighbours.startLoops(overload.loops(), List.of());

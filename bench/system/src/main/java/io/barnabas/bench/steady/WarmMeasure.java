@@ -2,9 +2,9 @@ package io.barnabas.bench.steady;
 
 import io.barnabas.bench.meter.Figures;
 import io.barnabas.bench.trial.Contender;
+import io.barnabas.bench.trial.ContenderTurn;
 import io.barnabas.bench.trial.Measure;
 import io.barnabas.bench.trial.NodesTrial;
-import io.barnabas.bench.trial.ContenderTurn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -8,8 +8,8 @@ import io.barnabas.bench.client.RawReader;
 import io.barnabas.bench.client.Workers;
 import io.barnabas.bench.meter.Figures;
 import io.barnabas.bench.trial.Contender;
-import io.barnabas.bench.trial.FreshMeasure;
 import io.barnabas.bench.trial.ContenderTurn;
+import io.barnabas.bench.trial.FreshMeasure;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.Commands;
 import io.barnabas.harness.Configs;
@@ -125,7 +125,8 @@ public final class TieringMeasure implements FreshMeasure {
   }
 
   /** Writes more than is uploaded during one load, and returns the number of records. */
-  private static long fill(ContenderTurn turn, BrokerProcess node) throws IOException, InterruptedException {
+  private static long fill(ContenderTurn turn, BrokerProcess node)
+      throws IOException, InterruptedException {
     node.clients().createTopic(new NewTopic(NEW, PARTITIONS, (short) 1));
     node.clients()
         .createTopic(

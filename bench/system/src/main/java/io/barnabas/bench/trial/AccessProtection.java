@@ -28,8 +28,8 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * SCRAM, ACLs and quotas on a node of Barnabas, without TLS. The measured
- * clients are an ordinary user among many.
+ * SCRAM, ACLs and quotas on a node of Barnabas, without TLS. The measured clients are an ordinary
+ * user among many.
  *
  * @param page the node's metrics, which show whether the quotas count
  */

@@ -45,8 +45,8 @@ public record NodesTrial(List<BrokerProcess> nodes, Topics topics, ContenderTurn
   }
 
   /** Starts the contender on one node or on three, with these settings. */
-  public static NodesTrial start(ContenderTurn turn, boolean isCluster, Map<String, String> settings)
-      throws Exception {
+  public static NodesTrial start(
+      ContenderTurn turn, boolean isCluster, Map<String, String> settings) throws Exception {
     if (!isCluster) {
       Trial trial = Trial.start(turn, "node", settings);
       return new NodesTrial(List.of(trial.broker()), trial::createEmptyTopic, turn);

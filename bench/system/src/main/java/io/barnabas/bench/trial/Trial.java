@@ -32,7 +32,8 @@ public record Trial(BrokerProcess broker, ContenderTurn turn, Protection protect
    * @param name of the node's folder in the turn's directory
    * @param settings on top of the contender's
    */
-  public static Trial start(ContenderTurn turn, String name, Map<String, String> settings) throws Exception {
+  public static Trial start(ContenderTurn turn, String name, Map<String, String> settings)
+      throws Exception {
     Path folder = turn.directory().resolve(name);
     Protection protection = turn.contender().protection(folder);
     Map<String, String> all = new HashMap<>(protection.nodeSettings());

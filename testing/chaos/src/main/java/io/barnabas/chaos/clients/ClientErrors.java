@@ -1,7 +1,7 @@
 package io.barnabas.chaos.clients;
 
-import io.barnabas.chaos.check.Findings;
 import io.barnabas.chaos.check.AuthenticationWatch;
+import io.barnabas.chaos.check.Findings;
 import java.util.Map;
 import java.util.TreeMap;
 

@@ -137,7 +137,8 @@ public final class Nemesis {
   }
 
   /**
-   * To undo a change may need a node that has ended for lack of disk space, such as one of two voters.
+   * To undo a change may need a node that has ended for lack of disk space, such as one of two
+   * voters.
    */
   private void healTheRest() throws IOException, InterruptedException {
     for (ActiveFault wound = unhealed.poll(); wound != null; wound = unhealed.poll()) {

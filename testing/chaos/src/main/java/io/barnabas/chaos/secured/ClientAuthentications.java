@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.LongAdder;
 import org.apache.kafka.common.Metric;
 
 /**
- * The authentications of one client. The client's own metrics say how many were refused, because a producer
- * hides most refusals from its caller. Any thread.
+ * The authentications of one client. The client's own metrics say how many were refused, because a
+ * producer hides most refusals from its caller. Any thread.
  */
 final class ClientAuthentications {
   /** The setting in which a client carries this object to the classes that it creates. */

@@ -11,7 +11,10 @@ import javax.security.auth.login.AppConfigurationEntry;
 import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
 import org.jspecify.annotations.Nullable;
 
-/** Gives a running client its user's newest password at each authentication. Kafka's client creates it. */
+/**
+ * Gives a running client its user's newest password at each authentication. Kafka's client creates
+ * it.
+ */
 public final class PasswordHandler implements AuthenticateCallbackHandler {
   private @Nullable Password password;
 

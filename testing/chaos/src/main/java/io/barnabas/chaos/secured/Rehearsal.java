@@ -1,8 +1,8 @@
 package io.barnabas.chaos.secured;
 
 import io.barnabas.chaos.check.AnomalyKind;
-import io.barnabas.chaos.check.Findings;
 import io.barnabas.chaos.check.AuthenticationWatch;
+import io.barnabas.chaos.check.Findings;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,8 @@ final class Rehearsal {
     Findings findings = new Findings();
     AuthenticationWatch watch = new AuthenticationWatch(reason, findings, () -> 0);
     Map<String, Object> settings =
-        setup.clientSettings(new ClientAuthentications(password, watch, new ClientAuthentications.Totals()));
+        setup.clientSettings(
+            new ClientAuthentications(password, watch, new ClientAuthentications.Totals()));
     settings.put(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrapServers);
     String outcome = "it created a topic";
     try (Admin admin = Admin.create(settings)) {

@@ -1,8 +1,8 @@
 package io.barnabas.chaos.secured;
 
 import io.barnabas.chaos.check.AnomalyKind;
-import io.barnabas.chaos.check.Findings;
 import io.barnabas.chaos.check.AuthenticationWatch;
+import io.barnabas.chaos.check.Findings;
 import io.barnabas.harness.ClusterProcess;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -13,8 +13,8 @@ import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes Kafka's own SCRAM clients for this JVM, and notes which authentications overlap a
- * change of the password. A callback handler cannot tell those of one client apart.
+ * Makes Kafka's own SCRAM clients for this JVM, and notes which authentications overlap a change of
+ * the password. A callback handler cannot tell those of one client apart.
  */
 public final class WatchedSaslClients implements SaslClientFactory {
 

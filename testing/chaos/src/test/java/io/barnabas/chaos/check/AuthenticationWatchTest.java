@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 /** Which refusals cut a client off. */
 class AuthenticationWatchTest {
   private final Findings findings = new Findings();
-  private final AuthenticationWatch watch = new AuthenticationWatch("writer", findings, () -> 1_500);
+  private final AuthenticationWatch watch =
+      new AuthenticationWatch("writer", findings, () -> 1_500);
 
   @Test
   void aRefusalWithoutAChangeIsForbiddenAndCountedOnce() {

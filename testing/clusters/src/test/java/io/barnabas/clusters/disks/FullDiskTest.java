@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Three whole nodes with a partition on each, some without space for more records. acks=all requires
- * two in-sync replicas.
+ * Three whole nodes with a partition on each, some without space for more records. acks=all
+ * requires two in-sync replicas.
  */
 @Tag("slow")
 class FullDiskTest {

@@ -62,7 +62,8 @@ class EarlyResponsesTest {
   }
 
   /**
-   * The client sends its request for metadata at once, and gets the response when the node can serve.
+   * The client sends its request for metadata at once, and gets the response when the node can
+   * serve.
    */
   @Test
   void aNodeThatStartsSaysWhatItWaitsForAndServesWhoIsThereThen() {

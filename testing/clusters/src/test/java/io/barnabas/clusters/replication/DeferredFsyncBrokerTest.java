@@ -19,7 +19,8 @@ class DeferredFsyncBrokerTest {
 
   @ParameterizedTest
   @CsvSource({"1, 1, true", "2, 1000000, false", "3, 9223372036854775807, false"})
-  void aCrashedReplicaIsEligibleOnlyIfItFsyncedAll(long seed, String everyMessages, boolean relied) {
+  void aCrashedReplicaIsEligibleOnlyIfItFsyncedAll(
+      long seed, String everyMessages, boolean relied) {
     Map<String, String> inFile = Map.of("log.flush.interval.messages", everyMessages);
     SimulatedCluster.run(
         seed,

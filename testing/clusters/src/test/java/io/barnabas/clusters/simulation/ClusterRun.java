@@ -27,8 +27,8 @@ public abstract class ClusterRun {
   public static final long MILLISECOND_NANOS = 1_000_000;
 
   /**
-   * A disk is small, so that its reserve is not most of what a run writes. This one has no space for
-   * a journal: its node fsyncs the files of the partitions.
+   * A disk is small, so that its reserve is not most of what a run writes. This one has no space
+   * for a journal: its node fsyncs the files of the partitions.
    */
   private static final long SMALL_DISK_BYTES = 4L << 20;
 

@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 
 /**
- * One seed: a cluster is bootstrapped, clients begin, things go wrong for a while; then all faults end,
- * and within a bounded time everything must be as it should be again and the clients go on.
+ * One seed: a cluster is bootstrapped, clients begin, things go wrong for a while; then all faults
+ * end, and within a bounded time everything must be as it should be again and the clients go on.
  */
 public final class WholeClusterRun extends ClusterRun {
   /**

@@ -91,7 +91,9 @@ class DeposedTransactionCoordinatorTest {
         });
   }
 
-  /** Each in a cluster of its own, because a response also waits for the records of earlier ones. */
+  /**
+   * Each in a cluster of its own, because a response also waits for the records of earlier ones.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"end", "verification", "next epoch"})
   void itDoesNotRefuseAClientFromItsOldState(String request) {
@@ -168,7 +170,9 @@ class DeposedTransactionCoordinatorTest {
               .setProducerId(producerId)
               .setProducerEpoch(epoch)
               .setVerifyOnly(true);
-      verification.topics().add(new AddPartitionsToTxnTopic().setName(TOPIC).setPartitions(List.of(0)));
+      verification
+          .topics()
+          .add(new AddPartitionsToTxnTopic().setName(TOPIC).setPartitions(List.of(0)));
       AddPartitionsToTxnRequestData request = new AddPartitionsToTxnRequestData();
       request.transactions().add(verification);
       try (TestClient client = cluster.client(node)) {

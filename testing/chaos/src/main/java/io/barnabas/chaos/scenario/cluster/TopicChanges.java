@@ -54,7 +54,8 @@ public final class TopicChanges {
       withoutResponse += changer.countWithoutResponse();
     }
     running.clear();
-    report.tell("- responses to changes of topics: %s; %,d without one", responses, withoutResponse);
+    report.tell(
+        "- responses to changes of topics: %s; %,d without one", responses, withoutResponse);
   }
 
   /** Compares the topics at each node with what was acknowledged, and with the other nodes. */

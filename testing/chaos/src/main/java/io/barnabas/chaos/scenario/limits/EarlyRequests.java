@@ -108,8 +108,8 @@ final class EarlyRequests {
     }
   }
 
-  private void checkBeforeAuthentication(String when, UnauthenticatedClients.Behaviour begin, Report report)
-      throws IOException {
+  private void checkBeforeAuthentication(
+      String when, UnauthenticatedClients.Behaviour begin, Report report) throws IOException {
     Set<ApiKeys> responded = apisOf(responded(begin));
     report.row(when, responded.stream().map(api -> api.name).collect(Collectors.joining(", ")));
     if (!responded.equals(OF_AUTHENTICATION)) {

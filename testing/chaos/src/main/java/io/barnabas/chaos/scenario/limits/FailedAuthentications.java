@@ -149,8 +149,7 @@ final class FailedAuthentications {
     String token =
         Stream.of("{\"alg\":\"RS256\",\"kid\":\"" + LoginsRun.KEY_ID + "\"}", claims, "signature")
             .map(
-                part ->
-                    Base64.getUrlEncoder().withoutPadding().encodeToString(RawSasl.bytes(part)))
+                part -> Base64.getUrlEncoder().withoutPadding().encodeToString(RawSasl.bytes(part)))
             .collect(Collectors.joining("."));
     return RawSasl.bytes("n,,\1auth=Bearer " + token + "\1\1");
   }

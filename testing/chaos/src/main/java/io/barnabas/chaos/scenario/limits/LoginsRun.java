@@ -23,8 +23,8 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
 
 /**
- * A good client authenticates again and again and writes records: first alone, and then beside each load
- * of {@link UnauthenticatedClients}. For one thread.
+ * A good client authenticates again and again and writes records: first alone, and then beside each
+ * load of {@link UnauthenticatedClients}. For one thread.
  */
 final class LoginsRun {
   static final String GOOD = "good";
@@ -134,7 +134,8 @@ final class LoginsRun {
     load("wrong passwords", FailedAuthentications.wrongPasswords(), 0, alone, producer);
     load("clients that stop", FailedAuthentications.stopping(plan.clients()), 0, alone, producer);
     // By default the unfinished messages are more than the node's memory for all requests.
-    List<UnauthenticatedClients.Kind> longMessages = FailedAuthentications.longMessages(plan.clients() / 3);
+    List<UnauthenticatedClients.Kind> longMessages =
+        FailedAuthentications.longMessages(plan.clients() / 3);
     load("long messages", longMessages, LOGIN_SHARE_BYTES, alone, producer);
     loggingIn.finish();
     producer.finish();

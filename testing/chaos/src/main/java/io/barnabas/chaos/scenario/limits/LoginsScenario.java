@@ -13,7 +13,9 @@ import java.util.concurrent.ExecutionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Clients that do not authenticate, at one node; see {@link EarlyRequests} and {@link LoginsRun}. */
+/**
+ * Clients that do not authenticate, at one node; see {@link EarlyRequests} and {@link LoginsRun}.
+ */
 @Command(
     name = "logins",
     header = "A good client beside clients that never authenticate.",

@@ -15,8 +15,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Clients that never complete authentication, each on a virtual thread. Each one does its part, and then
- * waits until the node ends its connection. For one thread.
+ * Clients that never complete authentication, each on a virtual thread. Each one does its part, and
+ * then waits until the node ends its connection. For one thread.
  */
 final class UnauthenticatedClients {
   /** So the clients do not overflow the node's queue of new connections. */

@@ -24,8 +24,8 @@ import org.apache.kafka.common.protocol.Errors;
  * Freezes the active controller, deletes a topic at another node, or creates one, and lets the
  * first node go on. Readers ask that node all the time whether the topic could be created, so that
  * it is frozen in the middle of a read. One more request is sent after the change, and waits for
- * the node. The node may refuse requests at first, but not give a stale response to one that
- * was sent after the change.
+ * the node. The node may refuse requests at first, but not give a stale response to one that was
+ * sent after the change.
  */
 final class FrozenControllerRun {
 

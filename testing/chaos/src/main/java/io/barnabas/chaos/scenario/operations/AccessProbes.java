@@ -74,8 +74,7 @@ final class AccessProbes {
                 "CLIENTS without ACLs",
                 false,
                 id ->
-                    seesTopic(
-                        id, USER_WITHOUT_ACLS, ClientAccess.passwordOf(USER_WITHOUT_ACLS))));
+                    seesTopic(id, USER_WITHOUT_ACLS, ClientAccess.passwordOf(USER_WITHOUT_ACLS))));
   }
 
   /** The first try. */

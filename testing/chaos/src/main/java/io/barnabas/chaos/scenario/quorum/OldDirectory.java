@@ -88,8 +88,8 @@ final class OldDirectory {
   }
 
   /**
-   * It was the last but one in the ISR when it went, and the last one is gone when it comes: it must
-   * not lead with what it has. The quorum has all its entries at the third voter.
+   * It was the last but one in the ISR when it went, and the last one is gone when it comes: it
+   * must not lead with what it has. The quorum has all its entries at the third voter.
    */
   void whileTheLastInSyncIsGone() throws IOException, InterruptedException, ExecutionException {
     String topic = "doubted";

@@ -54,8 +54,8 @@ class GroupsSimulationTest {
   }
 
   /**
-   * A report was undone, as too few were in the ISR, and the coordinator went on waiting for it from
-   * before: nobody else may be taken for the owner sooner than that.
+   * A report was undone, as too few were in the ISR, and the coordinator went on waiting for it
+   * from before: nobody else may be taken for the owner sooner than that.
    */
   @Test
   void aMemberWhoseReportWasUndoneIsWaitedForNoLonger() {

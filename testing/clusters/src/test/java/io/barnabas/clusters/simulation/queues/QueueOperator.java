@@ -3,8 +3,8 @@ package io.barnabas.clusters.simulation.queues;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.clusters.simulation.Client;
-import io.barnabas.clusters.simulation.Nodes;
 import io.barnabas.clusters.simulation.HealedClusterChecks;
+import io.barnabas.clusters.simulation.Nodes;
 import io.barnabas.clusters.simulation.causes.InjectedFaults;
 import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.metadata.PartitionImage;

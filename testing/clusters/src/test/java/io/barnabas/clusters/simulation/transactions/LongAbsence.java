@@ -2,8 +2,8 @@ package io.barnabas.clusters.simulation.transactions;
 
 import io.barnabas.clusters.simulation.ClusterRun;
 import io.barnabas.clusters.simulation.Faults;
-import io.barnabas.clusters.simulation.Operator;
 import io.barnabas.clusters.simulation.HealedClusterChecks;
+import io.barnabas.clusters.simulation.Operator;
 import io.barnabas.clusters.simulation.transactions.CommittedReader.Response;
 import io.barnabas.clusters.simulation.transactions.TransactionHistory.Transaction;
 import io.barnabas.world.simulated.filesystem.CrashMode;
@@ -101,7 +101,9 @@ final class LongAbsence {
   private void awaitPasses(int node, int count, Runnable meanwhile) {
     for (int i = 0; i < count && node >= 0; i++) {
       long before = HealedClusterChecks.compactedEnd(run.nodes(), node, partition);
-      if (!await(() -> HealedClusterChecks.compactedEnd(run.nodes(), node, partition) > before, meanwhile)) {
+      if (!await(
+          () -> HealedClusterChecks.compactedEnd(run.nodes(), node, partition) > before,
+          meanwhile)) {
         return;
       }
     }
