@@ -58,6 +58,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -65,6 +66,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Asks Apache Kafka with its StandardAuthorizer and Barnabas the same requests under the same
  * access rules: both refuse the same ones with the same errors, and show the same lists.
  */
+@Tag("soak")
 class AclEnforcementTest {
   private static final String TOPIC = "acl-topic";
   private static final String LOGIN =

@@ -275,7 +275,7 @@ class BalancerCommandsTest {
   }
 
   private CommandLine.Result run(String command) throws Exception {
-    return CommandLine.run(directory, new byte[0], arguments(command));
+    return CommandLine.run(arguments(command));
   }
 
   private List<String> arguments(String command) {

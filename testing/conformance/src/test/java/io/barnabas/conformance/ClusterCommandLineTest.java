@@ -215,6 +215,6 @@ class ClusterCommandLineTest {
   private CommandLine.Result at(String address, String... arguments) throws Exception {
     List<String> all = new ArrayList<>(List.of(arguments));
     all.addAll(List.of("--bootstrap", address));
-    return CommandLine.run(directory, new byte[0], all);
+    return CommandLine.run(all);
   }
 }

@@ -14,6 +14,7 @@ import java.util.Map;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * there to another file, while one node after the other is killed. The test with transactions also
  * kills workers. It runs only with {@code -Dexactly.once.connect=true}.
  */
+@Tag("soak")
 @OnEveryCluster
 class ClusterConnectTest {
   private static final Map<Integer, List<Integer>> PARTITIONS =

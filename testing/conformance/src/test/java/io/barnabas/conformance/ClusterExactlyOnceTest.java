@@ -23,6 +23,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * is killed and then one of the processes. Each count is there once, in both group protocols.
  * Apache Kafka takes part only with {@code -Dexactly.once.kafka=true}.
  */
+@Tag("soak")
 @OnEveryCluster
 class ClusterExactlyOnceTest {
   private static final Map<Integer, List<Integer>> INPUT =

@@ -90,7 +90,7 @@ interface ClusterSituations {
     assertThat(causes(stopped)).containsExactly("LEADER_SHUT_DOWN");
     Finding handover = stopped.findings().getFirst();
     assertThat(handover.what()).contains("from node " + preferred);
-    assertThat(situation.runProcess(List.of("topics", "describe", topic)).output())
+    assertThat(situation.runRecorded(List.of("topics", "describe", topic)).output())
         .containsPattern("shipments-0: leader . since .*Z, because .* controlled shutdown");
 
     assertThat(situation.runSuggested(commands(handover).getFirst()).exitCode()).isZero();
@@ -230,8 +230,8 @@ interface ClusterSituations {
       assertThat(situation.run(List.of("events", "--only", "nodes")).output())
           .contains("is fenced")
           .doesNotContain("followed-0", "after-0");
-      situation.runProcess(List.of("events", "--topic", topic, "--partition", "0"));
-      assertThat(situation.runProcess(List.of("events", "--group", "after-0")).output().lines())
+      situation.runRecorded(List.of("events", "--topic", topic, "--partition", "0"));
+      assertThat(situation.runRecorded(List.of("events", "--group", "after-0")).output().lines())
           .isNotEmpty()
           .allMatch(line -> line.contains("after-0"));
     } finally {

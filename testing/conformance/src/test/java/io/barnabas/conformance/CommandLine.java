@@ -1,15 +1,22 @@
 package io.barnabas.conformance;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.barnabas.cli.Commands;
 import io.barnabas.harness.ClassPaths;
 import io.barnabas.harness.JavaProcess;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The {@code barnabas} command as a child process. */
+/** The {@code barnabas} command, in this process or as a child. */
 final class CommandLine {
 
   private CommandLine() {}
@@ -28,8 +35,36 @@ final class CommandLine {
         .start();
   }
 
-  /** Runs a command to its end, at most three minutes. */
-  static Result run(Path directory, byte[] input, List<String> arguments)
+  /**
+   * Runs a command in this process, which is much quicker than in its own. One at a time, because
+   * it borrows the standard streams.
+   */
+  static synchronized Result run(byte[] input, List<String> command) {
+    InputStream usualIn = System.in;
+    PrintStream usualOut = System.out;
+    PrintStream usualErr = System.err;
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ByteArrayOutputStream err = new ByteArrayOutputStream();
+    System.setIn(new ByteArrayInputStream(input));
+    System.setOut(new PrintStream(out, true, UTF_8));
+    System.setErr(new PrintStream(err, true, UTF_8));
+    try {
+      String[] arguments = command.toArray(String[]::new);
+      int exitCode = Commands.parser(arguments).execute(arguments);
+      return new Result(exitCode, out.toString(UTF_8), err.toString(UTF_8));
+    } finally {
+      System.setIn(usualIn);
+      System.setOut(usualOut);
+      System.setErr(usualErr);
+    }
+  }
+
+  static Result run(List<String> command) {
+    return run(new byte[0], command);
+  }
+
+  /** Runs a command as its own process, for at most three minutes. */
+  static Result runProcess(Path directory, byte[] input, List<String> arguments)
       throws IOException, InterruptedException {
     Process process = begin(directory, arguments);
     try (var toProcess = process.getOutputStream()) {

@@ -395,6 +395,6 @@ class CommandLineTest {
   private CommandLine.Result run(byte[] input, String... arguments) throws Exception {
     List<String> all = new ArrayList<>(List.of(arguments));
     all.addAll(List.of("--bootstrap", subject.broker().bootstrapServers()));
-    return CommandLine.run(directory, input, all);
+    return CommandLine.run(input, all);
   }
 }

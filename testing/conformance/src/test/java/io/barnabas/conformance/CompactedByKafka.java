@@ -108,7 +108,7 @@ record CompactedByKafka(Path folder, List<String> records) {
 
   private static String succeeds(String... arguments) throws Exception {
     Path directory = Files.createTempDirectory(Path.of("target"), "compacted");
-    CommandLine.Result result = CommandLine.run(directory, new byte[0], List.of(arguments));
+    CommandLine.Result result = CommandLine.run(List.of(arguments));
     assertThat(result.exitCode()).as(result.output() + result.errors()).isZero();
     return result.output();
   }

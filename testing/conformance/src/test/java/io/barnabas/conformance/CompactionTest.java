@@ -30,6 +30,7 @@ import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ArgumentsSource;
 
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.ArgumentsSource;
  * The same batches, in brokers of their own that compact without a pause: what stays must be the
  * same, record by record and offset by offset.
  */
+@Tag("soak")
 class CompactionTest {
   private static final Path TARGET = Path.of("target");
   private static final int MAX_WAIT_MS = 120_000;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Which listener the console's clients use, and as which principal, for each layout of listeners.
  */
-@Tag("slow")
+@Tag("soak")
 class ConsoleListenersTest {
   private static final String ACLS = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
   private static final String MODULES = "org.apache.kafka.common.security.";

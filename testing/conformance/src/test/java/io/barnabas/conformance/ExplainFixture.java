@@ -10,12 +10,9 @@ import io.barnabas.cli.Commands;
 import io.barnabas.harness.ClassPaths;
 import io.barnabas.harness.ClientAccess;
 import io.barnabas.harness.ClusterProcess;
-import io.barnabas.harness.Directories;
 import io.barnabas.harness.JavaProcess;
 import io.barnabas.reports.json.Json;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -100,8 +97,8 @@ record ExplainFixture(ClusterProcess cluster, Admin admin, Path transcript, List
   }
 
   /**
-   * Repeats {@code explain --json} in this process until a condition holds. Then checks the exit
-   * code and the suggested commands, and runs the command for people as its own process.
+   * Repeats {@code explain --json} until a condition holds. Then checks the exit code and the
+   * suggested commands, and runs the command for people.
    *
    * @param subject such as {@code "group", "billing"}
    */
@@ -138,7 +135,7 @@ record ExplainFixture(ClusterProcess cluster, Admin admin, Path transcript, List
         Commands.parser(words(suggested)).parseArgs(words(suggested));
       }
     }
-    CommandLine.Result forPeople = runProcess(command);
+    CommandLine.Result forPeople = runRecorded(command);
     assertThat(forPeople.exitCode()).as(forPeople.errors()).isIn(0, 3, 4);
     assertThat(forPeople.output()).startsWith(explanation.subject());
     return explanation;
@@ -184,30 +181,13 @@ record ExplainFixture(ClusterProcess cluster, Admin admin, Path transcript, List
     return output.substring(0, output.length() - 1).split("\0", -1);
   }
 
-  /** Runs a command in this process, which is much quicker than in its own. */
   CommandLine.Result run(List<String> command) {
-    PrintStream usualOut = System.out;
-    PrintStream usualErr = System.err;
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    ByteArrayOutputStream err = new ByteArrayOutputStream();
-    System.setOut(new PrintStream(out, true, StandardCharsets.UTF_8));
-    System.setErr(new PrintStream(err, true, StandardCharsets.UTF_8));
-    try {
-      String[] arguments = withCluster(command).toArray(String[]::new);
-      int exitCode = Commands.parser(arguments).execute(arguments);
-      return new CommandLine.Result(
-          exitCode, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
-    } finally {
-      System.setOut(usualOut);
-      System.setErr(usualErr);
-    }
+    return CommandLine.run(withCluster(command));
   }
 
-  /** Runs a command as its own process, and adds what it printed to the transcript. */
-  CommandLine.Result runProcess(List<String> command) throws IOException, InterruptedException {
-    Path directory = Files.createTempDirectory(TARGET, "explain-");
-    CommandLine.Result result = CommandLine.run(directory, new byte[0], withCluster(command));
-    Directories.delete(directory);
+  /** Runs a command, and adds what it printed to the transcript. */
+  CommandLine.Result runRecorded(List<String> command) throws IOException {
+    CommandLine.Result result = run(command);
     Files.writeString(
         transcript,
         "%s$ barnabas %s\n%s%s(exit code %s)\n\n"

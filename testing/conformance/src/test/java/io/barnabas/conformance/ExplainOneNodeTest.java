@@ -41,6 +41,6 @@ class ExplainOneNodeTest {
   private CommandLine.Result run(String... command) throws Exception {
     List<String> arguments = new ArrayList<>(List.of(command));
     arguments.addAll(List.of("-b", subject.broker().bootstrapServers()));
-    return CommandLine.run(directory, new byte[0], arguments);
+    return CommandLine.runProcess(directory, new byte[0], arguments);
   }
 }

@@ -30,6 +30,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * dump}, whichever of the two wrote it, and they see the same records. No node takes over what
  * Kafka left, or what it left itself if the cluster's metadata is gone.
  */
+@Tag("soak")
 class LogFilesTest {
   private static final Path TARGET = Path.of("target");
   private static final int RECORDS = 600;
@@ -105,7 +107,7 @@ class LogFilesTest {
     SortedMap<String, String> before = contents(data);
     Path directory = Files.createTempDirectory(TARGET, "refused");
     CommandLine.Result start =
-        CommandLine.run(
+        CommandLine.runProcess(
             directory,
             "".getBytes(UTF_8),
             List.of("start", "-o", "listeners=PLAINTEXT://127.0.0.1:0", "-o", "log.dirs=" + data));
@@ -297,6 +299,6 @@ class LogFilesTest {
     }
     paths.forEach(path -> arguments.add(path.toString()));
     Path directory = Files.createTempDirectory(TARGET, "files");
-    return CommandLine.run(directory, "".getBytes(UTF_8), arguments);
+    return CommandLine.run(arguments);
   }
 }

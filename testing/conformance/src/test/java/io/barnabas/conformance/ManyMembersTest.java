@@ -18,10 +18,12 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Twenty members over a hundred partitions come, leave, die and are held up. */
+@Tag("soak")
 @OnEverySubject
 class ManyMembersTest {
   private static final int PARTITIONS = 100;

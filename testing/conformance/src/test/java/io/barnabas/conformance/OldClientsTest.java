@@ -14,6 +14,7 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * they come, leave and are killed beside a member of the newest release, and each record is read
  * once, as the next one goes on where the last one has committed.
  */
+@Tag("soak")
 @OnEverySubject
 class OldClientsTest {
   private static final int PARTITIONS = 6;

@@ -27,10 +27,12 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster that begins again with what one of its nodes has. */
+@Tag("soak")
 class RebootstrapClusterTest {
   private static final long PATIENCE_MS = 120_000;
   private static final String TOPIC = "ledger";
@@ -113,7 +115,7 @@ class RebootstrapClusterTest {
     List<String> all = new ArrayList<>(List.of("cluster", "recover", "-c"));
     all.add(directory.resolve("node-" + node).resolve("node.properties").toString());
     all.addAll(List.of(arguments));
-    return CommandLine.run(directory, new byte[0], all);
+    return CommandLine.runProcess(directory, new byte[0], all);
   }
 
   @Test
@@ -219,7 +221,7 @@ class RebootstrapClusterTest {
       delete(data);
       copy(copy, data);
       List<String> restore = List.of("restore", data.toString());
-      assertThat(CommandLine.run(directory, new byte[0], restore).exitCode()).isZero();
+      assertThat(CommandLine.runProcess(directory, new byte[0], restore).exitCode()).isZero();
       cluster.node(1).relaunch();
       cluster.node(2).relaunch();
       cluster.node(3).restart();

@@ -365,7 +365,7 @@ class RecordsApiTest {
     assertThat(shown.get(2).key()).isEmpty();
     List<String> consume = List.of("consume", "written", "--json", "-b", node.bootstrapServers());
     String exported = api.expect(200, "GET", "topics/written/records/export", "");
-    assertThat(exported.equals(CommandLine.run(directory, new byte[0], consume).output())).isTrue();
+    assertThat(exported.equals(CommandLine.run(consume).output())).isTrue();
     assertThat(exported.lines()).hasSize(4);
     assertThat(api.expect(200, "GET", "topics/written/records/export?header=h&partition=1", ""))
         .isEqualTo(exported.lines().toList().get(1) + "\n");

@@ -90,7 +90,7 @@ class ReleasedDataTest {
   void ofANodeThatIsItsWholeCluster() throws Exception {
     Path home = directory.resolve("alone");
     unpack("3c26858/alone.zip", home);
-    try (BrokerProcess node = BrokerProcess.barnabas(classPaths, home, List.of(), Map.of())) {
+    try (BrokerProcess node = BrokerProcess.barnabas(launcher(), home, Map.of())) {
       assertThat(SampleData.describe(node.bootstrapServers()))
           .isEqualTo(lines("3c26858/alone.txt"));
       useAsBefore(node.bootstrapServers());
@@ -134,7 +134,7 @@ class ReleasedDataTest {
   void ofANodeAfterAStopOrAKill(String name) throws Exception {
     unpack(name + ".zip", directory);
     loseWhatOnlyTheJournalHad(name, directory);
-    try (BrokerProcess node = BrokerProcess.barnabas(classPaths, directory, List.of(), Map.of())) {
+    try (BrokerProcess node = BrokerProcess.barnabas(launcher(), directory, Map.of())) {
       assertHasEverything(name, List.of(node));
     }
   }
@@ -212,7 +212,7 @@ class ReleasedDataTest {
   @Test
   void theHistoryBeginsAtLevelTwoAndSurvivesAKill() throws Exception {
     unpack("29b5937/alone-stopped.zip", directory);
-    try (BrokerProcess node = BrokerProcess.barnabas(classPaths, directory, List.of(), Map.of())) {
+    try (BrokerProcess node = BrokerProcess.barnabas(launcher(), directory, Map.of())) {
       assertThat(history(node).unavailable()).get().asString().contains(LEVEL + "=2");
       try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrapServers()))) {
         FeatureUpdate raised = new FeatureUpdate((short) 2, FeatureUpdate.UpgradeType.UPGRADE);

@@ -114,7 +114,7 @@ final class SecuredNode implements AutoCloseable {
     command.addAll(List.of(preset));
     command.addAll(List.of("--user", user, "--bootstrap", bootstrapServers()));
     command.addAll(List.of("--client-config", loginFile(SUPER_USER).toString()));
-    CommandLine.Result granted = CommandLine.run(directory, new byte[0], command);
+    CommandLine.Result granted = CommandLine.run(command);
     assertThat(granted.exitCode()).as(granted.errors()).isZero();
   }
 

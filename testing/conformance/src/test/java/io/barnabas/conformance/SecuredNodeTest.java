@@ -216,7 +216,7 @@ class SecuredNodeTest {
     command.addAll(List.of("--bootstrap", login.getProperty("bootstrap.servers")));
     command.addAll(List.of("--client-config", file.toString()));
     CommandLine.Result result =
-        CommandLine.run(secrets, "secret\n".getBytes(StandardCharsets.UTF_8), command);
+        CommandLine.run("secret\n".getBytes(StandardCharsets.UTF_8), command);
     assertThat(result.output())
         .as(result.errors())
         .isEqualTo(user + " can authenticate with the new password.\n");

@@ -79,6 +79,7 @@ class SmallHeapTest extends SmallNode {
   }
 
   @Test
+  @Tag("soak")
   void allSharesAreFull() throws Exception {
     fillCoordinator(i -> LongRequests.commit(LongRequests.name(i), ""));
     scrapeAndRestart();

@@ -137,7 +137,7 @@ class StartTest {
   }
 
   private CommandLine.Result run(List<String> arguments) throws Exception {
-    return CommandLine.run(directory, new byte[0], arguments);
+    return CommandLine.runProcess(directory, new byte[0], arguments);
   }
 
   @Test

@@ -236,14 +236,14 @@ class TieredStorageTest {
         Admin restored = Admin.create(config(second, Map.of()))) {
       List<String> command =
           List.of("restore", "--from-bucket", "--execute", "-b", second.bootstrapServers());
-      CommandLine.Result result = CommandLine.run(directory, new byte[0], command);
+      CommandLine.Result result = CommandLine.runProcess(directory, new byte[0], command);
       assertThat(result.exitCode()).as(result.errors()).isZero();
       assertThat(result.output()).containsPattern("events +0 +0 +123 +\\d{4}-\\d\\d-\\d\\dT");
       assertThat(consume(second, "read_committed")).isEqualTo(committed);
       assertThat(restored.listConsumerGroupOffsets("readers").partitionsToOffsetAndMetadata().get())
           .containsEntry(PARTITION, new OffsetAndMetadata(7));
 
-      CommandLine.Result again = CommandLine.run(directory, new byte[0], command);
+      CommandLine.Result again = CommandLine.runProcess(directory, new byte[0], command);
       assertThat(again.exitCode()).isEqualTo(1);
       assertThat(again.errors()).contains("already been restored");
     }

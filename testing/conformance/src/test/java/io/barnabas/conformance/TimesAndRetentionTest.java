@@ -33,12 +33,14 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The same batches for Apache Kafka and Barnabas: offsets are found by time in the same way, and
  * retention leaves the same.
  */
+@Tag("soak")
 class TimesAndRetentionTest {
   private static final Path TARGET = Path.of("target");
   private static final int BATCHES = 60;

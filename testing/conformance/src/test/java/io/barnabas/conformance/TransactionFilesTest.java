@@ -30,6 +30,7 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
  * who want committed records only as Kafka did, and write the same transaction indexes. It also
  * serves a folder that Kafka has compacted.
  */
+@Tag("soak")
 class TransactionFilesTest {
   private static final Path TARGET = Path.of("target");
   private static final String NAME = "transactions";
