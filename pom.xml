@@ -93,8 +93,8 @@
     <!-- Multiplies the number of seeds of all randomized tests. -->
     <seeds.scale>0.02</seeds.scale>
     <seeds.first>0</seeds.first>
-    <!-- Set by modules that have more to tell Error Prone and NullAway. -->
-    <errorprone.more/>
+    <!-- When a module writes the class path that ErrorProneTest needs. -->
+    <analysis.phase>none</analysis.phase>
   </properties>
 
   <dependencyManagement>
@@ -369,6 +369,9 @@
         <module>testkit/library</module>
         <module>testing/tidy</module>
       </modules>
+      <properties>
+        <analysis.phase>process-test-classes</analysis.phase>
+      </properties>
     </profile>
     <!-- The full tier: all modules, static checks, slow tests and all seeds. -->
     <profile>
@@ -388,76 +391,11 @@
         <module>testing/tidy</module>
       </modules>
       <properties>
+        <analysis.phase>process-test-classes</analysis.phase>
         <excludedGroups>soak</excludedGroups>
         <seeds.scale>1</seeds.scale>
         <test.jit>${test.jit.optimizing}</test.jit>
       </properties>
-      <build>
-        <plugins>
-          <!-- Classes from an earlier build would be taken as up to date, and escape the checks. -->
-          <plugin>
-            <artifactId>maven-clean-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>unchecked-classes</id>
-                <phase>initialize</phase>
-                <goals>
-                  <goal>clean</goal>
-                </goals>
-                <configuration>
-                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
-                  <filesets>
-                    <fileset>
-                      <directory>${project.build.directory}</directory>
-                      <includes>
-                        <include>classes/**</include>
-                        <include>test-classes/**</include>
-                        <include>generated-sources/**</include>
-                      </includes>
-                    </fileset>
-                  </filesets>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <showWarnings>true</showWarnings>
-              <failOnWarning>true</failOnWarning>
-              <compilerArgs combine.children="append">
-                <arg>-Xlint:all,-processing,-serial,-classfile,-options,-path</arg>
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -Xep:DefaultLocale:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true ${errorprone.more}</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-              </compilerArgs>
-              <annotationProcessorPaths>
-                <path>
-                  <groupId>com.google.errorprone</groupId>
-                  <artifactId>error_prone_core</artifactId>
-                  <version>${errorprone.version}</version>
-                </path>
-                <path>
-                  <groupId>com.uber.nullaway</groupId>
-                  <artifactId>nullaway</artifactId>
-                  <version>${nullaway.version}</version>
-                </path>
-              </annotationProcessorPaths>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
     <!-- The soak tier: all tests, with ten times the seeds and new ones each minute. The pom of conformance adds Kafka and chaos. -->
     <profile>
@@ -477,6 +415,7 @@
         <module>testing/tidy</module>
       </modules>
       <properties>
+        <analysis.phase>process-test-classes</analysis.phase>
         <excludedGroups/>
         <seeds.scale>10</seeds.scale>
         <maven.build.timestamp.format>yyMMddHHmm'00000'</maven.build.timestamp.format>
@@ -518,7 +457,6 @@
         <tempDir>surefire-${test.part}</tempDir>
         <surefire.reportNameSuffix>${test.part}</surefire.reportNameSuffix>
         <excludedGroups>seeded,soak</excludedGroups>
-        <seeds.scale>1</seeds.scale>
       </properties>
     </profile>
     <!-- Keeps a part from repeating the tests that the default tier has run in a module. -->
@@ -536,13 +474,11 @@
         <groups>slow</groups>
       </properties>
     </profile>
-    <!-- The part with the simulations. It runs at a low priority, so a test may wait for a processor for most of the run. -->
+    <!-- A part that runs at a low priority, so a test may wait for a processor for most of the run. -->
     <profile>
-      <id>seeded-part</id>
+      <id>background-part</id>
       <properties>
-        <groups>seeded</groups>
         <excludedGroups>soak</excludedGroups>
-        <test.jit>${test.jit.optimizing}</test.jit>
         <test.timeout.seconds>3000</test.timeout.seconds>
       </properties>
     </profile>
@@ -679,6 +615,21 @@
                 <argument>{}</argument>
                 <argument>+</argument>
               </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>analysis-class-path</id>
+            <phase>${analysis.phase}</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <outputFile>${project.build.directory}/analysis.classpath</outputFile>
             </configuration>
           </execution>
         </executions>

@@ -4,28 +4,35 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: '17 1 * * *'
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: ${{ github.event_name == 'schedule' && 360 || 40 }}
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          # The upgrade scenarios build the released commits.
+          fetch-depth: 0
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 25
           cache: maven
-      - run: .ci/run
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: .ci/run ${{ github.event_name == 'schedule' && 'soak' || '' }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:

@@ -9,10 +9,6 @@
   </parent>
   <artifactId>barnabas-bench-micro</artifactId>
   <name>Barnabas: bench of single pieces</name>
-  <properties>
-    <!-- JMH calls what is marked so before anything else, and the code that it generates is its own. -->
-    <errorprone.more>-XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup -XepExcludedPaths:.*/generated-sources/.*</errorprone.more>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>io.barnabas</groupId>
@@ -38,7 +34,7 @@
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <annotationProcessorPaths combine.children="append">
+          <annotationProcessorPaths>
             <path>
               <groupId>org.openjdk.jmh</groupId>
               <artifactId>jmh-generator-annprocess</artifactId>

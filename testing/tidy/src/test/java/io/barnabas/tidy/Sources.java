@@ -23,15 +23,24 @@ final class Sources {
     throw new AssertionError("not inside the repository");
   }
 
-  /** All Java files of all modules, tests included, sorted; absolute. */
-  static List<Path> javaFiles() throws IOException {
+  /** The directories of the modules that have sources; absolute. */
+  static List<Path> modules() throws IOException {
     return MODULE
         .matcher(Files.readString(root().resolve("pom.xml")))
         .results()
-        .map(module -> root().resolve(module.group(1)).resolve("src"))
+        .map(module -> root().resolve(module.group(1)))
         .distinct()
-        .filter(Files::isDirectory)
-        .flatMap(Sources::javaFilesIn)
+        .filter(
+            module ->
+                Files.isDirectory(module.resolve("src/main/java"))
+                    || Files.isDirectory(module.resolve("src/test/java")))
+        .toList();
+  }
+
+  /** All Java files of all modules, tests included, sorted; absolute. */
+  static List<Path> javaFiles() throws IOException {
+    return modules().stream()
+        .flatMap(module -> javaFilesIn(module.resolve("src")))
         .sorted()
         .toList();
   }
@@ -42,7 +51,7 @@ final class Sources {
     return Stream.concat(javaFiles().stream(), projects.flatMap(Sources::javaFilesIn)).toList();
   }
 
-  private static Stream<Path> javaFilesIn(Path directory) {
+  static Stream<Path> javaFilesIn(Path directory) {
     try (Stream<Path> files = Files.walk(directory)) {
       return files.filter(file -> file.toString().endsWith(".java")).toList().stream();
     } catch (IOException e) {

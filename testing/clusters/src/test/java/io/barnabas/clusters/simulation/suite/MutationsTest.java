@@ -1,13 +1,16 @@
 package io.barnabas.clusters.simulation.suite;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.barnabas.world.simulated.mutation.MutatedClasses;
 import io.barnabas.world.simulated.mutation.SafetyRule;
+import io.barnabas.world.simulated.seeds.Seeds;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -25,10 +28,27 @@ class MutationsTest {
   private static final Logger LOG = LoggerFactory.getLogger(MutationsTest.class);
   private static final int SEEDS = 2_000;
 
+  /** Below full scale the seeds choose a share of the rules. */
   static Stream<Arguments> rules() {
     List<SafetyRule> rules = SafetyRules.all();
     MutatedClasses classes = new MutatedClasses(rules);
-    return rules.stream().map(rule -> Arguments.argumentSet(rule.text(), classes, rule));
+    return Seeds.scaled(rules.size()).stream()
+        .limit(rules.size())
+        .mapToObj(seed -> rules.get(Math.floorMod(seed, rules.size())))
+        .map(rule -> Arguments.argumentSet(rule.text(), classes, rule));
+  }
+
+  @Test
+  void theProgramHasTheCodeThatEachBugChanges() {
+    List<SafetyRule> rules = SafetyRules.all();
+    MutatedClasses classes = new MutatedClasses(rules);
+
+    assertThat(rules)
+        .isNotEmpty()
+        .allSatisfy(
+            rule ->
+                assertThatNoException()
+                    .isThrownBy(() -> classes.loadClass(rule.bug().className())));
   }
 
   @ParameterizedTest

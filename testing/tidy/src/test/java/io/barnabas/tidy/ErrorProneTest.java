@@ -1,0 +1,93 @@
+package io.barnabas.tidy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.source.util.JavacTask;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import javax.tools.Diagnostic;
+import javax.tools.DiagnosticCollector;
+import javax.tools.JavaCompiler;
+import javax.tools.JavaFileObject;
+import javax.tools.StandardJavaFileManager;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * The compiler's lint, Error Prone and NullAway warn of nothing. They run here, and write no
+ * classes, because Maven's compiler plugin would load and warm them up anew for each module.
+ */
+class ErrorProneTest {
+  private static final List<String> OPTIONS =
+      List.of(
+          "-proc:none",
+          "-Xlint:all,-processing,-serial,-classfile,-options,-path",
+          "-XDcompilePolicy=simple",
+          "--should-stop=ifError=FLOW",
+          "-XDaddTypeAnnotationsToSymbol=true",
+          String.join(
+              " ",
+              "-Xplugin:ErrorProne",
+              "-Xep:NullAway:ERROR",
+              "-Xep:DefaultLocale:ERROR",
+              "-XepOpt:NullAway:OnlyNullMarked=true",
+              "-XepOpt:NullAway:JSpecifyMode=true",
+              "-XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup"));
+
+  static Stream<String> modules() throws IOException {
+    return Sources.modules().stream().map(Sources::name);
+  }
+
+  @ParameterizedTest
+  @MethodSource("modules")
+  void aModuleHasNoWarnings(String name) throws IOException {
+    Path module = Sources.root().resolve(name);
+    Path dependencies = module.resolve("target/analysis.classpath");
+    assertThat(dependencies).as("written by a build of all modules with -Ptools").exists();
+    List<Path> files = Sources.javaFilesIn(module.resolve("src")).toList();
+
+    assertThat(files).isNotEmpty();
+    assertThat(warnings(files, Files.readString(dependencies).strip())).isEmpty();
+  }
+
+  @Test
+  void eachOfTheThreeChecksIsOn(@TempDir Path directory) throws IOException {
+    Path file =
+        Files.writeString(
+            directory.resolve("Faulty.java"),
+            """
+            @org.jspecify.annotations.NullMarked
+            class Faulty {
+              java.util.List raw() { return java.util.List.of(); }
+              String lower(String text) { return text.toLowerCase(); }
+              String none() { return null; }
+            }
+            """);
+
+    assertThat(String.join("\n", warnings(List.of(file), System.getProperty("java.class.path"))))
+        .contains("[rawtypes]", "[StringCaseLocaleUsage]", "[NullAway]");
+  }
+
+  private static List<String> warnings(List<Path> sources, String classPath) throws IOException {
+    JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
+    DiagnosticCollector<JavaFileObject> found = new DiagnosticCollector<>();
+    List<String> options = Stream.concat(OPTIONS.stream(), Stream.of("-cp", classPath)).toList();
+    try (StandardJavaFileManager files =
+        compiler.getStandardFileManager(found, Locale.ROOT, UTF_8)) {
+      var units = files.getJavaFileObjectsFromPaths(sources);
+      ((JavacTask) compiler.getTask(null, files, found, options, null, units)).analyze();
+      return found.getDiagnostics().stream()
+          .filter(each -> each.getKind() != Diagnostic.Kind.NOTE)
+          .map(Object::toString)
+          .toList();
+    }
+  }
+}
