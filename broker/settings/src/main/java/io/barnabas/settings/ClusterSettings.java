@@ -54,8 +54,7 @@ public record ClusterSettings(
               HIGH,
               "The controllers of the cluster, as ID@host:port, one to five; the same at all nodes."
                   + " Without it and controller.quorum.bootstrap.servers, this node is the whole"
-                  + " cluster. The port is for the cluster's metadata alone, and no Kafka client"
-                  + " can use it.");
+                  + " cluster. The port carries the quorum and requests to controllers.");
   static final Setting<List<String>> BOOTSTRAP_SERVERS =
       DECLARE
           .ofList("controller.quorum.bootstrap.servers", "")
