@@ -23,6 +23,7 @@ public final class NodeCatalog {
   /** Parses and describes the settings of a node. */
   public static final SettingCatalog SETTINGS =
       SettingCatalog.of(
+          // Before those of groups, which take in its bounds.
           ShareSettings.ALL,
           ConnectionSettings.ALL,
           LogSettings.ALL,

@@ -27,9 +27,9 @@ public final class ClusterAdvice {
   private static final int MOST_NAMED = 3;
   private static final int USUAL_REPLICAS = 3;
 
-  /** Describes a failed or full disk. */
+  /** Describes a failed or full disk, with the remedy as its first step. */
   public interface Disks {
-    Finding describe(int node, String directory, TopicCause cause);
+    Finding describe(int node, String directory, TopicCause cause, String remedy);
   }
 
   private ClusterAdvice() {}
@@ -66,16 +66,17 @@ public final class ClusterAdvice {
   /** What to do about the cluster: one or two sentences for each problem. */
   static List<String> of(ClusterView view) {
     Disks withoutEvidence =
-        (node, directory, cause) ->
+        (node, directory, cause, remedy) ->
             Finding.of(
-                cause, "The disk of %s on node %s needs attention.".formatted(directory, node));
+                    cause, "The disk of %s on node %s needs attention.".formatted(directory, node))
+                .step(remedy);
     return Stream.of(
-            on(view, withoutEvidence).stream()
-                .flatMap(finding -> finding.steps().stream())
-                .map(Step::text),
             hasUnexplainedPartitions(view)
                 ? Stream.of("'barnabas topics list' shows the topics of these partitions.")
                 : Stream.<String>empty(),
+            on(view, withoutEvidence).stream()
+                .flatMap(finding -> finding.steps().stream())
+                .map(Step::text),
             view.tiering().flatMap(TieringView::failure).map(_ -> TieringView.REMEDY).stream(),
             view.tasks().failing().stream().map(each -> each.task().remedy()))
         .flatMap(sentences -> sentences)
@@ -259,21 +260,23 @@ public final class ClusterAdvice {
     List<Finding> findings = new ArrayList<>();
     for (String path : its.failed()) {
       findings.add(
-          disks
-              .describe(node, path, TopicCause.DISK_FAILED)
-              .step(
-                  "Replace the failed disk of %s on node %s, and restart the node."
-                      .formatted(path, node)));
+          disks.describe(
+              node,
+              path,
+              TopicCause.DISK_FAILED,
+              "Replace the failed disk of %s on node %s, and restart the node."
+                  .formatted(path, node)));
     }
     for (String path : its.full()) {
       findings.add(
-          disks
-              .describe(node, path, TopicCause.DISK_FULL)
-              .step(
-                  ("Free space on the full disk of %s on node %s: 'barnabas cluster disks --topics'"
-                          + " shows the largest topics, and 'barnabas topics trim' deletes old"
-                          + " records.")
-                      .formatted(path, node)));
+          disks.describe(
+              node,
+              path,
+              TopicCause.DISK_FULL,
+              ("Free space on the full disk of %s on node %s: 'barnabas cluster disks --topics'"
+                      + " shows the largest topics, and 'barnabas topics trim' deletes old"
+                      + " records.")
+                  .formatted(path, node)));
     }
     return findings;
   }

@@ -126,6 +126,11 @@ public final class RequestPipeline {
         : Optional.empty();
   }
 
+  private Route<?> route(EnclosedRequest request) {
+    Route<?> carrier = route(request.api());
+    return ofOperation(carrier, request.message()).orElse(carrier);
+  }
+
   /** The handler of a request that another node has forwarded; empty if that is not allowed. */
   private Optional<ApiHandler<?>> ofForwarded(EnclosedRequest request) {
     return Optional.ofNullable(routesByApi.get(request.api()))
@@ -249,7 +254,7 @@ public final class RequestPipeline {
 
   /** Has the active controller carry out a request with the ACLs and quotas of a client. */
   CompletableFuture<ApiMessage> forward(EnclosedRequest request, Client client) {
-    ApiHandler<?> handler = route(request.api()).handler();
+    ApiHandler<?> handler = route(request).handler();
     return forwarder
         .map(present -> present.forward(handler, request, client))
         .orElseGet(
@@ -259,7 +264,7 @@ public final class RequestPipeline {
 
   /** Has the active controller carry out a request of this node itself. */
   CompletableFuture<ApiMessage> forwardOwn(EnclosedRequest request, Client self) {
-    ApiHandler<?> handler = route(request.api()).handler();
+    ApiHandler<?> handler = route(request).handler();
     return forwarder
         .map(present -> present.ask(handler, request, self))
         .orElseGet(() -> Forwarder.here(handler, request, self, Access.UNLIMITED));
@@ -268,7 +273,7 @@ public final class RequestPipeline {
   /** Leaves out refusals: clients ask again all the time, and several nodes may ask at once. */
   CompletableFuture<ApiMessage> audit(
       EnclosedRequest request, Client client, CompletableFuture<ApiMessage> response) {
-    Optional<Auditor> auditor = route(request.api()).auditor();
+    Optional<Auditor> auditor = route(request).auditor();
     if (auditor.isEmpty()) {
       return response;
     }

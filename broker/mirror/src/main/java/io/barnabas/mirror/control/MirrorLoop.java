@@ -108,7 +108,7 @@ final class MirrorLoop {
     notes.take(
         Kind.PROMOTION,
         waits -> {
-          promoter.advanceFsynced(leaders, waits);
+          promoter.advanceForced(leaders, waits);
           promoter.advancePlanned(leaders, round, waits);
         });
     findings.storeEmptyPartitions(leaders);

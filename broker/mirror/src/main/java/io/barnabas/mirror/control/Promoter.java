@@ -91,7 +91,7 @@ final class Promoter {
     return topics;
   }
 
-  void advanceFsynced(LeaderReports leaders, Consumer<Note> waits) throws IOException {
+  void advanceForced(LeaderReports leaders, Consumer<Note> waits) throws IOException {
     Map<Uuid, MirrorTopic> next = new TreeMap<>();
     promoting(leaders.image(), MirrorTopic::isForced)
         .forEach(

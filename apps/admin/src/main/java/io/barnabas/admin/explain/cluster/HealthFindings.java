@@ -80,14 +80,14 @@ record HealthFindings(
         .details(view.balancer().flatMap(it -> BalancerText.healing(it, node)).stream().toList());
   }
 
-  private Finding disk(int node, String directory, TopicCause cause) {
+  private Finding disk(int node, String directory, TopicCause cause, String remedy) {
     Optional<DiskReport> report =
         Optional.ofNullable(nodes.get(node)).stream()
             .flatMap(its -> its.disks().stream())
             .filter(disk -> disk.directory().equals(directory))
             .findFirst();
     if (cause == TopicCause.DISK_FAILED) {
-      Finding failed = disk(node, directory, cause, "has failed");
+      Finding failed = diskThat(node, directory, cause, "has failed").step(remedy);
       return report
           .flatMap(DiskReport::failure)
           .map(ErrorMessages::sentence)
@@ -96,12 +96,13 @@ record HealthFindings(
     }
     boolean takesRecords = report.filter(it -> it.state() == DiskState.OK).isPresent();
     Finding full =
-        disk(node, directory, cause, takesRecords ? "is nearly full" : "is full")
-            .as(takesRecords ? Severity.WARNING : Severity.ERROR);
+        diskThat(node, directory, cause, takesRecords ? "is nearly full" : "is full")
+            .as(takesRecords ? Severity.WARNING : Severity.ERROR)
+            .step(remedy);
     return report.map(it -> UsageFindings.withUsage(full, it)).orElse(full);
   }
 
-  private Finding disk(int node, String directory, TopicCause cause, String state) {
+  private Finding diskThat(int node, String directory, TopicCause cause, String state) {
     return Finding.of(cause, "The disk of %s on node %s %s.".formatted(directory, node, state))
         .as(Severity.ERROR)
         .at(OptionalInt.of(node))
