@@ -68,7 +68,7 @@ final class ModelCluster implements ManagedCluster {
 
   ModelCluster(long seed) {
     random = new Random(seed);
-    image = image.apply(Features.founding(image));
+    image = image.apply(Features.bootstrapping(image));
     balancer = new Balancer(this);
   }
 

@@ -121,7 +121,7 @@ class MoveHazardsTest {
     cluster.apply(
         List.of(
             new MetadataRecord.BrokerRegistered(
-                broker.in(directories, List.of()).withoutRoomIn(directories),
+                broker.in(directories, List.of()).withoutSpaceIn(directories),
                 Cause.of(Cause.Type.DISK_FULL, 4))));
     cluster.kill(3);
     cluster.pass(HEAL_AFTER_SECONDS + 20);

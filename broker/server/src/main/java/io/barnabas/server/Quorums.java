@@ -145,7 +145,7 @@ final class Quorums implements QuorumFactory {
     Optional<InitialState> standalone =
         wasStandalone
             ? Optional.of(
-                StoredMetadata.ofNodeAlone(
+                StoredMetadata.ofStandaloneNode(
                     world,
                     identity.clusterId().orElseThrow(),
                     SingleNodeQuorum.stored(world, path.resolve(STANDALONE_FOLDER))))
@@ -198,7 +198,7 @@ final class Quorums implements QuorumFactory {
     boolean bootstrapped = false;
     try {
       port.orElseThrow().follow(quorum, options);
-      UUID id = quorum.founded().join();
+      UUID id = quorum.bootstrapped().join();
       RatisQuorum.setAside(former, options.directory());
       bootstrapped = true;
       return new Opened(

@@ -138,7 +138,7 @@ class ClusterRecoveryTest {
         DirectoryIdentity.establishMember(world, second.metadataLogDir(), 2, Optional.empty());
     try (RatisQuorum quorum = openQuorum(first, identity);
         RatisQuorum _ = openQuorum(second, other)) {
-      UUID id = quorum.founded().join();
+      UUID id = quorum.bootstrapped().join();
       // The second node has no vote yet, so there is no leader.
       quorum.start(new Deaf());
       identity.in(

@@ -37,7 +37,7 @@ public final class ActiveController {
    *
    * @param peerListener the name of the listener that nodes use among each other
    * @param peers the connections to other nodes
-   * @param here answers requests while this node leads the quorum
+   * @param here handles requests while this node leads the quorum
    */
   public ActiveController(
       Controller controller,
@@ -54,7 +54,7 @@ public final class ActiveController {
 
   /**
    * Every request goes to the leader of the quorum, even before that leader is active. Its
-   * controller then queues the request or answers NOT_CONTROLLER, for its own node as for others.
+   * controller then queues the request or responds with NOT_CONTROLLER, for its own node as for others.
    *
    * @param peerListener the name of the listener that nodes use among each other
    */
@@ -75,7 +75,7 @@ public final class ActiveController {
   /**
    * Sends a request once.
    *
-   * @param timeoutMs the time limit for another node's answer
+   * @param timeoutMs the time limit for another node's response
    * @return the response; or a {@link NotSentException} if no active controller is known or the
    *     request was not sent; or another {@link java.io.IOException} if the outcome is unknown
    */

@@ -40,7 +40,7 @@ public final class BrokerRequests {
       AlterPartitionRequestData request) {
     return decide(
         PartitionChanges.command(request),
-        PartitionChanges::respond,
+        PartitionChanges::toResponse,
         error -> new AlterPartitionResponseData().setErrorCode(error.code()));
   }
 
@@ -49,7 +49,7 @@ public final class BrokerRequests {
       AssignReplicasToDirsRequestData request) {
     return decide(
         DirectoryAssignments.command(request),
-        DirectoryAssignments::respond,
+        DirectoryAssignments::toResponse,
         error -> new AssignReplicasToDirsResponseData().setErrorCode(error.code()));
   }
 

@@ -33,8 +33,7 @@ import org.slf4j.LoggerFactory;
  * The work of the controller's thread. While this node leads the quorum, it takes requests from two
  * bounded queues, those of members first. It decides them one after the other on the newest image,
  * and proposes their metadata records to the quorum as one entry. If there are no metadata records,
- * the quorum must confirm that the image is the newest. Then the loop tells the listeners and
- * answers the requests. Only one entry is in flight; requests of a refused one are decided again.
+ * the quorum must confirm that the image is the newest. Then the loop tells the listeners and responds to the requests. Only one entry is in flight; requests of a refused one are decided again.
  * The first entry of each epoch names the new active controller. Any thread may call the methods
  * except {@link #run}.
  */
@@ -68,7 +67,7 @@ final class ControlLoop {
 
   private volatile OptionalLong closedNanos = OptionalLong.empty();
 
-  /** The batch that is decided but not answered. Only the loop changes it. */
+  /** The batch that is decided but has no response. Only the loop changes it. */
   private volatile @Nullable PendingBatch pending;
 
   // Only the loop uses these.
@@ -121,7 +120,7 @@ final class ControlLoop {
 
   private Optional<ApiException> refusal(ControllerRequest.Kind kind) {
     PendingBatch decided = pending;
-    long unanswered =
+    long withoutResponse =
         waiting.count(kind)
             + (decided == null
                 ? 0
@@ -130,7 +129,7 @@ final class ControlLoop {
       return Optional.of(stopping());
     } else if (!state.leadership().active()) {
       return Optional.of(notActive());
-    } else if (unanswered >= RequestQueues.MOST) {
+    } else if (withoutResponse >= RequestQueues.MOST) {
       return Optional.of(
           new ThrottlingQuotaExceededException(
               THROTTLE_MS, "Too many changes wait for the controller; try again later."));
@@ -295,7 +294,7 @@ final class ControlLoop {
   private void activate(ClusterImage image, Leadership now) {
     List<MetadataRecord> records = new ArrayList<>();
     records.add(new MetadataRecord.ControllerActivated(now.leaderId().orElseThrow(), now.epoch()));
-    records.addAll(Features.founding(image));
+    records.addAll(Features.bootstrapping(image));
     records.addAll(firstRecords.apply(image));
     propose(image, now.epoch(), records, List.of(), () -> {});
   }

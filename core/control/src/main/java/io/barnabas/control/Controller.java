@@ -156,7 +156,7 @@ public final class Controller implements AutoCloseable {
   }
 
   /**
-   * Decides a command, commits its metadata records, tells the listeners, and answers. Never waits.
+   * Decides a command, commits its metadata records, tells the listeners, and responds. Never waits.
    *
    * @param timeoutMs the time limit to begin with the command and to learn its outcome; at least a
    *     second
@@ -204,7 +204,7 @@ public final class Controller implements AutoCloseable {
   /**
    * Completes when this node has every change that any client of the cluster was told of before
    * this call. Fails as {@link #awaitVersion} does, or with an {@link IOException} if the quorum
-   * does not answer.
+   * does not respond.
    */
   public CompletableFuture<Void> readBarrier() {
     return quorum.readIndex().thenCompose(this::awaitVersion);

@@ -39,7 +39,7 @@ final class ControllerRequest<A> {
   }
 
   /**
-   * Whether a partition's leader proposes its replicas in sync. That elects no leader without
+   * Whether a partition's leader proposes its ISR. That elects no leader without
    * records.
    */
   boolean isOfLeader() {
@@ -67,7 +67,7 @@ final class ControllerRequest<A> {
     return response;
   }
 
-  /** The metadata records of a decision, and the action that answers once they are committed. */
+  /** The metadata records of a decision, and the action that responds once they are committed. */
   record Decided(List<MetadataRecord> records, Runnable responding) {}
 
   Decided decide(ClusterImage image, long nowMs) {

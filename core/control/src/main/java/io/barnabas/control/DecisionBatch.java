@@ -111,7 +111,7 @@ final class DecisionBatch {
     return RecordCodec.encode(more, Features.release(image, more)).length;
   }
 
-  /** The metadata records to propose; none if all requests can be answered without a change. */
+  /** The metadata records to propose; none if all requests can be completed without a change. */
   List<MetadataRecord> records() {
     return records;
   }

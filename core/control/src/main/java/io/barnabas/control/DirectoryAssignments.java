@@ -36,7 +36,7 @@ final class DirectoryAssignments {
     return new AssignReplicasToDirs(request.brokerId(), request.brokerEpoch(), assignments);
   }
 
-  static AssignReplicasToDirsResponseData respond(List<Result> results) {
+  static AssignReplicasToDirsResponseData toResponse(List<Result> results) {
     Map<Uuid, Map<Uuid, TopicData>> topics = new LinkedHashMap<>();
     for (Result result : results) {
       Assignment assignment = result.assignment();

@@ -71,7 +71,7 @@ final class ImageMemory {
   /**
    * Counts a client's change.
    *
-   * @throws PolicyViolationException if the heap has no room for it
+   * @throws PolicyViolationException if the heap has no space for it
    */
   @SuppressWarnings("ReferenceEquality") // To compare images costs more than to count them.
   void take(ClusterImage before, List<MetadataRecord> records, ClusterImage after) {

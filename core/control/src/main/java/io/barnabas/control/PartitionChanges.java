@@ -48,18 +48,18 @@ final class PartitionChanges {
         IsrCausesField.in(partition));
   }
 
-  static AlterPartitionResponseData respond(List<Result> results) {
+  static AlterPartitionResponseData toResponse(List<Result> results) {
     Map<Uuid, TopicData> topics = new LinkedHashMap<>();
     for (Result result : results) {
       topics
           .computeIfAbsent(result.topicId(), id -> new TopicData().setTopicId(id))
           .partitions()
-          .add(respond(result));
+          .add(toResponse(result));
     }
     return new AlterPartitionResponseData().setTopics(List.copyOf(topics.values()));
   }
 
-  private static PartitionData respond(Result result) {
+  private static PartitionData toResponse(Result result) {
     PartitionData data =
         new PartitionData()
             .setPartitionIndex(result.partition())

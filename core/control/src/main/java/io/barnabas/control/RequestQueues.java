@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * thread-safe.
  */
 final class RequestQueues {
-  /** Further requests of a kind are refused while this many are unanswered. */
+  /** Further requests of a kind are refused while this many are pending. */
   static final int MOST = 1_000;
 
   /** The most clients' requests in one batch, so that no member waits for more than these. */

@@ -47,7 +47,7 @@ public final class StoredMetadata {
   }
 
   /**
-   * Adds topics to the metadata of a lone, stopped node that has files of their partitions.
+   * Adds topics to the metadata of a stopped standalone node that has files of their partitions.
    *
    * @param folder of the metadata; created if it is missing
    */
@@ -79,15 +79,15 @@ public final class StoredMetadata {
   }
 
   /**
-   * The first image of a quorum that follows a lone node. It unregisters the node's broker, which
-   * then registers anew: a lone node notes no registration in its directories, so a cluster would
+   * The first image of a quorum that follows a standalone node. It unregisters the node's broker, which
+   * then registers anew: a standalone node notes no registration in its directories, so a cluster would
    * take them for old copies.
    */
-  public static InitialState ofNodeAlone(World world, String clusterId, StoredEntries stored)
+  public static InitialState ofStandaloneNode(World world, String clusterId, StoredEntries stored)
       throws IOException {
     MetadataSnapshot replayed = replay(world, clusterId, stored);
     ClusterImage alone = replayed.image();
-    // A lone node begins an epoch with each start and writes at least one entry in it, so no epoch
+    // A standalone node begins an epoch with each start and writes at least one entry in it, so no epoch
     // is above this.
     int lastEpoch = Math.toIntExact(alone.version() + 1);
     List<MetadataRecord> records = new ArrayList<>();

@@ -31,7 +31,7 @@ import org.apache.kafka.common.errors.NotControllerException;
 
 /**
  * Controllers on a simulated quorum get all kinds of commands while nodes crash, are cut off and
- * return. Checks every commit, and compares every answer with the commits.
+ * return. Checks every commit, and compares every response with the commits.
  */
 final class ClusterSimulation {
   private static final int STEPS = 50;
@@ -165,8 +165,8 @@ final class ClusterSimulation {
     public Decision<A> decide(ClusterImage image, long nowMs) {
       Decision<A> decision = command.decide(image, nowMs);
       records = decision.records();
-      for (MetadataRecord fact : records) {
-        if (fact instanceof MetadataRecord.TopicCreated created) {
+      for (MetadataRecord record : records) {
+        if (record instanceof MetadataRecord.TopicCreated created) {
           topics.add(created.id());
         }
       }
@@ -178,8 +178,8 @@ final class ClusterSimulation {
   }
 
   private void rememberReigns(List<MetadataRecord> records) {
-    for (MetadataRecord fact : records) {
-      if (fact instanceof MetadataRecord.LeadersChanged changed) {
+    for (MetadataRecord record : records) {
+      if (record instanceof MetadataRecord.LeadersChanged changed) {
         for (MetadataRecord.LeaderAndIsr each : changed.partitions()) {
           history.uncleanByHand.add(
               new ImageInvariants.Reign(changed.topicId(), each.partition(), each.leaderEpoch()));
@@ -218,7 +218,7 @@ final class ClusterSimulation {
   }
 
   /**
-   * Checks that all records of an answer were committed together, and that the answering node has
+   * Checks that all records of a response were committed together, and that the responding node has
    * them.
    */
   private void responded(Controller by, Tracked<?> tracked, Object response) {

@@ -42,7 +42,7 @@ class ControllerTest {
   private static final Path DIRECTORY = Path.of("/data/__quorum");
   private static final ConfigResource TOPIC = new ConfigResource(ConfigResource.Type.TOPIC, "t");
 
-  /** Takes the next producer id. The answer is the number of ids taken before. */
+  /** Takes the next producer id. The response is the number of ids taken before. */
   private static final Command<Long> COUNT =
       (image, nowMs) ->
           new Decision<>(
@@ -104,7 +104,7 @@ class ControllerTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
-  void listenersAreToldInOrderAndBeforeTheAnswer(long seed) {
+  void listenersAreToldInOrderAndBeforeTheResponse(long seed) {
     control(
         seed,
         (world, quorum, controller) -> {
@@ -132,7 +132,7 @@ class ControllerTest {
   }
 
   @Test
-  void whatChangesNothingIsAnsweredWithoutAnEntry() {
+  void whatChangesNothingGetsAResponseWithoutAnEntry() {
     control(
         1,
         (world, quorum, controller) -> {
@@ -144,7 +144,7 @@ class ControllerTest {
   }
 
   @Test
-  void whatChangesNothingIsNotAnsweredFromAnOldImage() {
+  void whatChangesNothingGetsNoResponseFromAnOldImage() {
     control(
         1,
         (world, quorum, controller) -> {
@@ -359,10 +359,10 @@ class ControllerTest {
         (world, quorum, controller) -> {
           controller.submit(COUNT).join();
           ClusterImage here = controller.image();
-          List<MetadataRecord> facts = List.of(new MetadataRecord.ProducerIdsAllocated(7));
+          List<MetadataRecord> records = List.of(new MetadataRecord.ProducerIdsAllocated(7));
           quorum.commitBroken(
               new MetadataEntry(
-                      1, here.version(), ClusterImage.DIGEST_FORMAT, here.digest() + 1, 0, facts)
+                      1, here.version(), ClusterImage.DIGEST_FORMAT, here.digest() + 1, 0, records)
                   .encode((short) 0));
           world.threads().sleep(1_000_000_000);
           assertThat(controller.image()).isEqualTo(here);
@@ -384,9 +384,9 @@ class ControllerTest {
           controller.submit(COUNT).join();
           ClusterImage here = controller.image();
           byte other = (byte) (ClusterImage.DIGEST_FORMAT + 1);
-          List<MetadataRecord> facts = List.of(new MetadataRecord.ProducerIdsAllocated(7));
+          List<MetadataRecord> records = List.of(new MetadataRecord.ProducerIdsAllocated(7));
           quorum.commitBroken(
-              new MetadataEntry(1, here.version(), other, here.digest() + 1, 0, facts)
+              new MetadataEntry(1, here.version(), other, here.digest() + 1, 0, records)
                   .encode((short) 0));
           world.threads().sleep(1_000_000_000);
           assertThat(controller.image().nextProducerId()).isEqualTo(7);

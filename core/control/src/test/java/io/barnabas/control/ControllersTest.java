@@ -40,7 +40,7 @@ class ControllersTest {
   private static final long MILLISECOND_NANOS = 1_000_000;
   private static final int NODES = 3;
 
-  /** A simulated cluster, with the answers that its clients got. */
+  /** A simulated cluster, with the responses that its clients got. */
   private static final class Cluster {
     final SimulatedWorld world;
     final SimulatedQuorum quorum;

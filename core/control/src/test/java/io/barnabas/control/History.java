@@ -11,7 +11,7 @@ import java.util.Set;
 /** All entries that a simulated cluster has committed, as the first node saw each. */
 final class History {
   private final List<byte[]> entries = new ArrayList<>();
-  private final List<List<MetadataRecord>> facts = new ArrayList<>();
+  private final List<List<MetadataRecord>> records = new ArrayList<>();
   private final List<ClusterImage> images = new ArrayList<>();
   private final ImageInvariants invariants;
 
@@ -44,7 +44,7 @@ final class History {
     ClusterImage after = decoded.applyTo(before);
     invariants.check(before, decoded.records(), after);
     entries.add(entry);
-    facts.add(decoded.records());
+    records.add(decoded.records());
     images.add(after);
   }
 
@@ -68,10 +68,10 @@ final class History {
     return entries.size();
   }
 
-  /** Whether these facts were committed together, at this version or before. */
+  /** Whether these records were committed together, at this version or before. */
   boolean has(List<MetadataRecord> some, long version) {
     for (int index = (int) version - 1; index >= 0; index--) {
-      if (ImageInvariants.contains(facts.get(index), some)) {
+      if (ImageInvariants.contains(records.get(index), some)) {
         return true;
       }
     }

@@ -41,9 +41,9 @@ final class ImageInvariants {
    *
    * @throws AssertionError if it breaks a rule
    */
-  void check(ClusterImage before, List<MetadataRecord> facts, ClusterImage after) {
+  void check(ClusterImage before, List<MetadataRecord> records, ClusterImage after) {
     ClusterImage image = before;
-    for (MetadataRecord fact : facts) {
+    for (MetadataRecord fact : records) {
       ClusterImage next = image.apply(List.of(fact));
       checkStep(image, fact, next);
       image = next;
@@ -227,8 +227,8 @@ final class ImageInvariants {
     }
   }
 
-  /** Whether an entry contains all of these facts. */
-  static boolean contains(List<MetadataRecord> entry, List<MetadataRecord> facts) {
-    return Collections.indexOfSubList(entry, facts) >= 0;
+  /** Whether an entry contains all of these records. */
+  static boolean contains(List<MetadataRecord> entry, List<MetadataRecord> records) {
+    return Collections.indexOfSubList(entry, records) >= 0;
   }
 }

@@ -50,14 +50,14 @@ class ImageMemoryTest {
     return ImageBytes.of(share, counted);
   }
 
-  private void change(List<MetadataRecord> facts) {
-    ClusterImage after = image.apply(facts);
-    memory.take(image, facts, after);
+  private void change(List<MetadataRecord> records) {
+    ClusterImage after = image.apply(records);
+    memory.take(image, records, after);
     image = after;
   }
 
-  private void assertRefused(List<MetadataRecord> facts, String contents) {
-    assertThatThrownBy(() -> change(facts))
+  private void assertRefused(List<MetadataRecord> records, String contents) {
+    assertThatThrownBy(() -> change(records))
         .isInstanceOf(PolicyViolationException.class)
         .hasMessageContaining(contents);
   }
@@ -67,13 +67,13 @@ class ImageMemoryTest {
   }
 
   private static List<MetadataRecord> topic(String name, int partitions, int broker) {
-    List<MetadataRecord> facts =
+    List<MetadataRecord> records =
         new ArrayList<>(List.of(new MetadataRecord.TopicCreated(name, id(name))));
     for (int i = 0; i < partitions; i++) {
       PartitionImage state = new PartitionImage(List.of(broker), List.of(broker), broker, 0, 0);
-      facts.add(new MetadataRecord.PartitionAdded(id(name), i, state));
+      records.add(new MetadataRecord.PartitionAdded(id(name), i, state));
     }
-    return facts;
+    return records;
   }
 
   private static List<MetadataRecord> config(String group, String value) {
@@ -88,7 +88,7 @@ class ImageMemoryTest {
   }
 
   @Test
-  void replicasCountOnlyOnTheControllersOwnNodeAndDeletionsMakeRoom() {
+  void replicasCountOnlyOnTheControllersOwnNodeAndDeletionsMakeSpace() {
     change(topic("elsewhere", 100, OTHER_BROKER));
     change(topic("a", 10, CONTROLLER));
     assertRefused(topic("b", 10, CONTROLLER), "topics, partitions");

@@ -26,25 +26,25 @@ class PreferredLeadersTest {
   private static final Duration MAX_WAIT = Duration.ofMinutes(5);
 
   /** Broker 1 is the preferred leader everywhere and in sync, but broker 2 leads. */
-  private static List<MetadataRecord> facts() {
-    List<MetadataRecord> facts = new ArrayList<>();
+  private static List<MetadataRecord> records() {
+    List<MetadataRecord> records = new ArrayList<>();
     for (int id = 1; id <= 2; id++) {
-      facts.add(
+      records.add(
           new MetadataRecord.BrokerRegistered(
               new MetadataRecord.BrokerImage(
                   id, id, new Uuid(9, id), Optional.empty(), List.of())));
     }
-    facts.add(new MetadataRecord.TopicCreated("t", TOPIC));
+    records.add(new MetadataRecord.TopicCreated("t", TOPIC));
     for (int i = 0; i < PARTITIONS; i++) {
-      facts.add(
+      records.add(
           new MetadataRecord.PartitionAdded(
               TOPIC, i, new PartitionImage(List.of(1, 2), List.of(1, 2), 2, 5, 7)));
     }
-    return facts;
+    return records;
   }
 
-  private static Command<Integer> all(List<MetadataRecord> facts) {
-    return (image, nowMs) -> new Decision<>(facts, facts.size());
+  private static Command<Integer> all(List<MetadataRecord> records) {
+    return (image, nowMs) -> new Decision<>(records, records.size());
   }
 
   private static long ledBy(Controller controller, int broker) {
@@ -78,7 +78,7 @@ class PreferredLeadersTest {
                       new TwinQuorum(world, "cluster"),
                       "cluster",
                       cause -> assertThat(cause).isNull())) {
-                controller.submit(all(facts())).join();
+                controller.submit(all(records())).join();
                 PreferredLeaders restoring = new PreferredLeaders(world, controller, MAX_WAIT);
                 pass(world, Duration.ofMillis(5_900));
                 assertThat(ledBy(controller, 1)).isZero();

@@ -21,9 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The active controller is cut off or frozen while it answers readers. Another one takes over, and
- * the first one returns. No answer may be older than the changes that were acknowledged before its
- * question.
+ * The active controller is cut off or frozen while it serves readers. Another one takes over, and
+ * the first one returns. No response may be older than the changes that were acknowledged before its request.
  */
 @Tag("seeded")
 class ReplacedControllerSimulationTest {
@@ -32,7 +31,7 @@ class ReplacedControllerSimulationTest {
   private static final long MILLISECOND_NANOS = 1_000_000;
 
   @Test
-  void noAnswerIsOlderThanWhatWasAcknowledgedBefore() {
+  void noResponseIsOlderThanWhatWasAcknowledgedBefore() {
     int responses = 0;
     for (long seed : SEEDS) {
       responses += run(seed);
@@ -42,7 +41,7 @@ class ReplacedControllerSimulationTest {
     }
   }
 
-  /** Runs a seed; says how many answers there were. */
+  /** Runs a seed; says how many responses there were. */
   static int run(long seed) {
     SimulatedWorld world = new SimulatedWorld(seed, SimulationOptions.defaults());
     Cluster cluster = new Cluster(world);

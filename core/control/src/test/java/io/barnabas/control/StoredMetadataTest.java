@@ -22,17 +22,17 @@ class StoredMetadataTest {
 
   /** Two of three nodes died at once, so the third node's metadata has them as alive. */
   @Test
-  void inAClusterThatIsFoundedAnewNobodyPassesForAlive() throws Exception {
-    List<MetadataRecord> facts = new ArrayList<>();
+  void inAClusterThatIsRebootstrappedNobodyPassesForAlive() throws Exception {
+    List<MetadataRecord> records = new ArrayList<>();
     for (int id = 1; id <= 3; id++) {
-      facts.add(
+      records.add(
           new MetadataRecord.BrokerRegistered(
               new BrokerImage(id, id, new Uuid(7, id), Optional.empty(), List.of())));
     }
-    facts.add(new MetadataRecord.TopicCreated("words", TOPIC));
+    records.add(new MetadataRecord.TopicCreated("words", TOPIC));
     List<Integer> all = List.of(1, 2, 3);
-    facts.add(new MetadataRecord.PartitionAdded(TOPIC, 0, new PartitionImage(all, all, 2, 5, 7)));
-    ClusterImage image = ClusterImage.empty("cluster").apply(facts);
+    records.add(new MetadataRecord.PartitionAdded(TOPIC, 0, new PartitionImage(all, all, 2, 5, 7)));
+    ClusterImage image = ClusterImage.empty("cluster").apply(records);
     InitialState origin =
         StoredMetadata.perhapsIncomplete(
             RealWorld.create(),

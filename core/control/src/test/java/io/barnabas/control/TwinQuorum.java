@@ -45,7 +45,7 @@ final class TwinQuorum implements Quorum {
   private boolean hides;
   private int refused;
 
-  /** Facts that others have committed and this node has not received. */
+  /** Records that others have committed and this node has not received. */
   private final List<MetadataRecord> unheard = new ArrayList<>();
 
   TwinQuorum(World world, String clusterId) {
@@ -94,27 +94,27 @@ final class TwinQuorum implements Quorum {
   }
 
   /** Puts another node's entry before the next one that is proposed. */
-  void letAnotherComeFirst(MetadataRecord fact) {
-    locked(() -> rivals.add(fact));
+  void letAnotherComeFirst(MetadataRecord record) {
+    locked(() -> rivals.add(record));
   }
 
   /** Commits another node's entry. */
-  void commitOfAnother(MetadataRecord fact) {
-    later(() -> commit(ofAnother(fact)));
+  void commitOfAnother(MetadataRecord record) {
+    later(() -> commit(ofAnother(record)));
   }
 
   /** Commits another node's entry without delivering it to this node. */
-  void commitUnheard(MetadataRecord fact) {
-    locked(() -> unheard.add(fact));
+  void commitUnheard(MetadataRecord record) {
+    locked(() -> unheard.add(record));
   }
 
   /** Delivers the other nodes' entries to this node. */
   void letHear() {
-    for (MetadataRecord fact : List.copyOf(unheard)) {
+    for (MetadataRecord record : List.copyOf(unheard)) {
       later(
           () -> {
-            commit(ofAnother(fact));
-            unheard.remove(fact);
+            commit(ofAnother(record));
+            unheard.remove(record);
           });
     }
   }
@@ -124,8 +124,8 @@ final class TwinQuorum implements Quorum {
     later(() -> tell(entry));
   }
 
-  private byte[] ofAnother(MetadataRecord fact) {
-    return MetadataEntry.encoded(image, image.activeController().epoch(), 0, List.of(fact));
+  private byte[] ofAnother(MetadataRecord record) {
+    return MetadataEntry.encoded(image, image.activeController().epoch(), 0, List.of(record));
   }
 
   /** Makes the next proposal fail without changing the quorum. */
@@ -133,7 +133,7 @@ final class TwinQuorum implements Quorum {
     locked(() -> nextRefusal = cause);
   }
 
-  /** Sets whether the quorum leaves questions for the newest version unanswered. */
+  /** Sets whether the quorum ignores requests for the newest version. */
   void beQuiet(boolean nowQuiet) {
     quiet = nowQuiet;
   }

@@ -26,8 +26,8 @@ class UpgradeClockTest {
   private static final short OLD = 0;
   private static final short NEW = Features.newestRelease();
 
-  private static Command<Integer> all(MetadataRecord... facts) {
-    return (image, nowMs) -> new Decision<>(List.of(facts), facts.length);
+  private static Command<Integer> all(MetadataRecord... records) {
+    return (image, nowMs) -> new Decision<>(List.of(records), records.length);
   }
 
   private static MetadataRecord broker(long epoch, List<MetadataRecord.FeatureRange> features) {

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
  */
 public sealed interface Effect<T> {
   /**
-   * Answers this command or an earlier one, once all decisions until now are replicated.
+   * Responds to this command or an earlier one, once all decisions until now are replicated.
    *
    * @param waiter the number that came with the command
    */

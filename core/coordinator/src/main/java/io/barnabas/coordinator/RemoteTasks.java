@@ -30,7 +30,7 @@ public interface RemoteTasks<S, C, T> {
    * one may still be at work on the same task.
    *
    * @param leaderEpoch the epoch in which this node coordinates the partition
-   * @return the outcome. It is decided like a client's command, and must be answered
+   * @return the outcome. It is decided like a client's command, and needs a response
    * @throws org.apache.kafka.common.errors.ApiException if it fails for now
    */
   C carryOut(T task, int leaderEpoch);

@@ -74,7 +74,7 @@ public interface StateMachine<S, C, T> {
 
   /**
    * The heap that a command takes until it is decided. Zero if the network layer counts it, as it
-   * does for all requests that are answered soon after their decision.
+   * does for all requests that complete soon after their decision.
    */
   default long backlogBytes(C command) {
     return 0;

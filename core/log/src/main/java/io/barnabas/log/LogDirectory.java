@@ -270,7 +270,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   /**
-   * For how many nanoseconds the disk has not answered to the oldest call that is under way; 0 if
+   * For how many nanoseconds the disk has not responded to the oldest call that is under way; 0 if
    * none is. Any thread, never waits.
    */
   public long busyNanos() {
@@ -388,7 +388,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
 
   /** As {@link #openOrCreate(TopicIdPartition, LogConfig, Opening)}, with {@link Opening#ALONE}. */
   public PartitionLog openOrCreate(TopicIdPartition id, LogConfig config) throws IOException {
-    return openOrCreate(id, config, Opening.ALONE);
+    return openOrCreate(id, config, Opening.STANDALONE);
   }
 
   /**

@@ -179,7 +179,7 @@ final class OpenLogs {
           }
           PartitionLog open = logs.get(id);
           return open == null
-              ? open(files.folders().future(id), id, config, Opening.ALONE, false)
+              ? open(files.folders().future(id), id, config, Opening.STANDALONE, false)
               : open;
         });
   }
@@ -278,7 +278,7 @@ final class OpenLogs {
           Path folder = files.folders().of(id);
           recovery.salvage(folder, id, leaderEpoch, leastEndOffset);
           directory.checkpoint();
-          return lookedAfter(open(folder, id, config, Opening.ALONE, false));
+          return lookedAfter(open(folder, id, config, Opening.STANDALONE, false));
         });
   }
 

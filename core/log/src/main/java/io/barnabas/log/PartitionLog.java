@@ -388,7 +388,7 @@ public final class PartitionLog {
     return parts.epochs().epochOf(offset);
   }
 
-  /** The end of an epoch, as OffsetForLeaderEpoch answers it. */
+  /** The end of an epoch, as OffsetForLeaderEpoch reports it. */
   public EpochEnd endOffsetForEpoch(int epoch) {
     return parts.epochs().endOf(epoch);
   }

@@ -41,7 +41,7 @@ public final class StrayFolders {
     folders = new PartitionFolders(disk, directory);
   }
 
-  /** Whether a node of a cluster has used the directory, and not only a node alone. */
+  /** Whether a node of a cluster has used the directory, and not only a standalone node. */
   public boolean isOfCluster() throws IOException {
     return BrokerEpochs.areIn(disk, directory);
   }

@@ -171,7 +171,7 @@ class CompactionPowerLossTest {
   }
 
   @Test
-  void aLogWhoseKeysHadNoRoomIsTriedAgainWithALargerBuffer() {
+  void aLogWhoseKeysHadNoSpaceIsTriedAgainWithALargerBuffer() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     CleanerOptions tiny = new CleanerOptions(true, 24 * 6, 0.7, 1e9, 100);
     CleanerOptions enough = new CleanerOptions(true, 1 << 20, 0.7, 1e9, 100);

@@ -371,7 +371,7 @@ class CompactionTest {
   }
 
   @Test
-  void keysThatHaveNoRoomWaitForTheNextPass() throws Exception {
+  void keysThatHaveNoSpaceWaitForTheNextPass() throws Exception {
     CleanerOptions tiny = new CleanerOptions(false, 24 * 6, 0.7, Double.MAX_VALUE, 15_000);
     run(
         world -> {
@@ -405,7 +405,7 @@ class CompactionTest {
   }
 
   @Test
-  void aCutTakesTheCheckpointAlongAndEndsAPass() {
+  void aTruncationTakesTheCheckpointAlongAndEndsAPass() {
     run(
         world -> {
           try (LogDirectory logs = Compacted.open(world)) {

@@ -62,7 +62,7 @@ class DeferredFsyncTopicsTest {
       log.updateConfig(weak);
     }
     acknowledged.set(log.acknowledgedEnd());
-    // With forces again, the records that were acknowledged before may still be lost.
+    // With fsyncs again, the records that were acknowledged before may still be lost.
     log.updateConfig(config());
     log.flush();
   }
@@ -86,7 +86,7 @@ class DeferredFsyncTopicsTest {
   }
 
   @Test
-  void whatIsForcedOrDeletedIsForgotten() {
+  void whatIsFsyncedOrDeletedIsForgotten() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     TopicIdPartition second = new TopicIdPartition(ID.topicId(), 1, ID.topic());
     TopicIdPartition other = new TopicIdPartition(new Uuid(5, 6), 0, "other");

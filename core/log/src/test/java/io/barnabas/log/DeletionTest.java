@@ -62,7 +62,7 @@ class DeletionTest {
   }
 
   @Test
-  void aFullDiskHasRoomAgain() {
+  void aFullDiskHasSpaceAgain() {
     run(
         () -> {
           try (LogDirectory logs = open(world)) {
@@ -94,7 +94,7 @@ class DeletionTest {
               LogDirectory logs = open(world);
               var _ = logs.openOrCreate(ID, config());
               world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
-              // After the rename of the folder, before the force of its directory.
+              // After the rename of the folder, before the fsync of its directory.
               disk.crashAtOperation(disk.operations() + 1, CrashMode.KEEP_ALL);
               logs.delete(ID);
             });

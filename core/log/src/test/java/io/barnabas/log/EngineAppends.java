@@ -99,7 +99,7 @@ final class EngineAppends {
     Appended run() throws IOException;
   }
 
-  /** The model gets the batch first: a crash may take the answer and leave the records. */
+  /** The model gets the batch first: a crash may take the response and leave the records. */
   private Appended append(List<Batch> written, Appending appending) throws IOException {
     long before = model.end();
     written.forEach(model::add);

@@ -14,7 +14,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
  * The bounds within which a log must begin and end after any crash. They follow from the offsets
- * that the log has reported as forced, replicated or deleted.
+ * that the log has reported as fsynced, replicated or deleted.
  */
 final class EngineBounds {
   private final LogModel model;
@@ -29,7 +29,7 @@ final class EngineBounds {
   /** The offset below which all records are acknowledged and must survive every crash. */
   private volatile long safeEnd;
 
-  /** The offset below which all records were forced in the log's own files. */
+  /** The offset below which all records were fsynced in the log's own files. */
   private volatile long fsyncedEnd;
 
   /** The state of the journal that the next start finds. */
@@ -42,7 +42,7 @@ final class EngineBounds {
   private JournalState journal = JournalState.WHOLE;
 
   /** Whether a truncation is lowering these offsets. */
-  private volatile boolean cutting;
+  private volatile boolean truncating;
 
   /** The lowest offset at which the log may start. */
   private long safeStart;
@@ -66,7 +66,7 @@ final class EngineBounds {
    * The batches that were being truncated when the machine crashed. The next crash can bring them
    * back.
    */
-  private List<Batch> cutAway = List.of();
+  private List<Batch> truncatedAway = List.of();
 
   /** The offset at which the log is being begun again, if it is. */
   private OptionalLong restart = OptionalLong.empty();
@@ -110,8 +110,8 @@ final class EngineBounds {
    * allowed to lose.
    */
   void checkOpened(PartitionLog log) throws IOException {
-    boolean wasCutting = cutting;
-    cutting = false;
+    boolean wasTruncating = truncating;
+    truncating = false;
     long start = log.view().logStartOffset();
     long end = log.view().logEndOffset();
     script.add("opened with %s to %s, safe to %s", start, end, safeEnd);
@@ -134,11 +134,11 @@ final class EngineBounds {
         .isBetween(start, Math.max(start, Math.min(end, highWatermark)));
     if (restart.isEmpty()) {
       // Else what a kill seems to have left of it can still be more after a power loss.
-      cutAway =
-          wasCutting
+      truncatedAway =
+          wasTruncating
               ? model.batches().stream().filter(batch -> batch.baseOffset() >= end).toList()
               : List.of();
-      cutTo(end);
+      truncatedTo(end);
     }
     if (wasDamaged && restart.isEmpty() && start == end && model.end() < end) {
       // The log's start was raised into a batch that only the damaged journal had.
@@ -180,12 +180,12 @@ final class EngineBounds {
 
   private void takeBack(PartitionLog log) throws IOException {
     long next = safeEnd;
-    for (RecordBatch batch : cutAway.isEmpty() ? List.<RecordBatch>of() : Compacted.batches(log)) {
+    for (RecordBatch batch : truncatedAway.isEmpty() ? List.<RecordBatch>of() : Compacted.batches(log)) {
       Optional<Batch> written = batch.baseOffset() < safeEnd ? Optional.empty() : gone(batch);
       if (written.isPresent() && !isKnown(batch, written.get())) {
         script.add("%s is there after all", written.get());
         // No batch is between the two.
-        cutTo(next);
+        truncatedTo(next);
         model.add(written.get());
       }
       next = Math.max(next, batch.lastOffset() + 1);
@@ -205,15 +205,15 @@ final class EngineBounds {
   }
 
   private Optional<Batch> gone(RecordBatch batch) {
-    return cutAway.stream()
+    return truncatedAway.stream()
         .filter(each -> each.baseOffset() == batch.baseOffset())
         .filter(each -> LogCheck.isHeaderOf(batch, each))
         .findFirst();
   }
 
-  /** Takes the offset below which the log reports all records as forced. */
+  /** Takes the offset below which the log reports all records as fsynced. */
   void acknowledged(PartitionLog log) {
-    if (!cutting) {
+    if (!truncating) {
       boolean all = log.config().flushMessages() == 1;
       safeEnd = Math.max(safeEnd, all ? log.acknowledgedEnd() : log.durableEnd());
       fsyncedEnd = log.durableEnd();
@@ -225,7 +225,7 @@ final class EngineBounds {
     long more = Math.min(safeEnd, model.end()) - highWatermark;
     if (more > 0) {
       long most = highWatermark + 1 + random.nextInt((int) more);
-      highWatermark = Math.max(highWatermark, model.endIfCut(most));
+      highWatermark = Math.max(highWatermark, model.endIfTruncated(most));
       script.add("high watermark %s", highWatermark);
     }
   }
@@ -236,7 +236,7 @@ final class EngineBounds {
   }
 
   /** The log has no records from an offset on any more. */
-  private void cutTo(long end) {
+  private void truncatedTo(long end) {
     if (end < model.end()) {
       producersFrom = Math.min(Math.max(producersFrom, whole), end);
     }
@@ -260,7 +260,7 @@ final class EngineBounds {
   void cut(PartitionLog log, long end, Cut cut) throws IOException {
     long before = safeEnd;
     lower(log, Math.min(safeEnd, end), before, cut);
-    cutTo(end);
+    truncatedTo(end);
   }
 
   /** All records go, and the next one gets this offset. */
@@ -275,7 +275,7 @@ final class EngineBounds {
   }
 
   private void lower(PartitionLog log, long end, long before, Cut cut) throws IOException {
-    cutting = true;
+    truncating = true;
     safeEnd = end;
     boolean done = false;
     try {
@@ -283,8 +283,8 @@ final class EngineBounds {
       done = true;
     } finally {
       // After a failure some records may be gone, though the log still reports them.
-      cutting = !log.isUsable();
-      if (!done && !cutting) {
+      truncating = !log.isUsable();
+      if (!done && !truncating) {
         safeEnd = before;
         restart = OptionalLong.empty();
       }
@@ -316,7 +316,7 @@ final class EngineBounds {
   /**
    * All appended records are on disk.
    *
-   * @param hasRoom whether the disk had room, so that the log's start is on disk, too
+   * @param hasRoom whether the disk had space, so that the log's start is on disk, too
    */
   void closed(PartitionLog log, boolean hasRoom) {
     long start = log.view().logStartOffset();
@@ -324,7 +324,7 @@ final class EngineBounds {
     safeStart = hasRoom ? start : safeStart;
   }
 
-  /** All records of the log are on disk, also those that no flush had forced. */
+  /** All records of the log are on disk, also those that no flush had fsynced. */
   void allIsSafe() {
     safeEnd = model.end();
   }

@@ -133,7 +133,7 @@ final class EnginePartition {
   /**
    * The log was closed cleanly.
    *
-   * @param hasRoom whether the disk had room
+   * @param hasRoom whether the disk had space
    */
   void closed(boolean hasRoom) {
     bounds.closed(log(), hasRoom);
@@ -192,7 +192,7 @@ final class EnginePartition {
     long to = Math.max(least, before - by);
     script.add("truncate to %s of %s", to, before);
     newestLost = leaderEpoch - 1;
-    long end = Math.min(before, model.endIfCut(to));
+    long end = Math.min(before, model.endIfTruncated(to));
     bounds.cut(log(), end, () -> log().truncateTo(to, leaderEpoch));
     assertThat(log().view().logEndOffset()).as("cut").isEqualTo(end);
     if (to < before && config.flushMessages() == 1) {

@@ -253,7 +253,7 @@ final class EngineRun {
       return at.openOrCreate(partition.id(), partition.config());
     } catch (CorruptLogException e) {
       partition.checkLoss(e);
-      Opening asFollower = Opening.ALONE.with(Opening.Tail.REFETCH);
+      Opening asFollower = Opening.STANDALONE.with(Opening.Tail.REFETCH);
       return at.openOrCreate(partition.id(), partition.config(), asFollower);
     }
   }
@@ -336,7 +336,7 @@ final class EngineRun {
       // Retention has removed something, or the disk is to blame.
       script.add("given up: %s", e);
     } catch (UncleanableException e) {
-      // The keys of one batch have no room, or the batch cannot be read.
+      // The keys of one batch have no space, or the batch cannot be read.
       assertThat(failing || cleaner.dedupeBufferBytes() < 500).as(e.toString()).isTrue();
     }
   }

@@ -91,7 +91,7 @@ class EpochFileTest {
     hasAll(2);
   }
 
-  /** The records at the start are forced only after the log is open; a batch may reach over it. */
+  /** The records at the start are fsynced only after the log is open; a batch may reach over it. */
   @Test
   void whereALogStartsIsNoRecoveryPoint() {
     untilThePowerIsLost(

@@ -23,8 +23,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /**
- * After a failed force the bytes are still in the system's memory, where the next start finds them.
- * They must not count as forced.
+ * After a failed fsync the bytes are still in the system's memory, where the next start finds them.
+ * They must not count as fsynced.
  */
 class FailedFsyncTest {
   private static final int RECORDS = 12;

@@ -113,7 +113,7 @@ class FailedOpeningTest {
   }
 
   @Test
-  void aLogForWhichThereIsNoRoomFailsNothing() {
+  void aLogForWhichThereIsNoSpaceFailsNothing() {
     run(
         logs -> {
           logs.delete(ID);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * One bit of a data directory flips while no node runs. After that the node serves no wrong record,
- * gives no wrong answer and loses nothing silently. It repairs what the other files tell, and names
+ * gives no wrong result and loses nothing silently. It repairs what the other files tell, and names
  * the file that it cannot repair.
  */
 @Tag("seeded")
@@ -45,15 +45,15 @@ class FlippedBitsTest {
     assertThat(world.run(() -> step.run(world))).isEqualTo(RunEnd.FINISHED);
   }
 
-  /** The answers from a sound directory. */
+  /** The results from a sound directory. */
   private record Expected(
       FlippedBits.Partition partition, Served.Responses responses, List<String> records) {}
 
   private final List<Expected> expected = new ArrayList<>();
 
-  private static Served.Responses answers(World world, PartitionLog log) throws IOException {
+  private static Served.Responses results(World world, PartitionLog log) throws IOException {
     long nowMs = world.clock().wallTimeMillis();
-    return Served.answers(log, nowMs / 3_600_000 * 3_600_000 - 150 * 3_600_000L, 3_600_000, 160);
+    return Served.results(log, nowMs / 3_600_000 * 3_600_000 - 150 * 3_600_000L, 3_600_000, 160);
   }
 
   private void expect(SimulatedDisk disk) {
@@ -65,7 +65,7 @@ class FlippedBitsTest {
               PartitionLog log = partition.open(logs);
               List<String> records = new ArrayList<>();
               Served.read(log, log.view().logStartOffset(), 1 << 20, false, records);
-              expected.add(new Expected(partition, answers(world, log), records));
+              expected.add(new Expected(partition, results(world, log), records));
             }
           }
         });
@@ -138,7 +138,7 @@ class FlippedBitsTest {
       }
       Served.read(log, log.view().logStartOffset(), 700, false, records);
       assertThat(records).isEqualTo(right.records);
-      check(answers(world, log), right, flipped);
+      check(results(world, log), right, flipped);
     } catch (CorruptLogException e) {
       assertThat(mayBeDamaged).as("is damaged: " + e).isTrue();
       assertThat(e.file()).isEqualTo(flipped);

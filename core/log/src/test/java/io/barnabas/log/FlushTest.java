@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 
 /** When flush.messages and flush.ms allow an acknowledgement, and when there must be none. */
 class FlushTest {
-  /** Forces take seconds, so that the test can tell which calls wait for one. */
+  /** Fsyncs take seconds, so that the test can tell which calls wait for one. */
   private final SimulatedWorld world =
       new SimulatedWorld(
           1,
@@ -58,7 +58,7 @@ class FlushTest {
   }
 
   @Test
-  void eachAppendWaitsForTheDiskAndOneForceServesAll() {
+  void eachAppendWaitsForTheDiskAndOneFsyncServesAll() {
     run(
         () -> {
           try (LogDirectory logs = open(world)) {
@@ -123,7 +123,7 @@ class FlushTest {
   }
 
   @Test
-  void failedForceFailsTheDirectoryAndTellsWhoWaits() {
+  void failedFsyncFailsTheDirectoryAndTellsWhoWaits() {
     run(
         () -> {
           LogDirectory logs = openWithoutJournal(world);
@@ -150,7 +150,7 @@ class FlushTest {
   }
 
   @Test
-  void appendsThatTheFullDiskDoesNotTakeAreRefusedUntilThereIsRoom() {
+  void appendsThatTheFullDiskDoesNotTakeAreRefusedUntilThereIsSpace() {
     run(
         () -> {
           try (LogDirectory logs = open(world)) {
@@ -163,7 +163,7 @@ class FlushTest {
                   .hasMessageContaining("the disk is full");
               assertThat(log.view()).isEqualTo(new LogView(0, 2, 2));
             }
-            // The housekeeper finds no room either, and tries again later.
+            // The housekeeper finds no space either, and tries again later.
             sleepSeconds(200);
             assertThat(logs.failure()).isEmpty();
             world.disk().resize(1 << 30);
@@ -179,7 +179,7 @@ class FlushTest {
 
   /** A follower truncates records that its leader does not have, also while the disk is full. */
   @Test
-  void cutsThatTheFullDiskHasNoRoomToNoteAreRefusedUntilThereIsRoom() {
+  void truncationsThatTheFullDiskHasNoSpaceToNoteAreRefusedUntilThereIsSpace() {
     run(
         () -> {
           try (LogDirectory logs = open(world)) {
@@ -204,7 +204,7 @@ class FlushTest {
   }
 
   @Test
-  void failedAppendThatCannotBeCutOffFailsTheDirectory() {
+  void failedAppendThatCannotBeTruncatedFailsTheDirectory() {
     run(
         () -> {
           LogDirectory logs = open(world);
@@ -283,7 +283,7 @@ class FlushTest {
 
   /** Else it would wait until as many records are written again, perhaps for ever. */
   @Test
-  void whoComesToWaitForWhatWasJustCutAwayIsTold() {
+  void whoComesToWaitForWhatWasJustTruncatedIsTold() {
     run(
         () -> {
           try (LogDirectory logs = open(world)) {

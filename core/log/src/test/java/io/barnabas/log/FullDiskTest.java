@@ -74,7 +74,7 @@ class FullDiskTest {
   @ParameterizedTest
   @ValueSource(longs = {17, 9, 8, 0})
   @Tag("slow")
-  void aLogIsCutWithWhatWasKeptForThat(long offset) {
+  void aLogIsTruncatedWithWhatWasKeptForThat(long offset) {
     run(
         world -> {
           LogDirectory logs = open(world);
@@ -98,7 +98,7 @@ class FullDiskTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   @Tag("slow")
-  void withoutThatNothingIsCutUntilThereIsRoom(boolean fully) {
+  void withoutThatNothingIsTruncatedUntilThereIsSpace(boolean fully) {
     run(
         world -> {
           try (LogDirectory logs = open(world)) {
@@ -136,7 +136,7 @@ class FullDiskTest {
   }
 
   @Test
-  void itCountsAsFullUntilThereHasBeenRoomForAWhile() {
+  void itCountsAsFullUntilThereHasBeenSpaceForAWhile() {
     run(
         world -> {
           try (LogDirectory logs = open(world)) {
@@ -178,7 +178,7 @@ class FullDiskTest {
   }
 
   @Test
-  void recordsAreRefusedALittleBeforeTheEndAndTakenWhenThereIsRoom() {
+  void recordsAreRefusedALittleBeforeTheEndAndTakenWhenThereIsSpace() {
     run(
         world -> {
           try (LogDirectory logs = openWithoutJournal(world)) {
@@ -196,7 +196,7 @@ class FullDiskTest {
             assertThat(disk.usableBytes(DIRECTORY)).isBetween(500L, 2_000L);
             assertThat(logs.openOrCreate(new TopicIdPartition(new Uuid(5, 5), 0, "new"), CONFIG))
                 .isNotNull();
-            // The records from before are forced, and the checkpoints have them.
+            // The records from before are fsynced, and the checkpoints have them.
             sleepSeconds(world, 200);
             assertThat(logs.failure()).isEmpty();
             disk.resize(DISK_BYTES);
@@ -221,7 +221,7 @@ class FullDiskTest {
   }
 
   /**
-   * Compaction removes its copy again if the copy has no room. New records do not wait for that.
+   * Compaction removes its copy again if the copy has no space. New records do not wait for that.
    */
   @Test
   void whatIsCompactedLeavesTheRestToNewRecords() {

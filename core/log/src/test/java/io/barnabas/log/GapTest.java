@@ -81,7 +81,7 @@ class GapTest {
             () -> {
               try (LogDirectory logs = openWithoutJournal(world)) {
                 assertThat(
-                        valuesOf(logs.openOrCreate(ID, config, isCopied ? COPIED : Opening.ALONE)))
+                        valuesOf(logs.openOrCreate(ID, config, isCopied ? COPIED : Opening.STANDALONE)))
                     .isEqualTo(expected(0, batches));
               }
             });
@@ -186,11 +186,11 @@ class GapTest {
   }
 
   @Test
-  void endsTheLogWhereTheTopicIsNotForced() throws IOException {
+  void endsTheLogWhereTheTopicIsNotFsynced() throws IOException {
     LogConfig unflushed = config("flush.messages", "1000");
     written(unflushed, log -> fill(log, 10));
     disk.corrupt(log(0), 6 * BATCH_BYTES + 72, 1);
-    // Nor if the topic was not forced when the crash came.
+    // Nor if the topic was not fsynced when the crash came.
     opens(config(), true, 6);
   }
 

@@ -184,7 +184,7 @@ class HeapLimitsTest {
   }
 
   @Test
-  void transactionsThatAreNeverConfirmedLeaveRoomForOthers() {
+  void transactionsThatAreNeverConfirmedLeaveSpaceForOthers() {
     run(
         (world, logs) -> {
           PartitionLog log = log(logs, 0);

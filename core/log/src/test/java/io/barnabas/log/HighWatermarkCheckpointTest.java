@@ -80,7 +80,7 @@ class HighWatermarkCheckpointTest {
   }
 
   @Test
-  void followsWhatIsCutAway() {
+  void followsWhatIsTruncated() {
     run(
         (world, logs) -> {
           PartitionLog log = filled(logs, 10);
@@ -100,7 +100,7 @@ class HighWatermarkCheckpointTest {
         (world, logs) -> {
           PartitionLog log = logs.openOrCreate(ID, unflushed);
           log.watchHighWatermark(watermark::get);
-          // Until the new file is forced. The records are not forced.
+          // Until the new file is fsynced. The records are not fsynced.
           world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
           fill(log, 10);
           watermark.set(8);

@@ -66,12 +66,12 @@ class IdleFilesTest {
   }
 
   @Test
-  void whatIsNotForcedKeepsItsFileOpen() {
+  void whatIsNotFsyncedKeepsItsFileOpen() {
     run(
         logs -> {
           PartitionLog log =
               logs.openOrCreate(ID, config("flush.messages", Long.toString(Long.MAX_VALUE)));
-          // Waits for the flush of the opening, which must not force the next records.
+          // Waits for the flush of the opening, which must not fsync the next records.
           world.threads().sleep(MINUTE);
           log.append(batch("value-0"), CLIENT);
           world.threads().sleep(MINUTE);
@@ -83,19 +83,19 @@ class IdleFilesTest {
   }
 
   @Test
-  void fullSegmentsAreClosedEvenIfNothingHasToBeForced() {
+  void fullSegmentsAreClosedEvenIfNothingHasToBeFsynced() {
     run(
         logs -> {
           PartitionLog log =
               logs.openOrCreate(
                   ID,
                   config("flush.messages", Long.toString(Long.MAX_VALUE), "segment.bytes", "1000"));
-          // Waits for the flush of the opening, which must not force the next records.
+          // Waits for the flush of the opening, which must not fsync the next records.
           world.threads().sleep(MINUTE);
           fill(log, 50);
           assertThat(log.segmentCount()).isGreaterThan(3);
           world.threads().sleep(2 * MINUTE);
-          // The newest file may stay open, if it got records after its last force.
+          // The newest file may stay open, if it got records after its last fsync.
           assertThat(logs.services().openFiles().count()).isLessThan(2);
         });
   }

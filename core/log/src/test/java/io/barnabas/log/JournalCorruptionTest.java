@@ -27,13 +27,13 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
-/** Damage may cost a journal's records. It must not bring back records that were cut away. */
+/** Damage may cost a journal's records. It must not bring back truncated records. */
 class JournalCorruptionTest {
   private static final TopicIdPartition OTHER = new TopicIdPartition(new Uuid(1, 2), 1, "topic");
   private static final int ROUND_BYTES = 4096;
   private static final int BIT_OF_AN_ENTRY = 70 * Byte.SIZE;
 
-  /** Too long for a round, so it is forced in its own file. */
+  /** Too long for a round, so it is fsynced in its own file. */
   private static final String REPLACEMENT = "r".repeat(ROUND_BYTES);
 
   private SimulatedDisk disk = new SimulatedDisk(1L << 30);
@@ -56,7 +56,7 @@ class JournalCorruptionTest {
   }
 
   /**
-   * Three journalled records are cut away and replaced. Then the power fails.
+   * Three journalled records are truncated and replaced. Then the power fails.
    *
    * @param laterRounds how many records another log gets before that
    */
@@ -121,12 +121,12 @@ class JournalCorruptionTest {
   }
 
   /**
-   * A log has two records in each segment, and is cut within its second one. Both rounds that tell
-   * of the cut are damaged.
+   * A log has two records in each segment, and is truncated within its second one. Both rounds that tell
+   * of the truncation are damaged.
    *
-   * @param replacements are forced in their files
+   * @param replacements are fsynced in their files
    */
-  private List<String> valuesAfterUnnoticedCut(LogConfig afterCut, List<String> replacements)
+  private List<String> valuesAfterUnnoticedTruncation(LogConfig afterTruncation, List<String> replacements)
       throws IOException {
     int[] before = {0};
     live(
@@ -142,7 +142,7 @@ class JournalCorruptionTest {
           assertThat(disk.exists(Samples.log(4))).isTrue();
           before[0] = JournalRounds.in(disk, DIRECTORY).size();
           log.truncateTo(3, 0);
-          log.updateConfig(afterCut);
+          log.updateConfig(afterTruncation);
           for (String value : replacements) {
             append(log, value);
           }
@@ -156,15 +156,15 @@ class JournalCorruptionTest {
   }
 
   @Test
-  void aSegmentThatWasCutAwayIsNotMadeAgain() throws IOException {
-    assertThat(valuesAfterUnnoticedCut(config(), List.of(REPLACEMENT, REPLACEMENT)))
+  void aSegmentThatWasTruncatedIsNotMadeAgain() throws IOException {
+    assertThat(valuesAfterUnnoticedTruncation(config(), List.of(REPLACEMENT, REPLACEMENT)))
         .containsExactly("value-0", "value-1", "value-2", REPLACEMENT, REPLACEMENT);
   }
 
   @Test
-  void aSegmentThatWasCutDoesNotGrowIntoTheNextOne() throws IOException {
-    LogConfig roomForOne = config("segment.bytes", Integer.toString(ROUND_BYTES + 100));
-    assertThat(valuesAfterUnnoticedCut(roomForOne, List.of(REPLACEMENT)))
+  void aSegmentThatWasTruncatedDoesNotGrowIntoTheNextOne() throws IOException {
+    LogConfig spaceForOne = config("segment.bytes", Integer.toString(ROUND_BYTES + 100));
+    assertThat(valuesAfterUnnoticedTruncation(spaceForOne, List.of(REPLACEMENT)))
         .containsExactly("value-0", "value-1", "value-2", REPLACEMENT);
   }
 
@@ -177,7 +177,7 @@ class JournalCorruptionTest {
   }
 
   @Test
-  void aStartForcesAReplayedLogOnlyOnce() throws IOException {
+  void aStartFsyncsAReplayedLogOnlyOnce() throws IOException {
     var _ = replaceTheEnd(5);
     live(
         RunEnd.FINISHED,

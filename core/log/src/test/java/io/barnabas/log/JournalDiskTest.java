@@ -84,7 +84,7 @@ class JournalDiskTest {
           PartitionLog log = journalled(world, open(world));
           for (int count = 2; count <= records; count++) {
             if (count == 17) {
-              // The second file is begun, which has the log forced.
+              // The second file is begun, which has the log fsynced.
               disk.hang(MINUTE, path -> isSegment(path) && isBackground());
             }
             fill(log, count);

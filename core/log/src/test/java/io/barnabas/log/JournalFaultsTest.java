@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 /** The journal when it is full, small, damaged or cut off, and when the disk hangs or fails. */
 class JournalFaultsTest {
   private static final TopicIdPartition OTHER = new TopicIdPartition(new Uuid(1, 2), 1, "topic");
-  private static final AppendContext UNFORCED = AppendContext.unflushed(0, Origin.CLIENT);
+  private static final AppendContext UNFLUSHED = AppendContext.unflushed(0, Origin.CLIENT);
 
   private SimulatedDisk disk = new SimulatedDisk(1L << 30);
   private long seed = 1;
@@ -71,7 +71,7 @@ class JournalFaultsTest {
     return log;
   }
 
-  /** Ten records, of which the last five are cut away and replaced by others as long. */
+  /** Ten records, of which the last five are truncated and replaced by others as long. */
   private static void replaceTheEnd(SimulatedWorld world, LogDirectory logs, int before)
       throws IOException {
     PartitionLog other = journalled(world, logs, OTHER, config());
@@ -252,7 +252,7 @@ class JournalFaultsTest {
     return small;
   }
 
-  /** A kill can make a node forget that it has cut a file without a force. */
+  /** A kill can make a node forget that it has truncated a file without an fsync. */
   @Test
   void remainsBehindAWholeSegmentDoNotCostTheNextOne() throws IOException {
     LogConfig small = loseTheSecondSegment();
@@ -295,7 +295,7 @@ class JournalFaultsTest {
   }
 
   @Test
-  void aJournalThatCannotGrowHasItsLogsForced() {
+  void aJournalThatCannotGrowHasItsLogsFsynced() {
     live(
         world -> {
           PartitionLog log = journalled(world, open(world, 8), ID, config());
@@ -343,14 +343,14 @@ class JournalFaultsTest {
 
   private static void append(PartitionLog log) {
     try {
-      log.append(batch("value"), UNFORCED);
+      log.append(batch("value"), UNFLUSHED);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   @Test
-  void aForceThatHangsInTheBackgroundIsSeenOnceRecordsWaitForIt() {
+  void anFsyncThatHangsInTheBackgroundIsSeenOnceRecordsWaitForIt() {
     live(
         world -> {
           LogDirectory logs = Samples.open(world);
@@ -370,7 +370,7 @@ class JournalFaultsTest {
   }
 
   @Test
-  void aFullJournalBehindAForceThatHangsIsAHungDisk() {
+  void aFullJournalBehindAnFsyncThatHangsIsAHungDisk() {
     live(
         world -> {
           LogDirectory logs = open(world, 2);
@@ -395,7 +395,7 @@ class JournalFaultsTest {
   }
 
   @Test
-  void aFullJournalWaitsForASlowForceWithoutDoingAnything() {
+  void aFullJournalWaitsForASlowFsyncWithoutDoingAnything() {
     SimulatedWorld world =
         new SimulatedWorld(seed, SimulationOptions.defaults().withMaxSteps(300_000), disk);
     world.run(
@@ -411,7 +411,7 @@ class JournalFaultsTest {
             append(log);
           }
           PartitionLog.makeSafe(all);
-          // One force takes 20 seconds.
+          // One fsync takes 20 seconds.
           disk.hang(
               DelayRange.ofMicros(20_000_000, 20_000_000),
               path -> path.toString().contains("/topic-1/0"));
@@ -426,7 +426,7 @@ class JournalFaultsTest {
 
   /** As where a node follows eight leaders. */
   @Test
-  void eightCutsAtOnceDoNotStopAFullJournal() {
+  void eightTruncationsAtOnceDoNotStopAFullJournal() {
     live(
         world -> {
           LogDirectory logs = open(world, 2);
@@ -477,7 +477,7 @@ class JournalFaultsTest {
   }
 
   @Test
-  void aCutForWhichTheDiskIsTooFullLeavesAllRecordsSafe() {
+  void aTruncationForWhichTheDiskIsTooFullLeavesAllRecordsSafe() {
     LogConfig small = config("segment.bytes", "200");
     live(
         world -> {

@@ -61,7 +61,7 @@ class JournalReplayTest {
     assertThat(end).isEqualTo(RunEnd.CRASHED);
   }
 
-  /** A log with one forced record. The next ones go to the journal. */
+  /** A log with one fsynced record. The next ones go to the journal. */
   private static PartitionLog journalled(SimulatedWorld world, LogDirectory logs, LogConfig config)
       throws IOException {
     PartitionLog log = logs.openOrCreate(ID, config);
@@ -71,7 +71,7 @@ class JournalReplayTest {
   }
 
   @Test
-  void recordsThatWereCutOffAfterDamageDoNotReplaceNewerOnes() {
+  void recordsThatWereTruncatedAfterDamageDoNotReplaceNewerOnes() {
     live(
         (world, logs) -> {
           PartitionLog log = journalled(world, logs, config());
@@ -82,7 +82,7 @@ class JournalReplayTest {
           assertThatThrownBy(() -> logs.reopenIfIntact(ID, config(), 0))
               .isInstanceOf(CorruptLogException.class);
           PartitionLog reopened =
-              logs.openOrCreate(ID, config(), Opening.ALONE.with(Opening.Tail.REFETCH));
+              logs.openOrCreate(ID, config(), Opening.STANDALONE.with(Opening.Tail.REFETCH));
 
           assertThat(reopened.view().logEndOffset()).isEqualTo(1);
           fill(reopened, 2);
@@ -173,7 +173,7 @@ class JournalReplayTest {
           fill(log, 2);
           log.raiseStart(2);
           logs.services().checkpoint();
-          // The third segment begins while the removal forces the second.
+          // The third segment begins while the removal fsyncs the second.
           disk.hang(DelayRange.ofMicros(1_000_000, 1_000_000), Samples.log(1)::equals);
           WorldThread removal =
               world.threads().startPlatform("retention", () -> removeBelowStart(log));
@@ -199,7 +199,7 @@ class JournalReplayTest {
 
   /** A power loss may bring the refused bytes back, and a replay would write behind them. */
   @Test
-  void nothingIsJournalledUntilTheCutOfARefusedBatchIsForced() {
+  void nothingIsJournalledUntilTheTruncationOfARefusedBatchIsFsynced() {
     live(
         (world, logs) -> {
           PartitionLog log = journalled(world, logs, config());
@@ -221,9 +221,9 @@ class JournalReplayTest {
         });
   }
 
-  /** A file stays open until it is forced. */
+  /** A file stays open until it is fsynced. */
   @Test
-  void manySmallSegmentsAreForcedWithoutWaitingForTheJournalToFill() {
+  void manySmallSegmentsAreFsyncedWithoutWaitingForTheJournalToFill() {
     live(
         (world, logs) -> {
           PartitionLog log = journalled(world, logs, ONE_BATCH_EACH);

@@ -80,7 +80,7 @@ class JournalTest {
         .toList();
   }
 
-  private void writeWithoutForcing() {
+  private void writeWithoutFsync() {
     crashAfter(
         CrashMode.LOSE_UNFLUSHED,
         world -> {
@@ -97,8 +97,8 @@ class JournalTest {
   }
 
   @Test
-  void recordsCountBeforeTheirOwnFileIsForcedAndAreThereAfterAPowerLoss() throws IOException {
-    writeWithoutForcing();
+  void recordsCountBeforeTheirOwnFileIsFsyncedAndAreThereAfterAPowerLoss() throws IOException {
+    writeWithoutFsync();
     assertThat(disk.size(FOLDER.resolve("00000000000000000000.log"))).isLessThan(200);
     live(
         RunEnd.FINISHED,
@@ -113,7 +113,7 @@ class JournalTest {
 
   @Test
   void itsEntriesCanBeShown() throws IOException {
-    writeWithoutForcing();
+    writeWithoutFsync();
     List<JournalContent.Entry> entries = new ArrayList<>();
     for (Path name : disk.list(DIRECTORY)) {
       if (name.toString().startsWith("journal.")) {
@@ -131,7 +131,7 @@ class JournalTest {
   /** Others have to be asked then, as nothing tells which logs had records there. */
   @Test
   void afterDamageInTheMiddleAnyTopicMayLackRecords() throws IOException {
-    writeWithoutForcing();
+    writeWithoutFsync();
     Path file =
         disk.list(DIRECTORY).stream()
             .filter(name -> name.toString().startsWith("journal."))
@@ -154,7 +154,7 @@ class JournalTest {
   /** It was never acknowledged. */
   @Test
   void aLastRoundThatIsTornIsNone() throws IOException {
-    writeWithoutForcing();
+    writeWithoutFsync();
     Path file =
         disk.list(DIRECTORY).stream()
             .filter(name -> name.toString().startsWith("journal."))
@@ -203,7 +203,7 @@ class JournalTest {
     assertThat(marks.getLast()).isEqualTo("clear");
   }
 
-  /** Its files are used again and again, while the logs' own files are forced. */
+  /** Its files are used again and again, while the logs' own files are fsynced. */
   @Test
   void aSmallJournalServesManyLogs() {
     LogDirectoryOptions small =
@@ -268,13 +268,13 @@ class JournalTest {
     return new TopicIdPartition(new Uuid(1, 2), partition, "topic");
   }
 
-  /** Appends records of 50,000 bytes to a log with one record; returns how many are forced. */
-  private long forcedOfBusyLog(int records, int pauseMs) {
+  /** Appends records of 50,000 bytes to a log with one record; returns how many are fsynced. */
+  private long fsyncedOfBusyLog(int records, int pauseMs) {
     AtomicLong fsynced = new AtomicLong();
     live(
         RunEnd.FINISHED,
         world -> {
-          // On a small disk the journal is so small that it asks for forces by itself.
+          // On a small disk the journal is so small that it asks for fsyncs by itself.
           disk.resize(1L << 40);
           try (LogDirectory logs = open(world)) {
             PartitionLog log = journalledLog(world, logs);
@@ -291,22 +291,22 @@ class JournalTest {
   }
 
   @Test
-  void aBusyLogIsForcedAfterEachMebibyte() {
-    assertThat(forcedOfBusyLog(30, 20)).isBetween(22L, 29L);
+  void aBusyLogIsFsyncedAfterEachMebibyte() {
+    assertThat(fsyncedOfBusyLog(30, 20)).isBetween(22L, 29L);
   }
 
   @Test
-  void aVeryBusyLogIsNotForcedAfterOneMebibyte() {
-    assertThat(forcedOfBusyLog(30, 0)).isEqualTo(1);
+  void aVeryBusyLogIsNotFsyncedAfterOneMebibyte() {
+    assertThat(fsyncedOfBusyLog(30, 0)).isEqualTo(1);
   }
 
   @Test
-  void aVeryBusyLogIsForcedAfterFourMebibytes() {
-    assertThat(forcedOfBusyLog(100, 0)).isBetween(85L, 99L);
+  void aVeryBusyLogIsFsyncedAfterFourMebibytes() {
+    assertThat(fsyncedOfBusyLog(100, 0)).isBetween(85L, 99L);
   }
 
   @Test
-  void aLogStaysOutOfTheJournalUntilOneOfItsForcesIsSmall() {
+  void aLogStaysOutOfTheJournalUntilOneOfItsFsyncsIsSmall() {
     live(
         RunEnd.FINISHED,
         world -> {
@@ -326,7 +326,7 @@ class JournalTest {
 
   /** It must not hand over its leaderships: nobody waits for that. */
   @Test
-  void aLongForceInTheBackgroundIsNoHungDisk() {
+  void aLongFsyncInTheBackgroundIsNoHungDisk() {
     live(
         RunEnd.FINISHED,
         world -> {
@@ -348,9 +348,9 @@ class JournalTest {
         });
   }
 
-  /** Before the cut, it may be only the journal that has the end of what stays. */
+  /** Before the truncation, it may be only the journal that has the end of what stays. */
   @Test
-  void aPowerLossAtAnyOperationOfACutTakesNothingThatStays() {
+  void aPowerLossAtAnyOperationOfATruncationTakesNothingThatStays() {
     LogConfig small = config("segment.bytes", "200");
     int operation = 0;
     while (isCutShort(small, operation)) {
@@ -359,7 +359,7 @@ class JournalTest {
     assertThat(operation).as("operations of a cut").isGreaterThan(5);
   }
 
-  /** Whether the power was lost before the cut was done; then what stays was found again. */
+  /** Whether the power was lost before the truncation was done; then what stays was found again. */
   private static boolean isCutShort(LogConfig config, int operation) {
     SimulatedDisk disk = new SimulatedDisk(1L << 30);
     SimulatedWorld first = new SimulatedWorld(1, SimulationOptions.defaults(), disk);

@@ -341,7 +341,7 @@ class KafkaFoldersTest {
       recoveryPoint(offset + 4);
     }
     Map<Path, String> before = files();
-    for (Opening opening : List.of(Opening.ALONE, RELIED_ON)) {
+    for (Opening opening : List.of(Opening.STANDALONE, RELIED_ON)) {
       finishes(
           (_, logs) ->
               assertThatThrownBy(() -> logs.openOrCreate(ID, KEEPS_ALL, opening))

@@ -94,7 +94,7 @@ final class LogCheck {
     while (!isSettled) {
       try {
         read();
-        isSettled = answersAsRead();
+        isSettled = resultsAsRead();
       } catch (OffsetOutOfRangeException e) {
         assertThat(log.view().logStartOffset()).as("%s: %s", where, e).isGreaterThan(start);
       }
@@ -102,7 +102,7 @@ final class LogCheck {
   }
 
   /** Runs the checks; whether the log did not change meanwhile. */
-  private boolean answersAsRead() throws IOException {
+  private boolean resultsAsRead() throws IOException {
     long startBefore = start;
     List<Found> before = List.copyOf(found);
     AssertionError wrong = null;

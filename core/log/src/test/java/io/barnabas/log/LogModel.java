@@ -181,7 +181,7 @@ final class LogModel {
   }
 
   /** The end of the log after a truncation, which removes whole batches. */
-  long endIfCut(long offset) {
+  long endIfTruncated(long offset) {
     for (int i = batches.size() - 1; i >= 0; i--) {
       if (batches.get(i).lastOffset() < offset) {
         return Math.max(floor, batches.get(i).lastOffset() + 1);

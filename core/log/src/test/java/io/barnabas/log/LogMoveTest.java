@@ -167,7 +167,7 @@ class LogMoveTest {
 
   /** Records that only the copy has are gone after the move. */
   @Test
-  void aLogThatIsCutMeanwhileArrivesAsItIs() {
+  void aLogThatIsTruncatedMeanwhileArrivesAsItIs() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
         world.run(
@@ -323,7 +323,7 @@ class LogMoveTest {
 
   /** The log has truncated records whose successors the leader has compacted away. */
   @Test
-  void whatACompactedLogHasLostInACutTheCopyLosesToo() {
+  void whatACompactedLogHasLostInATruncationTheCopyLosesToo() {
     LogConfig compacted = LogConfig.of(Map.of("cleanup.policy", "compact"));
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =

@@ -147,7 +147,7 @@ class RecoveryTest {
   }
 
   @Test
-  void batchesThatTheNextSegmentHasTooAreCutOff() throws IOException {
+  void batchesThatTheNextSegmentHasTooAreTruncated() throws IOException {
     closedLog();
     byte[] next = disk.content(log(8));
     run(
@@ -210,7 +210,7 @@ class RecoveryTest {
   }
 
   @Test
-  void tailAboveTheRecoveryPointIsCutAndBelowItIsNot() throws IOException {
+  void tailAboveTheRecoveryPointIsTruncatedAndBelowItIsNot() throws IOException {
     killedLog();
     disk.corrupt(log(4), BATCH_BYTES + LENGTH_FIELD, 0x40);
     damaged(log(4), BATCH_BYTES, 5, 5);

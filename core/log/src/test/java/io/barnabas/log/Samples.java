@@ -43,7 +43,7 @@ final class Samples {
   }
 
   /**
-   * As where the disk has no room for a journal: what is acknowledged is forced in its own file.
+   * As where the disk has no space for a journal: what is acknowledged is fsynced in its own file.
    */
   static LogDirectory openWithoutJournal(World world) throws IOException {
     return LogDirectory.open(

@@ -67,7 +67,7 @@ class SecondCrashTest {
         });
   }
 
-  /** Before the second start nothing has forced the folder of the log's file. */
+  /** Before the second start nothing has fsynced the folder of the log's file. */
   @Test
   void whatIsFlushedAfterAKillSurvivesAPowerLoss() {
     for (long operation = 0; operation < 20; operation++) {

@@ -17,11 +17,11 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/** The answers of a log. Checksums are not verified, because clients need not do that. */
+/** The read results of a log. Checksums are not verified, because clients need not do that. */
 final class Served {
   private Served() {}
 
-  /** All answers except records. */
+  /** All results except records. */
   record Responses(
       long start,
       long end,
@@ -50,7 +50,7 @@ final class Served {
     }
   }
 
-  static Responses answers(PartitionLog log, long fromMs, long stepMs, int steps)
+  static Responses results(PartitionLog log, long fromMs, long stepMs, int steps)
       throws IOException {
     List<EpochEnd> epochs = new ArrayList<>();
     for (int epoch = 0; epoch < 6; epoch++) {

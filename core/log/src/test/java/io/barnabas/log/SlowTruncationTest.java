@@ -17,16 +17,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** A truncation makes many calls to the disk. A disk that answers each of them is not hung. */
+/** A truncation makes many calls to the disk. A disk that completes each of them is not hung. */
 class SlowTruncationTest {
   private static final long MILLISECOND = TimeUnit.MILLISECONDS.toNanos(1);
 
-  /** An answered call counts as running until its thread has its next turn. */
+  /** A completed call counts as running until its thread has its next turn. */
   private static final long TURNS = MILLISECOND;
 
   private final SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
 
-  /** The duration of the truncation, and the longest time that the disk seemed not to answer. */
+  /** The duration of the truncation, and the longest time that the disk seemed not to respond. */
   private record Cut(long nanos, long longestNanos) {}
 
   /** Truncates a log of many segments, each with a snapshot of its producers. */
@@ -62,7 +62,7 @@ class SlowTruncationTest {
   }
 
   @Test
-  void aLongCutIsNotAHungDisk() {
+  void aLongTruncationIsNotAHungDisk() {
     assertThat(
             world.run(
                 () -> {
@@ -75,7 +75,7 @@ class SlowTruncationTest {
   }
 
   @Test
-  void aCallThatIsNotAnsweredIs() {
+  void aCallThatDoesNotReturnIs() {
     assertThat(
             world.run(
                 () ->

@@ -85,7 +85,7 @@ class TooManyFilesTest {
   }
 
   @Test
-  void aFolderThatCannotBeOpenedToBeForcedIsForcedLater() {
+  void aFolderThatCannotBeOpenedToBeFsyncedIsFsyncedLater() {
     run(
         (logs, log) -> {
           fill(log, 4);
@@ -103,7 +103,7 @@ class TooManyFilesTest {
 
   /** Else the next start would take the directory for a cleanly closed one. */
   @Test
-  void aLogThatCannotBeForcedAtTheEndSaysSo() {
+  void aLogThatCannotBeFsyncedAtTheEndSaysSo() {
     run(
         (logs, log) -> {
           fill(log, 4);

@@ -131,7 +131,7 @@ class TransactionsTest {
   }
 
   @Test
-  void whatIsKnownOfTransactionsOutlivesStartsAndCuts() {
+  void whatIsKnownOfTransactionsOutlivesStartsAndTruncations() {
     withLog(
         log -> {
           for (int i = 0; i < 9; i++) {
@@ -207,7 +207,7 @@ class TransactionsTest {
         });
   }
 
-  /** The coordinator may have got no answer to the first marker. */
+  /** The coordinator may have got no response to the first marker. */
   @Test
   void aMarkerMayBeRepeatedUntilTheNextTransactionBegins() {
     withLog(

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * After a truncation all remaining records are on disk, also those in an earlier file that no flush
- * had forced.
+ * had fsynced.
  */
 class TruncationTest {
   /** Four records in each file; flushed only where the test says so. */
@@ -47,7 +47,7 @@ class TruncationTest {
     }
   }
 
-  /** Of six records two are forced. The sixth is in the second file and is truncated. */
+  /** Of six records two are fsynced. The sixth is in the second file and is truncated. */
   private void cut(Step next, int left) {
     SimulatedWorld first = new SimulatedWorld(seed++, SimulationOptions.defaults(), disk);
     RunEnd end =
@@ -117,9 +117,9 @@ class TruncationTest {
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
-  /** The flusher then finds a forced file, and must still look at the files before it. */
+  /** The flusher then finds a fsynced file, and must still look at the files before it. */
   @Test
-  void afterALaterFileWasForced() {
+  void afterALaterFileWasFsynced() {
     cut(
         (logs, log) -> {
           // More records than the truncated file takes, which stays as it is.

@@ -24,7 +24,7 @@ final class WrittenBatches {
   private static final int KEYS = 9;
   private static final int MOST_RECORDS = 3;
   private static final int SPREAD_MS = 3_000;
-  private static final int ROOM_BYTES = 512;
+  private static final int CAPACITY_BYTES = 512;
   private static final ByteBuffer[] KEY_BYTES = new ByteBuffer[KEYS];
 
   static {
@@ -137,7 +137,7 @@ final class WrittenBatches {
           .buffer();
     }
     boolean stamped = ofLeader && batch.stamped();
-    int room = ROOM_BYTES + batch.records().size() * (paddingBytes + ROOM_BYTES);
+    int room = CAPACITY_BYTES + batch.records().size() * (paddingBytes + CAPACITY_BYTES);
     MemoryRecordsBuilder builder =
         MemoryRecords.builder(
             ByteBuffer.allocate(room),

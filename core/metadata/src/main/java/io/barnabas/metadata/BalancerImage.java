@@ -61,7 +61,7 @@ public record BalancerImage(
    * @param node {@link Cause#NO_NODE} for the cluster
    */
   public record Mark(Kind kind, int node) implements Comparable<Mark> {
-    /** The cluster was founded without a balancer, so that only proposes by default. */
+    /** The cluster was bootstrapped without a balancer, so that only proposes by default. */
     public static final Mark UPGRADED = new Mark(Kind.UPGRADED, Cause.NO_NODE);
 
     public static final Mark PAUSED = new Mark(Kind.PAUSED, Cause.NO_NODE);

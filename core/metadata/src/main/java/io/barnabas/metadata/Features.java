@@ -121,7 +121,7 @@ public final class Features {
    * The newest level of each feature, for a cluster that has no levels yet. Its first controller
    * decides these metadata records before all others. Empty for any other cluster.
    */
-  public static List<MetadataRecord> founding(ClusterImage image) {
+  public static List<MetadataRecord> bootstrapping(ClusterImage image) {
     List<MetadataRecord> records = new ArrayList<>();
     if (image.features().isEmpty()) {
       SUPPORTED.forEach(

@@ -125,7 +125,7 @@ public sealed interface MetadataRecord {
    * @param features the levels of features that it supports
    * @param fenced whether clients are not told of it and it leads nothing
    * @param inControlledShutdown whether it is handing over its leaderships to stop, or has done so
-   * @param hangs whether its disk does not answer, so that it leads only partitions that no other
+   * @param hangs whether its disk does not respond, so that it leads only partitions that no other
    *     broker can lead; never while it is fenced
    * @param cordoned its log directories that take no new replicas
    * @param full its directories without free space for more records. A replica there leads only if
@@ -242,7 +242,7 @@ public sealed interface MetadataRecord {
     }
 
     /** The same, with these of its log directories having no free space for more records. */
-    public BrokerImage withoutRoomIn(List<Uuid> some) {
+    public BrokerImage withoutSpaceIn(List<Uuid> some) {
       return new BrokerImage(
           id,
           epoch,
@@ -260,7 +260,7 @@ public sealed interface MetadataRecord {
     }
 
     /** Whether a directory has free space for more records, as far as that is known. */
-    public boolean hasRoomIn(Uuid directory) {
+    public boolean hasSpaceIn(Uuid directory) {
       return directory.equals(PartitionImage.UNASSIGNED)
           ? directories.isEmpty() || !full.containsAll(directories)
           : !full.contains(directory);

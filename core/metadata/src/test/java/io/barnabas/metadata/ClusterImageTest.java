@@ -24,7 +24,7 @@ class ClusterImageTest {
                   new MetadataRecord.ConfigChanged(TOPIC, "retention.ms", Optional.of("5"))));
 
   @Test
-  void aBatchOfFactsIsOneVersion() {
+  void aBatchOfMetadataRecordsIsOneVersion() {
     assertThat(created.version()).isEqualTo(1);
     assertThat(created.topicByName("words").orElseThrow().partitions()).containsEntry(0, LED);
     assertThat(created.configsOf(TOPIC)).containsEntry("retention.ms", "5");
@@ -41,7 +41,7 @@ class ClusterImageTest {
   }
 
   @Test
-  void otherFactsKeepTheTopics() {
+  void otherMetadataRecordsKeepTheTopics() {
     ClusterImage later =
         created.apply(
             List.of(
@@ -53,7 +53,7 @@ class ClusterImageTest {
   }
 
   @Test
-  void aFactAboutNoTopicIsRefused() {
+  void aMetadataRecordAboutNoTopicIsRefused() {
     assertThatThrownBy(
             () -> created.apply(List.of(new MetadataRecord.TopicDeleted(new Uuid(3, 4)))))
         .isInstanceOf(IllegalStateException.class);

@@ -22,11 +22,11 @@ public final class Clusters {
 
   /** Brokers 1 to {@code count} without racks, and no topics. */
   public static ClusterImage ofBrokers(int count) {
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     IntStream.rangeClosed(1, count)
         .forEach(
-            id -> facts.add(new MetadataRecord.BrokerRegistered(broker(id, Optional.empty()))));
-    return ClusterImage.empty("cluster").apply(facts);
+            id -> records.add(new MetadataRecord.BrokerRegistered(broker(id, Optional.empty()))));
+    return ClusterImage.empty("cluster").apply(records);
   }
 
   public static MetadataRecord.BrokerImage broker(int id, Optional<String> rack) {

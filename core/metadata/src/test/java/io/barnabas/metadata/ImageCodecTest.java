@@ -80,7 +80,7 @@ class ImageCodecTest {
   }
 
   @Test
-  void factsThatContradictEachOtherAreRefused() {
+  void metadataRecordsThatContradictEachOtherAreRefused() {
     MetadataRecord orphan =
         new MetadataRecord.PartitionAdded(
             new Uuid(1, 1), 0, new PartitionImage(List.of(1), List.of(1), 1, 0, 0));
@@ -97,7 +97,7 @@ class ImageCodecTest {
   private static ClusterImage randomImage(Random random, int batches) {
     ClusterImage image = ClusterImage.empty("cluster-" + random.nextInt());
     for (int i = 0; i < batches; i++) {
-      image = image.apply(List.of(randomFact(random, image)));
+      image = image.apply(List.of(randomRecord(random, image)));
       image = image.apply(List.of(randomBalancerChange(random, image).record()));
     }
     for (TopicImage topic : image.topics().values()) {
@@ -150,7 +150,7 @@ class ImageCodecTest {
     assertThat(emptied.digest()).isEqualTo(ImageDigest.of(emptied));
   }
 
-  static MetadataRecord randomFact(Random random, ClusterImage image) {
+  static MetadataRecord randomRecord(Random random, ClusterImage image) {
     List<Uuid> topics = new ArrayList<>(image.topics().keySet());
     int kind = random.nextInt(11);
     if (topics.isEmpty() || kind == 0) {

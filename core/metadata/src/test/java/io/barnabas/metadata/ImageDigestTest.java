@@ -46,7 +46,7 @@ class ImageDigestTest {
     Random random = new Random(1);
     ClusterImage image = ClusterImage.empty("cluster");
     for (int i = 0; i < 300; i++) {
-      image = image.apply(List.of(ImageCodecTest.randomFact(random, image)));
+      image = image.apply(List.of(ImageCodecTest.randomRecord(random, image)));
     }
     assertThat(ImageDigest.FORMAT).isEqualTo((byte) 5);
     assertThat(image.digest()).isEqualTo(-7590101665019412959L);
@@ -59,7 +59,7 @@ class ImageDigestTest {
     ClusterImage image = ClusterImage.empty("cluster");
     Set<Long> digests = new HashSet<>();
     for (int i = 0; i < 400; i++) {
-      ClusterImage next = image.apply(List.of(ImageCodecTest.randomFact(random, image)));
+      ClusterImage next = image.apply(List.of(ImageCodecTest.randomRecord(random, image)));
       assertThat(next.digest()).isEqualTo(ImageDigest.of(next));
       assertThat(next.digest() == image.digest())
           .isEqualTo(next.atVersion(0).equals(image.atVersion(0)));
@@ -100,8 +100,8 @@ class ImageDigestTest {
     assertThat(digest(reversed)).isEqualTo(digest(ordered));
   }
 
-  private static long digest(List<MetadataRecord> facts) {
-    return ClusterImage.empty("cluster").apply(facts).digest();
+  private static long digest(List<MetadataRecord> records) {
+    return ClusterImage.empty("cluster").apply(records).digest();
   }
 
   private static List<MetadataRecord> base() {

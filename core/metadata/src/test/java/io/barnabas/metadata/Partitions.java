@@ -26,22 +26,22 @@ public final class Partitions {
    */
   public static ClusterImage cluster(
       String brokers, String partition, Map<String, String> configs) {
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     for (int id = 1; id <= BROKERS; id++) {
       char state = brokers.charAt(id - 1);
-      facts.add(new MetadataRecord.BrokerRegistered(Clusters.broker(id, Optional.empty())));
-      facts.add(
+      records.add(new MetadataRecord.BrokerRegistered(Clusters.broker(id, Optional.empty())));
+      records.add(
           new MetadataRecord.BrokerChanged(
               id, 1, state == 'f', state == 's', state == 'h', Cause.UNRECORDED));
     }
-    facts.add(new MetadataRecord.TopicCreated("words", TOPIC));
-    facts.add(new MetadataRecord.PartitionAdded(TOPIC, 0, read(partition)));
+    records.add(new MetadataRecord.TopicCreated("words", TOPIC));
+    records.add(new MetadataRecord.PartitionAdded(TOPIC, 0, read(partition)));
     configs.forEach(
         (name, value) ->
-            facts.add(
+            records.add(
                 new MetadataRecord.ConfigChanged(
                     Clusters.topicResource("words"), name, Optional.of(value))));
-    return ClusterImage.empty("cluster").apply(facts);
+    return ClusterImage.empty("cluster").apply(records);
   }
 
   public static PartitionImage of(ClusterImage image) {

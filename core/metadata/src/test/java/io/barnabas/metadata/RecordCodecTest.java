@@ -179,7 +179,7 @@ class RecordCodecTest {
   }
 
   @Test
-  void everyKindOfFactComesBackAsItWas() {
+  void everyKindOfMetadataRecordComesBackAsItWas() {
     assertThat(ONE_OF_EACH.stream().map(Object::getClass).distinct())
         .containsExactlyInAnyOrder(MetadataRecord.class.getPermittedSubclasses());
     assertThat(RecordCodec.decode(RecordCodec.encode(ONE_OF_EACH, Features.newestRelease())))
@@ -187,7 +187,7 @@ class RecordCodecTest {
   }
 
   @Test
-  void theBytesOfAFactNeverChange() {
+  void theBytesOfAMetadataRecordNeverChange() {
     assertThat(
             RecordCodec.encode(
                 List.of(new MetadataRecord.TopicCreated("a", new Uuid(1, 2))),
@@ -261,7 +261,7 @@ class RecordCodecTest {
   }
 
   @Test
-  void theFactsOfTokensHaveTheseBytesAndWaitForTheirLevel() {
+  void theRecordsOfTokensHaveTheseBytesAndWaitForTheirLevel() {
     assertThat(HexFormat.of().formatHex(RecordCodec.encode(OF_TOKENS, (short) 1)))
         .isEqualTo(
             "0203"
@@ -305,7 +305,7 @@ class RecordCodecTest {
   }
 
   @Test
-  void anUnknownFactIsRefusedByName() {
+  void anUnknownMetadataRecordIsRefusedByName() {
     assertThatThrownBy(() -> RecordCodec.decode(new byte[] {2, 1, 99, 0, 0}))
         .isInstanceOf(UnreadableMetadataException.class)
         .hasMessageContaining("kind 99, layout 0, is unknown to this release");
@@ -336,7 +336,7 @@ class RecordCodecTest {
         .isInstanceOf(UnreadableMetadataException.class);
   }
 
-  /** The sum is of what that release (commit 3c26858) makes of the same facts. */
+  /** The sum is of what that release (commit 3c26858) makes of the same records. */
   @Test
   void nodesOfTheFirstReleaseReadWhatIsWrittenAtTheirLevel() throws NoSuchAlgorithmException {
     byte[] bytes = RecordCodec.encode(OF_FIRST_RELEASE, (short) 0);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class RecordLayoutsTest {
   private static final int NEW_KIND = 90;
   private static final int TOPIC_CREATED = 1;
-  private static final List<MetadataRecord> FACTS =
+  private static final List<MetadataRecord> RECORDS =
       List.of(new MetadataRecord.TopicCreated("t", new Uuid(1, 2)));
 
   /** As a later release may have them. */
@@ -43,7 +43,7 @@ class RecordLayoutsTest {
   }
 
   @Test
-  void onlyTheFactsOfTokensLeaveTheWayBackOpen() {
+  void onlyTheRecordsOfTokensLeaveTheWayBackOpen() {
     assertThat(RecordLayouts.ALL.hasNewerThan((short) 0, (short) 1)).isFalse();
     assertThat(RecordLayouts.ALL.hasNewerThan((short) 1, (short) 2)).isTrue();
     assertThat(
@@ -62,11 +62,11 @@ class RecordLayoutsTest {
   }
 
   @Test
-  void factsAreEncodedForTheNodesOfALevel() {
+  void metadataRecordsAreEncodedForTheNodesOfALevel() {
     RecordLayouts later = new RecordLayouts(List.of(new Since(TOPIC_CREATED, 1, (short) 2)));
-    assertThat(RecordCodec.encode(FACTS, (short) 1, later))
-        .isEqualTo(RecordCodec.encode(FACTS, (short) 0));
-    assertThatThrownBy(() -> RecordCodec.decode(RecordCodec.encode(FACTS, (short) 2, later)))
+    assertThat(RecordCodec.encode(RECORDS, (short) 1, later))
+        .isEqualTo(RecordCodec.encode(RECORDS, (short) 0));
+    assertThatThrownBy(() -> RecordCodec.decode(RecordCodec.encode(RECORDS, (short) 2, later)))
         .isInstanceOf(UnreadableMetadataException.class)
         .hasMessageContaining("a newer release must have written it");
   }

@@ -6,12 +6,12 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * The rights of the client that sent a call. A handler checks each topic, group or other resource
+ * The permissions of the client that sent a call. A handler checks each topic, group or other resource
  * that the request names. Thread-safe; never waits.
  */
 @FunctionalInterface
 public interface Access {
-  /** Allows everything: for a node without access rules. */
+  /** Allows everything: for a node without ACLs. */
   Access UNLIMITED = (operation, type, name) -> true;
 
   /** Whether the client may do the operation on the resource that it has named. */

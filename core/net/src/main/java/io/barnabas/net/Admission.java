@@ -4,11 +4,11 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Decides for each request whether its handler may run, and which rights the client has. The
+ * Decides for each request whether its handler may run, and what the client may do. The
  * reading threads of connections call it for every request. Thread-safe; must not wait.
  */
 public interface Admission {
-  /** Admits every request: for a node without access rules and quotas. */
+  /** Admits every request: for a node without ACLs and quotas. */
   Admission UNLIMITED =
       new Admission() {
         @Override
@@ -31,7 +31,7 @@ public interface Admission {
   }
 
   /**
-   * The client's rights under the current access rules.
+   * The client's permissions under the current ACLs.
    *
    * @param api of the request that needs them
    */
@@ -42,6 +42,6 @@ public interface Admission {
     return access(client, api);
   }
 
-  /** Called after a client could not log in, or has sent another request before its login. */
+  /** Called after a client could not authenticate, or has sent another request before authentication. */
   default void loginFailed(Client client, String reason) {}
 }

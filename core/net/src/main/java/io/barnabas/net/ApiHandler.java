@@ -16,8 +16,8 @@ public interface ApiHandler<Q extends ApiMessage> {
   short newestVersion();
 
   /**
-   * Carries out a request on the connection's reading thread. Must answer the call once, now or
-   * later. Must not wait for other requests, other machines or a force: the connection's next
+   * Carries out a request on the connection's reading thread. Must respond to the call once, now or
+   * later. Must not wait for other requests, other machines or an fsync: the connection's next
    * request waits for the return. A handler that waits for a moment says why there. The handler
    * must not use the message or its record buffers after it returns, unless {@link Call#holdUntil}
    * keeps them; strings may be kept.

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * One request on its way to its answer. Its handler or any other thread calls exactly one of {@link
+ * One request on its way to its response. Its handler or any other thread calls exactly one of {@link
  * #respond}, {@link #respondNothing} and {@link #close}, once. None of them waits for the client.
  */
 public interface Call {
@@ -16,7 +16,7 @@ public interface Call {
 
   Client client();
 
-  /** The client's rights on the resources that the request names. */
+  /** The client's permissions on the resources that the request names. */
   Access access();
 
   /** Takes notes about the client, if it has a connection to this node. */
@@ -25,14 +25,14 @@ public interface Call {
   }
 
   /**
-   * Answers the call. The connection owns the message from now on: it closes the {@link
+   * Responds to the call. The connection owns the message from now on: it closes the {@link
    * StoredRecords} in it after sending or dropping them.
    */
   void respond(ApiMessage response);
 
   /**
-   * Answers on a thread that may wait for the client, such as one that serves only this call. It
-   * sends the answer itself if it can, which saves waking the writing thread.
+   * Responds on a thread that may wait for the client, such as one that serves only this call. It
+   * sends the response itself if it can, which saves waking the writing thread.
    */
   default void respondHere(ApiMessage response) {
     respond(response);
@@ -54,20 +54,20 @@ public interface Call {
    */
   default void awaitsFollowers() {}
 
-  /** Ends a call without an answer: a produce request with acks=0. */
+  /** Ends a call without a response: a produce request with acks=0. */
   void respondNothing();
 
   /**
    * Stops reading from the connection until a stage ends, and keeps the request's bytes until then.
    * So a handler can go on with the request on another thread, such as after another node has
-   * answered. Must be called before the handler returns. The stage must end in a bounded time, even
+   * responded. Must be called before the handler returns. The stage must end in a bounded time, even
    * if the client has gone.
    */
   void holdUntil(CompletionStage<?> done);
 
   /**
-   * Stops reading from the connection for this time, but still answers the requests that were read.
-   * Any thread may call this before it answers.
+   * Stops reading from the connection for this time, but still responds to the requests that were read.
+   * Any thread may call this before it responds.
    */
   void holdFor(long nanos);
 
@@ -78,22 +78,21 @@ public interface Call {
   default void waited(long nanos) {}
 
   /**
-   * Closes the connection instead of answering.
+   * Closes the connection instead of responding.
    *
    * @param reason one sentence for the log
    */
   void close(String reason);
 
   /**
-   * Sets the action that runs once if the connection ends before the answer, so that a waiting
+   * Sets the action that runs once if the connection ends before the response, so that a waiting
    * handler can forget the call. It runs at once if the connection has ended. It must not block. A
    * call takes one such action.
    */
   void onDisconnect(Runnable action);
 
   /**
-   * Sets the action that runs once if the node stops before the answer. The handler should then
-   * answer with the result so far. It runs at once if the node is stopping. It must not block. A
+   * Sets the action that runs once if the node stops before the response. The handler should then respond with the result so far. It runs at once if the node is stopping. It must not block. A
    * call takes one such action.
    */
   void onDrain(Runnable action);

@@ -8,7 +8,7 @@ package io.barnabas.net;
  * @param maxQueuedRequestBytes the most memory for all requests that are being received or carried
  *     out; at least {@code maxRequestBytes}
  * @param maxIdleMs a connection is closed after this time without a byte, unless this node owes it
- *     an answer
+ *     a response
  */
 public record ConnectionLimits(
     int maxConnections, int maxRequestBytes, long maxQueuedRequestBytes, long maxIdleMs) {

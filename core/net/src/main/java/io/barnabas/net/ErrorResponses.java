@@ -14,18 +14,18 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers with one error for everything that the request asks for, built by Kafka's library. */
+/** Responds with one error for everything that the request asks for, built by Kafka's library. */
 public final class ErrorResponses {
   private static final Logger LOG = LoggerFactory.getLogger(ErrorResponses.class);
 
   private ErrorResponses() {}
 
   /**
-   * The error answer to a request that was parsed before.
+   * The error response to a request that was parsed before.
    *
    * @param request with its header, from the buffer's position to its limit
-   * @return empty if the client expects no answer, or if the library takes the request's values for
-   *     invalid. Kafka has no answer then either.
+   * @return empty if the client expects no response, or if the library takes the request's values for
+   *     invalid. Kafka has no response then either.
    */
   public static Optional<ApiMessage> of(ByteBuffer request, Errors error) {
     ByteBuffer body = request.duplicate();

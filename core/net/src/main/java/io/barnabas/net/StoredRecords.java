@@ -6,7 +6,7 @@ import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.RecordsSend;
 
 /**
- * Records of an answer that the connection sends from their files. They keep the files open, so
+ * Records of a response that the connection sends from their files. They keep the files open, so
  * their creator passes them to {@link Call#respond} or closes them.
  */
 public final class StoredRecords implements BaseRecords, AutoCloseable {

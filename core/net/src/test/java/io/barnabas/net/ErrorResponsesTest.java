@@ -43,7 +43,7 @@ class ErrorResponsesTest {
   }
 
   @Test
-  void aRefusedRequestWithInvalidValuesHasNoAnswerAndIsNoDefect() {
+  void aRefusedRequestWithInvalidValuesHasNoResponseAndIsNoDefect() {
     assertThat((DescribeAclsResponseData) refuse(ANY).orElseThrow())
         .returns(ERROR.code(), DescribeAclsResponseData::errorCode);
     assertThat(refuse(UNKNOWN)).isEmpty();

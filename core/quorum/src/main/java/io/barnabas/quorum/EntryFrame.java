@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * Entries that are forced together: one frame in the log's file. Big-endian: magic, CRC-32C of all
+ * Entries that are fsynced together: one frame in the log's file. Big-endian: magic, CRC-32C of all
  * that follows it, length of the entries' part, index of the first entry, their number; then each
  * entry's length and bytes.
  */

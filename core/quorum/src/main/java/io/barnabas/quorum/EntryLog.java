@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file of the entries since a snapshot. Each frame is forced before the next is written, so
+ * The file of the entries since a snapshot. Each frame is fsynced before the next is written, so
  * only the last can be torn; a bad frame with a whole one behind it was damaged later. So that this
  * can be told of the last one, too, there is one without entries behind it while no node runs,
  * unless one died. For one thread.
@@ -69,9 +69,9 @@ final class EntryLog implements Closeable {
   }
 
   /**
-   * Checks all frames, cuts a torn one off the end, and forces the rest.
+   * Checks all frames, truncates a torn last one, and fsyncs the rest.
    *
-   * @throws IOException if a frame that had been forced is damaged
+   * @throws IOException if a frame that had been fsynced is damaged
    */
   void recover() throws IOException {
     long position = 0;
@@ -95,7 +95,7 @@ final class EntryLog implements Closeable {
           end);
     }
     file.truncate(end);
-    // Of a killed process the last frame may be there whole and yet not forced. If its fsync has
+    // Of a killed process the last frame may be there whole and yet not fsynced. If its fsync has
     // failed, a second one would succeed without writing it.
     if (lastFrame < end) {
       file.rewrite(lastFrame);
@@ -179,7 +179,7 @@ final class EntryLog implements Closeable {
     isUnflushed = false;
   }
 
-  /** Notes behind the last entry that it is on disk, if it is and there is room. */
+  /** Notes behind the last entry that it is on disk, if it is and there is space. */
   void end() {
     if (isUnflushed) {
       return;

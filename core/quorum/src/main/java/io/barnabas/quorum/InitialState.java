@@ -2,13 +2,13 @@ package io.barnabas.quorum;
 
 import java.io.IOException;
 
-/** The state that a quorum is founded with, in place of an empty one. */
+/** The state that a quorum is bootstrapped with, in place of an empty one. */
 public final class InitialState {
   /** Makes the state out of what a node has on disk. */
   @FunctionalInterface
   public interface Maker {
     /**
-     * Makes it. Called once, and only if a quorum is founded.
+     * Makes it. Called once, and only if a quorum is bootstrapped.
      *
      * @throws IOException if the entries cannot be read; the message is for the operator
      */

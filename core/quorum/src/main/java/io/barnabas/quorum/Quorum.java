@@ -33,7 +33,7 @@ public interface Quorum extends Closeable {
   /**
    * The index of the last entry that was committed before this call, by a majority's word (Raft's
    * ReadIndex): a node that has applied it knows all that any node had acknowledged before. Fails
-   * with an {@link IOException} if no leader answers.
+   * with an {@link IOException} if no leader responds.
    */
   CompletableFuture<Long> readIndex();
 

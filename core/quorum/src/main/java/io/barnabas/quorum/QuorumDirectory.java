@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A directory with the newest snapshot and the log of the entries since it. For one thread.
  *
- * <p>A snapshot is forced under its name before the log after it is made, and that log before the
+ * <p>A snapshot is fsynced under its name before the log after it is made, and that log before the
  * old files go; so at any moment there is a snapshot (or none, at first) and a log that goes on
  * from it or from before it.
  */
@@ -131,7 +131,7 @@ final class QuorumDirectory implements Closeable {
   /**
    * Keeps the state after the last entry, and begins the log anew.
    *
-   * @throws NotAppendedException if there was no room; all is as it was
+   * @throws NotAppendedException if there was no space; all is as it was
    * @throws IOException if it is not known what is on the disk
    */
   void snapshot(byte[] state) throws IOException {

@@ -26,7 +26,7 @@ public record QuorumStatus(
    * What is known of one member; only the leader knows it of others.
    *
    * @param lastIndex the last entry that it has, -1 if not known
-   * @param lastContactMs when it last answered, in milliseconds since 1970-01-01 UTC, -1 if not
+   * @param lastContactMs when it last responded, in milliseconds since 1970-01-01 UTC, -1 if not
    *     known
    * @param lastCaughtUpMs when it last had all that the leader had, likewise
    */

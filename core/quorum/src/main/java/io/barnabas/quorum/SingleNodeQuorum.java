@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A quorum of this node alone: a log of entries on its disk, forced before the listener or a
+ * A quorum of this node alone: a log of entries on its disk, fsynced before the listener or a
  * proposer hears of them, and snapshots. One thread of its own writes; all that was proposed
- * meanwhile is forced together. After a failed force nothing is known of the disk, so the quorum
+ * meanwhile is fsynced together. After a failed fsync nothing is known of the disk, so the quorum
  * has failed for good.
  */
 public final class SingleNodeQuorum implements Quorum {
@@ -28,7 +28,7 @@ public final class SingleNodeQuorum implements Quorum {
 
   private static final long SNAPSHOT_RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  private static final String ALONE =
+  private static final String STANDALONE =
       "This node keeps the cluster's metadata alone; set controller.quorum.voters for a quorum of"
           + " several";
 
@@ -76,7 +76,7 @@ public final class SingleNodeQuorum implements Quorum {
 
   /**
    * Takes a directory, making it if it is not there, and checks what is in it. For a platform
-   * thread, as it forces files.
+   * thread, as it fsyncs files.
    *
    * @throws IOException if another process holds it, if what was committed is damaged, or if the
    *     disk fails; the message is for the operator
@@ -88,7 +88,7 @@ public final class SingleNodeQuorum implements Quorum {
         world, self, options, QuorumDirectory.open(world.disk(), directory));
   }
 
-  /** What is in a directory that no quorum uses. For a platform thread, as it forces files. */
+  /** What is in a directory that no quorum uses. For a platform thread, as it fsyncs files. */
   public static StoredEntries stored(World world, Path directory) {
     return listener -> {
       try (QuorumDirectory opened = QuorumDirectory.open(world.disk(), directory)) {
@@ -172,13 +172,13 @@ public final class SingleNodeQuorum implements Quorum {
   @Override
   public CompletableFuture<Void> addVoter(QuorumMember member) {
     return CompletableFuture.failedFuture(
-        new MembershipException(MembershipException.Reason.BOUNDS, ALONE));
+        new MembershipException(MembershipException.Reason.BOUNDS, STANDALONE));
   }
 
   @Override
   public CompletableFuture<Void> removeVoter(int nodeId, UUID directoryId) {
     return CompletableFuture.failedFuture(
-        new MembershipException(MembershipException.Reason.BOUNDS, ALONE));
+        new MembershipException(MembershipException.Reason.BOUNDS, STANDALONE));
   }
 
   /** There is no other node. */

@@ -11,7 +11,7 @@ import java.util.zip.CRC32C;
 
 /**
  * A snapshot on disk: magic, CRC-32C of the state, index of the last entry in it, the state. It
- * gets its name only when it is whole and forced, so one that is damaged was damaged later.
+ * gets its name only when it is whole and fsynced, so one that is damaged was damaged later.
  */
 final class SnapshotFile {
   private static final int HEADER_BYTES = 16;
@@ -22,7 +22,7 @@ final class SnapshotFile {
   /**
    * Writes a snapshot; when this returns, it survives a power loss.
    *
-   * @throws NotAppendedException if there was no room, and nothing changed
+   * @throws NotAppendedException if there was no space, and nothing changed
    */
   static void write(Disk disk, Path directory, long index, byte[] state) throws IOException {
     Path target = directory.resolve(QuorumFileNames.snapshot(index));

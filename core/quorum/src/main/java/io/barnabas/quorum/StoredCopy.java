@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One of the copies of the metadata in the folder of a node alone that does not run. As a rule
+ * One of the copies of the metadata in the folder of a standalone node that does not run. As a rule
  * there is one. The first release did not find its files again in a language with digits of its
  * own, and began anew at each start: in another file, or behind the entries that were there.
  */

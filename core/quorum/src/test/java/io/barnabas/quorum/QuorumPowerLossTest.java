@@ -61,7 +61,7 @@ class QuorumPowerLossTest {
     if (live(seed, disk, promises, ROUNDS) == RunEnd.FINISHED) {
       return false;
     }
-    // A name or a byte that the first life left unforced may be lost only now.
+    // A name or a byte that the first life left unflushed may be lost only now.
     disk.crashAtOperation(disk.operations() + operation % 11, CrashMode.LOSE_UNFLUSHED);
     live(seed + 1, disk, promises, ROUNDS);
     disk.crashAtOperation(-1, mode);

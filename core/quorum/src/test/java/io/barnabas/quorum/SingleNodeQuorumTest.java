@@ -78,7 +78,7 @@ class SingleNodeQuorumTest {
   }
 
   @Test
-  void manyEntriesAreForcedTogetherAndTheQueueIsBounded() {
+  void manyEntriesAreFsyncedTogetherAndTheQueueIsBounded() {
     long[] operations = new long[1];
     live(
         NO_SNAPSHOTS,
@@ -231,7 +231,7 @@ class SingleNodeQuorumTest {
   }
 
   @Test
-  void aFullDiskRefusesEntriesAndSnapshotsUntilThereIsRoom() {
+  void aFullDiskRefusesEntriesAndSnapshotsUntilThereIsSpace() {
     SingleNodeOptions options = new SingleNodeOptions(300, 1_000, 16);
     live(
         options,
@@ -241,7 +241,7 @@ class SingleNodeQuorumTest {
           disk.resize(used + 10);
           assertThatThrownBy(quorum.propose(7, Recorder.bytes("e7"))::join)
               .hasCauseInstanceOf(NotAppendedException.class);
-          // Room for the entries, none for the snapshot that is due with them.
+          // Space for the entries, none for the snapshot that is due with them.
           disk.resize(used + 110);
           proposeAndWait(quorum, 7, 3);
         });
@@ -283,7 +283,7 @@ class SingleNodeQuorumTest {
   }
 
   @Test
-  void aTornLastFrameIsCutOff() throws IOException {
+  void aTornLastFrameIsTruncated() throws IOException {
     live(NO_SNAPSHOTS, (world, quorum) -> proposeAndWait(quorum, 0, 3));
     byte[] whole = disk.content(FIRST_LOG);
     int end = whole.length - EntryFrame.HEADER_BYTES;

@@ -10,7 +10,7 @@ import java.util.OptionalInt;
  * @param currentLeaderEpoch the leader epoch that the reader knows, if it states one
  * @param lastFetchedEpoch the epoch of the reader's last record, if it states one
  * @param upTo the end of the readable range
- * @param leaderOnly whether only the leader may answer, not an in-sync follower
+ * @param leaderOnly whether only the leader may respond, not an in-sync follower
  * @param readerStart the start offset of the reader's own log; -1 if it has none
  */
 public record FetchSpec(

@@ -5,7 +5,7 @@ import java.util.Collection;
 /**
  * Whether this node refuses clients of all partitions that other in-sync replicas can lead, because
  * its disk is hung. The cluster elects other leaders then. But if the cluster metadata is on the
- * hung disk, this node only learns that when the disk answers, and until then its clients would
+ * hung disk, this node only learns that when the disk responds, and until then its clients would
  * wait. Thread-safe.
  */
 public final class HungDiskGuard {

@@ -39,7 +39,7 @@ public final class MissedMarkerCheck {
   public boolean mustBeginAgain(PartitionLog log, ByteBuffer batches, long highWatermark) {
     long end = log.view().logEndOffset();
     if (end >= highWatermark) {
-      // Compaction stays below the high watermark. And a replica in sync must keep its records.
+      // Compaction stays below the high watermark. And an in-sync replica must keep its records.
       done();
       return false;
     }

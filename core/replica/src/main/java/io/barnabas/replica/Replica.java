@@ -293,7 +293,7 @@ public final class Replica {
   }
 
   /**
-   * Answers like {@link #read} but without records, at any offset, for a consumer that should read
+   * Responds like {@link #read} but without records, at any offset, for a consumer that should read
    * from another replica.
    *
    * @throws ApiException NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH or UNKNOWN_LEADER_EPOCH
@@ -350,7 +350,7 @@ public final class Replica {
   }
 
   /**
-   * Finds an offset by time, below a limit. Any replica answers for the log end, only the leader
+   * Finds an offset by time, below a limit. Any replica responds for the log end, only the leader
    * for the other limits. Searches only the local log.
    *
    * @param timestampMs milliseconds, or one of the special values of {@link ListOffsetsRequest}

@@ -34,7 +34,7 @@ public record ReplicaContext(
   }
 
   /**
-   * Whether a broker may be in sync: it is active, and the epoch is that of its present
+   * Whether a broker may be in the ISR: it is active, and the epoch is that of its present
    * registration.
    */
   boolean isEligible(int broker, long brokerEpoch) {

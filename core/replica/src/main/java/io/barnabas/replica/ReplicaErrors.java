@@ -7,7 +7,7 @@ import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.OffsetNotAvailableException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 
-/** The errors that a replica answers with, in Kafka's codes. */
+/** The errors that a replica responds with, in Kafka's codes. */
 final class ReplicaErrors {
   private ReplicaErrors() {}
 

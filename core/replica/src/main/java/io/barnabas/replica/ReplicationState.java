@@ -617,7 +617,7 @@ public final class ReplicationState {
         });
   }
 
-  /** After {@link #close}: the epoch in which more may be in sync than the image has, or -1. */
+  /** After {@link #close}: the epoch in which more may be in the ISR than the image has, or -1. */
   public int epochInDoubt() {
     return epochInDoubt;
   }

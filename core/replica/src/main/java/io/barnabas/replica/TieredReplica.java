@@ -275,7 +275,7 @@ public final class TieredReplica implements RemotePrefix {
             });
   }
 
-  /** Reads below the local start. A fetch without room begins no download. */
+  /** Reads below the local start. A fetch without space begins no download. */
   LogSlice read(long offset, int maxBytes, boolean atLeastOneBatch) {
     if (maxBytes <= 0 && !atLeastOneBatch) {
       return LogSlice.NO_ROOM;

@@ -18,7 +18,7 @@ public final class Worker {
   /** A queue that its users never fill: each submits again only when its last task has begun. */
   private static final int MAX_WAITING = 32;
 
-  /** The limit for clients' tasks, which leaves room for the others. */
+  /** The limit for clients' tasks, which leaves space for the others. */
   private static final int MAX_OFFERED = 16;
 
   private final World world;

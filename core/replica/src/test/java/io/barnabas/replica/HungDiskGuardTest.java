@@ -150,7 +150,7 @@ class HungDiskGuardTest {
   }
 
   /**
-   * Until its own disk answers, a leader may not learn that no other replica is in sync any more.
+   * Until its own disk responds, a leader may not learn that no other replica is in the ISR any more.
    */
   @Test
   void whatNobodyElseCanLeadAnyMoreIsServedAgain() {

@@ -94,14 +94,14 @@ class IsrDoubtTest {
   }
 
   private static ClusterImage image(List<Integer> isr, int partitionEpoch) {
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     for (int id = 1; id <= 3; id++) {
-      facts.add(
+      records.add(
           new MetadataRecord.BrokerRegistered(
               new MetadataRecord.BrokerImage(
                   id, id, new Uuid(9, id), Optional.empty(), List.of())));
     }
-    facts.add(new MetadataRecord.TopicCreated("t", TOPIC));
+    records.add(new MetadataRecord.TopicCreated("t", TOPIC));
     PartitionImage partition =
         new PartitionImage(
             List.of(1, 2, 3),
@@ -115,8 +115,8 @@ class IsrDoubtTest {
             0,
             partitionEpoch,
             false);
-    facts.add(new MetadataRecord.PartitionAdded(TOPIC, 0, partition));
-    return ClusterImage.empty("c").apply(facts);
+    records.add(new MetadataRecord.PartitionAdded(TOPIC, 0, partition));
+    return ClusterImage.empty("c").apply(records);
   }
 
   private static AppendTicket append(Replica replica) {
@@ -203,7 +203,7 @@ class IsrDoubtTest {
         });
   }
 
-  /** The replica is opened with the image's state, which may arrive later than the answer. */
+  /** The replica is opened with the image's state, which may arrive later than the response. */
   @Test
   void aLeaderThatIsOpenedAnewWaitsForWhoGotInJustBefore() {
     run(

@@ -38,7 +38,7 @@ class ReplicaMutationsTest {
         SafetyRule.ofTest(
             "A proposed replica counts as in sync while the outcome of the proposal is unknown",
             LeaderStateTest.class,
-            "whoPerhapsGotInCountsUntilALaterProposalIsAnswered",
+            "whoPerhapsGotInCountsUntilALaterProposalGetsAResponse",
             "expected: 10L\\s+but was: 12L",
             leaderThatForgetsItsProposal()),
         SafetyRule.ofTest(
@@ -80,7 +80,7 @@ class ReplicaMutationsTest {
         SafetyRule.ofTest(
             "A follower keeps no record behind its own end of the last common epoch",
             LeaderFetcherTest.class,
-            "aLogIsCutWhereItsOwnRecordsOfTheCommonEpochEnd",
+            "aLogIsTruncatedWhereItsOwnRecordsOfTheCommonEpochEnd",
             "to contain exactly",
             // The end of the leader's epoch is the first argument of two.
             Mutation.call(

@@ -46,7 +46,7 @@ class ReplicasFaultTest {
   private static final Uuid SECOND = new Uuid(2, 2);
   private static final TopicPartition T0 = new TopicPartition("t", 0);
 
-  /** A force takes seconds. */
+  /** An fsync takes seconds. */
   private final SimulatedWorld world =
       new SimulatedWorld(
           1,
@@ -87,7 +87,7 @@ class ReplicasFaultTest {
   }
 
   @Test
-  void whatACrashLeftIsNotServedIfItCannotBeForced() {
+  void whatACrashLeftIsNotServedIfItCannotBeFsynced() {
     run(
         () -> {
           withReplicas(
@@ -162,7 +162,7 @@ class ReplicasFaultTest {
   }
 
   @Test
-  void deletedTopicThatIsOfflineMakesRoomForItsName() {
+  void deletedTopicThatIsOfflineMakesSpaceForItsName() {
     run(
         () -> {
           withReplicas(
@@ -244,7 +244,7 @@ class ReplicasFaultTest {
   }
 
   @Test
-  void internalTopicsAreForcedWhateverTheDefaultIs() {
+  void internalTopicsAreFsyncedWhateverTheDefaultIs() {
     run(
         () -> {
           try (LogDirectory directory =
@@ -436,7 +436,7 @@ class ReplicasFaultTest {
                 (directory, replicas) -> {
                   replicas.reconcile(topic(FIRST, 30)).join();
                   replicas.all().forEach(replica -> append(replica, Acks.NONE));
-                  // Only a few logs are forced at the same time. The count begins when all are.
+                  // Only a few logs are fsynced at the same time. The count begins when all are.
                   sleepSeconds(120);
                   long before = world.disk().operations();
                   deleteAll(replicas);

@@ -23,12 +23,12 @@ public final class Samples {
 
   /** Adds a topic whose partitions are on broker 1 alone. */
   public static ClusterImage topic(ClusterImage to, String name, Uuid id, int partitions) {
-    List<MetadataRecord> facts =
+    List<MetadataRecord> records =
         new ArrayList<>(List.of(new MetadataRecord.TopicCreated(name, id)));
     for (int i = 0; i < partitions; i++) {
-      facts.add(new MetadataRecord.PartitionAdded(id, i, led(1, 0)));
+      records.add(new MetadataRecord.PartitionAdded(id, i, led(1, 0)));
     }
-    return to.apply(facts);
+    return to.apply(records);
   }
 
   /** A batch of one record. */

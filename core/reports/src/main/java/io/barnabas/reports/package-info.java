@@ -1,5 +1,5 @@
 /**
- * Queries about what only a node knows, and the reports that answer them.
+ * Queries about what only a node knows, and the reports that they return.
  *
  * <p>Owns the records that nodes and administrators exchange, one package for each subject. The
  * components of these records are the keys of their JSON, and nodes of different releases must

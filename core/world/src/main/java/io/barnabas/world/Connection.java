@@ -16,7 +16,7 @@ public interface Connection extends Closeable {
   InetSocketAddress remoteAddress();
 
   /**
-   * Waits for at least one byte, then reads the available bytes, up to the room in {@code target}.
+   * Waits for at least one byte, then reads the available bytes, up to the space in {@code target}.
    * A direct buffer saves a copy.
    *
    * @return the number of bytes read; -1 if the other side has closed its direction

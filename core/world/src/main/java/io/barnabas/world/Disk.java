@@ -10,8 +10,8 @@ import java.util.Optional;
 /**
  * Files and directories. Safe for use by any thread.
  *
- * <p>A change survives a crash only once it was forced. {@link DiskFile#fsync} forces a file's
- * content. {@link #fsyncDirectory} forces the creation, removal and renaming of the entries in a
+ * <p>A change survives a crash only once it was fsynced. {@link DiskFile#fsync} fsyncs a file's
+ * content. {@link #fsyncDirectory} fsyncs the creation, removal and renaming of the entries in a
  * directory.
  *
  * <p>Methods that open or create a file throw {@link TooManyFilesException} if a limit on files is
@@ -32,7 +32,7 @@ public interface Disk {
    */
   WriteThroughFile openWriteThrough(Path path, int bytes) throws IOException;
 
-  /** Creates a directory with its missing parents, and forces them. */
+  /** Creates a directory with its missing parents, and fsyncs them. */
   void createDirectories(Path path) throws IOException;
 
   /**

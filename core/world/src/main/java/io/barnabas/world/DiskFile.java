@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * An open file. Any number of threads may read and force. Only one thread at a time may append or
+ * An open file. Any number of threads may read and fsync. Only one thread at a time may append or
  * truncate; readers see the older bytes meanwhile.
  */
 public interface DiskFile extends Closeable {
@@ -24,9 +24,9 @@ public interface DiskFile extends Closeable {
   long size() throws IOException;
 
   /**
-   * Reads from a position, up to the room in {@code target}.
+   * Reads from a position, up to the space in {@code target}.
    *
-   * @return the number of bytes read, which is smaller than the room only at the end of the file;
+   * @return the number of bytes read, which is smaller than the space only at the end of the file;
    *     -1 at or past the end
    */
   int read(ByteBuffer target, long position) throws IOException;
@@ -47,23 +47,23 @@ public interface DiskFile extends Closeable {
    */
   void overwrite(ByteBuffer source, long position) throws IOException;
 
-  /** Cuts the file to this length, if it is longer. */
+  /** Truncates the file to this length, if it is longer. */
   void truncate(long size) throws IOException;
 
   /**
    * Makes all earlier appends and truncations survive a crash. Slow; only for platform threads.
-   * After a failure it is unknown which bytes are on the disk, and a repeated force proves nothing.
-   * Only bytes that are written again can be forced.
+   * After a failure it is unknown which bytes are on the disk, and a repeated fsync proves nothing.
+   * Only bytes that are written again can be fsynced.
    */
   void fsync() throws IOException;
 
   /**
-   * Writes the file's bytes from a position on again in place, so that the next force brings them
-   * to the disk, even after a failed force. Counts as an append.
+   * Writes the file's bytes from a position on again in place, so that the next fsync brings them
+   * to the disk, even after a failed fsync. Counts as an append.
    */
   void rewrite(long from) throws IOException;
 
-  /** Closes the file. Safe to repeat. Unforced bytes may be lost in a crash. */
+  /** Closes the file. Safe to repeat. Unflushed bytes may be lost in a crash. */
   @Override
   void close() throws IOException;
 }

@@ -9,7 +9,7 @@ public interface Threads {
    */
   WorldThread startVirtual(String name, Runnable body);
 
-  /** Starts a platform thread, for the few tasks that force files or compute for long. */
+  /** Starts a platform thread, for the few tasks that fsync files or compute for long. */
   WorldThread startPlatform(String name, Runnable body);
 
   /** Pauses the calling thread for at least this time. */

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 
 /**
  * A file could not be opened or created because of a limit: the open files of this process or the
- * system, or the room for files on the disk. Nothing has changed. Another try may succeed when
+ * system, or the space for files on the disk. Nothing has changed. Another try may succeed when
  * there are fewer files.
  */
 public final class TooManyFilesException extends IOException {
@@ -15,14 +15,14 @@ public final class TooManyFilesException extends IOException {
    * Takes the file and the reason.
    *
    * @param reason the system's message
-   * @param isDiskFull whether the disk has no room for another file
+   * @param isDiskFull whether the disk has no space for another file
    */
   public TooManyFilesException(Path file, String reason, boolean isDiskFull) {
     super(file + ": " + reason);
     this.isDiskFull = isDiskFull;
   }
 
-  /** Whether the disk has no room for another file. Otherwise too many files are open. */
+  /** Whether the disk has no space for another file. Otherwise too many files are open. */
   public boolean isDiskFull() {
     return isDiskFull;
   }

@@ -34,7 +34,7 @@ class MemoTest {
   }
 
   @Test
-  void oneKeyTooManyMakesRoom() {
+  void oneKeyTooManyMakesSpace() {
     for (int i = 0; i <= Memo.MAX_KEYS; i++) {
       var _ = memo.get("", "key " + i);
     }
@@ -45,7 +45,7 @@ class MemoTest {
   }
 
   @Test
-  void longKeysMakeRoomEarlier() {
+  void longKeysMakeSpaceEarlier() {
     String first = "x".repeat(Memo.MAX_KEY_CHARACTERS);
     var _ = memo.get("", first);
     for (int i = 0; i < 2 * Memo.MAX_CHARACTERS / Memo.MAX_KEY_CHARACTERS; i++) {

@@ -51,7 +51,7 @@ public final class BrokerLifecycle implements AutoCloseable {
   /**
    * A broker leaves without handing over if it has had no response for its interval and this time.
    */
-  private static final long UNANSWERED_NANOS = 1_000 * MILLISECOND_NANOS;
+  private static final long NO_RESPONSE_NANOS = 1_000 * MILLISECOND_NANOS;
 
   private static final long REPEAT_LOG_NANOS = 5_000 * MILLISECOND_NANOS;
 
@@ -355,7 +355,7 @@ public final class BrokerLifecycle implements AutoCloseable {
         epoch = NONE;
       }
       default -> {
-        checkUnanswered();
+        checkNoResponse();
         signal.pause(RETRY_NANOS);
       }
     }
@@ -371,9 +371,9 @@ public final class BrokerLifecycle implements AutoCloseable {
     return waits ? IMPATIENT_NANOS : settings.heartbeatIntervalMs() * MILLISECOND_NANOS;
   }
 
-  private void checkUnanswered() {
+  private void checkNoResponse() {
     long dueNanos = lastResponseNanos + settings.heartbeatIntervalMs() * MILLISECOND_NANOS;
-    if (wantShutDown && world.clock().nanoTime() - dueNanos > UNANSWERED_NANOS) {
+    if (wantShutDown && world.clock().nanoTime() - dueNanos > NO_RESPONSE_NANOS) {
       released.complete(null);
     }
   }

@@ -80,7 +80,7 @@ public final class MembershipRequests {
     return replicas;
   }
 
-  /** Answers any of the requests below for this node itself. */
+  /** Handles any of the requests below for this node itself. */
   public CompletableFuture<? extends ApiMessage> respond(ApiMessage request) {
     return switch (request) {
       case BrokerRegistrationRequestData registration -> register(registration);

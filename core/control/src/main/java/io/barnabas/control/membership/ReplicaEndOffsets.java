@@ -48,7 +48,7 @@ public final class ReplicaEndOffsets {
     }
 
     /**
-     * Whether a broker has reported the age of its records. The first release answers with the
+     * Whether a broker has reported the age of its records. The first release responds with the
      * partition's present epoch instead, in which a log without a leader has no records.
      */
     boolean isKnown(Map<Integer, EpochEnd> ends, int broker) {
@@ -80,7 +80,7 @@ public final class ReplicaEndOffsets {
   }
 
   /**
-   * The ends of all replicas' logs, by partition and broker. Lacks brokers that do not answer in
+   * The ends of all replicas' logs, by partition and broker. Lacks brokers that do not respond in
    * time.
    */
   CompletableFuture<Map<TopicPartition, Map<Integer, EpochEnd>>> ask(

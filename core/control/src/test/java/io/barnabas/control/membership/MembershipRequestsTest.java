@@ -46,7 +46,7 @@ class MembershipRequestsTest {
   }
 
   /**
-   * The broker started once more, but the cluster was founded again from metadata without that
+   * The broker started once more, but the cluster was re-bootstrapped from metadata without that
    * start.
    */
   @Test

@@ -30,7 +30,7 @@ class ReplicaEndOffsetsTest {
         .contains(3);
   }
 
-  /** Such a broker answers with the partition's epoch, however old or few its records are. */
+  /** Such a broker responds with the partition's epoch, however old or few its records are. */
   @Test
   void aBrokerOfTheFirstReleaseIsNotTakenForTheNewest() {
     Map<Integer, EpochEnd> ends = Map.of(2, new EpochEnd(7, 1_000_000), 3, new EpochEnd(8, 0));

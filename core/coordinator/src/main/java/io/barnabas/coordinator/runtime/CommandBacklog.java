@@ -80,7 +80,7 @@ final class CommandBacklog {
     }
   }
 
-  /** These requests count no longer, although some are not answered yet. */
+  /** These requests count no longer, although some have no response yet. */
   <C> void decided(List<QueuedRequest<C>> requests) {
     lock.lock();
     try {

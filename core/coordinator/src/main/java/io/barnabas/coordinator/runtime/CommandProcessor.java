@@ -254,7 +254,7 @@ final class CommandProcessor<S, C, T> {
   private Attempt decideAfter(Attempt before, Asked<C> asked) {
     Attempt attempt = before;
     Optional<CoordinatorDecision<S, T>> decision = decide(asked, attempt);
-    if (decision.isPresent() && !attempt.hasRoomFor(decision.get())) {
+    if (decision.isPresent() && !attempt.hasSpaceFor(decision.get())) {
       carryOutOrSplit(attempt);
       attempt = new Attempt();
       // The command is decided again, because the log may have refused the decisions before it.
@@ -267,7 +267,7 @@ final class CommandProcessor<S, C, T> {
     return attempt;
   }
 
-  /** Empty after a defect, or if the heap has no room for the result. The client is told then. */
+  /** Empty after a defect, or if the heap has no space for the result. The client is told then. */
   private Optional<CoordinatorDecision<S, T>> decide(Asked<C> asked, Attempt after) {
     try {
       CoordinatorDecision<S, T> decision =
@@ -299,7 +299,7 @@ final class CommandProcessor<S, C, T> {
     private S state = CommandProcessor.this.state;
     private long bytes;
 
-    boolean hasRoomFor(CoordinatorDecision<S, T> decision) {
+    boolean hasSpaceFor(CoordinatorDecision<S, T> decision) {
       boolean fits =
           decision.records().isEmpty()
               || records.isEmpty()
@@ -311,7 +311,7 @@ final class CommandProcessor<S, C, T> {
       return decision.records().stream().mapToLong(CoordinatorRecord::maxBytes).sum();
     }
 
-    /** Refuses a decision that answers a client twice, before anything of it is appended. */
+    /** Refuses a decision that responds to a client twice, before anything of it is appended. */
     Set<Long> check(CoordinatorDecision<S, T> decision) {
       Set<Long> responses = new HashSet<>();
       for (Effect<T> effect : decision.effects()) {

@@ -220,7 +220,7 @@ public final class Coordinator<S, C> implements AutoCloseable {
     return submit(name, command, Optional.of(user));
   }
 
-  @SuppressWarnings("unchecked") // What a command is answered is the state machine's promise.
+  @SuppressWarnings("unchecked") // A command's response is the state machine's promise.
   private <A> CompletableFuture<A> submit(String name, C command, Optional<String> user) {
     return (CompletableFuture<A>)
         find(name)
@@ -278,7 +278,7 @@ public final class Coordinator<S, C> implements AutoCloseable {
   /**
    * Looks at the replicated state of each partition that this node coordinates.
    *
-   * @throws ApiException if one of them does not answer. COORDINATOR_LOAD_IN_PROGRESS or
+   * @throws ApiException if one of them does not respond. COORDINATOR_LOAD_IN_PROGRESS or
    *     COORDINATOR_NOT_AVAILABLE while a client should ask again, UNKNOWN_SERVER_ERROR after a
    *     defect
    */

@@ -101,7 +101,7 @@ final class LoadThreads {
         return;
       }
       overdue.add(running);
-      if (!makeRoom()) {
+      if (!makeSpace()) {
         return;
       }
     } finally {
@@ -111,7 +111,7 @@ final class LoadThreads {
   }
 
   /** Counts an overdue load as slow, if there is one and the limit allows it. Under the lock. */
-  private boolean makeRoom() {
+  private boolean makeSpace() {
     if (slow == MAX_SLOW || overdue.isEmpty()) {
       return false;
     }
@@ -131,7 +131,7 @@ final class LoadThreads {
         return true;
       }
       slow--;
-      makeRoom();
+      makeSpace();
       if (quick == MAX_QUICK) {
         return false;
       }

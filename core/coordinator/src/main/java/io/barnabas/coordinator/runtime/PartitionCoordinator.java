@@ -181,7 +181,7 @@ final class PartitionCoordinator<S, C> {
       }
       world.clock().schedule(RETRY_NANOS, () -> start(threads));
     } catch (IOException e) {
-      // A disk may answer the next time. A corrupt log gets another leader, or is mended here.
+      // A disk may respond the next time. A corrupt log gets another leader, or is mended here.
       loads().failed(partition.toString(), String.valueOf(e.getMessage()));
       if (failures.isDue(e.toString())) {
         LOG.error("{} cannot be loaded. The node keeps trying", partition, e);
@@ -447,7 +447,7 @@ final class PartitionCoordinator<S, C> {
   /**
    * Looks at the replicated state for a response about all partitions, which must not lack one.
    *
-   * @return empty if this node coordinates the partition no more: its new leader answers for it
+   * @return empty if this node coordinates the partition no more: its new leader serves it
    * @throws ApiException as {@link Coordinator#readAll}
    */
   <R> Optional<R> readUnlessEnded(Function<S, R> reader) {

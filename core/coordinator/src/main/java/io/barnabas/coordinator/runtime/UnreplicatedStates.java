@@ -69,7 +69,7 @@ final class UnreplicatedStates<S> {
     } else {
       Waiting<S> last = waiting.getLast();
       if (last.responses().isEmpty()) {
-        // So that states without answers do not pile up.
+        // So that states without responses do not pile up.
         waiting.removeLast();
       }
       waiting.addLast(new Waiting<>(last.endOffset(), state, responses, deadlineNanos));
@@ -121,7 +121,7 @@ final class UnreplicatedStates<S> {
         .min();
   }
 
-  /** Gives up all answers. */
+  /** Gives up all responses. */
   void end(ApiException reason) {
     waiting.forEach(each -> fail(each.responses(), reason));
     waiting.clear();

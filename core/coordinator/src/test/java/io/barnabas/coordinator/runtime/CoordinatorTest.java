@@ -97,7 +97,7 @@ class CoordinatorTest {
   }
 
   @Test
-  void answersWaitUntilWhatTheySayIsReplicated() {
+  void responsesWaitUntilWhatTheySayIsReplicated() {
     run(
         SLOW_DISK,
         node -> {
@@ -118,7 +118,7 @@ class CoordinatorTest {
   }
 
   @Test
-  void oneCommandAnswersAnother() {
+  void oneCommandRespondsToAnother() {
     run(
         SimulationOptions.defaults(),
         node -> {
@@ -199,7 +199,7 @@ class CoordinatorTest {
         });
   }
 
-  /** No other node would answer for the partitions that this one leads again. */
+  /** No other node would serve the partitions that this one leads again. */
   @Test
   void aListIsNotGivenWithoutThePartitionsThatGotANewEpochMeanwhile() {
     run(
@@ -278,7 +278,7 @@ class CoordinatorTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
-  void whatWasAnsweredSurvivesACrash(long seed) {
+  void whatWasAcknowledgedSurvivesACrash(long seed) {
     SimulationOptions options = SimulationOptions.defaults();
     SimulatedWorld world = new SimulatedWorld(seed, options);
     Map<String, Integer> responded = new HashMap<>();

@@ -55,7 +55,7 @@ class DefectsTest {
           List<CompletableFuture<String>> defects =
               List.of(
                   node.coordinator.submit("a", new Command.Fail()),
-                  node.coordinator.submit("a", new Command.AnswerTwice("a")));
+                  node.coordinator.submit("a", new Command.RespondTwice("a")));
           assertThat(node.write("a", "1").join()).isEmpty();
           assertThat(waiting.join()).isEqualTo("1");
           for (CompletableFuture<String> defect : defects) {

@@ -73,23 +73,23 @@ final class ExampleMachine
   }
 
   sealed interface Command {
-    /** Answered with what was there before, or an empty text. */
+    /** Responds with what was there before, or an empty text. */
     record Write(String name, String text) implements Command {}
 
-    /** Answered with the text that is written next. */
+    /** Responds with the text that is written next. */
     record Await(String name) implements Command {}
 
-    /** Answered at once; the name is written later. */
+    /** Responds at once; the name is written later. */
     record WriteLater(String name, long delayMs) implements Command {}
 
-    /** Writes in a transaction, and is answered with the name. */
+    /** Writes in a transaction, and responds with the name. */
     record WriteIn(OpenTransaction transaction, String name, String text) implements Command {}
 
     /** Cannot be decided, as if the state machine had a defect. */
     record Fail() implements Command {}
 
-    /** Writes, and is answered twice by a defect. */
-    record AnswerTwice(String name) implements Command {}
+    /** Writes, and responds twice by a defect. */
+    record RespondTwice(String name) implements Command {}
   }
 
   @Override
@@ -192,7 +192,7 @@ final class ExampleMachine
               replay(state, record(name, text), transaction.producer()),
               List.of(new Response<>(waiter, name)));
       case Command.Fail _ -> throw new IllegalStateException("a defect");
-      case Command.AnswerTwice(String name) ->
+      case Command.RespondTwice(String name) ->
           write(
               state, name, "twice", List.of(new Response<>(waiter, 1), new Response<>(waiter, 2)));
     };

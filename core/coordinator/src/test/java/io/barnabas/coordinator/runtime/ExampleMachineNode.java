@@ -38,7 +38,7 @@ final class ExampleMachineNode implements AutoCloseable {
   /** How many commands may wait in each partition. */
   static final int QUEUE = 4;
 
-  /** A force takes from one to two seconds. */
+  /** An fsync takes from one to two seconds. */
   static final SimulationOptions SLOW_DISK =
       SimulationOptions.defaults()
           .withDiskDelays(DelayRange.ofMicros(0, 10), DelayRange.ofMicros(1_000_000, 2_000_000));

@@ -93,7 +93,7 @@ class StateMemoryTest {
   }
 
   @Test
-  void oneUserGetsNearlyAllAndLeavesRoomForOthers() {
+  void oneUserGetsNearlyAllAndLeavesSpaceForOthers() {
     Names names = new Names();
     assertThat(names.grow("bob", "known")).isTrue();
     names.fill("alice");

@@ -164,7 +164,7 @@ public final class Cleaner {
   /** Whether a log that failed is still left out. A changed buffer may have space for its keys. */
   public boolean isAside(LogParts log) {
     @Nullable CleanerOptions before = aside.get(log);
-    return before != null && before.hasRoomOf(options);
+    return before != null && before.hasCapacityOf(options);
   }
 
   private void clean(LogParts log) {

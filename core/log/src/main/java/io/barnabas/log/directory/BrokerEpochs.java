@@ -71,7 +71,7 @@ public final class BrokerEpochs {
     return disk.exists(directory.resolve(LEFT));
   }
 
-  /** Whether a broker has registered with these files. A node alone notes no registration. */
+  /** Whether a broker has registered with these files. A standalone node notes no registration. */
   public static boolean areIn(Disk disk, Path directory) throws IOException {
     return disk.exists(directory.resolve(USED));
   }

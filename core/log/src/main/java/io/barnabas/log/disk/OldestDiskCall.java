@@ -5,7 +5,7 @@ import io.barnabas.world.RecentPeak;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** How long the oldest unanswered call to a disk has been running. Thread-safe. */
+/** How long the oldest pending call to a disk has been running. Thread-safe. */
 final class OldestDiskCall {
   private static final long NOT = 0;
 

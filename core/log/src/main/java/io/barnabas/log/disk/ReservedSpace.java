@@ -61,14 +61,14 @@ public final class ReservedSpace {
     try {
       writing.run();
     } catch (NotWrittenException e) {
-      if (!isForWantOfRoom(e) || !giveBack()) {
+      if (!isForLackOfSpace(e) || !giveBack()) {
         throw e;
       }
       writing.run();
     }
   }
 
-  private static boolean isForWantOfRoom(NotWrittenException e) {
+  private static boolean isForLackOfSpace(NotWrittenException e) {
     return !(e.getCause() instanceof TooManyFilesException many) || many.isDiskFull();
   }
 

@@ -12,11 +12,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A disk that measures how long its oldest unanswered call has been running. A slow disk that
- * answers each call does not count as hung, however many calls there are. Thread-safe.
+ * A disk that measures how long its oldest pending call has been running. A slow disk that completes each call does not count as hung, however many calls there are. Thread-safe.
  *
  * <p>Calls that remove, truncate or rewrite a file are not measured. Some file systems need seconds
- * to free the space of a large file, and answer other calls meanwhile. If the disk hangs, other
+ * to free the space of a large file, and complete other calls meanwhile. If the disk hangs, other
  * calls soon hang, too.
  */
 public final class WatchedDisk implements Disk {
@@ -28,7 +27,7 @@ public final class WatchedDisk implements Disk {
     calls = new OldestDiskCall(clock);
   }
 
-  /** How long the oldest unanswered call has been running; 0 if there is none. */
+  /** How long the oldest pending call has been running; 0 if there is none. */
   public long busyNanos() {
     return calls.nanos();
   }

@@ -264,7 +264,7 @@ public final class Journal {
     try {
       Optional<JournalRing.Place> place = ring.place(round.blockBytes(), newestRound + 1);
       while (place.isEmpty()) {
-        if (!announce() && !disk.await(keeper::awaitRoom)) {
+        if (!announce() && !disk.await(keeper::awaitSpace)) {
           return false;
         }
         place = ring.place(round.blockBytes(), newestRound + 1);

@@ -27,7 +27,7 @@ final class JournalFiles {
   private static final String SPENT = "journal.spent";
 
   /** There is another file only where there is space for so many. */
-  private static final int ROOM_IN_FILES = 64;
+  private static final int SPACE_IN_FILES = 64;
 
   private final WatchedDisk disk;
   private final Path directory;
@@ -55,7 +55,7 @@ final class JournalFiles {
    * @throws IOException if it cannot be made, or takes space that records need
    */
   RingFile make() throws IOException {
-    if (disk.usableBytes(directory) < (long) ROOM_IN_FILES * options.fileBytes()) {
+    if (disk.usableBytes(directory) < (long) SPACE_IN_FILES * options.fileBytes()) {
       throw new IOException("the disk is almost full");
     }
     Path path = directory.resolve(prefix + made++);

@@ -77,7 +77,7 @@ public final class JournalReplay {
       }
       // A file system that copies on write needs new blocks even for bytes that it has already.
       long neededBytes = sortEntries(journal) + target.edgeBytes();
-      boolean hasRoom = makeRoom(journal, reserve, neededBytes);
+      boolean hasRoom = makeSpace(journal, reserve, neededBytes);
       try {
         return new Outcome(isWhole, target.write(world, journal.files(), hasRoom || hasFailed));
       } catch (NotWrittenException e) {
@@ -98,7 +98,7 @@ public final class JournalReplay {
   }
 
   /** Frees disk space if there is little; returns whether there is ample for so many bytes. */
-  private boolean makeRoom(JournalScan journal, ReservedSpace reserve, long bytes)
+  private boolean makeSpace(JournalScan journal, ReservedSpace reserve, long bytes)
       throws IOException {
     long ampleBytes = 2 * bytes;
     if (disk.usableBytes(directory) >= ampleBytes) {

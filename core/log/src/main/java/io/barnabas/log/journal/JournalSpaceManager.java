@@ -195,7 +195,7 @@ final class JournalSpaceManager {
   }
 
   /** Waits until there may be space again; false if the journal has ended. */
-  boolean awaitRoom() {
+  boolean awaitSpace() {
     work.wake();
     room.pause(IDLE_NANOS);
     return !room.isClosed();

@@ -209,7 +209,7 @@ public final class LogProducers {
       states.checkTransaction(batches, at, context.guard(), epochs.leaderEpoch());
       if (client) {
         states.checkSequence(batches, at, context.guard());
-        states.checkRoom(batches, at, nowMs);
+        states.checkCapacity(batches, at, nowMs);
       }
     }
     return null;

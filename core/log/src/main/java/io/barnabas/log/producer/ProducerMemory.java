@@ -86,7 +86,7 @@ final class ProducerMemory {
    *
    * @throws ThrottlingQuotaExceededException if it cannot; the producer tries again
    */
-  void checkRoom(long nowMs) {
+  void checkCapacity(long nowMs) {
     limit(nowMs);
     if (producerBytes >= account.allowedBytes()) {
       warn();

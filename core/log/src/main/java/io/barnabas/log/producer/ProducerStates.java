@@ -96,9 +96,9 @@ public final class ProducerStates {
   }
 
   /** Refuses a client's batch if its producer is new, and the log has no heap for another one. */
-  public void checkRoom(ByteBuffer buffer, int at, long nowMs) {
+  public void checkCapacity(ByteBuffer buffer, int at, long nowMs) {
     if (producers.get(buffer.getLong(at + BatchFormat.PRODUCER_ID)) == null) {
-      memory.checkRoom(nowMs);
+      memory.checkCapacity(nowMs);
     }
   }
 

@@ -271,7 +271,7 @@ public final class SegmentFile implements DiskFile {
   /**
    * As {@link #fsync()}.
    *
-   * @param isAwaited whether a disk that does not answer for long counts as hung
+   * @param isAwaited whether a disk that does not respond for long counts as hung
    */
   public void fsync(boolean isAwaited) throws IOException {
     DiskFile held = held(isAwaited);

@@ -19,7 +19,7 @@ public record CleanerOptions(
     double ioMaxBytesPerSecond,
     long backoffMs) {
   /** Whether a pass has space for as many keys as with other options. */
-  public boolean hasRoomOf(CleanerOptions other) {
+  public boolean hasCapacityOf(CleanerOptions other) {
     return dedupeBufferBytes == other.dedupeBufferBytes
         && Double.compare(loadFactor, other.loadFactor) == 0;
   }

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FlusherTest {
   private final SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
   private int fsyncing;
-  private int mostForcing;
+  private int mostFsyncing;
   private int fsynced;
 
   private final class SlowLog implements Flusher.Flushable {
@@ -31,15 +31,15 @@ class FlusherTest {
     @Override
     public void flush() {
       fsyncing++;
-      mostForcing = Math.max(mostForcing, fsyncing);
+      mostFsyncing = Math.max(mostFsyncing, fsyncing);
       world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
       fsyncing--;
       fsynced++;
     }
   }
 
-  /** Stops the flusher at once, which must still force all logs. */
-  private int mostForcesAtATime(Function<World, Flusher> kind, int logs) {
+  /** Stops the flusher at once, which must still fsync all logs. */
+  private int mostFsyncsAtATime(Function<World, Flusher> kind, int logs) {
     RunEnd end =
         world.run(
             () -> {
@@ -51,22 +51,22 @@ class FlusherTest {
             });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
     assertThat(fsynced).isEqualTo(logs);
-    return mostForcing;
+    return mostFsyncing;
   }
 
   @Test
-  void awaitedForcesRunSideBySide() {
-    assertThat(mostForcesAtATime(Flusher::awaited, 6)).isEqualTo(6);
+  void awaitedFsyncsRunSideBySide() {
+    assertThat(mostFsyncsAtATime(Flusher::awaited, 6)).isEqualTo(6);
   }
 
   @Test
-  void aFewForcesInTheBackgroundRunInTurn() {
-    assertThat(mostForcesAtATime(Flusher::inBackground, 6)).isEqualTo(1);
+  void aFewFsyncsInTheBackgroundRunInTurn() {
+    assertThat(mostFsyncsAtATime(Flusher::inBackground, 6)).isEqualTo(1);
   }
 
   @Test
-  void manyForcesInTheBackgroundRunSideBySide() {
-    assertThat(mostForcesAtATime(Flusher::inBackground, 100)).isEqualTo(8);
+  void manyFsyncsInTheBackgroundRunSideBySide() {
+    assertThat(mostFsyncsAtATime(Flusher::inBackground, 100)).isEqualTo(8);
   }
 
   @ParameterizedTest
@@ -75,6 +75,6 @@ class FlusherTest {
     SimulatedMachine machine = world.machine("n1");
     machine.setProcessors(processors);
 
-    assertThat(mostForcesAtATime(_ -> Flusher.awaited(machine), 100)).isEqualTo(fsyncs);
+    assertThat(mostFsyncsAtATime(_ -> Flusher.awaited(machine), 100)).isEqualTo(fsyncs);
   }
 }

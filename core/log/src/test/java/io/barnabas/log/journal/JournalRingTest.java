@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class JournalRingTest {
   private static final int BLOCK = WriteThroughFile.BLOCK_BYTES;
 
-  /** Each file has room for one round, and for one without entries. */
+  /** Each file has space for one round, and for one without entries. */
   private final JournalOptions options = new JournalOptions(2 * BLOCK, 3, BLOCK, 0);
 
   private final JournalRing ring = new JournalRing(options);
@@ -42,7 +42,7 @@ class JournalRingTest {
   }
 
   @Test
-  void aFileIsFreeOnceItsLogsAreForcedAndALaterRoundSaysSo() {
+  void aFileIsFreeOnceItsLogsAreFsyncedAndALaterRoundSaysSo() {
     ring.add(file());
     ring.add(file());
     assertThat(write()).isTrue();
@@ -57,7 +57,7 @@ class JournalRingTest {
   }
 
   @Test
-  void itGrowsBeforeItHasManyLogsForced() {
+  void itGrowsBeforeItHasManyLogsFsynced() {
     assertThat(wantsMoreWithAFreeFile(1)).isFalse();
     assertThat(wantsMoreWithAFreeFile(40)).isTrue();
   }

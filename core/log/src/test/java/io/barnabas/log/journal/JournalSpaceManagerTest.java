@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class JournalSpaceManagerTest {
-  /** A log may be forced after the writer has found the journal full, and before it waits. */
+  /** A log may be fsynced after the writer has found the journal full, and before it waits. */
   @Test
   void spaceThatIsFreedJustBeforeAWaitEndsThatWait() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
@@ -26,7 +26,7 @@ class JournalSpaceManagerTest {
                   world, 0, files, JournalMarker.NONE, new JournalRing(options), List::of, _ -> {});
           keeper.hasFsynced();
           long begunNanos = world.clock().nanoTime();
-          assertThat(keeper.awaitRoom()).isTrue();
+          assertThat(keeper.awaitSpace()).isTrue();
           assertThat(world.clock().nanoTime() - begunNanos).isLessThan(TimeUnit.SECONDS.toNanos(1));
         });
   }

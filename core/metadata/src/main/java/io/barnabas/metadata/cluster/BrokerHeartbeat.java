@@ -156,7 +156,7 @@ public record BrokerHeartbeat(
   }
 
   private BrokerImage full(BrokerImage broker) {
-    return broker.withoutRoomIn(
+    return broker.withoutSpaceIn(
         broker.directories().stream().filter(fullDirectories::contains).toList());
   }
 

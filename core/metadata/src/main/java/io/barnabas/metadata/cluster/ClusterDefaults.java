@@ -12,7 +12,7 @@ import org.apache.kafka.common.config.ConfigResource;
  * The defaults for all nodes of a cluster. Once it has three brokers, a record is on two of three
  * before it is acknowledged.
  *
- * <p>The minimum of replicas in sync is a setting of the cluster, not of a node's file, because the
+ * <p>The minimum of in-sync replicas is a setting of the cluster, not of a node's file, because the
  * controller must use the same number as the leaders. While fewer are in sync, the replicas that
  * left stay eligible to lead.
  */

@@ -26,7 +26,7 @@ public record FenceBrokers(List<Incarnation> brokers) implements Command<List<In
     return true;
   }
 
-  /** Answers with the brokers that were fenced. */
+  /** Responds with the brokers that were fenced. */
   @Override
   public Decision<List<Integer>> decide(ClusterImage image, long nowMs) {
     List<MetadataRecord> records = new ArrayList<>();

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * Otherwise brokers with lost disks would pass for alive, and take the place of the surviving
  * broker.
  *
- * <p>A partition waits for brokers that were given up only if no other replica was in sync. They
+ * <p>A partition waits for brokers that were given up only if no other replica was in the ISR. They
  * may come back with records that no other replica has. Once each of them has come back without its
  * disk, or was unregistered, the newest records that are left go on, by {@link ElectNewest}.
  */

@@ -17,7 +17,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
 
 /**
- * A topic on a node that is alone, with only its partitions' files left. Its settings are gone.
+ * A topic on a standalone node, with only its partitions' files left. Its settings are gone.
  *
  * @param lastLeaderEpochs by partition; -1 where none is known
  */

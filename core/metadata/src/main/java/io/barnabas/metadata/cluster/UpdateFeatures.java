@@ -23,7 +23,7 @@ import org.apache.kafka.common.protocol.Errors;
  * support them, and down only where the request says so.
  *
  * @param nodeId the controller that decides
- * @param validateOnly whether to answer only, and change nothing
+ * @param validateOnly whether to validate only, and change nothing
  */
 public record UpdateFeatures(int nodeId, List<Update> updates, boolean validateOnly)
     implements Command<UpdateFeatures.Result> {

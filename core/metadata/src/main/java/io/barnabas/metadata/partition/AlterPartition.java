@@ -20,7 +20,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A leader says which replicas are in sync. Each partition is decided separately. May complete a
+ * A leader proposes the ISR. Each partition is decided separately. May complete a
  * reassignment. An accepted change raises the partition epoch even if it changes nothing else. So a
  * leader that missed the response to an earlier proposal knows that this proposal can no longer
  * take effect.
@@ -157,7 +157,7 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<Change> change
    *
    * @param leaderEpoch that it leads in
    * @param partitionEpoch of the state that it knows
-   * @param isr the replicas in sync, the leader included
+   * @param isr the ISR, the leader included
    * @param recovering whether the leader still recovers from an unclean election, which no leader
    *     here does
    * @param removals why followers leave the ISR, as far as the leader says
@@ -181,7 +181,7 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<Change> change
   }
 
   /**
-   * A replica in sync.
+   * An in-sync replica.
    *
    * @param epoch of its broker as it fetched, or {@link #UNKNOWN_EPOCH}
    */

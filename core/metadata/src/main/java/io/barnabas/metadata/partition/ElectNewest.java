@@ -36,7 +36,7 @@ public record ElectNewest(Set<Integer> restored, List<Newest> partitions)
   public record Newest(
       Uuid topicId, int partition, int partitionEpoch, int broker, int leaderEpoch) {}
 
-  /** Answers how many partitions have a leader by this. */
+  /** Returns how many partitions have a leader by this. */
   @Override
   public Decision<Integer> decide(ClusterImage image, long nowMs) {
     Elections elections = new Elections(image);

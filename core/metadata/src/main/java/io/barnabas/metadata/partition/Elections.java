@@ -83,7 +83,7 @@ public final class Elections {
   /** Whether a replica can take records: its directory is not known to be full. */
   boolean hasRoom(int broker, Uuid directory) {
     BrokerImage found = image.brokers().get(broker);
-    return found != null && found.hasRoomIn(directory);
+    return found != null && found.hasSpaceIn(directory);
   }
 
   boolean isInMaintenance(int broker) {
@@ -96,8 +96,8 @@ public final class Elections {
    * from one full directory to another, and never in circles.
    */
   List<Integer> fittest(List<Integer> online, IntFunction<Uuid> directoryOf) {
-    List<Integer> roomy = ifAny(online, broker -> hasRoom(broker, directoryOf.apply(broker)));
-    return ifAny(roomy, broker -> !isInMaintenance(broker));
+    List<Integer> withSpace = ifAny(online, broker -> hasRoom(broker, directoryOf.apply(broker)));
+    return ifAny(withSpace, broker -> !isInMaintenance(broker));
   }
 
   private static List<Integer> ifAny(List<Integer> brokers, Predicate<Integer> condition) {
@@ -137,11 +137,11 @@ public final class Elections {
   }
 
   /**
-   * Like {@link #without}, for a broker that lost unforced data or directories. It is no eligible
+   * Like {@link #without}, for a broker that lost unflushed data or directories. It is no eligible
    * leader of partitions that may have lost records. It leads the replicas of a lost directory
    * again only when that directory is back. It reports the new places of its replicas bit by bit,
    * as there may be a hundred thousand. A replica with old files leads only by an unclean election,
-   * even if no other replica is in sync. After a crash such a last replica does lead: it can lack
+   * even if no other replica is in the ISR. After a crash such a last replica does lead: it can lack
    * only records that its topic acknowledges before they are fsynced.
    *
    * @param start how the broker has started

@@ -22,12 +22,12 @@ import org.apache.kafka.common.Uuid;
  *   <li>A change is recorded with its causes.
  *   <li>The leader is in the in-sync replicas and online, or there is none. A leader goes on
  *       leading while that is so. Otherwise the first assigned replica leads that is in sync and
- *       online. Next comes a replica in sync whose broker is about to stop or has a hung disk. Next
- *       comes the first eligible replica (KIP-966), which is then alone in sync. Last, if the topic
- *       allows unclean elections, comes the first online replica among those last in sync, or else
+ *       online. Next comes an in-sync replica whose broker is about to stop or has a hung disk. Next
+ *       comes the first eligible replica (KIP-966), which is then alone in the ISR. Last, if the topic
+ *       allows unclean elections, comes the first online replica among the last ISR, or else
  *       among all. That replica may lack acknowledged records. After a restore of the cluster
  *       metadata, all replicas are compared first.
- *   <li>A replica whose directory is full does not lead if a replica in sync has free space. That
+ *   <li>A replica whose directory is full does not lead if an in-sync replica has free space. That
  *       holds even if it leads already, or is preferred. The same goes for a broker in maintenance.
  *   <li>If the leader is online, all in-sync replicas are online. If no replica can lead, the
  *       in-sync replicas stay as they are: their list is never empty. If all of them are in doubt,
@@ -39,7 +39,7 @@ import org.apache.kafka.common.Uuid;
  *   <li>The partition epoch grows with each change, and with each proposal of a leader; the leader
  *       epoch with each change of the leader, when an assigned replica goes, and when a replica is
  *       corrupt, so that no leader relies on that replica's earlier position.
- *   <li>A replica whose data was found corrupt is neither in sync nor eligible if another one is,
+ *   <li>A replica whose data was found corrupt is neither in the ISR nor eligible if another one is,
  *       and leads nothing. Only an operator's unclean election takes that mark away.
  *   <li>A reassignment is complete when all added replicas are in sync, and as many of those that
  *       stay as {@code min.insync.replicas} asks for. If there will be fewer replicas than before,
@@ -173,7 +173,7 @@ public final class PartitionChange {
   }
 
   /**
-   * Like {@link #doubting}. Even as the last replica in sync, it leads only by an unclean election.
+   * Like {@link #doubting}. Even as the last in-sync replica, it leads only by an unclean election.
    */
   PartitionChange distrusting(int broker) {
     distrusted.add(broker);
@@ -314,7 +314,7 @@ public final class PartitionChange {
         || (elections.rules(topic).unclean() && !RestoredMetadata.isWaiting(before));
   }
 
-  /** The replicas that have all acknowledged records, beside these replicas in sync. */
+  /** The replicas that have all acknowledged records, beside these in-sync replicas. */
   private List<Integer> eligible(List<Integer> inSync) {
     int minimum = elections.rules(topic).minInsyncReplicas();
     if (inSync.size() >= PartitionImage.enoughInSync(minimum, replicas, adding)) {
@@ -334,7 +334,7 @@ public final class PartitionChange {
     }
     List<Integer> target = those(replicas, broker -> !removing.contains(broker));
     List<Integer> inSync = those(isr, broker -> target.contains(broker) && !isDoubtful(broker));
-    // With fewer replicas than before, a replica that is down would leave too few in sync.
+    // With fewer replicas than before, a replica that is down would leave too few in the ISR.
     boolean fewer = target.size() < replicas.size() - adding.size();
     List<Integer> awaited = fewer ? target : those(target, adding::contains);
     int enough =

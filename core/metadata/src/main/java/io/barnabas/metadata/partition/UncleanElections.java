@@ -13,7 +13,7 @@ public final class UncleanElections {
   private UncleanElections() {}
 
   /**
-   * The number of partitions that get a leader which was corrupt, or neither in sync nor eligible
+   * The number of partitions that get a leader which was corrupt, or neither in the ISR nor eligible
    * before.
    *
    * @param before the image that the metadata records were decided on

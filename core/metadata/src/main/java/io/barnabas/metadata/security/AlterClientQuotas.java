@@ -19,7 +19,7 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
  * Sets and removes the quotas of users, clients and addresses. Each entity is decided separately.
  * Its quotas are changed all or none.
  *
- * <p>Where Kafka carries out the first of two alterations of one entity and answers that it was
+ * <p>Where Kafka carries out the first of two alterations of one entity and responds that it was
  * refused, none is carried out here. Names of hosts are not looked up.
  */
 public record AlterClientQuotas(List<Alteration> alterations, boolean validateOnly)

@@ -10,7 +10,7 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Gives topics more partitions. A refused topic does not stop the others.
  *
- * @param validateOnly whether to answer only, and change nothing
+ * @param validateOnly whether to validate only, and change nothing
  */
 public record CreatePartitions(List<Growth> topics, boolean validateOnly, PartitionQuota quota)
     implements Command<List<CreatePartitions.TopicResult>> {

@@ -14,7 +14,7 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Creates topics. A refused topic does not stop the others.
  *
- * @param validateOnly whether to answer only, and change nothing
+ * @param validateOnly whether to validate only, and change nothing
  * @param ids where ids of new topics come from; ids that mean something in the protocol are skipped
  */
 public record CreateTopics(

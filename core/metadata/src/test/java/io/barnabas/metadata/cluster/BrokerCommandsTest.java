@@ -147,7 +147,7 @@ class BrokerCommandsTest {
     "none, OLD, 12 isr 1 doubted led by -, 12 isr 1 doubted led by -",
     "none, CRASHED, 12 isr 1 led by 1, 12 isr 1 led by -",
   })
-  void whoeverCrashedIsEligibleOnlyForWhatWasForcedAndWithOldFilesForNothing(
+  void whoeverCrashedIsEligibleOnlyForWhatWasFsyncedAndWithOldFilesForNothing(
       String unflushed, RegisterBroker.Files files, String before, String after) {
     ClusterImage image = Partitions.cluster("aaaa", before, Map.of("min.insync.replicas", "3"));
     Map<String, Set<Uuid>> known = Map.of("none", Set.of(), "it", Set.of(Partitions.TOPIC));
@@ -266,12 +266,12 @@ class BrokerCommandsTest {
   @Test
   @Tag("slow")
   void aBrokerWithANewDiskRegistersInOneEntryHoweverManyReplicasItHas() {
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     for (int topic = 0; topic < 100; topic++) {
       Uuid id = new Uuid(5, topic + 1);
-      facts.add(new MetadataRecord.TopicCreated("t" + topic, id));
+      records.add(new MetadataRecord.TopicCreated("t" + topic, id));
       for (int number = 0; number < 1_000; number++) {
-        facts.add(
+        records.add(
             new MetadataRecord.PartitionAdded(
                 id,
                 number,
@@ -289,7 +289,7 @@ class BrokerCommandsTest {
                     false)));
       }
     }
-    ClusterImage image = ofBrokers(3).apply(facts);
+    ClusterImage image = ofBrokers(3).apply(records);
     Decision<Registered> joined = joining(1, 9, false, List.of(new Uuid(4, 9))).decide(image, 0);
     ClusterImage next = image.apply(joined.records());
     assertThat(next.topics().values())

@@ -45,8 +45,8 @@ class ClusterDefaultsTest {
   }
 
   private static ClusterImage activated(ClusterImage image, Optional<String> file) {
-    List<MetadataRecord> facts = ClusterDefaults.atActivation(image, file, Optional.empty());
-    return facts.isEmpty() ? image : image.apply(facts);
+    List<MetadataRecord> records = ClusterDefaults.atActivation(image, file, Optional.empty());
+    return records.isEmpty() ? image : image.apply(records);
   }
 
   @Test

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Broker 1 is on the node that founds the cluster anew, 2 and 3 on those that are given up. */
+/** Broker 1 is on the node that re-bootstraps the cluster, 2 and 3 on those that are given up. */
 class RebootstrappedBrokersTest {
   private static final int EMPTY = 100;
 

@@ -42,7 +42,7 @@ class UpdateFeaturesTest {
               new MetadataRecord.FeatureLevelSet(Features.SHARE_VERSION, (short) 0)));
 
   private static ClusterImage founded(ClusterImage image) {
-    return image.apply(Features.founding(image));
+    return image.apply(Features.bootstrapping(image));
   }
 
   private static Update update(String feature, int level, UpgradeType type) {
@@ -74,7 +74,7 @@ class UpdateFeaturesTest {
                 (short) 2,
                 Features.RELEASE,
                 (short) 3));
-    assertThat(Features.founding(founded)).isEmpty();
+    assertThat(Features.bootstrapping(founded)).isEmpty();
   }
 
   @ParameterizedTest

@@ -34,7 +34,7 @@ class ClusterHistoryTest {
   private long nowMs;
 
   ClusterHistoryTest() {
-    apply(Features.founding(state.image()));
+    apply(Features.bootstrapping(state.image()));
   }
 
   private void apply(List<MetadataRecord> records) {

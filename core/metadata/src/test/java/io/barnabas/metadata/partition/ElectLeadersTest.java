@@ -124,16 +124,16 @@ class ElectLeadersTest {
 
   @Test
   void preferredLeadersAreRestoredOnlyWhereNothingHasChangedSince() {
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     for (int number = 1; number <= 5; number++) {
-      facts.add(
+      records.add(
           new MetadataRecord.PartitionAdded(
               Partitions.TOPIC, number, new PartitionImage(List.of(3, 1), List.of(1, 3), 1, 2, 2)));
     }
-    facts.add(
+    records.add(
         new MetadataRecord.PartitionAdded(
             Partitions.TOPIC, 6, new PartitionImage(List.of(4, 1), List.of(1), 1, 2, 2)));
-    ClusterImage image = Partitions.cluster("aaaa", "12 isr 12 led by 1", Map.of()).apply(facts);
+    ClusterImage image = Partitions.cluster("aaaa", "12 isr 12 led by 1", Map.of()).apply(records);
     List<RestorePreferredLeaders.Candidate> candidates =
         RestorePreferredLeaders.candidatesIn(image);
     assertThat(candidates)

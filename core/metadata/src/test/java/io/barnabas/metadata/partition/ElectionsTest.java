@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ElectionsTest {
   @ParameterizedTest
   @CsvSource({
-    // The first assigned replica in sync follows, whatever the order of the in-sync replicas.
+    // The first assigned in-sync replica follows, whatever the order of the in-sync replicas.
     "aaaa, 123 isr 123 led by 1, 1, 1, 123 isr 23 led by 2",
     "aaaa, 123 isr 321 led by 1, 1, 1, 123 isr 32 led by 2",
     "aaaa, 321 isr 123 led by 3, 1, 3, 321 isr 12 led by 2",

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Log directories that have no room for more records, and who leads what is there. */
+/** Log directories that have no space for more records, and who leads what is there. */
 class FullDirectoriesTest {
   private static final String ALL_IN_SYNC = "123 isr 123 led by 1";
 
@@ -37,15 +37,15 @@ class FullDirectoriesTest {
   /** Four brokers with two directories each, and a partition in the first ones. */
   private static ClusterImage cluster(String partition) {
     ClusterImage image = Partitions.cluster("aaaa", partition, Map.of());
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     image
         .brokers()
         .forEach(
             (id, broker) ->
-                facts.add(
+                records.add(
                     new MetadataRecord.BrokerRegistered(
                         broker.in(List.of(directory(id), second(id)), List.of()))));
-    ClusterImage next = image.apply(facts);
+    ClusterImage next = image.apply(records);
     for (int broker : Partitions.of(next).replicas()) {
       next = isIn(next, broker, directory(broker));
     }
@@ -78,7 +78,7 @@ class FullDirectoriesTest {
   }
 
   @Test
-  void anotherOneInSyncLeadsUntilNobodyHasRoom() {
+  void anotherOneInSyncLeadsUntilNobodyHasSpace() {
     ClusterImage first = full(cluster(ALL_IN_SYNC), 1, directory(1));
     assertThat(Partitions.show(first)).isEqualTo("123 isr 123 led by 2");
     assertThat(Partitions.of(first).leaderEpoch()).isEqualTo(6);
@@ -116,7 +116,7 @@ class FullDirectoriesTest {
   }
 
   @Test
-  void aPreferredLeaderComesBackOnlyWhenItHasRoom() {
+  void aPreferredLeaderComesBackOnlyWhenItHasSpace() {
     ClusterImage image = full(cluster(ALL_IN_SYNC), 1, directory(1));
     assertThat(RestorePreferredLeaders.candidatesIn(image)).isEmpty();
     Decision<List<ElectLeaders.Result>> elected =
@@ -134,7 +134,7 @@ class FullDirectoriesTest {
   }
 
   @Test
-  void whoComesToBeInSyncWithALeaderWithoutRoomLeads() {
+  void whoComesToBeInSyncWithALeaderWithoutSpaceLeads() {
     ClusterImage image = full(cluster("123 isr 1 led by 1"), 1, directory(1));
     PartitionImage before = Partitions.of(image);
     Change change =
@@ -154,7 +154,7 @@ class FullDirectoriesTest {
   }
 
   @Test
-  void newPartitionsAreLedByWhoHasRoom() {
+  void newPartitionsAreLedByWhoHasSpace() {
     ClusterImage image = full(cluster(ALL_IN_SYNC), 1, directory(1), second(1));
     PartitionImage made = new Elections(image).newPartition(List.of(1, 2)).orElseThrow();
     assertThat(Partitions.show(made)).isEqualTo("12 isr 12 led by 2");
@@ -164,12 +164,12 @@ class FullDirectoriesTest {
 
   @Test
   void thousandsOfPartitionsChangeTheirLeaderAtOnce() {
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     PartitionImage led = Partitions.of(cluster(ALL_IN_SYNC));
     for (int number = 1; number < 5_000; number++) {
-      facts.add(new MetadataRecord.PartitionAdded(Partitions.TOPIC, number, led));
+      records.add(new MetadataRecord.PartitionAdded(Partitions.TOPIC, number, led));
     }
-    ClusterImage image = full(cluster(ALL_IN_SYNC).apply(facts), 1, directory(1));
+    ClusterImage image = full(cluster(ALL_IN_SYNC).apply(records), 1, directory(1));
     assertThat(image.topicById(Partitions.TOPIC).orElseThrow().partitions().values())
         .hasSize(5_000)
         .allMatch(partition -> partition.leader() == 2);

@@ -21,7 +21,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 /**
- * Broker 1 has the only replica in sync, in a directory that is gone, and says that it has found
+ * Broker 1 has the only in-sync replica, in a directory that is gone, and says that it has found
  * files of it in another one.
  */
 class GoneDirectoriesTest {

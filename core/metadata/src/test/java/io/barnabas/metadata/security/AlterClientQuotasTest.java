@@ -119,7 +119,7 @@ class AlterClientQuotasTest {
   }
 
   @Test
-  void onlyWhatChangesIsAFact() {
+  void onlyWhatChangesIsAMetadataRecord() {
     ClusterImage image = empty.apply(decide(empty, set("user=a", PRODUCED, 1)).records());
     assertThat(decide(image, set("user=a", PRODUCED, 1)).records()).isEmpty();
     assertThat(decide(image, remove("user=a", "nope")).records()).isEmpty();

@@ -82,7 +82,7 @@ class AlterPartitionReassignmentsTest {
     new PartitionChange(new Elections(image), topic, 0, Causes.UNRECORDED)
         .inSync(List.of(brokers))
         .record()
-        .ifPresent(fact -> apply(List.of(fact)));
+        .ifPresent(record -> apply(List.of(record)));
   }
 
   private void assertState(
@@ -126,7 +126,7 @@ class AlterPartitionReassignmentsTest {
     assertState(List.of(1, 4, 3), List.of(1, 4), List.of(), List.of());
   }
 
-  /** The last replica in sync would go when there is one copy of what it has. */
+  /** The last in-sync replica would go when there is one copy of what it has. */
   @Test
   void asManyAsTheTopicAsksForMustBeInSyncAfterwards() {
     setMinimum("2");

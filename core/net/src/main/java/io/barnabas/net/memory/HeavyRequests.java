@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  *
  * <p>Requests that may wait for a disk have a bound of their own. So a hung disk cannot hold up the
  * cluster's own requests, such as those by which other brokers take over its partitions. The
- * requests of clients that have not logged in have a third bound, for the same reason. Thread-safe.
+ * requests of unauthenticated clients have a third bound, for the same reason. Thread-safe.
  */
 public final class HeavyRequests {
   /** Shorter requests take little heap and are not counted. */
@@ -38,20 +38,20 @@ public final class HeavyRequests {
           ApiKeys.WRITE_TXN_MARKERS.id,
           ApiKeys.DESCRIBE_LOG_DIRS.id);
 
-  /** The APIs that a client may use before it has logged in. Refused logins take a while. */
-  private static final Set<Short> OF_LOGINS =
+  /** The APIs that a client may use before it has authenticated. Refusals take a while. */
+  private static final Set<Short> OF_UNAUTHENTICATED =
       Set.of(ApiKeys.API_VERSIONS.id, ApiKeys.SASL_HANDSHAKE.id, ApiKeys.SASL_AUTHENTICATE.id);
 
   private static final Share NOTHING =
       new Share(0, RequestBytes.MAX_HEAP_BYTES, () -> {}, () -> {});
 
   private final Lane withDisks;
-  private final Lane ofLogins;
+  private final Lane ofUnauthenticated;
   private final Lane others;
 
   public HeavyRequests(World world) {
     withDisks = new Lane(world, HeapShare.PARTITION_REQUESTS);
-    ofLogins = new Lane(world, HeapShare.LOGIN_REQUESTS);
+    ofUnauthenticated = new Lane(world, HeapShare.UNAUTHENTICATED_REQUESTS);
     others = new Lane(world, HeapShare.REQUESTS);
   }
 
@@ -70,7 +70,7 @@ public final class HeavyRequests {
   }
 
   /**
-   * Waits until there is room for a request.
+   * Waits until there is space for a request.
    *
    * @param frame the request, from its position to its limit
    */
@@ -86,7 +86,7 @@ public final class HeavyRequests {
     if (MAY_WAIT_FOR_DISKS.contains(api)) {
       return withDisks;
     }
-    return OF_LOGINS.contains(api) ? ofLogins : others;
+    return OF_UNAUTHENTICATED.contains(api) ? ofUnauthenticated : others;
   }
 
   /**

@@ -13,7 +13,7 @@ import org.apache.kafka.common.protocol.Readable;
  * <p>Bounds the memory that a request makes the parsers allocate: each object takes at least one
  * read, and the number of reads is limited. So are the bytes of its texts and arrays, by a share of
  * the heap. With a heap of 1 GiB, a fetch of 250,000 partitions still passes. Every fault throws a
- * {@code RuntimeException}. Invalid UTF-8 is a fault, because an answer could not repeat such a
+ * {@code RuntimeException}. Invalid UTF-8 is a fault, because a response could not repeat such a
  * name.
  */
 public final class RequestBytes implements Readable {

@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the memory of all requests that are being received. A request that finds no room waits;
+ * Bounds the memory of all requests that are being received. A request that finds no space waits;
  * the first to wait is the first served.
  *
  * <p>Requests of about the same length share one part of the memory, a lane, so large or stuck
@@ -27,20 +27,20 @@ import org.jspecify.annotations.Nullable;
  * that lane or a lane of longer requests. Resident buffers (see {@link #keep}) take at most a
  * quarter of a lane. The smallest buffers are not counted; each connection has at most one.
  *
- * <p>Clients that have not logged in get at most another quarter of a lane: its {@link
+ * <p>Unauthenticated clients get at most another quarter of a lane: its {@link
  * UnauthenticatedShare}.
  */
 public final class RequestMemory {
   /** Each connection may have one buffer of this size, which is not counted. */
   public static final int SMALL_BYTES = 4 * 1024;
 
-  /** A producer's largest request by default (1 MiB), with room for its header and metadata. */
+  /** A producer's largest request by default (1 MiB), with space for its header and metadata. */
   public static final int LARGE_BYTES = 1024 * 1024 + 64 * 1024;
 
   private final SlabPool pool;
   private final Monitor monitor;
   private final Lane[] lanes;
-  private final List<UnauthenticatedShare> loginShares;
+  private final List<UnauthenticatedShare> unauthenticatedShares;
   private volatile int waiting;
 
   static final class Lane {
@@ -83,7 +83,7 @@ public final class RequestMemory {
     }
 
     /** How many of the longest requests fit into a quarter of the lane; at least one. */
-    private long loginPlaces() {
+    private long unauthenticatedPlaces() {
       return Math.max(1, limitBytes / 4 / steps[steps.length - 1]);
     }
 
@@ -109,9 +109,9 @@ public final class RequestMemory {
           new Lane(rest / 2, Arrays.copyOf(steps, 4)),
           new Lane(huge, steps)
         };
-    loginShares =
+    unauthenticatedShares =
         Arrays.stream(lanes)
-            .map(lane -> new UnauthenticatedShare(world.threads().newMonitor(), lane.loginPlaces()))
+            .map(lane -> new UnauthenticatedShare(world.threads().newMonitor(), lane.unauthenticatedPlaces()))
             .toList();
   }
 
@@ -125,7 +125,7 @@ public final class RequestMemory {
   }
 
   /**
-   * Takes a slab of more than {@link #SMALL_BYTES} and waits until there is room for it. The slab
+   * Takes a slab of more than {@link #SMALL_BYTES} and waits until there is space for it. The slab
    * holds the whole request, or at least more than the request has filled so far.
    *
    * @param filled the bytes of the request that the caller holds, in a slab that it gives back
@@ -155,9 +155,9 @@ public final class RequestMemory {
     return takeReserved(lane, capacity, false);
   }
 
-  /** A request of this length from a client without a login needs a place in this share first. */
-  public UnauthenticatedShare loginShare(int total) {
-    return loginShares.get(indexOfLane(SlabPool.capacityFor(total)));
+  /** A request of this length from a client without authentication needs a place in this share first. */
+  public UnauthenticatedShare unauthenticatedShare(int total) {
+    return unauthenticatedShares.get(indexOfLane(SlabPool.capacityFor(total)));
   }
 
   private Lane laneOf(int capacity) {
@@ -248,7 +248,7 @@ public final class RequestMemory {
   }
 
   /**
-   * Makes a slab resident if there is room for that: its connection may keep it between requests
+   * Makes a slab resident if there is space for that: its connection may keep it between requests
    * and read ahead into it. So a busy connection does not take and give back a slab for each
    * request.
    */
@@ -298,10 +298,10 @@ public final class RequestMemory {
   }
 
   /**
-   * Whether a request waits for a place in a login share. Only clients without a login have one.
+   * Whether a request waits for a place in an unauthenticated share. Only clients without authentication have one.
    */
-  public boolean isScarceForLogins() {
-    return loginShares.stream().anyMatch(UnauthenticatedShare::isScarce);
+  public boolean isScarceForUnauthenticated() {
+    return unauthenticatedShares.stream().anyMatch(UnauthenticatedShare::isScarce);
   }
 
   /** Wakes the waiting requests, so that each checks whether it has given up. */

@@ -7,9 +7,9 @@ import java.util.Queue;
 import java.util.function.BooleanSupplier;
 
 /**
- * The part of one lane of {@link RequestMemory} that clients may use before their login. Their
+ * The part of one lane of {@link RequestMemory} that clients may use before authentication. Their
  * requests wait here, and not in the lane's own queue. So they never stand before a request of a
- * client that has logged in. Thread-safe.
+ * client that has authenticated. Thread-safe.
  */
 public final class UnauthenticatedShare {
   private final Monitor monitor;

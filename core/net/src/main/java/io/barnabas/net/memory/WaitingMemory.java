@@ -13,7 +13,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * Bounds the heap for long requests and responses that wait, over all connections. Thread-safe.
  *
  * <p>A client decides how long its fetch or its response waits, and the end of its connection frees
- * both. So the connections that have waited longest are closed to make room. A request in the queue
+ * both. So the connections that have waited longest are closed to make space. A request in the queue
  * of a coordinator or the controller stays there without its connection. So further such requests
  * are refused instead.
  */
@@ -126,7 +126,7 @@ public final class WaitingMemory {
       this.queued = queued;
     }
 
-    /** Whether the queued requests leave room for more. */
+    /** Whether the queued requests leave space for more. */
     public boolean mayEnqueue() {
       boolean hasRoom = queued.freeBytes() > 0;
       if (!hasRoom) {

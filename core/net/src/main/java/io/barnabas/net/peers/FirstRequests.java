@@ -12,9 +12,9 @@ final class FirstRequests {
   private FirstRequests() {}
 
   /**
-   * Sends a request and waits for its answer.
+   * Sends a request and waits for its response.
    *
-   * @throws IOException if the peer gives no valid answer
+   * @throws IOException if the peer gives no valid response
    */
   static ApiMessage ask(Connection open, Exchange exchange) throws IOException {
     open.write(exchange.frame());

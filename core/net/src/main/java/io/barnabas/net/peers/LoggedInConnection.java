@@ -5,7 +5,7 @@ import io.barnabas.world.ForwardingConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection whose login ends at some time. The caller must open another connection before then:
+ * A connection whose session ends at some time. The caller must open another connection before then:
  * the peer would close this one at the next request.
  */
 final class LoggedInConnection extends ForwardingConnection {
@@ -19,6 +19,6 @@ final class LoggedInConnection extends ForwardingConnection {
 
   /** Whether a connection takes no further requests. */
   static boolean isOver(@Nullable Connection connection, long nowNanos) {
-    return connection instanceof LoggedInConnection login && nowNanos - login.endsNanos >= 0;
+    return connection instanceof LoggedInConnection authentication && nowNanos - authentication.endsNanos >= 0;
   }
 }

@@ -113,7 +113,7 @@ final class PeerConnection {
     return inFlight.stream().anyMatch(each -> each.reply().isDone());
   }
 
-  /** The versions that the peer serves, once it has answered; empty if the connection has ended. */
+  /** The versions that the peer serves, once it has responded; empty if the connection has ended. */
   Optional<CompletableFuture<PeerVersions>> versions() {
     monitor.lock();
     try {

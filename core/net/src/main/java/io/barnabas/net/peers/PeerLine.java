@@ -355,8 +355,7 @@ public final class PeerLine implements AutoCloseable {
    * Gives up the current request, or the next one if there is none. Lets a reply that has begun to
    * arrive finish: with repeated calls a long reply would never arrive.
    *
-   * <p>Giving up a request that was sent costs the connection, and with it a TLS handshake and a
-   * login. If the connection was slow to open, the reply gets as much time again.
+   * <p>Giving up a request that was sent costs the connection, and with it a TLS handshake and authentication. If the connection was slow to open, the reply gets as much time again.
    */
   public void breakIn() {
     if (graceNanos == 0) {

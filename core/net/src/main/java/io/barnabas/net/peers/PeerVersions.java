@@ -16,7 +16,7 @@ import org.apache.kafka.common.protocol.Errors;
  * connection, because its release may differ from this node's and may change with a restart.
  */
 public final class PeerVersions {
-  /** Every release answers this version of ApiVersions. */
+  /** Every release serves this version of ApiVersions. */
   private static final short VERSION = 0;
 
   private record Range(short oldest, short newest) {}
@@ -32,11 +32,11 @@ public final class PeerVersions {
   }
 
   /**
-   * Asks the peer on a new connection and waits for the answer. No other thread may use the
+   * Asks the peer on a new connection and waits for the response. No other thread may use the
    * connection yet.
    *
    * @param purpose names this node to the peer, as the client id
-   * @throws IOException if the peer gives no valid answer
+   * @throws IOException if the peer gives no valid response
    */
   static PeerVersions ask(Connection open, String purpose) throws IOException {
     Exchange exchange =

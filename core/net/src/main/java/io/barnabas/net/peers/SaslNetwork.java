@@ -26,11 +26,11 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs in with SASL on each new connection to another node, before it returns the connection. */
+/** Authenticates with SASL on each new connection to another node, before it returns the connection. */
 public final class SaslNetwork implements Network {
   private static final Logger LOG = LoggerFactory.getLogger(SaslNetwork.class);
 
-  /** The first version whose answer has the login's lifetime. */
+  /** The first version whose response has the session's lifetime. */
   private static final short VERSION = 1;
 
   private static final int MAX_REASON_CHARACTERS = 500;
@@ -70,10 +70,10 @@ public final class SaslNetwork implements Network {
     String address = remote.getHostString() + ":" + remote.getPort();
     boolean done = false;
     try {
-      long lifetimeNanos = TimeUnit.MILLISECONDS.toNanos(logIn(open));
+      long lifetimeNanos = TimeUnit.MILLISECONDS.toNanos(authenticate(open));
       done = true;
       refusals.remove(address);
-      // Another connection must be there before this one's login ends.
+      // Another connection must be there before this one's session ends.
       return lifetimeNanos <= 0
           ? open
           : new LoggedInConnection(open, world.clock().nanoTime() + lifetimeNanos / 2);
@@ -97,8 +97,8 @@ public final class SaslNetwork implements Network {
     }
   }
 
-  /** Returns the login's lifetime in milliseconds; 0 if it has no end. */
-  private long logIn(Connection open) throws IOException {
+  /** Returns the session's lifetime in milliseconds; 0 if it has no end. */
+  private long authenticate(Connection open) throws IOException {
     SaslClient client = user.begin();
     SaslHandshakeRequestData handshake =
         new SaslHandshakeRequestData().setMechanism(user.mechanism());

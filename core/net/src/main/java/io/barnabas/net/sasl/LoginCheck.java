@@ -4,23 +4,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import javax.security.auth.login.AppConfigurationEntry;
+import javax.security.auth.authentication.AppConfigurationEntry;
 import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
 
 /**
- * Answers the questions of one login's SASL mechanism, and notes why the login fails. The mechanism
+ * Handles the callbacks of one authentication's SASL mechanism, and notes why the authentication fails. The mechanism
  * itself does not report the reason. For one thread.
  */
 interface LoginCheck extends AuthenticateCallbackHandler {
   /**
-   * Called before the questions about each token.
+   * Called before the callbacks for each token.
    *
    * @param requestBytes the length of the request with the token; it stays in memory until the
-   *     questions are answered
+   *     callbacks have run
    */
   void begin(int requestBytes);
 
-  /** Why the login has failed, if the client's password or token is the cause. */
+  /** Why the authentication has failed, if the client's password or token is the cause. */
   Optional<String> reason();
 
   /** How long the client's password or token proves its identity; empty if there is no limit. */

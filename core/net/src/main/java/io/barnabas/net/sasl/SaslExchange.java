@@ -6,7 +6,7 @@ import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 
-/** One login of one client, on this node's side. For one thread. */
+/** One authentication of one client, on this node's side. For one thread. */
 public final class SaslExchange {
   /**
    * The start of the SCRAM mechanism's error message about a client that repeats its nonce wrongly.
@@ -78,13 +78,13 @@ public final class SaslExchange {
     return server.getAuthorizationID();
   }
 
-  /** The delegation token that the client logged in with. Valid once the exchange is complete. */
+  /** The delegation token that the client authenticated with. Valid once the exchange is complete. */
   public Optional<Delegation> delegation() {
     return check.delegation();
   }
 
   /**
-   * The client must log in again after this time; 0 means never. Valid once the exchange is
+   * The client must authenticate again after this time; 0 means never. Valid once the exchange is
    * complete.
    */
   public long sessionMs() {

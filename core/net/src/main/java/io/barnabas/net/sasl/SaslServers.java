@@ -12,7 +12,7 @@ import org.apache.kafka.common.security.plain.internals.PlainSaslServer;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.scram.internals.ScramSaslServer;
 
-/** Begins the logins at one listener. Thread-safe. */
+/** Begins the authentications at one listener. Thread-safe. */
 public final class SaslServers {
   /** A user's name and password as plain text. */
   public static final String PLAIN = "PLAIN";
@@ -34,7 +34,7 @@ public final class SaslServers {
    * Checks SCRAM users against the credentials, tokens with the keys, and others against the
    * settings.
    *
-   * @param keys gives the keys of an issuer; called for each login with a token
+   * @param keys gives the keys of an issuer; called for each authentication with a token
    */
   public SaslServers(
       SaslSettings settings,
@@ -59,18 +59,18 @@ public final class SaslServers {
     return settings.mechanisms().stream().map(SaslSettings.Mechanism::name).toList();
   }
 
-  /** The longest request of a client that has not logged in. */
+  /** The longest request of an unauthenticated client. */
   public int maxTokenBytes() {
     return settings.maxTokenBytes();
   }
 
-  /** Whether a login with an enabled mechanism can be judged now. */
+  /** Whether an authentication with an enabled mechanism can be judged now. */
   public boolean canJudge(String mechanism) {
     return credentials.areKnown()
         || !(mechanism.equals(SCRAM_SHA_256) || mechanism.equals(SCRAM_SHA_512));
   }
 
-  /** Begins a login; empty if the mechanism is not enabled. */
+  /** Begins an authentication; empty if the mechanism is not enabled. */
   public Optional<SaslExchange> begin(String mechanism) {
     return settings.mechanisms().stream()
         .filter(each -> each.name().equals(mechanism))

@@ -6,10 +6,10 @@ import java.util.Optional;
 import org.apache.kafka.common.config.types.Password;
 
 /**
- * The mechanisms by which clients log in at one listener.
+ * The mechanisms by which clients authenticate at one listener.
  *
  * @param mechanisms at least one; clients see them in this order
- * @param maxTokenBytes the longest request of a client that has not logged in
+ * @param maxTokenBytes the longest request of an unauthenticated client
  */
 public record SaslSettings(List<Mechanism> mechanisms, int maxTokenBytes) {
   public SaslSettings {
@@ -22,7 +22,7 @@ public record SaslSettings(List<Mechanism> mechanisms, int maxTokenBytes) {
    * @param name PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER
    * @param users the passwords by user name, for PLAIN; the cluster has the credentials for SCRAM
    * @param tokens how tokens are checked, for OAUTHBEARER
-   * @param maxSessionMs a client must log in again after this time; 0 means never
+   * @param maxSessionMs a client must authenticate again after this time; 0 means never
    */
   public record Mechanism(
       String name, Map<String, Password> users, Optional<TokenSettings> tokens, long maxSessionMs) {

@@ -15,12 +15,12 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
 
 /**
- * The user as which this node logs in at other nodes.
+ * The user as which this node authenticates at other nodes.
  *
  * @param mechanism PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512
  */
 public record SaslUser(String mechanism, String name, Password password) {
-  /** Begins a login, on the client's side. */
+  /** Begins an authentication, on the client's side. */
   public SaslClient begin() throws SaslException {
     try {
       SaslClient client =

@@ -29,10 +29,10 @@ import org.jose4j.keys.resolvers.VerificationKeyResolver;
 import org.jose4j.lang.JoseException;
 import org.jose4j.lang.UnresolvableKeyException;
 
-/** Checks the token of one login: its signature, its times, its audience and its issuer. */
+/** Checks the token of one authentication: its signature, its times, its audience and its issuer. */
 final class TokenCheck implements LoginCheck {
   /**
-   * A login with a longer request does not wait for an unknown key. It would hold a part of the
+   * An authentication with a longer request does not wait for an unknown key. It would hold a part of the
    * bound on long requests, which other requests need.
    */
   private static final int MAX_HELD_BYTES = 32 * 1024;
@@ -75,7 +75,7 @@ final class TokenCheck implements LoginCheck {
     long nowMs = keys.world().clock().wallTimeMillis();
     try {
       OAuthBearerToken token = read(asked.tokenValue(), nowMs);
-      // An expired token is accepted within the allowed clock skew. Its login lasts for one
+      // An expired token is accepted within the allowed clock skew. Its session lasts for one
       // request.
       lifetimeMs = OptionalLong.of(Math.max(1, token.lifetimeMs() - nowMs));
       asked.token(token);
@@ -134,7 +134,7 @@ final class TokenCheck implements LoginCheck {
 
   /**
    * Issuers write one scope, or several in one text or in a list. Keycloak writes an empty text for
-   * none. Scopes give no rights, so no form is refused.
+   * none. Scopes grant nothing, so no form is refused.
    */
   private Set<String> scopes(JwtClaims claims) {
     return switch (claims.getClaimValue(expected.scope())) {

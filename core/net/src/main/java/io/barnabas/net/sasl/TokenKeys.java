@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The keys that the tokens of clients are signed with. A thread of its own reads them again and
- * again. A login waits only if its token needs a key that is not known yet. Thread-safe.
+ * again. An authentication waits only if its token needs a key that is not known yet. Thread-safe.
  */
 public final class TokenKeys implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TokenKeys.class);
@@ -35,7 +35,7 @@ public final class TokenKeys implements AutoCloseable {
   /** Reading a file is cheap, and its changes should soon take effect. */
   private static final long MAX_FILE_PAUSE_MS = 30_000;
 
-  /** A login waits this long for an unknown key. */
+  /** An authentication waits this long for an unknown key. */
   private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(12);
 
   /** The longest pause between two reads, even if the settings ask for a longer one. */
@@ -47,7 +47,7 @@ public final class TokenKeys implements AutoCloseable {
   private static final int SMALL_BYTES = 4 * 1024;
 
   /**
-   * The most bytes in the longer requests of all waiting logins. Any client can send such requests,
+   * The most bytes in the longer requests of all waiting authentications. Any client can send such requests,
    * and other requests need the memory, too.
    */
   static final int MAX_WAITING_BYTES = 4 << 20;
@@ -177,10 +177,10 @@ public final class TokenKeys implements AutoCloseable {
   }
 
   /**
-   * Waits until the keys are good for a login. Returns also if the next read does not find such
-   * keys, if it takes too long, and if too many logins wait.
+   * Waits until the keys are good for an authentication. Returns also if the next read does not find such
+   * keys, if it takes too long, and if too many authentications wait.
    *
-   * @param requestBytes the length of the login's request, which stays in memory meanwhile
+   * @param requestBytes the length of the authentication's request, which stays in memory meanwhile
    */
   void await(int requestBytes, Predicate<VerificationKeyResolver> isGood) {
     Found tried = found;

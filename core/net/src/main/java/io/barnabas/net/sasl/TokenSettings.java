@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The rules for the tokens of clients that log in with OAUTHBEARER.
+ * The rules for the tokens of clients that authenticate with OAUTHBEARER.
  *
  * @param claims the required claims of each token
  * @param keys the source of the keys that sign the tokens

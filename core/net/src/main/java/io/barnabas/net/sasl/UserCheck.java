@@ -13,7 +13,7 @@ import org.apache.kafka.common.security.plain.PlainAuthenticateCallback;
 import org.apache.kafka.common.security.scram.ScramCredential;
 import org.apache.kafka.common.security.scram.ScramCredentialCallback;
 
-/** Finds the credentials of one login's user for the SASL mechanism. For one thread. */
+/** Finds the credentials of one authentication's user for the SASL mechanism. For one thread. */
 final class UserCheck implements LoginCheck {
   private final SaslSettings.Mechanism mechanism;
   private final ScramCredentials credentials;
@@ -105,12 +105,12 @@ final class UserCheck implements LoginCheck {
 
   @Override
   public void begin(int requestBytes) {
-    // Answers at once, whatever the length.
+    // Responds at once, whatever the length.
   }
 
   @Override
   public OptionalLong lifetimeMs() {
-    // A token may end during the login, and 0 would mean that the login never ends.
+    // A token may end during the authentication, and 0 would mean that the session never ends.
     return delegation.isEmpty()
         ? OptionalLong.empty()
         : OptionalLong.of(Math.max(1, delegation.get().leftMs().getAsLong()));

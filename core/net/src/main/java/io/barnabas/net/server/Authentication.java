@@ -22,9 +22,9 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The login of one connection with SASL. Until the client has proved its identity, the connection
- * serves only ApiVersions and the requests of the login. A client may log in again while its other
- * requests are under way: all answers keep their order. For the connection's reading thread, unless
+ * The authentication of one connection with SASL. Until the client has proved its identity, the connection
+ * serves only ApiVersions and the requests of the authentication. A client may authenticate again while its other
+ * requests are under way: all responses keep their order. For the connection's reading thread, unless
  * a method says otherwise.
  */
 final class Authentication {
@@ -33,7 +33,7 @@ final class Authentication {
   private final LongTokenChecks longTokens;
   private final FailedAuthenticationDelay refusals;
 
-  /** Hears why a login failed, even if the client hangs up before the response. */
+  /** Hears why an authentication failed, even if the client hangs up before the response. */
   private final Consumer<String> failed;
 
   private volatile boolean hasFailed;
@@ -49,7 +49,7 @@ final class Authentication {
   private boolean expires;
   private volatile @Nullable KafkaPrincipal principal;
 
-  /** The delegation token of the last login, if it had one. */
+  /** The delegation token of the last authentication, if it had one. */
   private Optional<Delegation> delegation = Optional.empty();
 
   Authentication(
@@ -65,7 +65,7 @@ final class Authentication {
     this.failed = failed;
   }
 
-  /** The identity that the client has proved; empty before its first login. For any thread. */
+  /** The identity that the client has proved; empty before its first authentication. For any thread. */
   Optional<KafkaPrincipal> principal() {
     return Optional.ofNullable(principal);
   }
@@ -80,24 +80,24 @@ final class Authentication {
     return bare;
   }
 
-  /** Whether a first or a later login has failed. For any thread. */
+  /** Whether a first or a later authentication has failed. For any thread. */
   boolean hasFailed() {
     return hasFailed;
   }
 
-  /** Whether the login ended because this node could not judge it. */
+  /** Whether the session ended because this node could not judge it. */
   boolean isUnjudged() {
     return isUnjudged;
   }
 
-  /** The longest request of a client that has not logged in. */
+  /** The longest request of an unauthenticated client. */
   int maxTokenBytes() {
     return servers.maxTokenBytes();
   }
 
   /**
-   * Refuses a request that must not be parsed, because the client has not logged in. Must be called
-   * before {@link #answers}.
+   * Refuses a request that must not be parsed, because the client has not authenticated. Must be called
+   * before {@link #handles}.
    *
    * @param frame the request, from its position to its limit
    */
@@ -127,8 +127,8 @@ final class Authentication {
     }
   }
 
-  /** Answers a request of the login; false if this is another request. */
-  boolean answers(RequestDispatcher.Incoming incoming) {
+  /** Responds to a request of the authentication; false if this is another request. */
+  boolean handles(RequestDispatcher.Incoming incoming) {
     switch (incoming.request()) {
       case SaslHandshakeRequestData request -> begin(request, incoming.call());
       case SaslAuthenticateRequestData request -> goOn(request.authBytes(), incoming.call());
@@ -206,7 +206,7 @@ final class Authentication {
   /**
    * Takes a token that has no request around it.
    *
-   * @return the answer, which has no response around it either
+   * @return the result, which has no response around it either
    */
   byte[] respondBare(byte[] token) throws CloseException {
     requestBytes = token.length;

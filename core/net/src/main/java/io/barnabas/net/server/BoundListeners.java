@@ -22,7 +22,7 @@ public final class BoundListeners implements Closeable {
   private final List<Bound> all;
   private final List<Bound> usual;
 
-  /** A listener, its name, and how clients log in there. */
+  /** A listener, its name, and how clients authenticate there. */
   record Bound(String name, Listener listener, Optional<SaslServers> sasl) {}
 
   private BoundListeners(List<Bound> all, int usualCount) {
@@ -101,7 +101,7 @@ public final class BoundListeners implements Closeable {
     return usual.stream().map(each -> each.listener().localAddress()).toList();
   }
 
-  /** How clients log in at a listener; empty if they need not. */
+  /** How clients authenticate at a listener; empty if they need not. */
   public Optional<SaslServers> sasl(String listener) {
     return usual.stream()
         .filter(each -> each.name().equals(listener))

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One client's connection. Its reading thread carries out the requests in order and writes the
- * answers that are ready at once. Its writing thread, which starts with the first answer that is
+ * responses that are ready at once. Its writing thread, which starts with the first response that is
  * not ready, writes the others. Thread-safe.
  */
 final class ClientConnection {
@@ -54,8 +54,8 @@ final class ClientConnection {
   private final WaitingMemory.Account memory;
   private final ConnectionTracker tracker;
 
-  /** Null if the listener expects no login. */
-  private final @Nullable Authentication login;
+  /** Null if the listener expects no authentication. */
+  private final @Nullable Authentication authentication;
 
   private final AtomicInteger threads = new AtomicInteger();
   private volatile Session session;
@@ -70,7 +70,7 @@ final class ClientConnection {
    */
   private volatile boolean spare;
 
-  /** Whether the reading thread handles a request or has an unsent answer. */
+  /** Whether the reading thread handles a request or has an unsent response. */
   private volatile boolean busy;
 
   ClientConnection(
@@ -84,7 +84,7 @@ final class ClientConnection {
     burst = new Burst(shared.world().clock(), responses, holds, this::tell);
     memory = shared.waiting().open(() -> end("it has waited longest, and the heap is scarce"));
     tracker = shared.clients().track();
-    login = serving.newLogin(shared, this::credentialsRefused).orElse(null);
+    authentication = serving.newAuthentication(shared, this::credentialsRefused).orElse(null);
     session = new Session(client, responses, holds, burst, shared.admission(), shared.counters());
     frames =
         new FrameReader(
@@ -93,8 +93,8 @@ final class ClientConnection {
             shared.limits().maxRequestBytes(),
             this::beforeWaiting,
             responses::isEnded);
-    if (login != null) {
-      frames.expect(false, login.maxTokenBytes(), false);
+    if (authentication != null) {
+      frames.expect(false, authentication.maxTokenBytes(), false);
     }
   }
 
@@ -129,7 +129,7 @@ final class ClientConnection {
       runWithin(body);
     } finally {
       end();
-      // Waits for the holds: a held request's bytes must stay, because another node's answer may
+      // Waits for the holds: a held request's bytes must stay, because another node's response may
       // still refer to them.
       holds.await();
       leave();
@@ -154,7 +154,7 @@ final class ClientConnection {
     }
   }
 
-  /** Reads no more requests, and ends the connection once all requests so far are answered. */
+  /** Reads no more requests, and ends the connection once all requests so far have responses. */
   void drain() {
     draining = true;
     holds.endPauses();
@@ -185,8 +185,8 @@ final class ClientConnection {
     if (responses.isEnded()) {
       return;
     }
-    if (login == null || !login.hasFailed()) {
-      if (login == null || isLoggedIn() || login.isUnjudged()) {
+    if (authentication == null || !authentication.hasFailed()) {
+      if (authentication == null || isAuthenticated() || authentication.isUnjudged()) {
         logEnd(reason);
       } else {
         loginFailed(reason);
@@ -216,8 +216,8 @@ final class ClientConnection {
   }
 
   /** Whether the client has proved its identity, if the listener expects that. */
-  boolean isLoggedIn() {
-    return login == null || login.isComplete();
+  boolean isAuthenticated() {
+    return authentication == null || authentication.isComplete();
   }
 
   /** Ends the connection because no byte has moved for too long. */
@@ -246,12 +246,12 @@ final class ClientConnection {
     return session.client();
   }
 
-  /** The number of answers that are ready and wait for their turn. */
+  /** The number of responses that are ready and wait for their turn. */
   int waitingResponses() {
     return responses.count(state -> state == PendingCall.State.DONE);
   }
 
-  /** Whether the client waits for this node's answer. */
+  /** Whether the client waits for this node's response. */
   boolean isOwing() {
     return responses.isOwing();
   }
@@ -300,10 +300,10 @@ final class ClientConnection {
   private void readUntilEnd() throws IOException, CloseException {
     if (connection instanceof TlsConnection tls) {
       tls.settle();
-      if (login == null) {
+      if (authentication == null) {
         session = session.as(tls.principal());
       }
-    } else if (connection instanceof NodeConnection node && login == null) {
+    } else if (connection instanceof NodeConnection node && authentication == null) {
       session = session.as(node.principal());
     }
     try {
@@ -324,10 +324,10 @@ final class ClientConnection {
         finishResponses();
       }
     } catch (MalformedRequestException e) {
-      if (login == null || !login.hasFailed()) {
+      if (authentication == null || !authentication.hasFailed()) {
         tracker.failed(client(), e.kind(), e.reason());
       }
-      // The requests before the malformed one are answered, as if the client had sent them one at a
+      // The requests before the malformed one get responses, as if the client had sent them one at a
       // time.
       finishResponses();
       end(e.reason());
@@ -350,12 +350,12 @@ final class ClientConnection {
     long receivedNanos = shared.world().clock().nanoTime();
     ByteBuffer frame = frames.bytes().duplicate().limit(frames.frameEnd());
     burst.received(frame.remaining());
-    if (login != null) {
-      if (login.takesBareToken()) {
-        respondToBareToken(login, frame);
+    if (authentication != null) {
+      if (authentication.takesBareToken()) {
+        respondToBareToken(authentication, frame);
         return;
       }
-      login.check(frame);
+      authentication.check(frame);
     }
     if (connection instanceof NodeConnection node && NodeConnection.isHandOver(frame)) {
       responses.flush();
@@ -364,7 +364,7 @@ final class ClientConnection {
       end();
       return;
     }
-    RequestDispatcher requests = serving.forRequest(frame, isLoggedIn());
+    RequestDispatcher requests = serving.forRequest(frame, isAuthenticated());
     if (requests == null) {
       LOG.debug("Closing the connection of {}, as this node does not serve yet", client());
       end();
@@ -381,7 +381,7 @@ final class ClientConnection {
       }
       track(incoming.call(), receivedNanos);
       handled =
-          isServed(incoming) && (isOfLogin(incoming) || isRefused(incoming) || handle(incoming));
+          isServed(incoming) && (isOfAuthentication(incoming) || isRefused(incoming) || handle(incoming));
     }
     boolean inUse = handled && holds.areBytesInUse();
     try {
@@ -413,29 +413,29 @@ final class ClientConnection {
   }
 
   private void track(PendingCall call, long receivedNanos) {
-    if (isLoggedIn()) {
+    if (isAuthenticated()) {
       call.trackIn(tracker.received(client(), call.clientId(), call.api(), receivedNanos));
     } else {
       tracker.receivedEarly(call.clientId());
     }
   }
 
-  /** Whether the request belongs to the login. If so, it is answered now. */
-  private boolean isOfLogin(RequestDispatcher.Incoming incoming) {
-    if (login == null || !login.answers(incoming)) {
+  /** Whether the request belongs to the authentication. If so, it is handled now. */
+  private boolean isOfAuthentication(RequestDispatcher.Incoming incoming) {
+    if (authentication == null || !authentication.handles(incoming)) {
       return false;
     }
-    adopt(login);
+    adopt(authentication);
     return true;
   }
 
-  /** Takes over the state of the login after one of its steps. */
+  /** Takes over the state of the authentication after one of its steps. */
   private void adopt(Authentication changed) {
     changed.principal().ifPresent(principal -> session = session.as(principal));
     frames.expect(
         changed.takesBareToken(),
-        isLoggedIn() ? shared.limits().maxRequestBytes() : changed.maxTokenBytes(),
-        isLoggedIn());
+        isAuthenticated() ? shared.limits().maxRequestBytes() : changed.maxTokenBytes(),
+        isAuthenticated());
   }
 
   private void respondToBareToken(Authentication open, ByteBuffer frame)
@@ -454,7 +454,7 @@ final class ClientConnection {
             .flip());
   }
 
-  /** Waits until no request holds the connection. Sends the finished answers first. */
+  /** Waits until no request holds the connection. Sends the finished responses first. */
   private void awaitRelease() throws IOException {
     if (holds.isHeld()) {
       beforeWaiting();
@@ -501,7 +501,7 @@ final class ClientConnection {
     return false;
   }
 
-  /** Stops reading, then waits until all answers are sent. */
+  /** Stops reading, then waits until all responses are sent. */
   private void finishResponses() throws IOException {
     burst.end();
     responses.flush();
@@ -564,7 +564,7 @@ final class ClientConnection {
     end();
   }
 
-  /** The answer queue's access to this connection. */
+  /** The response queue's access to this connection. */
   private final class Responding implements ResponseQueue.Owner {
     @Override
     public void startWriter() {

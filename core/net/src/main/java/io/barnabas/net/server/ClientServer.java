@@ -54,7 +54,7 @@ public final class ClientServer implements Closeable {
    */
   private static final long ACCEPT_PAUSE_NANOS = 100 * MILLISECOND_NANOS;
 
-  /** The most time for unfinished answers when the server closes. */
+  /** The most time for unfinished responses when the server closes. */
   private static final long DRAIN_NANOS = 2_000 * MILLISECOND_NANOS;
 
   private static final long MAX_SWEEP_NANOS = 1_000 * MILLISECOND_NANOS;
@@ -114,7 +114,7 @@ public final class ClientServer implements Closeable {
             this::gone);
     ListenerApis.Early first =
         new ListenerApis.Early(
-            new RequestDispatcher(early.always()), new RequestDispatcher(early.beforeLogin()));
+            new RequestDispatcher(early.always()), new RequestDispatcher(early.beforeAuthentication()));
     listeners.all().forEach(each -> serving.put(each, new ListenerApis(world, first, each.sasl())));
   }
 
@@ -258,7 +258,7 @@ public final class ClientServer implements Closeable {
     }
   }
 
-  /** The number of answers that are ready and wait for their turn, in all connections. */
+  /** The number of responses that are ready and wait for their turn, in all connections. */
   public int waitingResponses() {
     return open().stream().mapToInt(ClientConnection::waitingResponses).sum();
   }
@@ -375,7 +375,7 @@ public final class ClientServer implements Closeable {
     long periodNanos = Math.clamp(idleNanos / 4, MILLISECOND_NANOS, MAX_SWEEP_NANOS);
     while (awaitNextSweep(world.clock().nanoTime() + periodNanos)) {
       boolean memoryScarce = shared.memory().isScarce();
-      boolean placesScarce = shared.memory().isScarceForLogins();
+      boolean placesScarce = shared.memory().isScarceForUnauthenticated();
       for (ConnectionTimeouts watch : watches()) {
         watch.look(world.clock().nanoTime(), memoryScarce, placesScarce);
       }
@@ -435,7 +435,7 @@ public final class ClientServer implements Closeable {
   // --- closing
 
   /**
-   * Accepts no more connections, gives unfinished answers a short time, and ends all connections.
+   * Accepts no more connections, gives unfinished responses a short time, and ends all connections.
    * Returns when all threads have ended. Safe to repeat.
    */
   @Override

@@ -159,7 +159,7 @@ final class ConnectionSlots {
     monitor.lock();
     try {
       boolean known = spare.remove(connection);
-      if (known && takeOrdinary(connection, connection.isLoggedIn())) {
+      if (known && takeOrdinary(connection, connection.isAuthenticated())) {
         connection.setSpare(false);
         return true;
       }

@@ -3,7 +3,7 @@ package io.barnabas.net.server;
 import io.barnabas.net.memory.UnauthenticatedShare;
 
 /**
- * Ends one connection if it is idle or not logged in for too long, or if its unfinished request or
+ * Ends one connection if it is idle or not authenticated for too long, or if its unfinished request or
  * unread response holds memory that others need. The server's sweep calls it at intervals, so a
  * busy connection need not read the clock or set timers. For one thread.
  */
@@ -11,8 +11,8 @@ final class ConnectionTimeouts {
   /** A request may take this long to arrive while other requests wait for memory. */
   private static final long SCARCE_FRAME_NANOS = 10_000_000_000L;
 
-  /** A client must log in within this time. */
-  private static final long LOGIN_NANOS = 30_000_000_000L;
+  /** A client must authenticate within this time. */
+  private static final long AUTHENTICATION_NANOS = 30_000_000_000L;
 
   /** A response with tiered records may stand still this long while downloads wait for space. */
   private static final long PINNING_NANOS = 30_000_000_000L;
@@ -38,11 +38,11 @@ final class ConnectionTimeouts {
    * Checks the connection, and ends it if a limit has passed.
    *
    * @param memoryScarce whether a request waits for memory
-   * @param placesScarce whether a client without a login waits for a place in a {@link
+   * @param placesScarce whether a client without authentication waits for a place in a {@link
    *     UnauthenticatedShare}
    */
   void look(long nowNanos, boolean memoryScarce, boolean placesScarce) {
-    if (!connection.isLoggedIn() && nowNanos - beganNanos >= LOGIN_NANOS) {
+    if (!connection.isAuthenticated() && nowNanos - beganNanos >= AUTHENTICATION_NANOS) {
       connection.end("it has not authenticated in time");
     }
     long movementsNow = connection.movements();
@@ -60,7 +60,7 @@ final class ConnectionTimeouts {
       connection.end("it does not read a response that occupies the cache of tiered storage");
     }
     long frameNow = connection.frameInWant();
-    boolean isInTheWay = memoryScarce || (placesScarce && !connection.isLoggedIn());
+    boolean isInTheWay = memoryScarce || (placesScarce && !connection.isAuthenticated());
     if (frameNow != frameInWant || !isInTheWay) {
       frameInWant = frameNow;
       frameNanos = nowNanos;
@@ -71,9 +71,9 @@ final class ConnectionTimeouts {
   }
 
   /**
-   * The names and proofs of real users are short, so a long request before the login is suspect.
+   * The names and proofs of real users are short, so a long request before authentication is suspect.
    */
   private long patienceNanos() {
-    return connection.isLoggedIn() ? SCARCE_FRAME_NANOS : 0;
+    return connection.isAuthenticated() ? SCARCE_FRAME_NANOS : 0;
   }
 }

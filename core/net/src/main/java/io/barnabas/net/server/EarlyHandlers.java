@@ -8,12 +8,12 @@ import java.util.List;
  * The handlers of a node that cannot serve everything yet.
  *
  * @param always those for all clients
- * @param beforeLogin those for clients that have yet to log in, at listeners that expect a login
+ * @param beforeAuthentication those for clients that have yet to authenticate, at listeners that expect authentication
  */
-public record EarlyHandlers(List<ApiHandler<?>> always, List<ApiHandler<?>> beforeLogin) {
+public record EarlyHandlers(List<ApiHandler<?>> always, List<ApiHandler<?>> beforeAuthentication) {
   public EarlyHandlers {
     always = List.copyOf(always);
-    beforeLogin = List.copyOf(beforeLogin);
+    beforeAuthentication = List.copyOf(beforeAuthentication);
   }
 
   /** The same for all clients. */

@@ -6,9 +6,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Delays the refusals of logins, so that passwords cannot be tried fast. A refused client often
+ * Delays authentication failures, so that passwords cannot be tried fast. A refused client often
  * connects again at once, and each try costs the node a connection. So refusals wait longer while
- * there are many. A login that succeeds never waits. Thread-safe.
+ * there are many. An authentication that succeeds never waits. Thread-safe.
  */
 final class FailedAuthenticationDelay {
   /** Kafka's default. */
@@ -31,7 +31,7 @@ final class FailedAuthenticationDelay {
   /** Waits until the refusal of a request of this length may be sent. */
   void await(int requestBytes) {
     if (Integer.BYTES + requestBytes > RequestMemory.SMALL_BYTES) {
-      // A long request holds a place in a LoginShare, and other logins may wait for that place.
+      // A long request holds a place in an UnauthenticatedShare, and other authentications may wait for that place.
       world.threads().sleep(LEAST_NANOS);
       return;
     }

@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Log lines about clients whose TLS handshake or login failed, or that sent a bad request. Each
+ * Log lines about clients whose TLS handshake or authentication failed, or that sent a bad request. Each
  * host gets one line a minute, so that no client can fill the log. Thread-safe.
  */
 final class FailedHandshakes {
@@ -32,7 +32,7 @@ final class FailedHandshakes {
   }
 
   /**
-   * The log line for a failed login or a bad request; empty if the host had the same line less than
+   * The log line for a failed authentication or a bad request; empty if the host had the same line less than
    * a minute ago. Each reason is counted separately, as the operator may be trying one user after
    * the other.
    */

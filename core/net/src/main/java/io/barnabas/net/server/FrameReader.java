@@ -45,10 +45,10 @@ final class FrameReader {
   private int maxFrameBytes;
   private ByteBuffer bytes = ByteBuffer.allocate(FIRST_BYTES).limit(0);
   private @Nullable Slab slab;
-  private boolean isLoggedIn = true;
+  private boolean isAuthenticated = true;
 
   /** The share in which the present request has a place. */
-  private @Nullable UnauthenticatedShare loginShare;
+  private @Nullable UnauthenticatedShare unauthenticatedShare;
 
   private int frameEnd;
   private int batchingFrames;
@@ -65,7 +65,7 @@ final class FrameReader {
   private volatile long readsSeen;
   private volatile long frameInWant = -1;
 
-  /** Sends finished answers before the reading thread waits. */
+  /** Sends finished responses before the reading thread waits. */
   @FunctionalInterface
   interface BeforeWaiting {
     void run() throws IOException;
@@ -94,10 +94,10 @@ final class FrameReader {
    * Changes the length of the requests from the next one on.
    *
    * @param bare whether they have no header, so that any length down to 0 is right
-   * @param loggedIn whether the client has proved its identity
+   * @param authenticated whether the client has proved its identity
    */
-  void expect(boolean bare, int maxBytes, boolean loggedIn) {
-    isLoggedIn = loggedIn;
+  void expect(boolean bare, int maxBytes, boolean authenticated) {
+    isAuthenticated = authenticated;
     minFrameBytes = bare ? 0 : MIN_FRAME_BYTES;
     maxFrameBytes = maxBytes;
   }
@@ -144,7 +144,7 @@ final class FrameReader {
   void handled() throws IOException {
     bytes.position(frameEnd);
     leaveBorrowed();
-    leaveLoginShare();
+    leaveUnauthenticatedShare();
     frameEnd = bytes.position();
   }
 
@@ -178,7 +178,7 @@ final class FrameReader {
     bytes = ByteBuffer.allocate(0);
     frameEnd = 0;
     giveSlab();
-    leaveLoginShare();
+    leaveUnauthenticatedShare();
   }
 
   /**
@@ -215,7 +215,7 @@ final class FrameReader {
       settle();
     }
     while (bytes.remaining() < count) {
-      makeRoom(count);
+      makeSpace(count);
       if (!read(count)) {
         return false;
       }
@@ -258,8 +258,8 @@ final class FrameReader {
       return false;
     }
     if (end == bytes.capacity() && count <= end) {
-      // Before the login, each larger buffer needs a place in a share.
-      int mostBytes = isLoggedIn ? MAX_READ_AHEAD_BYTES : RequestMemory.SMALL_BYTES;
+      // Before authentication, each larger buffer needs a place in a share.
+      int mostBytes = isAuthenticated ? MAX_READ_AHEAD_BYTES : RequestMemory.SMALL_BYTES;
       wantedCapacity = Math.max(wantedCapacity, Math.min(end * GROWTH, mostBytes));
     }
     wasFilled = end == room;
@@ -285,7 +285,7 @@ final class FrameReader {
     }
   }
 
-  private void makeRoom(int count) throws IOException {
+  private void makeSpace(int count) throws IOException {
     int held = bytes.remaining();
     int capacity = bytes.capacity();
     if (capacity < count && (held == capacity || capacity < RequestMemory.SMALL_BYTES)) {
@@ -306,15 +306,15 @@ final class FrameReader {
       return;
     }
     frameInWant = -1;
-    if (!isLoggedIn && loginShare == null) {
-      UnauthenticatedShare share = memory.loginShare(count);
+    if (!isAuthenticated && unauthenticatedShare == null) {
+      UnauthenticatedShare share = memory.unauthenticatedShare(count);
       awaitedShare = share;
       share.enter(ended);
       awaitedShare = null;
-      loginShare = share;
+      unauthenticatedShare = share;
     }
     Slab larger = memory.take(held, count, ended);
-    if (isLoggedIn && larger.capacity() >= count) {
+    if (isAuthenticated && larger.capacity() >= count) {
       memory.keep(larger);
     }
     use(larger);
@@ -342,9 +342,9 @@ final class FrameReader {
     bytes = other.bytes();
   }
 
-  private void leaveLoginShare() {
-    UnauthenticatedShare share = loginShare;
-    loginShare = null;
+  private void leaveUnauthenticatedShare() {
+    UnauthenticatedShare share = unauthenticatedShare;
+    unauthenticatedShare = null;
     if (share != null) {
       share.leave();
     }

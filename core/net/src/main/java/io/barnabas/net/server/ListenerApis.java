@@ -13,7 +13,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The APIs that one listener serves, and the logins that it expects. A starting node serves only a
+ * The APIs that one listener serves, and the authentications that it expects. A starting node serves only a
  * few; other requests wait for a limited time, as if the connection had not been accepted yet.
  * Thread-safe.
  */
@@ -29,10 +29,10 @@ final class ListenerApis {
   private boolean closed;
 
   /** See {@link EarlyHandlers}. */
-  record Early(RequestDispatcher always, RequestDispatcher beforeLogin) {
-    Optional<RequestDispatcher> of(ByteBuffer frame, boolean hasLoggedIn) {
-      if (!hasLoggedIn && beforeLogin.serves(frame)) {
-        return Optional.of(beforeLogin);
+  record Early(RequestDispatcher always, RequestDispatcher beforeAuthentication) {
+    Optional<RequestDispatcher> of(ByteBuffer frame, boolean hasAuthenticated) {
+      if (!hasAuthenticated && beforeAuthentication.serves(frame)) {
+        return Optional.of(beforeAuthentication);
       }
       return always.serves(frame) ? Optional.of(always) : Optional.empty();
     }
@@ -42,7 +42,7 @@ final class ListenerApis {
    * Serves a starting node.
    *
    * @param early the few APIs that it can serve already
-   * @param sasl takes the clients' logins; empty if they need none
+   * @param sasl takes the clients' authentications; empty if they need none
    */
   ListenerApis(World world, Early early, Optional<SaslServers> sasl) {
     this.world = world;
@@ -51,8 +51,8 @@ final class ListenerApis {
     monitor = world.threads().newMonitor();
   }
 
-  /** The login of a new connection; empty if the listener expects none. */
-  Optional<Authentication> newLogin(ServerResources shared, Consumer<String> failed) {
+  /** The authentication of a new connection; empty if the listener expects none. */
+  Optional<Authentication> newAuthentication(ServerResources shared, Consumer<String> failed) {
     return sasl.map(
         servers ->
             new Authentication(world, servers, shared.longTokens(), shared.refusals(), failed));
@@ -77,15 +77,15 @@ final class ListenerApis {
    * The handlers for a request. Waits if the node is still starting.
    *
    * @param frame the request, from its position to its limit
-   * @param hasLoggedIn true also if the listener expects no login
+   * @param hasAuthenticated true also if the listener expects no authentication
    * @return null if the connection must be closed instead
    */
-  @Nullable RequestDispatcher forRequest(ByteBuffer frame, boolean hasLoggedIn) {
+  @Nullable RequestDispatcher forRequest(ByteBuffer frame, boolean hasAuthenticated) {
     RequestDispatcher everything = all;
     if (everything != null) {
       return everything;
     }
-    Optional<RequestDispatcher> now = early.of(frame, hasLoggedIn);
+    Optional<RequestDispatcher> now = early.of(frame, hasAuthenticated);
     return now.isPresent() ? now.get() : await();
   }
 

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param name of the listener, PLAINTEXT for example
  * @param address to bind; port 0 means any free port
  * @param network opens the listener, such as one with TLS; empty for the world's own network
- * @param sasl takes the clients' logins; empty if they need none
+ * @param sasl takes the clients' authentications; empty if they need none
  */
 public record ListenerBinding(
     String name, InetSocketAddress address, Optional<Network> network, Optional<SaslServers> sasl) {

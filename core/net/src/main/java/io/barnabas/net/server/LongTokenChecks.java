@@ -8,9 +8,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Checks long tokens of logins in turns, each on a platform thread. A token of 500 kB takes a tenth
+ * Checks long tokens of authentications in turns, each on a platform thread. A token of 500 kB takes a tenth
  * of a second. A virtual thread would keep its carrier thread for so long, and a few clients
- * without a login could then stop all requests. Thread-safe.
+ * without authentication could then stop all requests. Thread-safe.
  */
 final class LongTokenChecks {
   /** A token of this length is checked within a few milliseconds. */

@@ -20,7 +20,7 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call in the answer queue, with its state. The queue's monitor guards the fields that change.
+ * A call in the response queue, with its state. The queue's monitor guards the fields that change.
  */
 final class PendingCall implements Call {
   /** A response's objects, and the copies of its texts, take so many times its length. */
@@ -36,13 +36,13 @@ final class PendingCall implements Call {
   private volatile boolean isOfFollower;
 
   enum State {
-    /** The handler has not answered yet. */
+    /** The handler has not responded yet. */
     OPEN,
-    /** The handler has answered, or wants the connection closed. */
+    /** The handler has responded, or wants the connection closed. */
     DONE,
-    /** A thread is writing the answer and owns it. */
+    /** A thread is writing the response and owns it. */
     TAKEN,
-    /** The connection has ended before the answer. */
+    /** The connection has ended before the response. */
     DROPPED
   }
 
@@ -53,14 +53,14 @@ final class PendingCall implements Call {
   private @Nullable Runnable onDisconnect;
   private @Nullable Runnable onDrain;
 
-  /** The time at which the call got its answer. */
+  /** The time at which the call got its response. */
   private long readyNanos;
 
   /** The request's wait in {@link HeavyRequests}. Set before the handler runs. */
   private long queuedNanos;
 
   /**
-   * The length of an answer that was ready when the call was queued, without records; 0 for others.
+   * The length of a response that was ready when the call was queued, without records; 0 for others.
    */
   private int waitingBytes;
 
@@ -81,7 +81,7 @@ final class PendingCall implements Call {
   /** Null if the client has not authenticated. Set before the handler runs. */
   private @Nullable TrackedClient tracked;
 
-  /** The longest pause that a quota has asked for. Set before the call is answered. */
+  /** The longest pause that a quota has asked for. Set before the call's response. */
   private long throttleNanos;
 
   PendingCall(
@@ -121,7 +121,7 @@ final class PendingCall implements Call {
     tracked = row;
   }
 
-  boolean hasRoomToWait() {
+  boolean hasSpaceToWait() {
     return queued == null || queued.mayEnqueue();
   }
 
@@ -171,7 +171,7 @@ final class PendingCall implements Call {
     handledNanos = session.counters().nanoTime();
     if (queued != null && !hasLeft) {
       queued.enqueue(this, requestBytes);
-      // Another thread may have answered meanwhile.
+      // Another thread may have responded meanwhile.
       if (hasLeft) {
         queued.dequeue(this);
       }
@@ -322,7 +322,7 @@ final class PendingCall implements Call {
   }
 
   /**
-   * Counts the request's time and the answer's errors; called right before the answer is written.
+   * Counts the request's time and the response's errors; called right before the response is written.
    *
    * @return the time
    */
@@ -335,7 +335,7 @@ final class PendingCall implements Call {
     return nowNanos;
   }
 
-  /** Begins to measure how long the answer takes to send. Returns null if no sample is due. */
+  /** Begins to measure how long the response takes to send. Returns null if no sample is due. */
   SampledTimes.@Nullable Sample sample() {
     return session.counters().sampled().begin(api, isOfFollower, readyNanos, queuedNanos);
   }
@@ -425,7 +425,7 @@ final class PendingCall implements Call {
 
   @Override
   public void onDisconnect(Runnable action) {
-    // A handler that hears of the disconnect need not answer.
+    // A handler that hears of the disconnect need not respond.
     session
         .responses()
         .onDisconnect(

@@ -12,8 +12,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 /**
  * Counts the requests of all clients: {@code requests[API, version]}, {@code refused-requests[API]}
  * for those that were not admitted, and {@code request-time[API]} from a request's last byte to its
- * answer's first byte. Within that, {@code request-local-time[API]} ends with the handler, and
- * {@code answer-queue-time[API]} begins when the answer is ready. {@code request-remote-time[API]}
+ * response's first byte. Within that, {@code request-local-time[API]} ends with the handler, and
+ * {@code answer-queue-time[API]} begins when the response is ready. {@code request-remote-time[API]}
  * is the rest: the wait for disks, other nodes and records. Fetch also has the times of {@code
  * FetchConsumer} and {@code FetchFollower}, as in Kafka. Thread-safe.
  */
@@ -113,10 +113,10 @@ final class RequestCounters {
   }
 
   /**
-   * Counts the time of a request whose answer is about to be sent.
+   * Counts the time of a request whose response is about to be sent.
    *
    * @param handledNanos when the handler returned; {@code receivedNanos} if it has not yet
-   * @param readyNanos when the handler gave the answer
+   * @param readyNanos when the handler gave the response
    * @return the time
    */
   long responded(

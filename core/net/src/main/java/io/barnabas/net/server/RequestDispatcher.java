@@ -21,7 +21,7 @@ import org.apache.kafka.common.requests.FetchRequest;
 
 /**
  * Parses requests and passes them to their handlers. Like Kafka, it closes the connection after a
- * request of an API or version that is not served, answers an ApiVersions request of an unknown
+ * request of an API or version that is not served, responds to an ApiVersions request of an unknown
  * version with the known versions, and ignores bytes after the message. Thread-safe.
  */
 final class RequestDispatcher {
@@ -135,7 +135,7 @@ final class RequestDispatcher {
      * Runs the handler.
      *
      * @throws RuntimeException if the handler threw it
-     * @throws MalformedRequestException if the heap has no room for the request to wait. No further
+     * @throws MalformedRequestException if the heap has no space for the request to wait. No further
      *     request may be read, because a producer's next batch must not overtake this one
      */
     void handle() throws MalformedRequestException;
@@ -145,14 +145,14 @@ final class RequestDispatcher {
       implements Incoming {
     @Override
     public void handle() throws MalformedRequestException {
-      if (!call.hasRoomToWait()) {
+      if (!call.hasSpaceToWait()) {
         throw new MalformedRequestException("too many long requests wait in the heap");
       }
       handler.handle(request, call);
     }
   }
 
-  /** An ApiVersions request of a version that is not served, answered in version 0. */
+  /** An ApiVersions request of a version that is not served, with a response in version 0. */
   private record UnknownVersion(ApiHandler<ApiMessage> handler, PendingCall call)
       implements Incoming {
     @Override

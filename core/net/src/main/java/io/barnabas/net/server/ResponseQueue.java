@@ -16,17 +16,16 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answers of one connection, in the order of their requests. The reading thread writes an
- * answer that is ready at once if the queue is empty. The writing thread writes all others; it
+ * The responses of one connection, in the order of their requests. The reading thread writes a response that is ready at once if the queue is empty. The writing thread writes all others; it
  * starts with the first call that is queued. {@link Call#respondHere} lets a third thread write the
- * oldest answer. Thread-safe.
+ * oldest response. Thread-safe.
  *
- * <p>A call begins as OPEN. Only the thread that makes it TAKEN writes its answer.
+ * <p>A call begins as OPEN. Only the thread that makes it TAKEN writes its response.
  *
  * <pre>
  * from        to       thread   when
- * OPEN        DONE     any      done: the handler answers, or wants the connection closed
- * OPEN        TAKEN    third    answerHere: the call is the oldest, and the writing thread waits
+ * OPEN        DONE     any      done: the handler responds, or wants the connection closed
+ * OPEN        TAKEN    third    respondHere: the call is the oldest, and the writing thread waits
  * DONE        TAKEN    reading  handled: the queue is empty, so the call never enters it
  * DONE        TAKEN    writing  takeBatch: the call and all older ones in the queue are DONE
  * OPEN, DONE  DROPPED  any      end, done, handled: the connection has ended or broken
@@ -37,12 +36,12 @@ final class ResponseQueue {
   static final int MAX_WAITING = 32;
 
   /**
-   * The connection is not read while finished answers in the queue have more bytes than this,
+   * The connection is not read while finished responses in the queue have more bytes than this,
    * without their records.
    */
   static final int MAX_WAITING_BYTES = 256 * 1024;
 
-  /** The reading thread flushes its answers as soon as they have this many bytes. */
+  /** The reading thread flushes its responses as soon as they have this many bytes. */
   private static final int MAX_UNFLUSHED_BYTES = 4 * 1024;
 
   private final Monitor monitor;
@@ -66,15 +65,15 @@ final class ResponseQueue {
     void startWriter();
 
     /**
-     * Counts a foreign thread that is about to write an answer. Called under this queue's lock,
+     * Counts a foreign thread that is about to write a response. Called under this queue's lock,
      * before the connection ends.
      */
     void guestComes();
 
-    /** Has the foreign thread write the answer, then counts it out. */
+    /** Has the foreign thread write the response, then counts it out. */
     void guestWrites(PendingCall call);
 
-    /** Called on the reading thread, before it waits for room in the queue. */
+    /** Called on the reading thread, before it waits for space in the queue. */
     void full();
 
     /** Called after {@link #drain} when the queue has become empty. */
@@ -92,7 +91,7 @@ final class ResponseQueue {
 
   // --- any thread
 
-  /** Stores the answer of a call; see {@link Call}. */
+  /** Stores the response of a call; see {@link Call}. */
   void done(PendingCall call, @Nullable ApiMessage response, @Nullable String closeReason) {
     monitor.lock();
     try {
@@ -134,7 +133,7 @@ final class ResponseQueue {
     }
   }
 
-  /** Writes the oldest answer on a foreign thread, which {@link Owner#guestComes} has counted. */
+  /** Writes the oldest response on a foreign thread, which {@link Owner#guestComes} has counted. */
   void writeAsGuest(PendingCall call) throws IOException {
     call.writeTo(writer);
     writer.flush();
@@ -187,7 +186,7 @@ final class ResponseQueue {
     return ended;
   }
 
-  /** Whether the oldest call is unanswered, so that the client waits for this node. */
+  /** Whether the oldest call is pending, so that the client waits for this node. */
   boolean isOwing() {
     monitor.lock();
     try {
@@ -230,7 +229,7 @@ final class ResponseQueue {
   }
 
   /**
-   * Ends the connection's answers and drops all that are not sent.
+   * Ends the connection's responses and drops all that are not sent.
    *
    * @return the disconnect callbacks, which the caller runs without holding locks; null if the
    *     queue had ended before
@@ -262,8 +261,8 @@ final class ResponseQueue {
   // --- the reading thread
 
   /**
-   * Takes a call whose handler has returned. Writes its answer if that is ready and the queue is
-   * empty; queues the call otherwise. Returns when the queue has room for the next call. If the
+   * Takes a call whose handler has returned. Writes its response if that is ready and the queue is
+   * empty; queues the call otherwise. Returns when the queue has space for the next call. If the
    * connection has ended or breaks, the call's disconnect callback runs, as in {@link #end}.
    */
   void handled(PendingCall call) throws IOException, CloseException {
@@ -381,7 +380,7 @@ final class ResponseQueue {
     }
   }
 
-  /** Waits until the connection ends or has no more answers to send. */
+  /** Waits until the connection ends or has no more responses to send. */
   void awaitEmpty() {
     monitor.lock();
     try {
@@ -416,7 +415,7 @@ final class ResponseQueue {
 
   // --- the writing thread
 
-  /** Writes answers until the connection ends. */
+  /** Writes responses until the connection ends. */
   void writeLoop() throws IOException, CloseException {
     List<PendingCall> batch = new ArrayList<>();
     while (takeBatch(batch)) {

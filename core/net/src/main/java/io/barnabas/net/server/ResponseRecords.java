@@ -10,11 +10,11 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.jspecify.annotations.Nullable;
 
-/** Releases stored records in answers. */
+/** Releases stored records in responses. */
 public final class ResponseRecords {
   private ResponseRecords() {}
 
-  /** Closes the stored records of an answer that was sent or will never be sent. */
+  /** Closes the stored records of a response that was sent or will never be sent. */
   public static void close(@Nullable ApiMessage response) {
     if (response instanceof FetchResponseData fetch) {
       for (var topic : fetch.responses()) {

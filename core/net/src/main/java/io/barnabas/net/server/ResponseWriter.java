@@ -23,13 +23,13 @@ import org.apache.kafka.common.record.internal.UnalignedMemoryRecords;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes answers to a connection through a small buffer. A full buffer is sent at once, so a client
- * that does not read costs no more memory than that buffer, however long its answer is. Large
+ * Writes responses to a connection through a small buffer. A full buffer is sent at once, so a client
+ * that does not read costs no more memory than that buffer, however long its response is. Large
  * records go from their buffers and files to the connection without a copy. For one thread at a
  * time.
  */
 final class ResponseWriter implements Writable {
-  /** Most answers are smaller. On the heap, because every connection keeps this buffer. */
+  /** Most responses are smaller. On the heap, because every connection keeps this buffer. */
   private static final int FIRST_BYTES = 512;
 
   private static final int BUFFER_BYTES = 16 * 1024;
@@ -42,7 +42,7 @@ final class ResponseWriter implements Writable {
   private final Connection connection;
   private final SlabPool pool;
 
-  /** The measured answers whose last bytes are in the buffer. */
+  /** The measured responses whose last bytes are in the buffer. */
   private final List<SampledTimes.Sample> unsent = new ArrayList<>(0);
 
   private @Nullable ByteBuffer first;
@@ -58,7 +58,7 @@ final class ResponseWriter implements Writable {
   }
 
   /**
-   * Writes an answer. Its last bytes may stay in the buffer until {@link #flush}.
+   * Writes a response. Its last bytes may stay in the buffer until {@link #flush}.
    *
    * @throws RuntimeException if the message cannot be written in this version
    */
@@ -153,12 +153,12 @@ final class ResponseWriter implements Writable {
 
   private ByteBuffer room(int bytes) {
     if (out.remaining() < bytes) {
-      makeRoom(bytes);
+      makeSpace(bytes);
     }
     return out;
   }
 
-  private void makeRoom(int bytes) {
+  private void makeSpace(int bytes) {
     if (first == null && bytes <= FIRST_BYTES) {
       first = ByteBuffer.allocate(FIRST_BYTES);
       out = first;
@@ -280,7 +280,7 @@ final class ResponseWriter implements Writable {
   }
 
   /**
-   * Copies a small region into the buffer, so that the whole answer goes out in one write and wakes
+   * Copies a small region into the buffer, so that the whole response goes out in one write and wakes
    * the client once. In measurements this cost a third less than sending the file without a copy,
    * even at 60 KB.
    */

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts two times of some requests: {@code request-queue-time[API]} is the wait in {@link
- * HeavyRequests}, and {@code answer-send-time[API]} lasts from an answer's first byte until the
+ * HeavyRequests}, and {@code answer-send-time[API]} lasts from a response's first byte until the
  * connection has taken its last. The other requests cost no reading of the clock and no write to
  * shared memory. Fetch also has the times of {@code FetchConsumer} and {@code FetchFollower}.
  * Thread-safe.
@@ -25,7 +25,7 @@ final class SampledTimes {
 
   private final World world;
 
-  /** By API number, each made with its API's first answer. */
+  /** By API number, each made with its API's first response. */
   private final AtomicReferenceArray<Kind> byApi;
 
   private final Kind ofConsumers;
@@ -56,7 +56,7 @@ final class SampledTimes {
     }
   }
 
-  /** An answer that is being sent. */
+  /** A response that is being sent. */
   static final class Sample {
     private final Clock clock;
     private final Kind kind;
@@ -72,7 +72,7 @@ final class SampledTimes {
       beganNanos = clock.nanoTime();
     }
 
-    /** Called once the connection has taken the answer's last byte. */
+    /** Called once the connection has taken the response's last byte. */
     void sent() {
       long sentNanos = clock.nanoTime() - beganNanos;
       kind.add(queuedNanos, sentNanos);
@@ -83,9 +83,9 @@ final class SampledTimes {
   }
 
   /**
-   * Begins to measure an answer that is about to be written. Returns null if no sample is due.
+   * Begins to measure a response that is about to be written. Returns null if no sample is due.
    *
-   * @param readyNanos when the handler gave the answer
+   * @param readyNanos when the handler gave the response
    * @param queuedNanos how long the request waited before it was parsed
    */
   @Nullable Sample begin(ApiKeys api, boolean isOfFollower, long readyNanos, long queuedNanos) {

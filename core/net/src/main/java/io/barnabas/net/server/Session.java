@@ -9,7 +9,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
  * The state that all calls of one connection share.
  *
  * @param client the other end, with the identity that it has proved so far
- * @param admission decides which requests the client may send, and its rights
+ * @param admission decides which requests the client may send, and its permissions
  */
 record Session(
     Client client,

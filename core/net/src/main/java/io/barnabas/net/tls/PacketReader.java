@@ -121,7 +121,7 @@ final class PacketReader {
   }
 
   /**
-   * Decrypts the next packet, directly into the target if that has room. Returns false if the peer
+   * Decrypts the next packet, directly into the target if that has space. Returns false if the peer
    * has ended TLS.
    */
   private boolean open(int length, ByteBuffer target) throws IOException {

@@ -20,7 +20,7 @@ class HeavyRequestsTest {
   }
 
   @Test
-  void clientsThatHaveNotLoggedInHoldUpNoOthers() {
+  void clientsThatHaveNotAuthenticatedHoldUpNoOthers() {
     RunEnd end =
         world.run(
             () -> {

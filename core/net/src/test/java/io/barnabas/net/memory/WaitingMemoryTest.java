@@ -24,7 +24,7 @@ class WaitingMemoryTest {
   }
 
   @Test
-  void theConnectionsThatHaveWaitedLongestMakeRoom() {
+  void theConnectionsThatHaveWaitedLongestMakeSpace() {
     WaitingMemory.Account busy = holding("busy", 30);
     WaitingMemory.Account stuck = holding("stuck", 30);
     holding("gone", 30).close();

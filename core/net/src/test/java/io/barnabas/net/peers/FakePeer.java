@@ -20,11 +20,11 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.ResponseHeader;
 
-/** A peer on a machine of its own that reads Metadata requests and answers as a test wants. */
+/** A peer on a machine of its own that reads Metadata requests and responds as a test wants. */
 final class FakePeer {
   static final int PORT = 9092;
 
-  /** Answers one request. */
+  /** Responds to one request. */
   @FunctionalInterface
   interface Script {
     void respond(FakePeer peer, Connection connection, RequestHeader header, String asked)
@@ -110,7 +110,7 @@ final class FakePeer {
     return request;
   }
 
-  /** Answers with the question as the cluster's name. */
+  /** Responds with the request as the cluster's name. */
   void echo(Connection connection, RequestHeader header, String asked) throws IOException {
     connection.write(reply(header, asked));
   }

@@ -37,7 +37,7 @@ class PeerLineTest {
   }
 
   /** Each connection takes 100 ms longer to open. */
-  private record SlowLogins(World world) implements Network {
+  private record SlowAuthentications(World world) implements Network {
     @Override
     public Connection connect(InetSocketAddress remote, long timeoutNanos) throws IOException {
       Connection open = world.network().connect(remote, timeoutNanos);
@@ -56,8 +56,8 @@ class PeerLineTest {
     }
   }
 
-  private void simulateSlowLogins(Body body) {
-    simulate(new OtherNetwork(world, new SlowLogins(world)), LIMITS, body);
+  private void simulateSlowAuthentications(Body body) {
+    simulate(new OtherNetwork(world, new SlowAuthentications(world)), LIMITS, body);
   }
 
   private void simulate(Body body) {
@@ -209,7 +209,7 @@ class PeerLineTest {
 
   @Test
   void aRequestThatIsGivenUpBeforeItIsSentLeavesTheConnectionOpen() {
-    simulateSlowLogins(
+    simulateSlowAuthentications(
         line -> {
           FakePeer peer = FakePeer.start(world.machine("n1"), FakePeer::echo);
           later(50, line::breakIn);
@@ -223,7 +223,7 @@ class PeerLineTest {
 
   @Test
   void aReplyGetsAsMuchTimeAsTheConnectionTookToOpen() {
-    simulateSlowLogins(
+    simulateSlowAuthentications(
         line -> {
           FakePeer peer =
               FakePeer.start(

@@ -169,9 +169,9 @@ class PeersTest {
     }
   }
 
-  /** An HTTP/2 server begins each connection with a frame that could be the start of an answer. */
+  /** An HTTP/2 server begins each connection with a frame that could be the start of a response. */
   @Test
-  void anAnswerThatIsNoneCostsTheRequestAlone() {
+  void aResponseThatIsNoneCostsTheRequestAlone() {
     simulate(
         1,
         (world, peers) -> {
@@ -384,7 +384,7 @@ class PeersTest {
   }
 
   @Test
-  void aPeerThatAnswersGarbageIsLeft() {
+  void aPeerThatSendsGarbageIsLeft() {
     FakePeer.Script wrongNumber =
         (self, connection, header, asked) ->
             connection.write(FakePeer.reply(header, asked).putInt(4, 7_777));

@@ -35,7 +35,7 @@ class KeyServerTest {
   }
 
   @Test
-  void itsAnswersAreReadUpToABound() throws Exception {
+  void itsResponsesAreReadUpToABound() throws Exception {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     respond(server, "/keys", 200, KeySource.MAX_BYTES);

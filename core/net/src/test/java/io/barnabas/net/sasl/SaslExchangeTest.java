@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class SaslExchangeTest {
   private static final String NONCE = "G{|ZZUlcF";
 
-  /** What librdkafka sends before version 2.6.1: its nonce twice, the second time in the answer. */
+  /** What librdkafka sends before version 2.6.1: its nonce twice, the second time in the response. */
   @Test
   void aClientWithADefectIsNotTakenForOneWithAWrongPassword() throws Exception {
     ScramCredential credential =

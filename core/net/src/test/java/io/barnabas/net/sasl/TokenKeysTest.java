@@ -16,16 +16,16 @@ class TokenKeysTest {
 
   private final SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
 
-  /** How long a login waits that finds no key. */
+  /** How long an authentication waits that finds no key. */
   private double seconds(TokenKeys keys, int requestBytes) {
     long begin = world.clock().nanoTime();
     keys.await(requestBytes, _ -> false);
     return (world.clock().nanoTime() - begin) / (double) SECOND_NANOS;
   }
 
-  /** Anybody can send logins with unknown keys. */
+  /** Anybody can send tokens with unknown keys. */
   @Test
-  void theRequestsOfWaitingLoginsHaveABoundTogether() {
+  void theRequestsOfWaitingAuthenticationsHaveABoundTogether() {
     RunEnd end =
         world.run(
             () -> {

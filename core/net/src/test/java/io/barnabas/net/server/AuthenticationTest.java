@@ -52,7 +52,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Logins by SASL, by clients that are right, wrong, slow and old. */
+/** Authentications by SASL, by clients that are right, wrong, slow and old. */
 @ExtendWith(NodeLanguage.class)
 class AuthenticationTest {
   private static final InetSocketAddress SERVER = InetSocketAddress.createUnresolved("local", 9092);
@@ -65,7 +65,7 @@ class AuthenticationTest {
   /** The users whose requests reached a handler. */
   private final List<String> served = new ArrayList<>();
 
-  /** Requests wait for this before they are answered. */
+  /** Requests wait for this before the response. */
   private CompletableFuture<Void> goOn = CompletableFuture.completedFuture(null);
 
   private interface Body {
@@ -139,7 +139,7 @@ class AuthenticationTest {
         ApiKeys.API_VERSIONS, 0, 0, (request, call) -> call.respond(response.duplicate()));
   }
 
-  /** A listener without SASL answers these requests; here the login does. */
+  /** A listener without SASL handles these requests; here the authentication does. */
   private static TestHandler<ApiMessage> unused(ApiKeys api, int newest) {
     return new TestHandler<>(
         api, 0, newest, (request, call) -> call.close("the login must answer this"));
@@ -161,7 +161,7 @@ class AuthenticationTest {
         ApiKeys.LIST_GROUPS, (short) 0, correlationId, new ListGroupsRequestData());
   }
 
-  private Connection logIn(String mechanism, String user, String password) throws IOException {
+  private Connection authenticate(String mechanism, String user, String password) throws IOException {
     SaslUser as = new SaslUser(mechanism, user, new Password(password));
     return new SaslNetwork(world, world.network(), as).connect(SERVER, 5 * SECOND_NANOS);
   }
@@ -174,7 +174,7 @@ class AuthenticationTest {
     return target.flip();
   }
 
-  /** The correlation id of the next answer. */
+  /** The correlation id of the next response. */
   private static int responded(Connection connection) throws IOException {
     return receive(connection, receive(connection, Integer.BYTES).getInt()).getInt();
   }
@@ -184,7 +184,7 @@ class AuthenticationTest {
   void requestsHaveTheIdentityThatTheClientHasProved(String mechanism) {
     simulate(
         server -> {
-          try (Connection connection = logIn(mechanism, "alice", PASSWORD.value())) {
+          try (Connection connection = authenticate(mechanism, "alice", PASSWORD.value())) {
             connection.write(listGroups(7));
             assertThat(responded(connection)).isEqualTo(7);
           }
@@ -200,7 +200,7 @@ class AuthenticationTest {
           List<String> messages = new ArrayList<>();
           for (String user : List.of("alice", "nobody")) {
             long began = world.clock().nanoTime();
-            assertThatThrownBy(() -> logIn(mechanism, user, "guess"))
+            assertThatThrownBy(() -> authenticate(mechanism, user, "guess"))
                 .isInstanceOfSatisfying(
                     SaslException.class, e -> messages.add(String.valueOf(e.getMessage())));
             assertThat(world.clock().nanoTime() - began).isGreaterThan(SECOND_NANOS / 10);
@@ -211,14 +211,14 @@ class AuthenticationTest {
   }
 
   @Test
-  void manyRefusalsAtOnceTakeUpToASecondAndDelayNoOtherLogin() {
+  void manyRefusalsAtOnceTakeUpToASecondAndDelayNoOtherAuthentication() {
     List<Long> refusedAfterMs = new ArrayList<>();
     simulate(
         server -> {
           long began = world.clock().nanoTime();
           Runnable guess =
               () -> {
-                assertThatThrownBy(() -> logIn("PLAIN", "alice", "guess"))
+                assertThatThrownBy(() -> authenticate("PLAIN", "alice", "guess"))
                     .isInstanceOf(SaslException.class);
                 refusedAfterMs.add((world.clock().nanoTime() - began) / 1_000_000);
               };
@@ -227,7 +227,7 @@ class AuthenticationTest {
                   .limit(60)
                   .toList();
           world.threads().sleep(SECOND_NANOS / 5);
-          logIn("PLAIN", "alice", PASSWORD.value()).close();
+          authenticate("PLAIN", "alice", PASSWORD.value()).close();
           assertThat(refusedAfterMs).as("refusals before the right login").hasSizeBetween(1, 9);
           guessers.forEach(WorldThread::join);
         });
@@ -240,13 +240,13 @@ class AuthenticationTest {
   void aNameThatIsTooLongToBeReadIsRefusedAsAWrongOneIs() {
     simulate(
         server ->
-            assertThatThrownBy(() -> logIn("SCRAM-SHA-256", "a".repeat(60_000), "guess"))
+            assertThatThrownBy(() -> authenticate("SCRAM-SHA-256", "a".repeat(60_000), "guess"))
                 .isInstanceOf(SaslException.class)
                 .hasMessageContaining("invalid credentials with SASL mechanism SCRAM-SHA-256"));
   }
 
   @Test
-  void aMechanismThatIsNotEnabledIsAnsweredWithThoseThatAre() {
+  void aMechanismThatIsNotEnabledIsRefusedWithThoseThatAre() {
     simulate(
         server -> {
           try (TestClient client = new TestClient(world, SERVER)) {
@@ -270,7 +270,7 @@ class AuthenticationTest {
   }
 
   @Test
-  void nothingElseIsServedBeforeTheLogin() {
+  void nothingElseIsServedBeforeAuthentication() {
     simulate(
         server -> {
           try (TestClient client = new TestClient(world, SERVER)) {
@@ -289,7 +289,7 @@ class AuthenticationTest {
   }
 
   @Test
-  void clientsThatBeginToLogInAndStopAreDisconnectedAfterHalfAMinute() {
+  void clientsThatBeginToAuthenticateAndStopAreDisconnectedAfterHalfAMinute() {
     simulate(
         server -> {
           List<TestClient> clients = new ArrayList<>();
@@ -301,7 +301,7 @@ class AuthenticationTest {
           }
           world.threads().sleep(20 * SECOND_NANOS);
           assertThat(server.connectionCount()).isEqualTo(clients.size());
-          try (Connection connection = logIn("PLAIN", "alice", PASSWORD.value())) {
+          try (Connection connection = authenticate("PLAIN", "alice", PASSWORD.value())) {
             world.threads().sleep(20 * SECOND_NANOS);
             assertThat(server.connectionCount()).isEqualTo(1);
             connection.write(listGroups(1));
@@ -322,7 +322,7 @@ class AuthenticationTest {
             stranger.send(ByteBuffer.allocate(Integer.BYTES + 50_000).putInt(0, 60_000));
           }
           world.threads().sleep(SECOND_NANOS);
-          try (Connection connection = logIn("PLAIN", "alice", PASSWORD.value())) {
+          try (Connection connection = authenticate("PLAIN", "alice", PASSWORD.value())) {
             ByteBuffer request = listGroups(1);
             ByteBuffer padded = ByteBuffer.allocate(40_000).put(request).clear();
             long began = world.clock().nanoTime();
@@ -339,7 +339,7 @@ class AuthenticationTest {
     simulate(
         server -> {
           List<TestClient> strangers = new ArrayList<>();
-          try (Connection connection = logIn("PLAIN", "alice", PASSWORD.value())) {
+          try (Connection connection = authenticate("PLAIN", "alice", PASSWORD.value())) {
             ByteBuffer padded = ByteBuffer.allocate(40_000).put(listGroups(1)).clear();
             connection.write(padded.putInt(0, padded.capacity() - Integer.BYTES).limit(30_000));
             for (int i = 0; i < 600; i++) {
@@ -355,9 +355,9 @@ class AuthenticationTest {
         });
   }
 
-  /** More of them than there are places before a login, so each must give its place back. */
+  /** More of them than there are places before authentication, so each must give its place back. */
   @Test
-  void longRequestsBeforeALoginAreAnsweredOnConnectionsThatStay() {
+  void longRequestsBeforeAuthenticationGetResponsesOnConnectionsThatStay() {
     simulate(
         server -> {
           List<TestClient> clients = new ArrayList<>();
@@ -407,7 +407,7 @@ class AuthenticationTest {
   }
 
   @Test
-  void aSecondLoginKeepsTheAnswersThatWait() {
+  void aSecondAuthenticationKeepsTheResponsesThatWait() {
     simulate(
         server -> {
           try (TestClient client = new TestClient(world, SERVER)) {
@@ -428,10 +428,10 @@ class AuthenticationTest {
   }
 
   @Test
-  void aLoginThatHasExpiredServesNothing() {
+  void anAuthenticationThatHasExpiredServesNothing() {
     simulate(
         server -> {
-          try (Connection connection = logIn("SCRAM-SHA-512", "alice", PASSWORD.value())) {
+          try (Connection connection = authenticate("SCRAM-SHA-512", "alice", PASSWORD.value())) {
             world.threads().sleep(TimeUnit.MILLISECONDS.toNanos(SESSION_MS) + SECOND_NANOS);
             connection.write(listGroups(1));
             assertThat(connection.read(ByteBuffer.allocate(1))).isNegative();
@@ -441,7 +441,7 @@ class AuthenticationTest {
   }
 
   @Test
-  void nodesLogInAgainBeforeTheirLoginEnds() {
+  void nodesAuthenticateAgainBeforeTheirAuthenticationEnds() {
     simulate(
         server -> {
           SaslUser bob = new SaslUser("SCRAM-SHA-512", "bob", PASSWORD);

@@ -62,7 +62,7 @@ class BurstTest {
               started.join();
               try (TestClient client =
                   new TestClient(world, InetSocketAddress.createUnresolved("n1", PORT))) {
-                // The connection's first buffer has no room for a burst.
+                // The connection's first buffer has no space for a burst.
                 send(client, times(8, BurstTest::metadata));
                 sleepMs(100);
                 events.setLength(0);
@@ -237,7 +237,7 @@ class BurstTest {
   }
 
   @Test
-  void actionsRunBeforeAWaitForRoomInTheQueue() {
+  void actionsRunBeforeAWaitForSpaceInTheQueue() {
     run(
         client -> {
           send(client, produce());

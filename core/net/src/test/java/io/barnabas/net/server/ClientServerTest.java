@@ -102,7 +102,7 @@ class ClientServerTest {
     return TestClient.frame(ApiKeys.METADATA, METADATA_VERSION, correlationId, request);
   }
 
-  private static MetadataResponseData metadataAnswer(ByteBuffer response, int correlationId) {
+  private static MetadataResponseData metadataResponse(ByteBuffer response, int correlationId) {
     assertThat(response.getInt()).isEqualTo(correlationId);
     assertThat(response.get()).as("no tagged fields").isZero();
     return new MetadataResponseData(TestClient.body(response), METADATA_VERSION);
@@ -142,27 +142,27 @@ class ClientServerTest {
       server.endStuck(which, "the test wants it");
       assertThat(stuck.isClosedByServer()).isTrue();
       goOn.complete(null);
-      assertThat(metadataAnswer(other.receive(), 2).topics()).hasSize(1);
-      assertThat(metadataAnswer(later.receive(), 3).topics()).hasSize(1);
+      assertThat(metadataResponse(other.receive(), 2).topics()).hasSize(1);
+      assertThat(metadataResponse(later.receive(), 3).topics()).hasSize(1);
       server.endStuck(which, "the test wants it");
       server.endStuck(which, "the test wants it");
       later.send(metadataFrame(4, "later"));
-      assertThat(metadataAnswer(later.receive(), 4).topics()).hasSize(1);
+      assertThat(metadataResponse(later.receive(), 4).topics()).hasSize(1);
     }
   }
 
   @Test
-  void requestsAreAnsweredInOrder() throws IOException {
+  void requestsGetResponsesInOrder() throws IOException {
     try (ClientServer server = start(metadata(ClientServerTest::echo));
         TestClient client = connect(server)) {
       for (int i = 0; i < 100; i++) {
         client.send(metadataFrame(i, "a" + i), metadataFrame(-i, "b" + i, "c"));
       }
       for (int i = 0; i < 100; i++) {
-        MetadataResponseData first = metadataAnswer(client.receive(), i);
+        MetadataResponseData first = metadataResponse(client.receive(), i);
         assertThat(first.clusterId()).isEqualTo("test");
         assertThat(first.topics().find("a" + i)).isNotNull();
-        assertThat(metadataAnswer(client.receive(), -i).topics()).hasSize(2);
+        assertThat(metadataResponse(client.receive(), -i).topics()).hasSize(2);
       }
     }
   }
@@ -190,7 +190,7 @@ class ClientServerTest {
         }
       }
       other.send(metadataFrame(2, "plain"));
-      assertThat(metadataAnswer(other.receive(), 2).topics()).hasSize(1);
+      assertThat(metadataResponse(other.receive(), 2).topics()).hasSize(1);
     }
   }
 
@@ -277,7 +277,7 @@ class ClientServerTest {
       assertThat(first.isClosedByServer()).isTrue();
       try (TestClient second = connect(server)) {
         second.send(metadataFrame(1, "a"));
-        assertThat(metadataAnswer(second.receive(), 1).topics()).hasSize(1);
+        assertThat(metadataResponse(second.receive(), 1).topics()).hasSize(1);
       }
     }
   }
@@ -300,7 +300,7 @@ class ClientServerTest {
   }
 
   @Test
-  void unknownVersionsOfApiVersionsAreAnsweredWithTheKnownOnes() throws IOException {
+  void unknownVersionsOfApiVersionsGetResponsesWithTheKnownOnes() throws IOException {
     TestHandler<ApiVersionsRequestData> handler =
         new TestHandler<>(
             ApiKeys.API_VERSIONS, 0, 4, (request, call) -> call.close("not to be called"));
@@ -367,7 +367,7 @@ class ClientServerTest {
     try (ClientServer server = start(metadata(ClientServerTest::echo));
         TestClient first = connect(server)) {
       first.send(metadataFrame(1, "t"));
-      assertThat(metadataAnswer(first.receive(), 1).topics()).hasSize(1);
+      assertThat(metadataResponse(first.receive(), 1).topics()).hasSize(1);
       try (TestClient second = connect(server)) {
         assertThat(second.isClosedByServer()).isTrue();
       }

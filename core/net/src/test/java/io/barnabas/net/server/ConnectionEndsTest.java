@@ -109,7 +109,7 @@ class ConnectionEndsTest {
     call.close("the test is done");
   }
 
-  /** Answers the requests with acks=1 at once. The others wait. */
+  /** Responds to the requests with acks=1 at once. The others wait. */
   private void produce(ProduceRequestData request, Call call) {
     handled.incrementAndGet();
     if (request.acks() == 1) {
@@ -145,7 +145,7 @@ class ConnectionEndsTest {
     return TestClient.frame(ApiKeys.FETCH, (short) 4, 2, new FetchRequestData().setReplicaId(-1));
   }
 
-  private static FetchResponseData respond(Runnable release) {
+  private static FetchResponseData response(Runnable release) {
     var topic = new FetchResponseData.FetchableTopicResponse().setTopic("t");
     topic
         .partitions()
@@ -158,7 +158,7 @@ class ConnectionEndsTest {
   }
 
   @Test
-  void whoWaitsIsToldWhenTheAnswersBeforeItCannotBeSent() {
+  void whoWaitsIsToldWhenTheResponsesBeforeItCannotBeSent() {
     ScriptedConnection script = new ScriptedConnection(metadataFrame(1), fetchFrame());
     script.writing =
         () -> {
@@ -169,17 +169,17 @@ class ConnectionEndsTest {
     assertThat(handled).hasValue(2);
     assertThat(fetchesDisconnected).hasValue(1);
     AtomicInteger released = new AtomicInteger();
-    Objects.requireNonNull(fetch.get()).respond(respond(released::incrementAndGet));
+    Objects.requireNonNull(fetch.get()).respond(response(released::incrementAndGet));
     assertThat(released).as("an answer that comes too late").hasValue(1);
   }
 
   @Test
-  void recordsAreClosedWhenTheAnswersBeforeThemCannotBeSent() {
+  void recordsAreClosedWhenTheResponsesBeforeThemCannotBeSent() {
     ScriptedConnection script = new ScriptedConnection(metadataFrame(1), fetchFrame());
     AtomicInteger released = new AtomicInteger();
     script.writing =
         () -> {
-          Objects.requireNonNull(fetch.get()).respond(respond(released::incrementAndGet));
+          Objects.requireNonNull(fetch.get()).respond(response(released::incrementAndGet));
           throw new IOException("broken, as the test wants");
         };
     connection(script).start(ConnectionThrottle.Entry.AT_ONCE);
@@ -198,7 +198,7 @@ class ConnectionEndsTest {
   }
 
   @Test
-  void nothingIsReadAfterALongWriteForWhichTheWaitingOnesLeaveNoRoom() {
+  void nothingIsReadAfterALongWriteForWhichTheWaitingOnesLeaveNoSpace() {
     String longest = "t".repeat(Short.MAX_VALUE);
     CompletableFuture<Void> allRead = new CompletableFuture<>();
     duringFetch = () -> allRead.complete(null);
@@ -251,7 +251,7 @@ class ConnectionEndsTest {
     duringFetch = connection::drain;
     script.afterRead =
         () -> {
-          world.threads().startVirtual("answering", this::answerOnceDrained);
+          world.threads().startVirtual("answering", this::respondOnceDrained);
         };
     connection.start(ConnectionThrottle.Entry.AT_ONCE);
     gone.join();
@@ -259,15 +259,15 @@ class ConnectionEndsTest {
     assertThat(fetchesDisconnected).hasValue(0);
   }
 
-  private void answerOnceDrained() {
+  private void respondOnceDrained() {
     while (fetchesDrained.get() == 0) {
       Thread.onSpinWait();
     }
-    Objects.requireNonNull(fetch.get()).respond(respond(() -> {}));
+    Objects.requireNonNull(fetch.get()).respond(response(() -> {}));
   }
 
   @Test
-  void theMemoryOfARequestIsGivenBackBeforeItsAnswerIsSent() {
+  void theMemoryOfARequestIsGivenBackBeforeItsResponseIsSent() {
     ScriptedConnection script = new ScriptedConnection(metadataFrame(700), metadataFrame(700));
     AtomicInteger most = new AtomicInteger();
     AtomicInteger writes = new AtomicInteger();

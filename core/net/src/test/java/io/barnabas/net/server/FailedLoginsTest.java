@@ -31,7 +31,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What the node's log and audit hear of failed logins. */
+/** What the node's log and audit hear of failed authentications. */
 @ExtendWith(NodeLanguage.class)
 class FailedLoginsTest {
   private static final InetSocketAddress SERVER = InetSocketAddress.createUnresolved("local", 9092);
@@ -60,7 +60,7 @@ class FailedLoginsTest {
     void run(TestClient client) throws Exception;
   }
 
-  private static TestHandler<ApiMessage> neverAnswering(ApiKeys api) {
+  private static TestHandler<ApiMessage> neverResponding(ApiKeys api) {
     return new TestHandler<>(api, 0, 1, (_, _) -> {});
   }
 
@@ -89,9 +89,9 @@ class FailedLoginsTest {
                       new Recording(),
                       EarlyHandlers.always(
                           List.of(
-                              neverAnswering(ApiKeys.LIST_GROUPS),
-                              neverAnswering(ApiKeys.SASL_HANDSHAKE),
-                              neverAnswering(ApiKeys.SASL_AUTHENTICATE))));
+                              neverResponding(ApiKeys.LIST_GROUPS),
+                              neverResponding(ApiKeys.SASL_HANDSHAKE),
+                              neverResponding(ApiKeys.SASL_AUTHENTICATE))));
               try (TestClient client = new TestClient(world, SERVER)) {
                 body.run(client);
                 world.threads().sleep(TimeUnit.SECONDS.toNanos(5));
@@ -101,7 +101,7 @@ class FailedLoginsTest {
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
-  private static void logIn(TestClient client, String mechanism, String token) throws IOException {
+  private static void authenticate(TestClient client, String mechanism, String token) throws IOException {
     client.send(
         TestClient.frame(
             ApiKeys.SASL_HANDSHAKE,
@@ -118,7 +118,7 @@ class FailedLoginsTest {
 
   @Test
   void theReasonRepeatsLittleOfTheClientsText() {
-    simulate(client -> logIn(client, "SCRAM-SHA-256", "x\nforged" + "x".repeat(60_000)));
+    simulate(client -> authenticate(client, "SCRAM-SHA-256", "x\nforged" + "x".repeat(60_000)));
 
     assertThat(failures).singleElement().asString().matches("\\P{Cntrl}{50,200}");
   }
@@ -128,11 +128,11 @@ class FailedLoginsTest {
   void aFailedReauthenticationIsReportedAndIsTheLastTry() {
     simulate(
         client -> {
-          logIn(client, "PLAIN", "\0alice\0right");
+          authenticate(client, "PLAIN", "\0alice\0right");
           client.send(
               TestClient.frame(ApiKeys.LIST_GROUPS, (short) 0, 3, new ListGroupsRequestData()));
-          logIn(client, "PLAIN", "\0alice\0guess");
-          logIn(client, "PLAIN", "\0alice\0another guess");
+          authenticate(client, "PLAIN", "\0alice\0guess");
+          authenticate(client, "PLAIN", "\0alice\0another guess");
         });
 
     assertThat(failures)

@@ -97,20 +97,20 @@ class HardClientsTest {
     } else if (topic.equals("memory")) {
       throw new OutOfMemoryError("of direct buffers, as the test wants");
     } else if (topic.equals("long")) {
-      call.respond(respond(1).setClusterId("x".repeat(30_000)));
+      call.respond(response(1).setClusterId("x".repeat(30_000)));
     } else if (topic.startsWith("heavy")) {
       heavy.incrementAndGet();
       heavyHeld.join();
-      call.respond(respond(1));
+      call.respond(response(1));
     } else if (topic.equals("poll")) {
-      call.onDrain(() -> call.respond(respond(1)));
+      call.onDrain(() -> call.respond(response(1)));
       waiting.add(call);
     } else {
-      call.respond(respond(request.topics().size()));
+      call.respond(response(request.topics().size()));
     }
   }
 
-  private static MetadataResponseData respond(int controllerId) {
+  private static MetadataResponseData response(int controllerId) {
     return new MetadataResponseData().setControllerId(controllerId);
   }
 
@@ -230,11 +230,11 @@ class HardClientsTest {
       expect(other, 1);
       assertThat(waiting).isEmpty();
       for (Call call : held.reversed()) {
-        call.respond(respond(1));
+        call.respond(response(1));
       }
       for (int i = 0; i < requests; i++) {
         if (i >= ResponseQueue.MAX_WAITING) {
-          waiting.take().respond(respond(1));
+          waiting.take().respond(response(1));
         }
         expect(client, i);
       }
@@ -243,7 +243,7 @@ class HardClientsTest {
   }
 
   @Test
-  void longAnswersThatWaitForTheirTurnAreFew() throws Exception {
+  void longResponsesThatWaitForTheirTurnAreFew() throws Exception {
     try (TestClient client = connect();
         TestClient other = connect()) {
       client.send(metadataFrame(0, LATER));
@@ -259,7 +259,7 @@ class HardClientsTest {
         expect(other, i);
       }
       assertThat(handled.get()).isEqualTo(most + 100);
-      waiting.take().respond(respond(1));
+      waiting.take().respond(response(1));
       for (int i = 0; i < ResponseQueue.MAX_WAITING; i++) {
         expect(client, i);
       }
@@ -267,7 +267,7 @@ class HardClientsTest {
   }
 
   @Test
-  void requestsThatMayTakeMuchHeapWaitUntilThereIsRoomForThem() throws IOException {
+  void requestsThatMayTakeMuchHeapWaitUntilThereIsSpaceForThem() throws IOException {
     String[] names = new String[100];
     Arrays.fill(names, "heavy".repeat(1_900));
     try (TestClient first = connect();
@@ -324,11 +324,11 @@ class HardClientsTest {
       Thread.onSpinWait();
     }
 
-    calls.getFirst().respond(respond(1));
+    calls.getFirst().respond(response(1));
     while (server.connectionCount() > 0) {
       Thread.onSpinWait();
     }
-    calls.getLast().respond(respond(1));
+    calls.getLast().respond(response(1));
 
     assertThat(disconnected).hasValue(2);
   }
@@ -388,12 +388,12 @@ class HardClientsTest {
   }
 
   @Test
-  void whatCameBeforeAMalformedRequestIsAnsweredWheneverItIsReady() throws Exception {
+  void whatCameBeforeAMalformedRequestGetsAResponseWheneverItIsReady() throws Exception {
     ByteBuffer unserved = metadataFrame(2, "a").putShort(4, ApiKeys.VOTE.id);
     for (int i = 0; i < 20; i++) {
       try (TestClient client = connect()) {
         client.send(metadataFrame(1, LATER), unserved.duplicate());
-        waiting.take().respond(respond(1));
+        waiting.take().respond(response(1));
         expect(client, 1);
         assertThat(client.isClosedByServer()).isTrue();
       }
@@ -412,7 +412,7 @@ class HardClientsTest {
   }
 
   @Test
-  void whoWaitsForMoreIsAnsweredWhenTheNodeStops() throws Exception {
+  void whoWaitsForMoreGetsAResponseWhenTheNodeStops() throws Exception {
     try (TestClient client = connect()) {
       client.send(metadataFrame(1, "poll"), metadataFrame(2, "poll"));
       waiting.take();
@@ -451,14 +451,14 @@ class HardClientsTest {
   }
 
   @Test
-  void answersUnderWayGoOutBeforeTheEnd() throws Exception {
+  void responsesUnderWayGoOutBeforeTheEnd() throws Exception {
     try (TestClient client = connect()) {
       client.send(metadataFrame(1, LATER), metadataFrame(2, LATER));
       Call first = waiting.take();
       Call second = waiting.take();
       var closing = world.threads().startVirtual("closing", server::close);
-      second.respond(respond(2));
-      first.respond(respond(1));
+      second.respond(response(2));
+      first.respond(response(1));
       expect(client, 1);
       expect(client, 2);
       assertThat(client.isClosedByServer()).isTrue();

@@ -98,7 +98,7 @@ class PipelineTest {
   }
 
   /**
-   * Waits for another party's answer, then answers whether the request's bytes are still unchanged.
+   * Waits for another party's response, then responds whether the request's bytes are still unchanged.
    */
   private TestHandler<EnvelopeRequestData> asking(CompletableFuture<Void> other) {
     return new TestHandler<>(
@@ -189,7 +189,7 @@ class PipelineTest {
   }
 
   @Test
-  void aClientThatIsSlowedDownHasItsAnswerAndWaitsWithTheNextRequest() {
+  void aClientThatIsSlowedDownHasItsResponseAndWaitsWithTheNextRequest() {
     simulate(
         Admission.UNLIMITED,
         server -> {
@@ -236,7 +236,7 @@ class PipelineTest {
   }
 
   @Test
-  void whatIsNotAdmittedIsAnsweredAndCounted() {
+  void whatIsNotAdmittedGetsAResponseAndIsCounted() {
     simulate(
         new Refusing(ApiKeys.LIST_GROUPS),
         server -> {
@@ -325,7 +325,7 @@ class PipelineTest {
   }
 
   @Test
-  void onlyOneOfManyAnswersAtATimeIsMeasured() {
+  void onlyOneOfManyResponsesAtATimeIsMeasured() {
     simulate(
         Admission.UNLIMITED,
         server -> {

@@ -43,7 +43,7 @@ class ScarceMemoryTest {
   private static final int MIB = 1 << 20;
   private static final int MAX_REQUEST_BYTES = 3 * MIB;
 
-  /** Room for four of the largest ordinary requests, and for one of the largest allowed ones. */
+  /** Space for four of the largest ordinary requests, and for one of the largest allowed ones. */
   private static final ConnectionLimits LIMITS =
       new ConnectionLimits(100, MAX_REQUEST_BYTES, MAX_REQUEST_BYTES, 600_000);
 
@@ -184,7 +184,7 @@ class ScarceMemoryTest {
           List.of(new ListenerBinding("PLAINTEXT", new InetSocketAddress(9092))),
           Map.of(
               ApiKeys.METADATA,
-              new TestHandler<>(ApiKeys.METADATA, 4, 4, answerLate(machine)),
+              new TestHandler<>(ApiKeys.METADATA, 4, 4, respondLate(machine)),
               ApiKeys.FETCH,
               new TestHandler<>(
                   ApiKeys.FETCH,
@@ -213,8 +213,8 @@ class ScarceMemoryTest {
     call.respond(new FetchResponseData().setResponses(List.of(topic)));
   }
 
-  /** Answers after an hour if the request asks for that, and at once otherwise. */
-  private static BiConsumer<MetadataRequestData, Call> answerLate(SimulatedMachine machine) {
+  /** Responds after an hour if the request asks for that, and at once otherwise. */
+  private static BiConsumer<MetadataRequestData, Call> respondLate(SimulatedMachine machine) {
     return (request, call) -> {
       if (request.topics().isEmpty()) {
         machine
@@ -320,7 +320,7 @@ class ScarceMemoryTest {
   }
 
   @Test
-  void idleConnectionsEndAndThoseThatWaitForTheirAnswerDoNot() {
+  void idleConnectionsEndAndThoseThatWaitForTheirResponseDoNot() {
     withServer(
         new ConnectionLimits(10, MIB, MIB, 60_000),
         (world, server) -> {

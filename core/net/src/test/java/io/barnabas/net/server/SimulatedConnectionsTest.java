@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Clients of every kind, from seeds. Each request is answered once and in order, and no memory
+ * Clients of every kind, from seeds. Each request gets one response, in order, and no memory
  * leaks.
  */
 @Tag("seeded")
@@ -57,20 +57,20 @@ class SimulatedConnectionsTest {
     int responded;
     int disconnected;
     int handled;
-    int answersReceived;
+    int responsesReceived;
     int brokenClients;
   }
 
   @Test
-  void allAnswersComeInOrderWhenNothingBreaks() {
+  void allResponsesComeInOrderWhenNothingBreaks() {
     int received = 0;
     Seeds seeds = Seeds.scaled(120);
     for (long seed : seeds) {
       Run run = new Run(seed, false);
       run.world.run(run::body);
       assertThat(run.seen.brokenClients).as("seed %s", seed).isZero();
-      assertThat(run.seen.answersReceived).as("seed %s", seed).isEqualTo(run.seen.handled);
-      received += run.seen.answersReceived;
+      assertThat(run.seen.responsesReceived).as("seed %s", seed).isEqualTo(run.seen.handled);
+      received += run.seen.responsesReceived;
     }
     if (seeds.isFullScale()) {
       assertThat(received).isGreaterThan(3_000);
@@ -350,7 +350,7 @@ class SimulatedConnectionsTest {
           assertThat(data.topics().find(i + "-0")).isNotNull();
         }
         assertThat(response.hasRemaining()).isFalse();
-        run.seen.answersReceived++;
+        run.seen.responsesReceived++;
       }
     }
 

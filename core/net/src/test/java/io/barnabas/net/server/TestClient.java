@@ -13,7 +13,7 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 
-/** A client that sends the given bytes and reads whole answers. */
+/** A client that sends the given bytes and reads whole responses. */
 final class TestClient implements Closeable {
   private static final long CONNECT_NANOS = 60_000_000_000L;
 
@@ -42,7 +42,7 @@ final class TestClient implements Closeable {
     connection.write(bytes);
   }
 
-  /** The next answer, without its length. */
+  /** The next response, without its length. */
   ByteBuffer receive() throws IOException {
     ByteBuffer response =
         ByteBuffer.allocate(readFully(ByteBuffer.allocate(Integer.BYTES)).getInt());

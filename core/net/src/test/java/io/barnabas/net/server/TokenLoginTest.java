@@ -36,7 +36,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.Test;
 
-/** Logins with tokens of an issuer whose keys are in a file. */
+/** Authentications with tokens of an issuer whose keys are in a file. */
 class TokenLoginTest {
   private static final InetSocketAddress SERVER = InetSocketAddress.createUnresolved("local", 9092);
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -103,17 +103,17 @@ class TokenLoginTest {
         });
   }
 
-  /** The login answers these requests. */
+  /** The authentication handles these requests. */
   private static TestHandler<ApiMessage> unused(ApiKeys api) {
     return new TestHandler<>(api, 0, 1, (request, call) -> call.close("the login must answer"));
   }
 
-  private static SaslAuthenticateResponseData logIn(TestClient client, String token)
+  private static SaslAuthenticateResponseData authenticate(TestClient client, String token)
       throws IOException {
-    return logIn(client, token, "test");
+    return authenticate(client, token, "test");
   }
 
-  private static SaslAuthenticateResponseData logIn(
+  private static SaslAuthenticateResponseData authenticate(
       TestClient client, String token, String clientId) throws IOException {
     client.send(
         TestClient.frame(
@@ -133,7 +133,7 @@ class TokenLoginTest {
 
   private Errors result(String token) throws IOException {
     try (TestClient client = new TestClient(world, SERVER)) {
-      return Errors.forCode(logIn(client, token).errorCode());
+      return Errors.forCode(authenticate(client, token).errorCode());
     }
   }
 
@@ -146,7 +146,7 @@ class TokenLoginTest {
   }
 
   @Test
-  void aTokenWithAnEmptyScopeLogsIn() {
+  void aTokenWithAnEmptyScopeAuthenticates() {
     simulate(
         () -> {
           issuer.publish(world, KEYS);
@@ -159,18 +159,18 @@ class TokenLoginTest {
   }
 
   @Test
-  void aLoginLastsAsLongAsItsToken() {
+  void anAuthenticationLastsAsLongAsItsToken() {
     simulate(
         () -> {
           issuer.publish(world, KEYS);
           try (TestClient client = new TestClient(world, SERVER)) {
-            SaslAuthenticateResponseData response = logIn(client, issuer.token(claims()));
+            SaslAuthenticateResponseData response = authenticate(client, issuer.token(claims()));
             assertThat(response.errorCode()).isZero();
             assertThat(response.sessionLifetimeMs()).isBetween(50_000L, 61_000L);
             client.send(listGroups());
             client.receive();
             world.threads().sleep(40 * SECOND_NANOS);
-            assertThat(logIn(client, issuer.token(claims())).errorCode()).isZero();
+            assertThat(authenticate(client, issuer.token(claims())).errorCode()).isZero();
             world.threads().sleep(40 * SECOND_NANOS);
             client.send(listGroups());
             client.receive();
@@ -233,7 +233,7 @@ class TokenLoginTest {
 
   /** Others need the memory that its request takes. */
   @Test
-  void aLoginWithALongRequestWaitsForNoKey() {
+  void anAuthenticationWithALongRequestWaitsForNoKey() {
     simulate(
         () -> {
           issuer.publish(world, KEYS);
@@ -241,7 +241,7 @@ class TokenLoginTest {
           long begin = world.clock().nanoTime();
           try (TestClient client = new TestClient(world, SERVER)) {
             String token = new Issuer("unknown").token(claims());
-            assertThat(logIn(client, token, "x".repeat(Short.MAX_VALUE)).errorCode())
+            assertThat(authenticate(client, token, "x".repeat(Short.MAX_VALUE)).errorCode())
                 .isEqualTo(Errors.SASL_AUTHENTICATION_FAILED.code());
           }
           assertThat(world.clock().nanoTime() - begin).isLessThan(SECOND_NANOS);
@@ -249,7 +249,7 @@ class TokenLoginTest {
   }
 
   @Test
-  void keysThatComeLateOrAreDamagedDoNotStopTheLogins() {
+  void keysThatComeLateOrAreDamagedDoNotStopTheAuthentications() {
     simulate(
         () -> {
           world.threads().sleep(10 * SECOND_NANOS);

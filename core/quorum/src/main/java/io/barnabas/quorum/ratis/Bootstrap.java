@@ -7,7 +7,7 @@ import io.barnabas.quorum.ratis.config.RatisOptions.Voter;
 import io.barnabas.quorum.ratis.group.NewGroup;
 import io.barnabas.quorum.ratis.rpc.ControllerDiscovery;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
-import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.MembershipQuery;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
 import io.barnabas.quorum.ratis.rpc.MembershipRpc;
 import io.barnabas.quorum.ratis.rpc.MembershipStatus;
@@ -28,10 +28,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Finds out which cluster an empty directory belongs to, or founds one. A cluster is founded only
- * by the lowest voter, and only when all voters answer that they belong to none and have no
+ * Finds out which cluster an empty directory belongs to, or bootstraps one. A cluster is bootstrapped only
+ * by the lowest voter, and only when all voters respond that they belong to none and have no
  * partitions; it writes down the cluster with all voters, and the others ask again and write down
- * the same. A voter that finds itself in another one's founding is one of the founders; any other
+ * the same. A voter that finds itself in another one's bootstrap is one of the initial voters; any other
  * node begins as an observer. Each step may be the last one before a crash: the written results
  * stay, and the node asks for the rest again.
  */
@@ -51,7 +51,7 @@ final class Bootstrap {
   }
 
   /**
-   * What one round of questions brought: a cluster, or why there is none yet.
+   * What one round of requests brought: a cluster, or why there is none yet.
    *
    * @param afterLongWait replaces the obstacle once the wait is longer than a healthy restart
    */
@@ -113,8 +113,8 @@ final class Bootstrap {
     if (alone.isPresent()) {
       return grow(alone.get());
     }
-    Question question = new Question(Kind.GREET, Optional.empty(), self, false);
-    Map<Voter, Response> responses = greetings.greet(question, greetings.named()).join();
+    MembershipQuery query = new MembershipQuery(Kind.GREET, Optional.empty(), self, false);
+    Map<Voter, Response> responses = greetings.greet(query, greetings.named()).join();
     List<UUID> clusters =
         responses.values().stream()
             .flatMap(response -> response.clusterId().stream())
@@ -133,7 +133,7 @@ final class Bootstrap {
   }
 
   /**
-   * Why no new cluster may begin with this node; empty if one may. A voter says that in its answer
+   * Why no new cluster may begin with this node; empty if one may. A voter says that in its response
    * to a greeting.
    */
   String objection() {
@@ -159,7 +159,7 @@ final class Bootstrap {
         .findFirst();
   }
 
-  /** Goes on with the answers of voters of which none belongs to a cluster. */
+  /** Goes on with the responses of voters of which none belongs to a cluster. */
   Round foundIfAllAgree(Map<Voter, Response> responses, Optional<String> veto) throws IOException {
     Optional<String> objection = objection(responses);
     if (objection.isPresent()) {
@@ -206,12 +206,12 @@ final class Bootstrap {
     if (veto.isPresent()) {
       return new Round(Optional.empty(), veto.get());
     }
-    List<QuorumMember> founders = new ArrayList<>();
-    founders.add(self);
-    responses.values().forEach(response -> founders.add(response.self()));
-    founders.sort(Comparator.comparingInt(QuorumMember::nodeId));
+    List<QuorumMember> initialVoters = new ArrayList<>();
+    initialVoters.add(self);
+    responses.values().forEach(response -> initialVoters.add(response.self()));
+    initialVoters.sort(Comparator.comparingInt(QuorumMember::nodeId));
     UUID clusterId = options.clusterId().orElseGet(options.newClusterId());
-    return written(new ClusterFile(clusterId, self, founders, false));
+    return written(new ClusterFile(clusterId, self, initialVoters, false));
   }
 
   private List<Voter> missing(Map<Voter, Response> responses) {
@@ -221,7 +221,7 @@ final class Bootstrap {
   }
 
   /**
-   * Founds the quorum of a cluster that was this node alone until now. The others join it. Each of
+   * Bootstraps the quorum of a cluster that was this standalone node until now. The others join it. Each of
    * them has to say first that it belongs to no cluster: if this node's files are an old copy, the
    * others may have gone on with the cluster.
    */
@@ -233,8 +233,8 @@ final class Bootstrap {
               + self.nodeId()
               + ", so controller.quorum.voters has to name it as well");
     }
-    Question question = new Question(Kind.GREET, Optional.of(clusterId), self, false);
-    Map<Voter, Response> responses = greetings.greetPatiently(question, greetings.named()).join();
+    MembershipQuery query = new MembershipQuery(Kind.GREET, Optional.of(clusterId), self, false);
+    Map<Voter, Response> responses = greetings.greetPatiently(query, greetings.named()).join();
     for (var response : responses.entrySet()) {
       if (response.getValue().clusterId().isPresent()) {
         UUID other = response.getValue().clusterId().get();
@@ -271,22 +271,22 @@ final class Bootstrap {
     }
     List<Integer> invited =
         greetings.named().stream().map(Voter::nodeId).filter(id -> id != self.nodeId()).toList();
-    ClusterFile founded =
+    ClusterFile bootstrapped =
         new ClusterFile(
             clusterId, self, List.of(self), true, Generation.first(clusterId), 0, invited, false);
-    NewGroup.found(options.directory(), founded, alone, alone.epoch());
-    return new Round(Optional.of(founded), "");
+    NewGroup.bootstrap(options.directory(), bootstrapped, alone, alone.epoch());
+    return new Round(Optional.of(bootstrapped), "");
   }
 
   /**
-   * Founders are in what the others wrote down. Another node waits until one of these takes part,
-   * as they may be about to found the cluster anew.
+   * Initial voters are in what the others wrote down. Another node waits until one of these takes part,
+   * as they may be about to re-bootstrap the cluster.
    */
   private Round join(UUID clusterId, Response member) throws IOException {
     MembershipStatus standing =
         member.standing().orElseGet(() -> MembershipStatus.usual(clusterId));
-    boolean founder = member.voters().stream().anyMatch(voter -> PeerNames.same(voter, self));
-    if (!founder && !standing.settled()) {
+    boolean initialVoter = member.voters().stream().anyMatch(voter -> PeerNames.same(voter, self));
+    if (!initialVoter && !standing.settled()) {
       return new Round(
           Optional.empty(), "the voters with the cluster's metadata have not agreed yet");
     }
@@ -317,8 +317,8 @@ final class Bootstrap {
   }
 
   /**
-   * The one that knows best: of the latest founding that any node takes part in, and the leader if
-   * it is there. A founding that only waits does not count yet: it may have been made by mistake,
+   * The one that knows best: of the latest bootstrap that any node takes part in, and the leader if
+   * it is there. A bootstrap that only waits does not count yet: it may have been made by mistake,
    * while the other controllers could not be reached and went on.
    */
   static Optional<Response> newest(Collection<Response> responses) {
@@ -331,16 +331,16 @@ final class Bootstrap {
   }
 
   /**
-   * Whether most voters of a founding take part in it. It is served then, or is about to be, so no
+   * Whether most voters of a bootstrap take part in it. It is served then, or is about to be, so no
    * later one overrules it.
    *
-   * @param more one that takes part besides those that answer
+   * @param more one that takes part besides those that respond
    */
   static boolean isServed(
-      Generation founding, Collection<Response> responses, Optional<QuorumMember> more) {
+      Generation generation, Collection<Response> responses, Optional<QuorumMember> more) {
     List<Response> there =
         responses.stream()
-            .filter(response -> response.isSettled() && response.isOf(founding))
+            .filter(response -> response.isSettled() && response.isOf(generation))
             .toList();
     List<QuorumMember> members =
         Stream.concat(there.stream().map(Response::self), more.stream()).toList();
@@ -353,8 +353,8 @@ final class Bootstrap {
   }
 
   /**
-   * A controller that goes on with an earlier founding than this node's, as most of its voters do.
-   * They could not be reached when this node founded the cluster anew, which was a mistake.
+   * A controller that goes on with an earlier bootstrap than this node's, as most of its voters do.
+   * They could not be reached when this node re-bootstrapped the cluster, which was a mistake.
    */
   static Optional<Response> overruling(ClusterFile own, Collection<Response> responses) {
     return responses.stream()

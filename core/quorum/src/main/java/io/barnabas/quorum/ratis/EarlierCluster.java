@@ -1,7 +1,7 @@
 package io.barnabas.quorum.ratis;
 
 import io.barnabas.quorum.ratis.config.RatisOptions;
-import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.MembershipQuery;
 import io.barnabas.quorum.ratis.storage.ClusterIds;
 import io.barnabas.world.Clock;
 import java.util.Optional;
@@ -40,13 +40,13 @@ final class EarlierCluster {
   }
 
   /** A voter is left out: its own response says whether it has a cluster. */
-  void heard(Question question) {
-    if (options.voters().stream().anyMatch(voter -> voter.nodeId() == question.member().nodeId())) {
+  void heard(MembershipQuery query) {
+    if (options.voters().stream().anyMatch(voter -> voter.nodeId() == query.member().nodeId())) {
       return;
     }
-    question
+    query
         .clusterId()
-        .map(id -> new Heard(question.member().nodeId(), id, clock.nanoTime()))
+        .map(id -> new Heard(query.member().nodeId(), id, clock.nanoTime()))
         .ifPresent(heard -> last = Optional.of(heard));
   }
 

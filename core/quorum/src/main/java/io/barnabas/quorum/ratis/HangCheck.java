@@ -96,7 +96,7 @@ public final class HangCheck {
       patienceNanos = hungNanos;
     }
     if (unledRounds == 0) {
-      // An answer counts only for the silence in which it was asked for.
+      // A response counts only for the silence in which it was asked for.
       asked = null;
     }
   }

@@ -4,7 +4,7 @@ import io.barnabas.quorum.QuorumLogger;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.ratis.group.RatisGroup;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
-import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.MembershipQuery;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
 import io.barnabas.quorum.ratis.rpc.MembershipRpc;
 import io.barnabas.quorum.ratis.storage.LogEnd;
@@ -194,7 +194,7 @@ final class LeaderWatch {
     return first;
   }
 
-  /** A voter whose answer is lost counts as if its log ended where this node's does. */
+  /** A voter whose response is lost counts as if its log ended where this node's does. */
   private boolean goesFirst(
       QuorumMember other, @Nullable Response response, @Nullable Throwable failure, LogEnd own) {
     if (failure != null
@@ -205,8 +205,8 @@ final class LeaderWatch {
     return order > 0 || (order == 0 && other.nodeId() < self.nodeId());
   }
 
-  private Question greeting(RatisGroup kept) {
-    return Question.of(Kind.GREET, kept.cluster(), self);
+  private MembershipQuery greeting(RatisGroup kept) {
+    return MembershipQuery.of(Kind.GREET, kept.cluster(), self);
   }
 
   /** As if the leader had handed over to this node, which Ratis believes only of its own term. */

@@ -7,7 +7,7 @@ import io.barnabas.quorum.ratis.group.NewGroup;
 import io.barnabas.quorum.ratis.group.StoredGroup;
 import io.barnabas.quorum.ratis.rpc.ControllerDiscovery;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
-import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.MembershipQuery;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
 import io.barnabas.quorum.ratis.rpc.MembershipRpc;
 import io.barnabas.quorum.ratis.storage.ClusterFile;
@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Founds a cluster anew from the directory of one node that does not run, when most of its voters
+ * Re-bootstraps a cluster from the directory of one node that does not run, when most of its voters
  * are lost for good. For one thread, while no other process uses the directory.
  */
 public final class LostMajority {
@@ -89,7 +89,7 @@ public final class LostMajority {
     try (MembershipRpc rpc = new MembershipRpc(options)) {
       responses =
           new ControllerDiscovery(options, rpc)
-              .greetPatiently(Question.of(Kind.GREET, cluster, options.self()), voters)
+              .greetPatiently(MembershipQuery.of(Kind.GREET, cluster, options.self()), voters)
               .join();
     }
     List<Other> others = new ArrayList<>();
@@ -125,15 +125,14 @@ public final class LostMajority {
   }
 
   /**
-   * Founds the cluster anew: when this returns, it begins with this directory and this node as its
+   * Re-bootstraps the cluster: when this returns, it begins with this directory and this node as its
    * only voter, and the others join it. A crash before leaves everything as it was.
    *
-   * @return the number of the founding, 1 for the first one after the cluster's beginning
+   * @return the number of the bootstrap, 1 for the first one after the cluster's beginning
    */
   public int foundAnew() throws IOException {
     // The next start sets the earlier files aside: if that failed here, the cluster would be
-    // founded
-    // anew all the same.
+    // re-bootstrapped all the same.
     return NewGroup.foundAnew(options, cluster, stored).generation().number();
   }
 }

@@ -142,7 +142,7 @@ final class MemberChanges {
 
   /**
    * Two machines with one node id would take each other's place for ever. At one address there is
-   * only one of them, which answers for what it was with its former disk as well.
+   * only one of them, which responds for what it was with its former disk as well.
    */
   private void checkNotRunning(Configuration now, QuorumMember member) throws MembershipException {
     Stream<QuorumMember> sameNode =

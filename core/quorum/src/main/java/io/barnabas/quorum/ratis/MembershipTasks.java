@@ -5,7 +5,7 @@ import io.barnabas.quorum.ratis.config.RatisOptions;
 import io.barnabas.quorum.ratis.group.PeerAddresses;
 import io.barnabas.quorum.ratis.group.RatisGroup;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
-import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.MembershipQuery;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
 import io.barnabas.quorum.ratis.rpc.MembershipRpc;
 import io.barnabas.quorum.ratis.storage.ClusterFile;
@@ -27,9 +27,9 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Questions to the other nodes that the supervisor does not wait for: whether they belong to the
+ * Requests to the other nodes that the supervisor does not wait for: whether they belong to the
  * same cluster, and whether they take this node as a member. For the supervisor's thread, which
- * calls again for the answers.
+ * calls again for the responses.
  */
 final class MembershipTasks {
   private static final long ASK_TIMEOUT_MS = 8_000;
@@ -44,7 +44,7 @@ final class MembershipTasks {
   private final RatisOptions options;
   private final QuorumMember self;
   private final MembershipRpc rpc;
-  private final Bootstrap founding;
+  private final Bootstrap bootstrap;
 
   private @Nullable CompletableFuture<Map<RatisOptions.Voter, Response>> greetings;
   private long greetedNanos;
@@ -56,12 +56,12 @@ final class MembershipTasks {
   private boolean granted;
 
   MembershipTasks(
-      World world, RatisOptions options, QuorumMember self, MembershipRpc rpc, Bootstrap founding) {
+      World world, RatisOptions options, QuorumMember self, MembershipRpc rpc, Bootstrap bootstrap) {
     this.world = world;
     this.options = options;
     this.self = self;
     this.rpc = rpc;
-    this.founding = founding;
+    this.bootstrap = bootstrap;
     long nowNanos = world.clock().nanoTime();
     greetedNanos = nowNanos;
     remindedNanos = nowNanos;
@@ -69,8 +69,8 @@ final class MembershipTasks {
   }
 
   /**
-   * Whether the voters belong to another cluster, or to another founding of this one. To be called
-   * while no leader is known, and always in a later founding: the earlier one may still be served.
+   * Whether the voters belong to another cluster, or to another bootstrap of this one. To be called
+   * while no leader is known, and always in a later bootstrap: the earlier one may still be served.
    *
    * @param led whether a leader is known
    * @param abandoned whether there was no leader for so long that no controller is just being
@@ -86,9 +86,9 @@ final class MembershipTasks {
       if (nowNanos - greetedNanos >= AGAIN_NANOS) {
         greetedNanos = nowNanos;
         greetings =
-            founding
+            bootstrap
                 .greetings()
-                .greet(Question.of(Kind.GREET, cluster, self), founding.greetings().named());
+                .greet(MembershipQuery.of(Kind.GREET, cluster, self), bootstrap.greetings().named());
       }
       return Optional.empty();
     }
@@ -99,13 +99,13 @@ final class MembershipTasks {
     Map<RatisOptions.Voter, Response> responses = asked.join();
     refuseIfOverruled(cluster, responses);
     if (abandoned) {
-      refuseIfFoundedAnew(cluster, responses);
+      refuseIfRebootstrapped(cluster, responses);
     }
-    return led ? Optional.empty() : founding.disagreement(cluster, responses);
+    return led ? Optional.empty() : bootstrap.disagreement(cluster, responses);
   }
 
   /**
-   * Marks this founding as overruled on disk, so that it stays overruled while the other nodes are
+   * Marks this bootstrap as overruled on disk, so that it stays overruled while the other nodes are
    * down.
    */
   private void refuseIfOverruled(ClusterFile cluster, Map<RatisOptions.Voter, Response> responses)
@@ -117,8 +117,8 @@ final class MembershipTasks {
     }
   }
 
-  /** What this node has told its listener may not be in the new founding's state. */
-  private static void refuseIfFoundedAnew(
+  /** What this node has told its listener may not be in the new bootstrap's state. */
+  private static void refuseIfRebootstrapped(
       ClusterFile cluster, Map<RatisOptions.Voter, Response> responses) throws IOException {
     for (Response response : responses.values()) {
       if (response.clusterId().equals(Optional.of(cluster.clusterId()))
@@ -141,7 +141,7 @@ final class MembershipTasks {
     if (members.getPeer(PeerNames.peerId(self), RaftPeerRole.FOLLOWER) == null) {
       return;
     }
-    Question here = Question.of(Kind.HERE, cluster, self);
+    MembershipQuery here = MembershipQuery.of(Kind.HERE, cluster, self);
     for (RaftPeerRole role : List.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)) {
       for (QuorumMember member :
           rpc.addresses().of(PeerNames.members(members.getCurrentPeers(role)))) {
@@ -165,7 +165,7 @@ final class MembershipTasks {
     if (asked == null) {
       if (nowNanos - askedToJoinNanos >= (granted ? AGAIN_NANOS : JOIN_AGAIN_NANOS)) {
         askedToJoinNanos = nowNanos;
-        Question follow = Question.of(Kind.JOIN, cluster, self);
+        MembershipQuery follow = MembershipQuery.of(Kind.JOIN, cluster, self);
         joining = askLeader(members, vote ? follow.withVote(invited) : follow);
       }
       return Optional.empty();
@@ -189,7 +189,7 @@ final class MembershipTasks {
   /** Has this node send to the addresses at which the members are now. */
   void followAddresses(RatisGroup group) {
     RaftConfiguration members = Objects.requireNonNull(group.node().configuration());
-    Question greeting = Question.of(Kind.GREET, group.cluster(), self);
+    MembershipQuery greeting = MembershipQuery.of(Kind.GREET, group.cluster(), self);
     List<QuorumMember> voters = PeerNames.members(members.getCurrentPeers());
     rpc.addresses()
         .check(voters, voter -> rpc.ask(voter.host(), voter.port(), greeting, MOVE_TIMEOUT_MS));
@@ -206,7 +206,7 @@ final class MembershipTasks {
         && options.voters().size() < members.getCurrentPeers().size()
         && nowNanos - remindedNanos >= AGAIN_NANOS) {
       remindedNanos = nowNanos;
-      var _ = founding.greetings().greet(Question.of(Kind.GREET, cluster, self), List.of());
+      var _ = bootstrap.greetings().greet(MembershipQuery.of(Kind.GREET, cluster, self), List.of());
     }
   }
 
@@ -223,10 +223,10 @@ final class MembershipTasks {
    * @return what is wrong; nothing if too few voters run, or if this node has no vote by now
    */
   CompletableFuture<Optional<String>> askForLeader(ClusterFile cluster, RaftConfiguration members) {
-    return founding
+    return bootstrap
         .greetings()
         .greet(
-            Question.of(Kind.GREET, cluster, self),
+            MembershipQuery.of(Kind.GREET, cluster, self),
             possibleVoters(members).stream().map(RatisOptions.Voter::of).distinct().toList())
         .thenApply(responses -> whyUnled(cluster.generation(), responses.values()));
   }
@@ -250,10 +250,10 @@ final class MembershipTasks {
   }
 
   /**
-   * Asks every node that may lead. The answer is empty as soon as one node has carried out the
+   * Asks every node that may lead. The response is empty as soon as one node has carried out the
    * request; otherwise it says why none has.
    */
-  CompletableFuture<String> askLeader(@Nullable RaftConfiguration members, Question question) {
+  CompletableFuture<String> askLeader(@Nullable RaftConfiguration members, MembershipQuery query) {
     CompletableFuture<String> outcome = new CompletableFuture<>();
     Map<Integer, CompletableFuture<Optional<Response>>> asked = new LinkedHashMap<>();
     List<QuorumMember> voters = possibleVoters(members);
@@ -261,7 +261,7 @@ final class MembershipTasks {
       asked.computeIfAbsent(
           voter.nodeId(),
           id ->
-              rpc.ask(voter.host(), voter.port(), question, ASK_TIMEOUT_MS)
+              rpc.ask(voter.host(), voter.port(), query, ASK_TIMEOUT_MS)
                   .handle((response, failure) -> Optional.ofNullable(response)));
     }
     for (CompletableFuture<Optional<Response>> pending : asked.values()) {
@@ -282,7 +282,7 @@ final class MembershipTasks {
     return outcome;
   }
 
-  /** The leader's refusal if the leader answered, otherwise that of another node. */
+  /** The leader's refusal if the leader responded, otherwise that of another node. */
   private static Optional<String> refusal(
       Iterable<CompletableFuture<Optional<Response>>> responses) {
     Optional<String> refusal = Optional.empty();
@@ -307,7 +307,7 @@ final class MembershipTasks {
     if (members != null) {
       voters.addAll(rpc.addresses().of(PeerNames.members(members.getCurrentPeers())));
     }
-    voters.addAll(founding.greetings().namedMembers());
+    voters.addAll(bootstrap.greetings().namedMembers());
     voters.removeIf(voter -> voter.nodeId() == self.nodeId());
     return voters;
   }

@@ -8,7 +8,7 @@ import org.slf4j.Logger;
 
 /**
  * Warns if the settings name other voters than the quorum has. The settings only count when a
- * cluster is founded. For one thread.
+ * cluster is bootstrapped. For one thread.
  */
 final class NamedVoters {
   private static final Logger LOG = QuorumLogger.LOG;

@@ -8,7 +8,7 @@ import io.barnabas.quorum.ratis.group.LeaderSilence;
 import io.barnabas.quorum.ratis.group.RatisGroup;
 import io.barnabas.quorum.ratis.group.ReplicationProgress;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
-import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.MembershipQuery;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
 import io.barnabas.quorum.ratis.rpc.MembershipRpc;
 import io.barnabas.quorum.ratis.rpc.MembershipStatus;
@@ -56,7 +56,7 @@ final class QuorumSupervisor {
   private final RatisOptions options;
   private final QuorumMember self;
   private final MembershipRpc rpc;
-  private final Bootstrap founding;
+  private final Bootstrap bootstrap;
   private final Rejoin returning;
   private final MembershipTasks tasks;
   private final LeaderWatch watch;
@@ -86,14 +86,14 @@ final class QuorumSupervisor {
   private final HangCheck hangCheck;
 
   QuorumSupervisor(
-      World world, RatisOptions options, QuorumMember self, MembershipRpc rpc, Bootstrap founding) {
+      World world, RatisOptions options, QuorumMember self, MembershipRpc rpc, Bootstrap bootstrap) {
     this.world = world;
     this.options = options;
     this.self = self;
     this.rpc = rpc;
-    this.founding = founding;
-    returning = new Rejoin(options, self, rpc, founding);
-    tasks = new MembershipTasks(world, options, self, rpc, founding);
+    this.bootstrap = bootstrap;
+    returning = new Rejoin(options, self, rpc, bootstrap);
+    tasks = new MembershipTasks(world, options, self, rpc, bootstrap);
     watch = new LeaderWatch(self, rpc, world.clock(), options.tuning().electionTimeoutMinMs());
     earlier = new EarlierCluster(world.clock(), options);
     obstacles = new WaitWarnings(world.clock());
@@ -111,7 +111,7 @@ final class QuorumSupervisor {
 
   /** Reads the cluster file and the Raft log. */
   void recall() throws IOException {
-    remembered = founding.remembered();
+    remembered = bootstrap.remembered();
     if (remembered.isPresent()) {
       returning.recall(remembered.get());
     }
@@ -189,11 +189,11 @@ final class QuorumSupervisor {
   private void findCluster() {
     while (!cluster.isDone()) {
       try {
-        remembered = founding.remembered();
+        remembered = bootstrap.remembered();
         Bootstrap.Round round =
             remembered.isPresent()
                 ? returning.ask(remembered.get())
-                : founding.ask(earlier::objection);
+                : bootstrap.ask(earlier::objection);
         if (round.cluster().isPresent()) {
           ClusterFile found = round.cluster().get();
           tellCluster(remembered, found);
@@ -236,14 +236,14 @@ final class QuorumSupervisor {
   }
 
   /**
-   * A node that sends its first question has just started, so this node asks it at once for its
+   * A node that sends its first request has just started, so this node asks it at once for its
    * cluster.
    */
-  void heard(Question question) {
-    earlier.heard(question);
+  void heard(MembershipQuery query) {
+    earlier.heard(query);
     monitor.lock();
     try {
-      if (heardOf.size() < MOST_HEARD_OF && heardOf.add(question.member().nodeId())) {
+      if (heardOf.size() < MOST_HEARD_OF && heardOf.add(query.member().nodeId())) {
         heard = true;
         monitor.signalAll();
       }
@@ -426,10 +426,10 @@ final class QuorumSupervisor {
    * leader is ready.
    */
   void askLeaderToRemove(QuorumMember removed) throws IOException {
-    Question question = Question.of(Kind.REMOVE, cluster.join(), removed);
+    MembershipQuery query = MembershipQuery.of(Kind.REMOVE, cluster.join(), removed);
     long deadlineNanos = world.clock().nanoTime() + REMOVE_PATIENCE_NANOS;
     while (true) {
-      String refusal = tasks.askLeader(members(), question).join();
+      String refusal = tasks.askLeader(members(), query).join();
       if (refusal.isEmpty()) {
         return;
       }
@@ -475,7 +475,7 @@ final class QuorumSupervisor {
       clusterId = options.clusterId();
     }
     List<QuorumMember> voters =
-        known == null ? founding.greetings().namedMembers() : returning.voters(known);
+        known == null ? bootstrap.greetings().namedMembers() : returning.voters(known);
     List<QuorumMember> listeners = List.of();
     if (members != null) {
       voters = PeerNames.members(members.getCurrentPeers());
@@ -495,6 +495,6 @@ final class QuorumSupervisor {
 
   /** A node that has a cluster is not about to bootstrap another one. */
   private String objection(boolean asksWithCluster) {
-    return earlier.objection().filter(_ -> !asksWithCluster).orElseGet(founding::objection);
+    return earlier.objection().filter(_ -> !asksWithCluster).orElseGet(bootstrap::objection);
   }
 }

@@ -19,7 +19,7 @@ import io.barnabas.quorum.ratis.group.RatisGroup;
 import io.barnabas.quorum.ratis.group.ReplicationProgress;
 import io.barnabas.quorum.ratis.group.StoredGroup;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage;
-import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.MembershipQuery;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
 import io.barnabas.quorum.ratis.rpc.MembershipRpc;
 import io.barnabas.quorum.ratis.storage.ClusterFile;
@@ -77,7 +77,7 @@ public final class RatisQuorum implements Quorum {
   }
 
   /**
-   * Takes the port, then begins to find out which cluster this node belongs to; {@link #founded}
+   * Takes the port, then begins to find out which cluster this node belongs to; {@link #bootstrapped}
    * tells. Nothing is written before the port is taken.
    *
    * @throws IOException with a message for the operator: the port is taken, a certificate is not
@@ -96,7 +96,7 @@ public final class RatisQuorum implements Quorum {
   }
 
   /**
-   * Whether a directory says which cluster it belongs to. It does from before {@link #founded} is
+   * Whether a directory says which cluster it belongs to. It does from before {@link #bootstrapped} is
    * complete; one that did, and does not any more, has lost what its node promised to the others.
    */
   public static boolean isKnownIn(Path directory) {
@@ -114,8 +114,7 @@ public final class RatisQuorum implements Quorum {
 
   /**
    * Declares that a directory is a copy from a backup, so that it is compared with the other
-   * voters' before it counts. The declaration ends in the same step in which the node founds the
-   * cluster anew, or joins it. Does nothing if the directory belongs to no cluster.
+   * voters' before it counts. The declaration ends in the same step in which the node re-bootstraps the cluster, or joins it. Does nothing if the directory belongs to no cluster.
    */
   public static void declareRestored(Path directory) throws IOException {
     ClusterFile.declareRestored(directory);
@@ -127,7 +126,7 @@ public final class RatisQuorum implements Quorum {
   }
 
   /**
-   * Sets the files of a node that was alone aside, once the quorum has their state.
+   * Sets the files of a standalone node aside, once the quorum has their state.
    *
    * @param former their folder; nothing happens if it is not there
    * @param directory the quorum's, as in its options
@@ -178,11 +177,11 @@ public final class RatisQuorum implements Quorum {
    * {@link IOException}, whose message is for the operator, if it cannot, or if it is closed
    * before.
    */
-  public CompletableFuture<UUID> founded() {
+  public CompletableFuture<UUID> bootstrapped() {
     return supervisor.cluster().thenApply(ClusterFile::clusterId);
   }
 
-  /** The cluster's id; only once {@link #founded} is complete. */
+  /** The cluster's id; only once {@link #bootstrapped} is complete. */
   public UUID clusterId() {
     ClusterFile cluster = supervisor.cluster().getNow(null);
     if (cluster == null) {
@@ -344,57 +343,57 @@ public final class RatisQuorum implements Quorum {
   }
 
   /** On threads of gRPC, which may be held up. */
-  private Response respond(Question question) {
-    supervisor.heard(question);
+  private Response respond(MembershipQuery query) {
+    supervisor.heard(query);
     String refusal = "";
-    if (question.kind() != MembershipMessage.Kind.GREET) {
-      refusal = carryOut(question);
+    if (query.kind() != MembershipMessage.Kind.GREET) {
+      refusal = carryOut(query);
     }
     Response response =
         supervisor.describe(
             group,
             node == null ? null : node.configuration(),
-            question.clusterId().isPresent(),
+            query.clusterId().isPresent(),
             refusal);
-    if (question.kind() != MembershipMessage.Kind.REMOVE) {
-      rpc.addresses().heardFrom(question.member(), response.voters());
+    if (query.kind() != MembershipMessage.Kind.REMOVE) {
+      rpc.addresses().heardFrom(query.member(), response.voters());
     }
     return response;
   }
 
-  private CompletableFuture<Long> respondToReadIndex(Question question) {
+  private CompletableFuture<Long> respondToReadIndex(MembershipQuery query) {
     try {
-      return readIndex.findAsLeader(groupOf(question));
+      return readIndex.findAsLeader(groupOf(query));
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }
   }
 
-  /** Fails if the question comes from another cluster, or from another founding of this one. */
-  private RatisGroup groupOf(Question question) throws IOException {
+  /** Fails if the request comes from another cluster, or from another bootstrap of this one. */
+  private RatisGroup groupOf(MembershipQuery query) throws IOException {
     ClusterFile cluster = supervisor.cluster().getNow(null);
     RatisGroup running = group;
     if (cluster == null || running == null || closed) {
       throw new IOException("Not running yet");
     }
-    if (!question.clusterId().equals(Optional.of(cluster.clusterId()))) {
+    if (!query.clusterId().equals(Optional.of(cluster.clusterId()))) {
       throw new IOException("Another cluster");
     }
-    if (!question.generation().equals(Optional.of(cluster.generation()))) {
+    if (!query.generation().equals(Optional.of(cluster.generation()))) {
       throw new IOException(
           "The cluster was re-bootstrapped; restart the requesting node with this release");
     }
     return running;
   }
 
-  private String carryOut(Question question) {
+  private String carryOut(MembershipQuery query) {
     try {
-      groupOf(question);
-      switch (question.kind()) {
+      groupOf(query);
+      switch (query.kind()) {
         case GREET -> {}
-        case HERE -> node().callAnew(question.member());
-        case JOIN -> members().join(question.member(), question.vote(), question.invited());
-        case REMOVE -> removeOther(question.member());
+        case HERE -> node().callAnew(query.member());
+        case JOIN -> members().join(query.member(), query.vote(), query.invited());
+        case REMOVE -> removeOther(query.member());
       }
       return "";
     } catch (IOException e) {
@@ -402,7 +401,7 @@ public final class RatisQuorum implements Quorum {
     }
   }
 
-  /** It may have been removed when it asked before, and the answer was lost. */
+  /** It may have been removed when it asked before, and the response was lost. */
   private void removeOther(QuorumMember voter) throws IOException {
     try {
       members().removeVoter(voter.nodeId(), voter.directoryId());

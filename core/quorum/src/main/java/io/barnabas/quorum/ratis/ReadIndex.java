@@ -3,7 +3,7 @@ package io.barnabas.quorum.ratis;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.ratis.group.RatisGroup;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
-import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.MembershipQuery;
 import io.barnabas.quorum.ratis.rpc.MembershipRpc;
 import io.barnabas.quorum.ratis.transport.LeadershipCheck;
 import io.barnabas.quorum.ratis.transport.PeerNames;
@@ -15,7 +15,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Finds the index of the last entry that was committed before a question, as Raft's ReadIndex does.
+ * Finds the index of the last entry that was committed before a request, as Raft's ReadIndex does.
  * A leader first asks the voters whether it still leads. Other members ask the leader.
  */
 final class ReadIndex {
@@ -31,7 +31,7 @@ final class ReadIndex {
     this.check = check;
   }
 
-  /** On any member. Fails with an {@link IOException} if no leader answers. */
+  /** On any member. Fails with an {@link IOException} if no leader responds. */
   CompletableFuture<Long> find(RatisGroup group) {
     RaftServer.Division division = group.node().division();
     if (division == null || division.getInfo().isLeader()) {
@@ -46,11 +46,11 @@ final class ReadIndex {
     return rpc.readIndex(
             asked.host(),
             asked.port(),
-            Question.of(Kind.GREET, group.cluster(), self),
+            MembershipQuery.of(Kind.GREET, group.cluster(), self),
             ASK_TIMEOUT_MS)
         .exceptionallyCompose(
             failure ->
-                // Release 0.1 has only Ratis's own answer.
+                // Release 0.1 has only Ratis's own response.
                 MembershipRpc.isUnknownCall(failure)
                     ? group.appliedIndex()
                     : CompletableFuture.failedFuture(failure));
@@ -62,8 +62,8 @@ final class ReadIndex {
     if (division == null || !division.getInfo().isLeader()) {
       return CompletableFuture.failedFuture(new IOException("This node does not lead the quorum"));
     }
-    // Had another node been elected before the answer, most voters would follow that one. So what
-    // Ratis knows after the answer has all that was committed before the question.
+    // Had another node been elected before the response, most voters would follow that one. So what
+    // Ratis knows after the response has all that was committed before the request.
     return check.ask(division).thenCompose(none -> group.appliedIndex());
   }
 }

@@ -9,7 +9,7 @@ import io.barnabas.quorum.ratis.group.NewGroup;
 import io.barnabas.quorum.ratis.group.RaftNode;
 import io.barnabas.quorum.ratis.group.StoredGroup;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
-import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.MembershipQuery;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
 import io.barnabas.quorum.ratis.rpc.MembershipRpc;
 import io.barnabas.quorum.ratis.storage.ClusterFile;
@@ -30,12 +30,12 @@ import java.util.stream.Collectors;
 /**
  * A node that starts with a directory of its cluster asks the others before it votes or follows.
  * Only with a majority could it do either, so it waits until it has heard one, and learns on the
- * way whether the cluster was founded anew without it. Then it sets its own files aside and joins
+ * way whether the cluster was re-bootstrapped without it. Then it sets its own files aside and joins
  * as a new member.
  *
  * <p>Voters whose directories are copies from a backup may have forgotten what they promised, and
  * two older copies would overrule the newest. So they do not vote: if enough others go on, they
- * join these as new members. Else the one with the newest entries founds the cluster anew, as soon
+ * join these as new members. Else the one with the newest entries re-bootstraps the cluster, as soon
  * as each voter was heard. Of the supervisor's thread, but for {@link #end} and {@link #voters}.
  */
 final class Rejoin {
@@ -44,16 +44,16 @@ final class Rejoin {
   private final RatisOptions options;
   private final QuorumMember self;
   private final MembershipRpc rpc;
-  private final Bootstrap founding;
+  private final Bootstrap bootstrap;
 
   /** Nothing if Ratis has no files in the directory, or if those of a copy are corrupt. */
   private volatile Optional<StoredGroup> stored = Optional.empty();
 
-  Rejoin(RatisOptions options, QuorumMember self, MembershipRpc rpc, Bootstrap founding) {
+  Rejoin(RatisOptions options, QuorumMember self, MembershipRpc rpc, Bootstrap bootstrap) {
     this.options = options;
     this.self = self;
     this.rpc = rpc;
-    this.founding = founding;
+    this.bootstrap = bootstrap;
   }
 
   /**
@@ -89,7 +89,7 @@ final class Rejoin {
 
   /** The voters as far as this node's files say. */
   List<QuorumMember> voters(ClusterFile own) {
-    // Before it begins, what is stored is of the founding that it was in until now.
+    // Before it begins, what is stored is of the bootstrap that it was in until now.
     return own.begun() ? stored.map(StoredGroup::voters).orElse(own.voters()) : own.voters();
   }
 
@@ -105,7 +105,7 @@ final class Rejoin {
       return new Round(Optional.of(own), "");
     }
     Map<Voter, Response> responses = hear(own);
-    Optional<String> disagreement = founding.disagreement(own, responses);
+    Optional<String> disagreement = bootstrap.disagreement(own, responses);
     List<Response> ours =
         responses.values().stream()
             .filter(response -> response.clusterId().equals(Optional.of(own.clusterId())))
@@ -121,12 +121,12 @@ final class Rejoin {
             : waiting("node " + newest.get().self().nodeId() + " re-bootstraps the cluster");
       }
       if (!own.restored() && Bootstrap.overruling(own, ours).isPresent()) {
-        // This founding stays overruled while the others are down.
+        // This bootstrap stays overruled while the others are down.
         ClusterFile.declareRestored(options.directory());
       }
       if (other.contradicts(own.generation())
           || (newest.get().isSettled() && own.generation().isLaterThan(other))) {
-        return waiting(twoFoundings(own.generation(), other, newest.get().self().nodeId()));
+        return waiting(twoBootstraps(own.generation(), other, newest.get().self().nodeId()));
       }
     }
     Round round = takePart(own, ours.stream().filter(a -> a.isOf(own.generation())).toList());
@@ -135,7 +135,7 @@ final class Rejoin {
         : round;
   }
 
-  /** A founding that was overruled itself is marked as a copy: these count among copies only. */
+  /** A bootstrap that was overruled itself is marked as a copy: these count among copies only. */
   private boolean mayOverrule(Response later, ClusterFile own, List<Response> ours) {
     return (own.restored() || !later.isRestored())
         && !Bootstrap.isServed(own.generation(), ours, Optional.of(self));
@@ -143,14 +143,14 @@ final class Rejoin {
 
   /** Before a majority goes on without a leader: a node that is slow may know that it must not. */
   private Map<Voter, Response> hear(ClusterFile own) {
-    Question question = Question.of(Kind.GREET, own, self);
+    MembershipQuery query = MembershipQuery.of(Kind.GREET, own, self);
     List<Voter> others = controllers(own);
-    Map<Voter, Response> responses = founding.greetings().greet(question, others).join();
+    Map<Voter, Response> responses = bootstrap.greetings().greet(query, others).join();
     boolean mayGoOn =
         2 * (responses.size() + 1) > others.size() + 1
             && responses.values().stream().noneMatch(Response::leads);
     return mayGoOn && responses.size() < others.size()
-        ? founding.greetings().greetPatiently(question, others).join()
+        ? bootstrap.greetings().greetPatiently(query, others).join()
         : responses;
   }
 
@@ -158,7 +158,7 @@ final class Rejoin {
     return new Round(Optional.empty(), obstacle);
   }
 
-  private static String twoFoundings(Generation own, Generation other, int otherNode) {
+  private static String twoBootstraps(Generation own, Generation other, int otherNode) {
     return other.contradicts(own)
         ? "this cluster was re-bootstrapped on two nodes, this one and node "
             + otherNode
@@ -166,7 +166,7 @@ final class Rejoin {
         : earlierOneServes(otherNode);
   }
 
-  /** What is to be done about a founding that was a mistake. */
+  /** What is to be done about a bootstrap that was a mistake. */
   static String earlierOneServes(int otherNode) {
     return "node "
         + otherNode
@@ -179,7 +179,7 @@ final class Rejoin {
   /** Those of the settings, and others that vote as far as is known here. */
   private List<Voter> controllers(ClusterFile own) {
     Map<Integer, Voter> byNode = new LinkedHashMap<>();
-    founding.greetings().named().forEach(voter -> byNode.put(voter.nodeId(), voter));
+    bootstrap.greetings().named().forEach(voter -> byNode.put(voter.nodeId(), voter));
     rpc.addresses()
         .of(voters(own))
         .forEach(voter -> byNode.putIfAbsent(voter.nodeId(), Voter.of(voter)));
@@ -187,7 +187,7 @@ final class Rejoin {
     return List.copyOf(byNode.values());
   }
 
-  /** All that answered belong to the same founding. */
+  /** All that responded belong to the same bootstrap. */
   private Round takePart(ClusterFile own, List<Response> responses) throws IOException {
     List<QuorumMember> voters = voters(own);
     boolean votes = PeerNames.isIn(voters, self);
@@ -315,7 +315,7 @@ final class Rejoin {
         rpc.ask(
                 member.self().host(),
                 member.self().port(),
-                Question.of(Kind.REMOVE, own, self).as(generation),
+                MembershipQuery.of(Kind.REMOVE, own, self).as(generation),
                 ASK_TIMEOUT_MS)
             .handle(
                 (response, failure) ->

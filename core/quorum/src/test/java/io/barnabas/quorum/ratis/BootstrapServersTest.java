@@ -7,7 +7,7 @@ import io.barnabas.quorum.ratis.config.RatisOptions;
 import io.barnabas.quorum.ratis.config.RatisOptions.Roles;
 import io.barnabas.quorum.ratis.config.RatisOptions.Voter;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
-import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.MembershipQuery;
 import io.barnabas.quorum.ratis.rpc.MembershipRpc;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -100,7 +100,7 @@ class BootstrapServersTest {
         assertThat(founding.ask(earlier::objection).obstacle()).contains("listens for brokers");
 
         earlier.heard(
-            new Question(Kind.GREET, Optional.of(new UUID(7, 7)), nodes.options(2).self(), false));
+            new MembershipQuery(Kind.GREET, Optional.of(new UUID(7, 7)), nodes.options(2).self(), false));
         clock.advance(5_000_000_000L);
         assertThat(founding.ask(earlier::objection).obstacle())
             .contains("node 2 belongs to the cluster");
@@ -150,7 +150,7 @@ class BootstrapServersTest {
       nodes.addNode(4);
       try (RatisQuorum _ = RatisQuorum.open(nodes.world, options(nodes, 1, COMBINED, 1, 4));
           MembershipRpc rpc = new MembershipRpc(empty)) {
-        Question greeting = new Question(Kind.GREET, Optional.empty(), empty.self(), false);
+        MembershipQuery greeting = new MembershipQuery(Kind.GREET, Optional.empty(), empty.self(), false);
         while (!rpc.ask(TestNodes.HOST, empty.port(), greeting, 60_000)
             .join()
             .refusal()

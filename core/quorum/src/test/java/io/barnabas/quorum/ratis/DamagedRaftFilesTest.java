@@ -111,7 +111,7 @@ class DamagedRaftFilesTest {
     }
   }
 
-  /** Without the file, the voter knows only the founding's voters, which had its former disk. */
+  /** Without the file, the voter knows only the bootstrap's voters, which had its former disk. */
   @Test
   void theRemedyForAMissingFileOfMembersLasts() throws Exception {
     try (TestNodes nodes = new TestNodes(root, TUNING, 3, 0)) {
@@ -309,7 +309,7 @@ class DamagedRaftFilesTest {
       return Optional.of(e.toString());
     }
     try {
-      quorum.founded().orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join();
+      quorum.bootstrapped().orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join();
     } catch (CompletionException e) {
       quorum.close();
       return Optional.of(e.toString());

@@ -45,7 +45,7 @@ class HangCheckTest {
   }
 
   @Test
-  void anAnswerCountsOnlyForTheSilenceInWhichItWasAskedFor() {
+  void aResponseCountsOnlyForTheSilenceInWhichItWasAskedFor() {
     CompletableFuture<Optional<String>> late = new CompletableFuture<>();
     response = late;
     assertThat(roundsUntilRestart(130)).isEqualTo(130);

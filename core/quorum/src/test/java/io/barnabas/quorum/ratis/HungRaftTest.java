@@ -42,7 +42,7 @@ class HungRaftTest {
   @TempDir Path root;
 
   /**
-   * The test takes the server's lock. Then a follower answers nothing any more. A leader goes on
+   * The test takes the server's lock. Then a follower responds to nothing any more. A leader goes on
    * sending heartbeats, but takes no entry.
    */
   @ParameterizedTest

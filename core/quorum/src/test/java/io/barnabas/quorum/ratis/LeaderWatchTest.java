@@ -44,7 +44,7 @@ class LeaderWatchTest {
   private static final RatisTuning FIRST =
       new RatisTuning(1_000, 12_000, 20_000, 20 << 20, 10_000, 1 << 20);
 
-  /** Longer than a watcher waits for an answer, and before it watches again. */
+  /** Longer than a watcher waits for a response, and before it watches again. */
   private static final long REST_NANOS = 1_500_000_000;
 
   @TempDir Path root;
@@ -166,11 +166,11 @@ class LeaderWatchTest {
       rpc.watch(TestNodes.HOST, nodes.options(1).port(), opened::complete);
       CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
       rpc.watch(TestNodes.HOST, nodes.options(1).port(), cancelled::complete).cancel();
-      // What is asked on the same connection is answered after the watch was opened.
+      // What is asked on the same connection gets its response after the watch was opened.
       rpc.ask(
               TestNodes.HOST,
               nodes.options(1).port(),
-              new MembershipMessage.Question(
+              new MembershipMessage.MembershipQuery(
                   MembershipMessage.Kind.GREET, Optional.empty(), member(nodes.options(2)), false),
               30_000)
           .join();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Votes that nodes get back once they have joined a cluster that was founded anew. */
+/** Votes that nodes get back once they have joined a cluster that was re-bootstrapped. */
 @Timeout(600)
 @Tag("slow")
 class PromisedVoteTest {
@@ -51,7 +51,7 @@ class PromisedVoteTest {
 
   /** With a voter's election timer, it could block the change that gives it a vote again. */
   @Test
-  void aNodeThatJoinsALaterFoundingKnowsThatItHasNoVoteThere() throws IOException {
+  void aNodeThatJoinsALaterBootstrapKnowsThatItHasNoVoteThere() throws IOException {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 2, 0)) {
       nodes.start(1, 2);
       nodes.awaitActive();

@@ -9,7 +9,7 @@ import io.barnabas.quorum.ratis.config.ExistingData;
 import io.barnabas.quorum.ratis.config.RatisOptions;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
-import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.MembershipQuery;
 import io.barnabas.quorum.ratis.rpc.MembershipRpc;
 import io.barnabas.quorum.ratis.rpc.MembershipStatus;
 import io.barnabas.quorum.ratis.storage.ClusterFile;
@@ -40,18 +40,18 @@ class RatisBootstrapTest {
   @TempDir Path root;
 
   @Test
-  void nothingIsFoundedUntilAllVotersAreThere() throws IOException {
+  void nothingIsBootstrappedUntilAllVotersAreThere() throws IOException {
     for (List<Integer> order :
         List.of(List.of(1, 2, 3), List.of(3, 2, 1), List.of(2, 3, 1), List.of(4, 1, 3, 2))) {
       Path directory = root.resolve("order" + order.get(0) + order.get(1));
       try (TestNodes nodes = new TestNodes(directory, TestNodes.tuning(), 3, 1)) {
         List<RatisQuorum> opened = new ArrayList<>();
         for (int node : order) {
-          assertThat(opened).allSatisfy(quorum -> assertThat(quorum.founded()).isNotDone());
+          assertThat(opened).allSatisfy(quorum -> assertThat(quorum.bootstrapped()).isNotDone());
           opened.add(nodes.open(node));
         }
         List<UUID> ids =
-            opened.stream().map(RatisQuorum::founded).map(CompletableFuture::join).toList();
+            opened.stream().map(RatisQuorum::bootstrapped).map(CompletableFuture::join).toList();
         assertThat(ids).containsOnly(ids.getFirst());
         for (int i = 0; i < order.size(); i++) {
           nodes.started(order.get(i), opened.get(i));
@@ -67,7 +67,7 @@ class RatisBootstrapTest {
   /** The metadata directories of all voters are new, as if their disks were not mounted. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  void nothingIsFoundedWhileAVoterHasPartitions(int withPartitions) throws IOException {
+  void nothingIsBootstrappedWhileAVoterHasPartitions(int withPartitions) throws IOException {
     UUID clusterId = new UUID(7, 7);
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 2, 0)) {
       IntFunction<RatisOptions> options =
@@ -82,27 +82,27 @@ class RatisBootstrapTest {
       try (RatisQuorum second = RatisQuorum.open(RealWorld.create(), options.apply(2));
           MembershipRpc rpc = new MembershipRpc(first)) {
         Bootstrap founding = new Bootstrap(first, first.self(), rpc);
-        Question greeting = new Question(Kind.GREET, Optional.empty(), first.self(), false);
+        MembershipQuery greeting = new MembershipQuery(Kind.GREET, Optional.empty(), first.self(), false);
         Bootstrap.Round round =
             founding.foundIfAllAgree(
                 founding.greetings().greetPatiently(greeting, first.voters()).join(),
                 Optional.empty());
         assertThat(round.obstacle()).contains("node %s has partitions".formatted(withPartitions));
         assertThat(RatisQuorum.isKnownIn(first.directory())).isFalse();
-        assertThat(second.founded()).isNotDone();
+        assertThat(second.bootstrapped()).isNotDone();
       }
     }
   }
 
   /** The other voter's partitions show that the cluster has grown since this copy was made. */
   @Test
-  void nothingIsFoundedWhileABrokerAsksForAnEarlierCluster() throws IOException {
+  void nothingIsBootstrappedWhileABrokerAsksForAnEarlierCluster() throws IOException {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 2, 1)) {
       RatisOptions first = nodes.options(1);
       try (RatisQuorum _ = nodes.open(2);
           MembershipRpc rpc = new MembershipRpc(first)) {
-        Question ofBroker =
-            new Question(Kind.GREET, Optional.of(new UUID(7, 7)), nodes.options(3).self(), false);
+        MembershipQuery ofBroker =
+            new MembershipQuery(Kind.GREET, Optional.of(new UUID(7, 7)), nodes.options(3).self(), false);
         rpc.ask(TestNodes.HOST, nodes.options(2).port(), ofBroker, 60_000).join();
         Bootstrap.Round round = new Bootstrap(first, first.self(), rpc).ask();
         assertThat(round.cluster()).isEmpty();
@@ -112,7 +112,7 @@ class RatisBootstrapTest {
   }
 
   @Test
-  void aCopyOfANodeAloneDoesNotGrowWithAVoterThatHasPartitions() throws IOException {
+  void aCopyOfAStandaloneNodeDoesNotGrowWithAVoterThatHasPartitions() throws IOException {
     UUID clusterId = new UUID(7, 7);
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 2, 0)) {
       ExistingData alone =
@@ -131,13 +131,13 @@ class RatisBootstrapTest {
   }
 
   @Test
-  void aFounderThatStopsAtAnyTimeFoundsNoSecondCluster() throws IOException {
+  void anInitialVoterThatStopsAtAnyTimeBootstrapsNoSecondCluster() throws IOException {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 3, 0)) {
       List<RatisQuorum> opened = new ArrayList<>();
       for (int node = 1; node <= 3; node++) {
         opened.add(nodes.open(node));
       }
-      UUID founded = opened.getFirst().founded().join();
+      UUID founded = opened.getFirst().bootstrapped().join();
       // Written down by the first; perhaps not by the others, and Ratis has not heard of it.
       for (RatisQuorum quorum : opened) {
         quorum.close();
@@ -178,7 +178,7 @@ class RatisBootstrapTest {
   void votersThatNameDifferentVotersFoundNothing() throws IOException {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 2, 1);
         RatisQuorum second = nodes.open(2)) {
-      assertThat(second.founded()).isNotDone();
+      assertThat(second.bootstrapped()).isNotDone();
       nodes.nameOnly(1);
       RatisOptions alone = nodes.options(1);
       nodes.nameOnly(1, 2, 3);
@@ -189,7 +189,7 @@ class RatisBootstrapTest {
         assertThat(round.cluster()).isEmpty();
         assertThat(round.obstacle())
             .contains("another controller.quorum.voters ([1, 2]) than this node ([1, 2, 3])");
-        assertThat(third.founded()).isNotDone();
+        assertThat(third.bootstrapped()).isNotDone();
         assertThat(new Bootstrap(alone, self(alone), rpc).ask().cluster()).isPresent();
       }
     }
@@ -253,7 +253,7 @@ class RatisBootstrapTest {
   void aPortThatIsTakenLeavesNoTrace() throws IOException {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 1, 0)) {
       RatisQuorum first = nodes.open(1);
-      first.founded().join();
+      first.bootstrapped().join();
       nodes.loseDisk(1);
       assertThatThrownBy(() -> nodes.open(1))
           .isInstanceOf(IOException.class)

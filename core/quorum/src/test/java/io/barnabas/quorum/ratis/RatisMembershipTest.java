@@ -223,7 +223,7 @@ class RatisMembershipTest {
               rpc.ask(
                       leader.host(),
                       leader.port(),
-                      new MembershipMessage.Question(
+                      new MembershipMessage.MembershipQuery(
                           MembershipMessage.Kind.JOIN,
                           Optional.of(nodes.get(1).quorum().clusterId()),
                           member(nodes, voters + 2),

@@ -41,7 +41,7 @@ class ReadIndexTest {
   private static final List<String> CALLS =
       List.of("RaftServerImpl.appendEntries", "RaftServerImpl.requestVote");
 
-  /** The nodes stand for election when a test says so, and lead on for long without an answer. */
+  /** The nodes stand for election when a test says so, and lead on for long without a response. */
   private static final RatisTuning STUBBORN =
       new RatisTuning(300, 600_000, 20_000, 20 << 20, 10_000, 1 << 20);
 
@@ -87,7 +87,7 @@ class ReadIndexTest {
     }
   }
 
-  /** A question for the index, and the last entry that was acknowledged before it. */
+  /** A request for the index, and the last entry that was acknowledged before it. */
   private record Read(long acknowledged, CompletableFuture<Long> response) {
     void assertNotStale() {
       Throwable failure = catchThrowable(response::join);
@@ -99,13 +99,13 @@ class ReadIndexTest {
     }
   }
 
-  /** Asks a node for the index again and again, and does not wait for the answers. */
+  /** Asks a node for the index again and again, and does not wait for the responses. */
   private static final class Reader implements AutoCloseable {
-    /** Fewer questions are open at this pace than a leader takes. */
+    /** Fewer requests are open at this pace than a leader takes. */
     private static final long PAUSE_NANOS = 5_000_000;
 
     private final Queue<Read> reads = new ConcurrentLinkedQueue<>();
-    private final CompletableFuture<Long> firstAnswer = new CompletableFuture<>();
+    private final CompletableFuture<Long> firstResponse = new CompletableFuture<>();
     private final WorldThread thread;
     private volatile long acknowledged;
     private volatile boolean closed;
@@ -119,13 +119,13 @@ class ReadIndexTest {
       while (!closed) {
         Read read = new Read(acknowledged, quorum.readIndex());
         reads.add(read);
-        var _ = read.response().thenAccept(firstAnswer::complete);
+        var _ = read.response().thenAccept(firstResponse::complete);
         world.threads().sleep(PAUSE_NANOS);
       }
     }
 
     void awaitResponse() {
-      firstAnswer.join();
+      firstResponse.join();
     }
 
     @Override
@@ -135,14 +135,14 @@ class ReadIndexTest {
     }
   }
 
-  /** Release 0.1 does not answer this question, and its followers rely on Ratis alone. */
+  /** Release 0.1 does not respond to this request, and its followers rely on Ratis alone. */
   @Test
-  void aNodeThatDoesNotKnowTheQuestionIsRecognised() throws IOException {
+  void aNodeThatDoesNotKnowTheRequestIsRecognised() throws IOException {
     try (TestNodes nodes = new TestNodes(root, STUBBORN, 1, 1);
         MembershipRpc rpc = new MembershipRpc(nodes.options(1))) {
       RatisOptions old = nodes.options(2);
-      MembershipMessage.Question question =
-          new MembershipMessage.Question(
+      MembershipMessage.MembershipQuery query =
+          new MembershipMessage.MembershipQuery(
               MembershipMessage.Kind.GREET, Optional.empty(), old.self(), false);
       RaftNode listening =
           RaftNode.listen(
@@ -156,7 +156,7 @@ class ReadIndexTest {
                 throw new IllegalStateException("No group is begun");
               });
       Throwable failure =
-          rpc.readIndex(old.host(), old.port(), question, 30_000)
+          rpc.readIndex(old.host(), old.port(), query, 30_000)
               .handle((index, cause) -> cause)
               .join();
       assertThat(MembershipRpc.isUnknownCall(failure)).isTrue();

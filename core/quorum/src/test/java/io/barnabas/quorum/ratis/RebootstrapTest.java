@@ -95,7 +95,7 @@ class RebootstrapTest {
   }
 
   @Test
-  void anOldCopyFromWhenANodeWasAloneDoesNotFoundItsClusterAgain() throws IOException {
+  void anOldCopyFromWhenANodeWasStandaloneDoesNotRebootstrapItsCluster() throws IOException {
     UUID clusterId = new UUID(7, 1);
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 3, 0)) {
       ExistingData alone = alone(nodes, 1, List.of("a"));
@@ -111,7 +111,7 @@ class RebootstrapTest {
       }
       nodes.start(2, 3);
       try (RatisQuorum first = RatisQuorum.open(nodes.world, old)) {
-        assertThatThrownBy(() -> first.founded().join()).hasMessageContaining("is an old copy");
+        assertThatThrownBy(() -> first.bootstrapped().join()).hasMessageContaining("is an old copy");
       }
       assertThat(nodes.directory(1)).doesNotExist();
     }
@@ -153,14 +153,14 @@ class RebootstrapTest {
       nodes.started(1, first);
       nodes.nameOnly(1, 2);
       nodes.advertise(1, way.port());
-      answerLate(nodes, way);
+      respondLate(nodes, way);
       assertThatThrownBy(
               () -> {
                 try (RatisQuorum second =
                     RatisQuorum.open(
                         nodes.world,
                         nodes.options(2, new UUID(7, 4), alone(nodes, 2, List.of("theirs"))))) {
-                  second.founded().join();
+                  second.bootstrapped().join();
                 }
               })
           .hasMessageContaining("two clusters cannot become one")
@@ -188,13 +188,13 @@ class RebootstrapTest {
   }
 
   /** As a machine that has too much to do. */
-  private static void answerLate(TestNodes nodes, Forwarder way) {
+  private static void respondLate(TestNodes nodes, Forwarder way) {
     way.hold(true);
     var _ = nodes.world.clock().schedule(1_500_000_000, () -> way.hold(false));
   }
 
   @Test
-  void anOldMajorityWaitsForTheLateAnswerOfTheNewFounding() throws IOException {
+  void anOldMajorityWaitsForTheLateResponseOfTheNewBootstrap() throws IOException {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 3, 0);
         Forwarder way = new Forwarder(nodes.world, nodes.options(3).port())) {
       nodes.advertise(3, way.port());
@@ -204,7 +204,7 @@ class RebootstrapTest {
       nodes.stop(1, 2, 3);
       lost(nodes, 3).foundAnew();
       nodes.start(3);
-      answerLate(nodes, way);
+      respondLate(nodes, way);
       try (RatisQuorum _ = nodes.open(2)) {
         ClusterFile joined = ask(nodes, 1).cluster().orElseThrow();
         assertThat(joined.generation().number()).isEqualTo(1);
@@ -235,7 +235,7 @@ class RebootstrapTest {
             .containsExactly(State.SILENT, State.EMPTY);
       }
       assertThat(lost(nodes, 1).foundAnew()).isEqualTo(1);
-      // The old controller starts while the new founding's only node is down: it waits for it.
+      // The old controller starts while the new bootstrap's only node is down: it waits for it.
       assertThat(obstacle(nodes, 2)).contains("these are not ready yet", "1@", "3@");
       RatisQuorum second = nodes.open(2);
       nodes.start(1);
@@ -299,7 +299,7 @@ class RebootstrapTest {
 
   /** Such as one that was made while the others could not be reached, and went on. */
   @Test
-  void aFoundingThatWaitsDoesNotOverruleTheControllersThatServe() throws IOException {
+  void aBootstrapThatWaitsDoesNotOverruleTheControllersThatServe() throws IOException {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 3, 0)) {
       nodes.start(1, 2, 3);
       nodes.commit("a");
@@ -307,7 +307,7 @@ class RebootstrapTest {
       nodes.stop(3);
       lost(nodes, 3).foundAnew();
       while (!RatisQuorum.isRestored(nodes.directory(3))) {
-        // On a slow machine only one of the others answers in time.
+        // On a slow machine only one of the others responds in time.
         assertThat(obstacle(nodes, 3)).contains("as it was before it was re-bootstrapped here");
       }
       RatisQuorum third = nodes.open(3);
@@ -320,7 +320,7 @@ class RebootstrapTest {
       nodes.start(1, 2);
       nodes.commit("c");
       awaitEntries(nodes, List.of("a", "b", "c"), 1, 2);
-      assertThat(third.founded()).isNotDone();
+      assertThat(third.bootstrapped()).isNotDone();
       nodes.stop(1, 2);
       third.close();
       // Only if an operator says so once more.
@@ -333,7 +333,7 @@ class RebootstrapTest {
   }
 
   @Test
-  void aFoundingThatServesEndsOnceItMeetsTheControllersThatWentOn() throws IOException {
+  void aBootstrapThatServesEndsOnceItMeetsTheControllersThatWentOn() throws IOException {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 3, 0);
         Forwarder toFirst = new Forwarder(nodes.world, nodes.options(1).port());
         Forwarder toSecond = new Forwarder(nodes.world, nodes.options(2).port())) {
@@ -392,7 +392,7 @@ class RebootstrapTest {
       awaitEntries(nodes, List.of("a"), 1, 2, 3);
       nodes.stop(1, 2, 3);
       assertThat(lost(nodes, 1).foundAnew()).isEqualTo(1);
-      // A founding that was interrupted leaves files.
+      // A bootstrap that was interrupted leaves files.
       Path unfinished = nodes.directory(1).resolve("place-2").resolve("unfinished");
       Files.createDirectories(unfinished);
       nodes.moveTo("localhost", 1);
@@ -438,7 +438,7 @@ class RebootstrapTest {
 
   /** Else it would wait for the others again, which were given up. */
   @Test
-  void whatWasFoundedWithACopyIsNoCopyAnyMore() throws IOException {
+  void whatWasBootstrappedWithACopyIsNoCopyAnyMore() throws IOException {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 3, 0)) {
       nodes.start(1, 2, 3);
       nodes.commit("a");

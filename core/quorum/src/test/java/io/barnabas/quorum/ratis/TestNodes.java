@@ -150,7 +150,7 @@ public final class TestNodes implements AutoCloseable {
         itsTuning);
   }
 
-  /** Those of a node that was alone in a cluster. */
+  /** Those of a standalone node in a cluster. */
   public RatisOptions options(int node, UUID clusterId, ExistingData heritage) {
     RatisOptions plain = options(node);
     return new RatisOptions(
@@ -243,7 +243,7 @@ public final class TestNodes implements AutoCloseable {
     }
   }
 
-  /** How far a node must have applied entries to read; asks again while no leader answers. */
+  /** How far a node must have applied entries to read; asks again while no leader responds. */
   long readIndex(int node) {
     while (true) {
       try {

@@ -5,7 +5,7 @@ package io.barnabas.replica.fetcher;
  *
  * @param maxLagRecords the most records that a replica lacked after its last fetch, up to its
  *     leader's high watermark
- * @param minFetchesPerSecond the answered fetches of the slowest fetcher, averaged over the last
+ * @param minFetchesPerSecond the completed fetches of the slowest fetcher, averaged over the last
  *     ten seconds
  */
 public record FetcherStats(long maxLagRecords, double minFetchesPerSecond) {

@@ -62,7 +62,7 @@ public final class Fetchers {
   }
 
   /**
-   * Keeps a connection to the broker that is about to lead a partition. A TLS handshake and a login
+   * Keeps a connection to the broker that is about to lead a partition. A TLS handshake and authentication
    * after the election would delay the new leader's acknowledgements.
    *
    * @param next {@link PartitionImage#NO_LEADER} if no other leader is expected

@@ -122,7 +122,7 @@ final class LeaderFetcher {
 
   /**
    * Interrupts a waiting fetch once for all newly followed partitions. A leader without new records
-   * would answer late, and a new leader cannot acknowledge records before its followers fetch.
+   * would respond late, and a new leader cannot acknowledge records before its followers fetch.
    */
   void hurry() {
     long pauseNanos;

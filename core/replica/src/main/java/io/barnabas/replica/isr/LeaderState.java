@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * One leadership of a partition: the progress of its followers, the in-sync replicas, and the
  * present proposal to change them. Guarded by the replica's lock.
  *
- * <p>The high watermark counts every replica that may be in sync: those in the cluster metadata,
+ * <p>The high watermark counts every replica that may be in the ISR: those in the cluster metadata,
  * and proposed ones until it is certain that the proposal has failed.
  */
 public final class LeaderState {
@@ -114,7 +114,7 @@ public final class LeaderState {
   }
 
   /**
-   * The lowest durable end of all replicas that may be in sync.
+   * The lowest durable end of all replicas that may be in the ISR.
    *
    * @param ownEnd the durable end of this node
    * @return -1 if one of the ends is unknown
@@ -199,7 +199,7 @@ public final class LeaderState {
    * were deleted here, because it could lead next.
    *
    * @param own the leader's log start and high watermark
-   * @param eligible whether a broker with this epoch may be in sync
+   * @param eligible whether a broker with this epoch may be in the ISR
    */
   public Optional<IsrProposal> expansion(
       int replica, LogBounds own, long nowNanos, Eligible eligible, IntToLongFunction epochs) {
@@ -257,13 +257,13 @@ public final class LeaderState {
     return Optional.of(propose(isr, List.of(follower.whyStuck(replica, nowNanos)), epochs));
   }
 
-  /** Whether a broker may be in sync. */
+  /** Whether a broker may be in the ISR. */
   @FunctionalInterface
   public interface Eligible {
     boolean test(int broker, long brokerEpoch);
   }
 
-  /** Whether a replica counts as possibly in sync because the outcome of a proposal is unknown. */
+  /** Whether a replica counts as possibly in the ISR because the outcome of a proposal is unknown. */
   public boolean isInDoubt() {
     return !perhapsAdded.isEmpty();
   }

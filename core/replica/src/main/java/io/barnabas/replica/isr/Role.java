@@ -47,7 +47,7 @@ public sealed interface Role {
    * This node does not lead the partition.
    *
    * @param leader the node to follow; {@link PartitionImage#NO_LEADER} if there is none
-   * @param inSync whether this node is in sync, by the cluster metadata
+   * @param inSync whether this node is in the ISR, by the cluster metadata
    */
   record Follower(int leader, int leaderEpoch, int partitionEpoch, boolean inSync) implements Role {
     /** Has no leader to follow. */

@@ -15,7 +15,7 @@ public interface DirectoryReporter {
   /** Reports that a replica is intact in this directory. It may still be empty. */
   void isIn(TopicIdPartition id, Uuid directory);
 
-  /** For a lone node, which reports to no other one. */
+  /** For a standalone node, which reports to no other one. */
   static DirectoryReporter none() {
     return new DirectoryReporter() {
       @Override

@@ -34,7 +34,7 @@ public interface LeaderConnector {
      * Opens the connection, or keeps it open, while there is nothing to fetch. Counts as a fetch
      * for the other methods.
      *
-     * @throws IOException if the broker does not answer
+     * @throws IOException if the broker does not respond
      */
     void keepOpen() throws IOException;
 

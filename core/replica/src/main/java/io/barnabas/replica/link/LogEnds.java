@@ -14,7 +14,7 @@ public interface LogEnds {
   CompletableFuture<Response> ask(int broker, TopicIdPartition id);
 
   /**
-   * The epoch of a broker's newest registration; -1 if there is none. Answers from before it are
+   * The epoch of a broker's newest registration; -1 if there is none. Responses from before it are
    * outdated.
    */
   long brokerEpoch(int broker);

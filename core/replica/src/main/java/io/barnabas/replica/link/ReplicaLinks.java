@@ -16,7 +16,7 @@ import org.apache.kafka.common.Uuid;
  * @param logEnds asks other brokers for the ends of their logs
  * @param lagTimeMaxMs a follower that has not caught up for this long is out of sync
  *     (replica.lag.time.max.ms)
- * @param fetchWaitMaxMs the time for which a leader may delay its answer
+ * @param fetchWaitMaxMs the time for which a leader may delay its response
  *     (replica.fetch.wait.max.ms)
  * @param throttles the limits for the speed of copying replicas
  */
@@ -32,7 +32,7 @@ public record ReplicaLinks(
   private static final long LAG_TIME_MAX_MS = 30_000;
   private static final int FETCH_WAIT_MAX_MS = 500;
 
-  /** For a lone node: every request to another node fails. */
+  /** For a standalone node: every request to another node fails. */
   public static ReplicaLinks none() {
     return new ReplicaLinks(
         Optional.empty(),

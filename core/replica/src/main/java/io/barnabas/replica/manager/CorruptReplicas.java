@@ -85,7 +85,7 @@ final class CorruptReplicas {
   private final DirectoryReporter directoryReporter;
   private final TornTails tornTails;
   private final Map<TopicIdPartition, Damage> damages = new ConcurrentHashMap<>();
-  private final Map<TopicIdPartition, Asked> questions = new ConcurrentHashMap<>();
+  private final Map<TopicIdPartition, Asked> pendingQueries = new ConcurrentHashMap<>();
 
   CorruptReplicas(
       int nodeId, LogDirectories directories, DirectoryReporter directoryReporter, LogEnds others) {
@@ -98,7 +98,7 @@ final class CorruptReplicas {
 
   void left(TopicIdPartition id) {
     damages.remove(id);
-    questions.remove(id);
+    pendingQueries.remove(id);
     tornTails.settled(id);
   }
 
@@ -350,12 +350,12 @@ final class CorruptReplicas {
    * find its own files corrupt, and an empty replica here would then win an unclean election.
    */
   private boolean isServed(TopicIdPartition id, PartitionImage known) {
-    Asked asked = questions.get(id);
+    Asked asked = pendingQueries.get(id);
     if (asked == null
         || asked.leaderEpoch() != known.leaderEpoch()
         || (asked.response().isDone() && !asked.isServed())) {
       asked = new Asked(known.leaderEpoch(), others.ask(known.leader(), id));
-      questions.put(id, asked);
+      pendingQueries.put(id, asked);
     }
     return asked.isServed();
   }
@@ -375,7 +375,7 @@ final class CorruptReplicas {
   }
 
   private Opened sound(TopicIdPartition id, PartitionLog log) {
-    questions.remove(id);
+    pendingQueries.remove(id);
     damages.put(id, new Damage(State.INTACT, Optional.empty(), false));
     return opened(id, log);
   }

@@ -34,7 +34,7 @@ final class ReplicaWaits {
   /** A client can invent any number of partitions. */
   private static final int MAX_UNKNOWN = 1_000;
 
-  /** The quorum takes only so many questions at once, and its other users need them more. */
+  /** The quorum takes only so many requests at once, and its other users need them more. */
   private static final int MAX_BARRIERS = 32;
 
   private final Clock clock;

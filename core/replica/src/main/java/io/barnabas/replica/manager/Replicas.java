@@ -67,7 +67,7 @@ public final class Replicas implements AutoCloseable {
   private volatile Optional<RemoteLog> remoteLog = Optional.empty();
   private volatile ClusterImage image = ClusterImage.empty("");
 
-  /** For a lone node, with defaults that never change. */
+  /** For a standalone node, with defaults that never change. */
   public Replicas(
       World world, LogDirectories directories, int nodeId, Map<String, String> topicDefaults) {
     this(world, directories, nodeId, image -> topicDefaults, ReplicaLinks.none());
@@ -363,7 +363,7 @@ public final class Replicas implements AutoCloseable {
 
   /**
    * Completes when the replicas match the newest image so far. Does not wait for those on disks
-   * that have not answered for this long.
+   * that have not responded for this long.
    */
   public CompletableFuture<Void> reconciled(long hungNanos) {
     return lock.locked(

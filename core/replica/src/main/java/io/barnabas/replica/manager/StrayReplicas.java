@@ -75,7 +75,7 @@ final class StrayReplicas {
     }
   }
 
-  /** The target of a replica's unfinished move, if there is one. Answers only once for each. */
+  /** The target of a replica's unfinished move, if there is one. Returns it only once for each. */
   Optional<LogDirectory> takeUnfinishedMove(TopicIdPartition id) {
     return Optional.ofNullable(unfinishedMoves.remove(id));
   }

@@ -35,7 +35,7 @@ final class TornTails {
       Comparator.comparingInt(EpochEnd::epoch).thenComparingLong(EpochEnd::endOffset);
 
   enum Verdict {
-    /** A broker has not answered yet. */
+    /** A broker has not responded yet. */
     OPEN,
     /**
      * No other replica has more records. The unreadable batch and those behind it were never
@@ -83,7 +83,7 @@ final class TornTails {
 
   /**
    * Decides about a log by the responses of these brokers, which have all acknowledged records.
-   * Asks those that have not answered, repeatedly if necessary.
+   * Asks those that have not responded, repeatedly if necessary.
    */
   Verdict judge(TopicIdPartition id, Collection<Integer> brokers) {
     Doubt doubt = Objects.requireNonNull(doubts.get(id), "a log in doubt");

@@ -53,7 +53,7 @@ class FetchFailuresTest extends FollowerFixture {
   void anotherErrorIsReportedAtOnce() {
     run(
         (replicas, image) -> {
-          afterAnswer(failure(1, Errors.KAFKA_STORAGE_ERROR));
+          afterResponse(failure(1, Errors.KAFKA_STORAGE_ERROR));
           assertThat(reported(replicas)).contains(Errors.KAFKA_STORAGE_ERROR.message());
         });
   }
@@ -66,12 +66,12 @@ class FetchFailuresTest extends FollowerFixture {
   void whatFailsIsLeftOutForAWhile() {
     run(
         (replicas, image) -> {
-          FetchOrder without = afterAnswer(failure(3), failure(8));
+          FetchOrder without = afterResponse(failure(3), failure(8));
           assertThat(without.unwanted()).containsExactly(id(3), id(8));
           assertThat(without.changed()).isEmpty();
           assertThat(without.maxWaitMs()).isLessThan(100);
           world.threads().sleep(SECOND_NANOS / 10);
-          assertThat(afterAnswer().changed())
+          assertThat(afterResponse().changed())
               .extracting(Wanted::id)
               .containsExactlyInAnyOrder(id(3), id(8));
           assertThat(wanted()).hasSize(PARTITIONS);

@@ -62,7 +62,7 @@ abstract class FollowerFixture {
             consume(replicas, i);
           }
           world.threads().sleep(SECOND_NANOS);
-          afterAnswer();
+          afterResponse();
           body.run(replicas, image);
         });
   }
@@ -116,12 +116,12 @@ abstract class FollowerFixture {
   }
 
   static ClusterImage image() {
-    List<MetadataRecord> facts = new ArrayList<>();
-    facts.add(new MetadataRecord.TopicCreated("t", TOPIC));
+    List<MetadataRecord> records = new ArrayList<>();
+    records.add(new MetadataRecord.TopicCreated("t", TOPIC));
     for (int i = 0; i < PARTITIONS; i++) {
-      facts.add(new MetadataRecord.PartitionAdded(TOPIC, i, ledBy(2, 0)));
+      records.add(new MetadataRecord.PartitionAdded(TOPIC, i, ledBy(2, 0)));
     }
-    return ClusterImage.empty("c").apply(facts);
+    return ClusterImage.empty("c").apply(records);
   }
 
   static PartitionImage ledBy(int leader, int epoch) {
@@ -146,8 +146,8 @@ abstract class FollowerFixture {
     return all;
   }
 
-  /** Answers, and returns the follower's next request. */
-  FetchOrder afterAnswer(Fetched... response) {
+  /** Responds, and returns the follower's next request. */
+  FetchOrder afterResponse(Fetched... response) {
     int before = line.orders().size();
     line.respond(List.of(response));
     for (int i = 0; i < 1_000 && line.orders().size() == before; i++) {
@@ -158,12 +158,12 @@ abstract class FollowerFixture {
   }
 
   /**
-   * As {@link #afterAnswer}, after the follower had time to write the start offsets of its logs.
+   * As {@link #afterResponse}, after the follower had time to write the start offsets of its logs.
    */
   FetchOrder afterCheckpoint(Fetched... response) {
-    afterAnswer(response);
+    afterResponse(response);
     world.threads().sleep(SECOND_NANOS);
-    return afterAnswer();
+    return afterResponse();
   }
 
   static Fetched record(int partition, long offset) {

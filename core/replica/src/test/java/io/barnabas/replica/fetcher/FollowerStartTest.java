@@ -125,8 +125,8 @@ class FollowerStartTest extends FollowerFixture {
           assertThat(wanted()).doesNotContain(id(0));
           assertThat(replicas.require(TOPIC, 1).view().logEndOffset()).as("in sync").isOne();
           end.complete(Optional.of(new TieredEnd(80, snapshotOf(5))));
-          afterAnswer();
-          afterAnswer(response);
+          afterResponse();
+          afterResponse(response);
           assertThat(log.view()).isEqualTo(new LogView(80, 80, 80));
           assertThat(log.knowsProducer(5)).isTrue();
         });
@@ -139,7 +139,7 @@ class FollowerStartTest extends FollowerFixture {
           PartitionLog log = tier(replicas, image);
           end.completeExceptionally(new IOException("down"));
           afterCheckpoint(record(0, 0));
-          afterAnswer(record(0, 0));
+          afterResponse(record(0, 0));
           assertThat(log.view().logEndOffset()).isOne();
         });
   }
@@ -148,10 +148,10 @@ class FollowerStartTest extends FollowerFixture {
   void batchesWithoutAnEpochAreComparedWithTheLeaders() {
     run(
         (replicas, _) -> {
-          afterAnswer(record(0, 0, -1));
-          assertThat(afterAnswer(record(0, 1, -1)).changed().getFirst().lastFetchedEpoch())
+          afterResponse(record(0, 0, -1));
+          assertThat(afterResponse(record(0, 1, -1)).changed().getFirst().lastFetchedEpoch())
               .isZero();
-          afterAnswer(
+          afterResponse(
               new Fetched(id(0), Errors.NONE, NOTHING, 1, 0, Optional.of(new EpochEnd(0, 1)), -1));
           assertThat(replicas.require(TOPIC, 0).view().logEndOffset()).isOne();
         });

@@ -33,13 +33,13 @@ public class LeaderFetcherTest extends FollowerFixture {
         leader -> line,
         (replicas, image) -> {
           awaitAllWanted();
-          FetchOrder withRecord = afterAnswer(withWatermark(record(7, 0).records(), 0));
+          FetchOrder withRecord = afterResponse(withWatermark(record(7, 0).records(), 0));
           assertThat(withRecord.changed())
               .map(Wanted::highWatermark)
               .containsExactly(Wanted.NO_HURRY);
           assertThat(withRecord.maxWaitMs()).isEqualTo(100);
-          assertThat(afterAnswer().maxWaitMs()).as("while another follower is slow").isEqualTo(100);
-          assertThat(afterAnswer(withWatermark(NOTHING, 1)).maxWaitMs()).isEqualTo(500);
+          assertThat(afterResponse().maxWaitMs()).as("while another follower is slow").isEqualTo(100);
+          assertThat(afterResponse(withWatermark(NOTHING, 1)).maxWaitMs()).isEqualTo(500);
         });
   }
 
@@ -79,13 +79,13 @@ public class LeaderFetcherTest extends FollowerFixture {
   void aRoundSaysOnlyWhatChanged() {
     run(
         (replicas, image) -> {
-          assertThat(afterAnswer().changed()).isEmpty();
-          FetchOrder one = afterAnswer(record(7, 0));
+          assertThat(afterResponse().changed()).isEmpty();
+          FetchOrder one = afterResponse(record(7, 0));
           assertThat(one.changed()).containsExactly(new Wanted(id(7), 0, 1, 0, 0, 1, -1));
           assertThat(one.unwanted()).isEmpty();
-          FetchOrder two = afterAnswer(record(7, 1), record(3, 0));
+          FetchOrder two = afterResponse(record(7, 1), record(3, 0));
           assertThat(two.changed()).extracting(Wanted::id).containsExactly(id(7), id(3));
-          assertThat(afterAnswer().changed()).isEmpty();
+          assertThat(afterResponse().changed()).isEmpty();
         });
   }
 
@@ -95,11 +95,11 @@ public class LeaderFetcherTest extends FollowerFixture {
     run(
         (replicas, image) -> {
           for (int offset = 0; offset < 6; offset++) {
-            afterAnswer(record(7, offset));
+            afterResponse(record(7, offset));
           }
           Fetched parting =
               new Fetched(id(7), Errors.NONE, NOTHING, 9, 4, Optional.of(new EpochEnd(0, 4)), -1);
-          assertThat(afterAnswer(parting).changed())
+          assertThat(afterResponse(parting).changed())
               .containsExactly(new Wanted(id(7), 0, 4, -1, 4, 4, -1));
           // The leader's log starts within this batch.
           SimpleRecord record = new SimpleRecord(new byte[1]);
@@ -119,7 +119,7 @@ public class LeaderFetcherTest extends FollowerFixture {
     run(
         (replicas, image) -> {
           for (int offset = 0; offset < 3; offset++) {
-            afterAnswer(record(7, offset));
+            afterResponse(record(7, offset));
           }
           SimpleRecord record = new SimpleRecord(new byte[1]);
           ByteBuffer batch =
@@ -132,11 +132,11 @@ public class LeaderFetcherTest extends FollowerFixture {
   }
 
   @Test
-  void whoIsCutHearsWithThatWhereTheLogBegins() {
+  void whoIsTruncatedHearsWithThatWhereTheLogBegins() {
     run(
         (replicas, image) -> {
           for (int offset = 0; offset < 6; offset++) {
-            afterAnswer(record(7, offset));
+            afterResponse(record(7, offset));
           }
           Fetched parting =
               new Fetched(id(7), Errors.NONE, NOTHING, 9, 2, Optional.of(new EpochEnd(0, 4)), -1);
@@ -149,19 +149,19 @@ public class LeaderFetcherTest extends FollowerFixture {
    * The leader has more records of epoch 0 than the follower, which has records of epoch 1 there.
    */
   @Test
-  void aLogIsCutWhereItsOwnRecordsOfTheCommonEpochEnd() {
+  void aLogIsTruncatedWhereItsOwnRecordsOfTheCommonEpochEnd() {
     run(
         (replicas, image) -> {
           for (int offset = 0; offset < 3; offset++) {
-            afterAnswer(record(7, offset));
+            afterResponse(record(7, offset));
           }
           replicas.reconcile(inNextEpoch(image, List.of(7))).join();
           world.threads().sleep(SECOND_NANOS);
-          afterAnswer(record(7, 3, 1));
-          afterAnswer(record(7, 4, 1));
+          afterResponse(record(7, 3, 1));
+          afterResponse(record(7, 4, 1));
           Fetched parting =
               new Fetched(id(7), Errors.NONE, NOTHING, 9, 0, Optional.of(new EpochEnd(0, 4)), -1);
-          assertThat(afterAnswer(parting).changed())
+          assertThat(afterResponse(parting).changed())
               .containsExactly(new Wanted(id(7), 1, 3, 0, 0, 3, -1));
         });
   }
@@ -179,13 +179,13 @@ public class LeaderFetcherTest extends FollowerFixture {
     run(
         (replicas, image) -> {
           for (int offset = 0; offset < 3; offset++) {
-            afterAnswer(record(7, offset));
+            afterResponse(record(7, offset));
           }
           world
               .disk()
               .refuseAlways(
                   DiskOperation.APPEND, path -> path.toString().contains("log-start-offset"));
-          assertThat(afterAnswer(startsAt(2)).changed()).isEmpty();
+          assertThat(afterResponse(startsAt(2)).changed()).isEmpty();
           assertThat(afterCheckpoint().changed()).isEmpty();
           assertThat(replicas.require(new TopicPartition("t", 7)).log().view().logStartOffset())
               .isEqualTo(2);
@@ -193,7 +193,7 @@ public class LeaderFetcherTest extends FollowerFixture {
           world
               .threads()
               .sleep(2 * LogDirectoryOptions.defaults().checkpointIntervalMs() * 1_000_000);
-          assertThat(afterAnswer().changed()).containsExactly(new Wanted(id(7), 0, 3, 0, 2, 3, -1));
+          assertThat(afterResponse().changed()).containsExactly(new Wanted(id(7), 0, 3, 0, 2, 3, -1));
         });
   }
 
@@ -203,11 +203,11 @@ public class LeaderFetcherTest extends FollowerFixture {
     run(
         (replicas, image) -> {
           for (int offset = 0; offset < 3; offset++) {
-            afterAnswer(record(7, offset));
+            afterResponse(record(7, offset));
           }
           world.disk().slowDown(new DelayRange(SECOND_NANOS / 20, SECOND_NANOS / 20));
           long began = world.clock().nanoTime();
-          afterAnswer(startsAt(2));
+          afterResponse(startsAt(2));
           long tookNanos = world.clock().nanoTime() - began;
           world.disk().heal();
           assertThat(tookNanos).isLessThan(SECOND_NANOS / 20);

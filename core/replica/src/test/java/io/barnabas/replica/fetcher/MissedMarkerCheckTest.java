@@ -106,7 +106,7 @@ class MissedMarkerCheckTest {
     return batch.flip();
   }
 
-  /** Each answer comes to a new follower, as after a change of the leader. */
+  /** Each response comes to a new follower, as after a change of the leader. */
   private static long endAfter(Replica replica, ByteBuffer batches, long highWatermark) {
     FollowedPartition follower = new FollowedPartition(replica, 0, 0);
     follower.take(
@@ -141,7 +141,7 @@ class MissedMarkerCheckTest {
   }
 
   @Test
-  void aLogThatCouldNotBeEmptiedIsEmptiedAtTheNextAnswer() {
+  void aLogThatCouldNotBeEmptiedIsEmptiedAtTheNextResponse() {
     run(
         replica -> {
           assertThat(endAfter(replica, ofTransaction(0), 1)).isOne();

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** The leader, whose answers a test gives one by one. */
+/** The leader, whose responses a test gives one by one. */
 final class ScriptedLine implements LeaderConnector.Line {
   private final List<FetchOrder> orders = new ArrayList<>();
   private CompletableFuture<List<Fetched>> asked = new CompletableFuture<>();

@@ -12,7 +12,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** The effect of the answers to a leader's proposals. */
+/** The effect of the responses to a leader's proposals. */
 public class LeaderStateTest {
   private static final long LAG_NANOS = 1_000;
   private static final long LATE_NANOS = 1_000_000;
@@ -136,7 +136,7 @@ public class LeaderStateTest {
   }
 
   @Test
-  void whoPerhapsGotInCountsUntilALaterProposalIsAnswered() {
+  void whoPerhapsGotInCountsUntilALaterProposalGetsAResponse() {
     leading.changed(leader(8, List.of(1)), 0);
     leading.fetched(2, new LogBounds(0, 10), 1, 10, 0);
     IsrProposal joining =

@@ -144,7 +144,7 @@ class HungDirectoryTest {
         });
   }
 
-  /** The old topic of that name stays on the hung disk until that answers. */
+  /** The old topic of that name stays on the hung disk until that responds. */
   @Test
   void aTopicThatIsCreatedAgainDoesNotWaitForTheOldOne() {
     run(

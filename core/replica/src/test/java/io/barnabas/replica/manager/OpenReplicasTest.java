@@ -106,8 +106,8 @@ class OpenReplicasTest {
               Replica held = replicas.require(T0);
               Replica free = replicas.require(new TopicPartition("t", 1));
               assertThat(free.log().directory()).isNotEqualTo(held.log().directory());
-              CompletableFuture<Void> diskAnswers = new CompletableFuture<>();
-              held.onHighWatermark(diskAnswers::join);
+              CompletableFuture<Void> diskResponds = new CompletableFuture<>();
+              held.onHighWatermark(diskResponds::join);
               CompletableFuture<Void> told =
                   replicas.reconcile(
                       topic(2)
@@ -120,7 +120,7 @@ class OpenReplicasTest {
               sleepSeconds(5);
               assertThat(free.leaderEpoch()).isEqualTo(7);
               assertThat(told).isNotDone();
-              diskAnswers.complete(null);
+              diskResponds.complete(null);
               told.join();
             }
           }

@@ -45,7 +45,7 @@ class TornTailsTest {
   private final Responses responses = new Responses();
   private final TornTails ends = new TornTails(responses);
 
-  /** The next answer of each broker. A broker without one cannot be reached. */
+  /** The next response of each broker. A broker without one cannot be reached. */
   private static final class Responses implements LogEnds {
     final Map<Integer, Response> next = new HashMap<>();
     final Map<Integer, Long> epochs = new HashMap<>();
@@ -143,11 +143,11 @@ class TornTailsTest {
   }
 
   /**
-   * It would now answer that it has its whole log, because this replica has told it that it has no
+   * It would now respond that it has its whole log, because this replica has told it that it has no
    * more.
    */
   @Test
-  void whoHasAnsweredIsNotAskedAgain() {
+  void whoHasRespondedIsNotAskedAgain() {
     responses.next.put(2, new Torn(OWN));
     assertThat(judge()).isEqualTo(Verdict.OPEN);
     responses.next.put(2, new Whole());

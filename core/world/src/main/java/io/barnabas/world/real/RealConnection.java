@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * it would hold the carrier thread until the other side reads. On a non-blocking socket it returns
  * 0. So only non-blocking sockets use it; the JDK makes a socket non-blocking at its first read or
  * write by a virtual thread. After a 0, the next few bytes go by a plain write, which parks until
- * there is room.
+ * there is space.
  */
 final class RealConnection implements Connection {
   private static final Logger LOG = LoggerFactory.getLogger(RealConnection.class);

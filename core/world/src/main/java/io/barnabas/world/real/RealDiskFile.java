@@ -16,7 +16,7 @@ final class RealDiskFile implements DiskFile {
   /** Recently written bytes are in memory, so the system need not be asked. */
   private static final long RECENT_BYTES = 1 << 20;
 
-  /** How long the file trusts the system's answer that bytes are in memory. */
+  /** How long the file trusts the system's word that bytes are in memory. */
   private static final long TRUSTED_NANOS = 100_000_000L;
 
   /** How far one mapping looks ahead of a quick reader, to save a mapping for each read. */
@@ -50,7 +50,7 @@ final class RealDiskFile implements DiskFile {
 
   /**
    * Used for mapping; opened at the first use, under the lock. Mapping through a writable channel
-   * would extend a file that another channel has cut meanwhile.
+   * would extend a file that another channel has truncated meanwhile.
    */
   private @Nullable FileChannel readOnly;
 
@@ -123,7 +123,7 @@ final class RealDiskFile implements DiskFile {
       }
       return isLoaded;
     } catch (IOException e) {
-      // The file was cut or removed meanwhile; the read itself will report that.
+      // The file was truncated or removed meanwhile; the read itself will report that.
       return true;
     }
   }

@@ -27,7 +27,7 @@ final class RealWriteThroughFile implements WriteThroughFile {
 
   /**
    * Whether {@code O_DSYNC} is not known to flush the drive's cache. On macOS only {@code
-   * F_FULLFSYNC} does, which the JDK uses for a force.
+   * F_FULLFSYNC} does, which the JDK uses for an fsync.
    */
   private final boolean fsyncsEachWrite;
 

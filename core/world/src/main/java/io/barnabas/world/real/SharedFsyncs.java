@@ -11,15 +11,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Combines concurrent forces of one directory: all callers that wait during a force share the next
+ * Combines concurrent fsyncs of one directory: all callers that wait during an fsync share the next
  * one. Without this, creating thousands of directories in one parent from several threads would
- * spend most of its time on forces. Thread-safe.
+ * spend most of its time on fsyncs. Thread-safe.
  *
  * <p>After a failed fsync each later one of that directory fails, too. The system reports an error
  * only once, and perhaps not to the thread whose change was lost.
  */
 final class SharedFsyncs {
-  /** Forces a directory now. */
+  /** Fsyncs a directory now. */
   interface Fsync {
     void run(Path directory) throws IOException;
   }
@@ -28,10 +28,10 @@ final class SharedFsyncs {
   private static final class Fsyncs {
     final ReentrantLock lock = new ReentrantLock();
 
-    /** The number of forces that have begun. */
+    /** The number of fsyncs that have begun. */
     final AtomicLong begun = new AtomicLong();
 
-    /** The number of the last successful force. Guarded by the lock. */
+    /** The number of the last successful fsync. Guarded by the lock. */
     long succeeded;
 
     /** Only changed within operations of the map. */
@@ -47,7 +47,7 @@ final class SharedFsyncs {
     this.fsync = fsync;
   }
 
-  /** Returns after a successful force that began after this call. */
+  /** Returns after a successful fsync that began after this call. */
   void fsync(Path directory) throws IOException {
     Fsyncs fsyncs = all.compute(directory, (path, its) -> joined(its == null ? new Fsyncs() : its));
     try {
@@ -92,7 +92,7 @@ final class SharedFsyncs {
     }
   }
 
-  /** The number of callers that wait for the present force. */
+  /** The number of callers that wait for the present fsync. */
   int waiting(Path directory) {
     Fsyncs fsyncs = all.get(directory);
     return fsyncs == null ? 0 : fsyncs.lock.getQueueLength();

@@ -116,7 +116,7 @@ class RealDiskTest {
   }
 
   @Test
-  void askingWhatIsInMemoryBringsNothingBackThatAnotherHasCut() throws IOException {
+  void askingWhatIsInMemoryBringsNothingBackThatAnotherHasTruncated() throws IOException {
     Path path = write("file", "0123456789".repeat(250_000));
     try (DiskFile file = disk.openForAppend(path);
         DiskFile other = disk.openForAppend(path)) {

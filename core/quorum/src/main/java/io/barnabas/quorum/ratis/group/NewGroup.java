@@ -27,7 +27,7 @@ public final class NewGroup {
   private NewGroup() {}
 
   /**
-   * Founds a cluster anew from a node's directory, with this node as the only voter.
+   * Re-bootstraps a cluster from a node's directory, with this node as the only voter.
    *
    * @param own what the directory says; replaced at the end
    * @param stored what the cluster goes on with
@@ -42,24 +42,24 @@ public final class NewGroup {
             .distinct()
             .sorted()
             .toList();
-    ClusterFile founded =
-        own.founding(
+    ClusterFile bootstrapped =
+        own.bootstrapping(
             new Generation(own.generation().number() + 1, options.newClusterId().get()),
             options.self(),
             invited);
     long lastTerm = Math.max(origin.epoch(), stored.end().term());
-    found(options.directory(), founded, origin, lastTerm + SKIPPED_TERMS);
-    return founded;
+    bootstrap(options.directory(), bootstrapped, origin, lastTerm + SKIPPED_TERMS);
+    return bootstrapped;
   }
 
   /**
-   * Founds a group with a state and one voter. A crash before the end leaves the directory as it
+   * Bootstraps a group with a state and one voter. A crash before the end leaves the directory as it
    * was, but for unused files, which the next try removes.
    *
    * @param cluster says so; written last
    * @param term after which the group's own terms begin
    */
-  public static void found(Path directory, ClusterFile cluster, InitialState origin, long term)
+  public static void bootstrap(Path directory, ClusterFile cluster, InitialState origin, long term)
       throws IOException {
     Path group = cluster.raftDirectory(directory);
     remove(cluster.place() == 0 ? group : cluster.storage(directory));

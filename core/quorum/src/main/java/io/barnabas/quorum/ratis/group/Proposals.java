@@ -79,7 +79,7 @@ public final class Proposals {
     return ++lastCallId;
   }
 
-  /** From now on the entry may be committed, whatever Ratis answers. */
+  /** From now on the entry may be committed, whatever Ratis reports. */
   synchronized void reachedLog(long callId) {
     Proposal proposal = open.get(callId);
     if (proposal != null) {

@@ -84,7 +84,7 @@ public final class RaftNode {
    * Listens, without a group.
    *
    * @param gate lets other servers' requests through while the group runs
-   * @param check is told what followers answer
+   * @param check is told the followers' responses
    * @throws IOException with a message for the operator, if it cannot
    */
   public static RaftNode listen(

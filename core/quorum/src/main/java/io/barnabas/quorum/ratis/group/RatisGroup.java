@@ -301,7 +301,7 @@ public final class RatisGroup implements QuorumStateMachine.Events {
 
   private void readAppliedIndex(CompletableFuture<Long> index) {
     RaftServer.Division division = Objects.requireNonNull(node.division());
-    // Alone, a leader that has not applied its term's first entry would answer too early.
+    // Alone, a leader that has not applied its term's first entry would respond too early.
     if (division.getInfo().isLeader() && !division.getInfo().isLeaderReady()) {
       index.completeExceptionally(new IOException("The leader is not ready yet"));
       return;

@@ -52,7 +52,7 @@ public final class ReplicationProgress {
    * What the leader knows of a follower.
    *
    * @param matchIndex the last Raft entry that it is known to have
-   * @param silentMs since its last answer
+   * @param silentMs since its last response
    */
   private record Follower(long matchIndex, long silentMs) {}
 
@@ -141,7 +141,7 @@ public final class ReplicationProgress {
         });
   }
 
-  /** Whether a member answers, and lacks at most what was committed just now. */
+  /** Whether a member responds, and lacks at most what was committed just now. */
   public boolean isCaughtUp(QuorumMember member) {
     Follower follower = followers().get(PeerNames.peerId(member));
     RaftServer.Division division = node.division();
@@ -151,7 +151,7 @@ public final class ReplicationProgress {
         && follower.matchIndex() + 100 >= division.getRaftLog().getLastCommittedIndex();
   }
 
-  /** Whether a member has answered in the last seconds. */
+  /** Whether a member has responded in the last seconds. */
   public boolean isReachable(QuorumMember member) {
     Follower follower = followers().get(PeerNames.peerId(member));
     return follower != null && follower.silentMs() <= 10L * electionTimeoutMaxMs;

@@ -7,8 +7,8 @@ import java.util.function.LongPredicate;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Tells which entries a follower has taken from a leader and not forced yet. Ratis (3.3.0) drops a
- * request if one of its terms starts at the same index as in an unforced request. Ratis still
+ * Tells which entries a follower has taken from a leader and not fsynced yet. Ratis (3.3.0) drops a
+ * request if one of its terms starts at the same index as in an unflushed request. Ratis still
  * confirms the dropped entries. So the {@link RaftRequestAdmission} holds back a request that
  * overlaps these entries.
  */

@@ -3,7 +3,7 @@ package io.barnabas.quorum.ratis.rpc;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.ratis.config.RatisOptions;
 import io.barnabas.quorum.ratis.config.RatisOptions.Voter;
-import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.MembershipQuery;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
 import io.barnabas.quorum.ratis.transport.PeerNames;
 import java.io.IOException;
@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 public final class ControllerDiscovery {
   private static final long TIMEOUT_MS = 1_000;
 
-  /** A node that runs answers within it, however busy its machine is. */
+  /** A node that runs responds within it, however busy its machine is. */
   private static final long PATIENCE_MS = 8_000;
 
   private final RatisOptions options;
@@ -109,8 +109,8 @@ public final class ControllerDiscovery {
    * The responses of these nodes and of the bootstrap servers, this node left out, as far as they
    * respond soon.
    */
-  public CompletableFuture<Map<Voter, Response>> greet(Question question, List<Voter> voters) {
-    return greet(question, voters, TIMEOUT_MS);
+  public CompletableFuture<Map<Voter, Response>> greet(MembershipQuery query, List<Voter> voters) {
+    return greet(query, voters, TIMEOUT_MS);
   }
 
   /**
@@ -118,12 +118,12 @@ public final class ControllerDiscovery {
    * is off, or cannot be reached: where no node runs, the connection is refused.
    */
   public CompletableFuture<Map<Voter, Response>> greetPatiently(
-      Question question, List<Voter> voters) {
-    return greet(question, voters, PATIENCE_MS);
+      MembershipQuery query, List<Voter> voters) {
+    return greet(query, voters, PATIENCE_MS);
   }
 
   private CompletableFuture<Map<Voter, Response>> greet(
-      Question question, List<Voter> voters, long timeoutMs) {
+      MembershipQuery query, List<Voter> voters, long timeoutMs) {
     Map<Voter, CompletableFuture<Optional<Response>>> asked = new LinkedHashMap<>();
     Stream.concat(voters.stream().filter(each -> !isBootstrapServer(each)), bootstrapServers())
         .filter(voter -> voter.nodeId() != options.nodeId())
@@ -131,7 +131,7 @@ public final class ControllerDiscovery {
             voter ->
                 asked.put(
                     voter,
-                    rpc.ask(voter.host(), voter.port(), question, timeoutMs)
+                    rpc.ask(voter.host(), voter.port(), query, timeoutMs)
                         .handle((response, _) -> Optional.ofNullable(response))));
     return CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
         .thenApply(_ -> present(asked));

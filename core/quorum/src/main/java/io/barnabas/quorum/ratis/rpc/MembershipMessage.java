@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** What nodes ask each other beside Raft, and what they answer. */
+/** What nodes ask each other beside Raft, and their responses. */
 public sealed interface MembershipMessage {
   int VERSION = 2;
 
-  /** No answer names more members. */
+  /** No response names more members. */
   int MAX_MEMBERS = 10_000;
 
   enum Kind {
@@ -33,15 +33,15 @@ public sealed interface MembershipMessage {
   }
 
   /**
-   * A question.
+   * A request.
    *
    * @param clusterId the asking node's cluster, if it has one
-   * @param member the member that the question is about
+   * @param member the member that the request is about
    * @param vote whether the member is to have a vote
-   * @param generation the founding that the asking node belongs to, if it has a cluster
-   * @param invited whether the member was promised a vote when the cluster was founded
+   * @param generation the bootstrap that the asking node belongs to, if it has a cluster
+   * @param invited whether the member was promised a vote when the cluster was bootstrapped
    */
-  record Question(
+  record MembershipQuery(
       Kind kind,
       Optional<UUID> clusterId,
       QuorumMember member,
@@ -49,13 +49,13 @@ public sealed interface MembershipMessage {
       Optional<Generation> generation,
       boolean invited)
       implements MembershipMessage {
-    /** One of a node that belongs to the cluster's first founding, or to none. */
-    public Question(Kind kind, Optional<UUID> clusterId, QuorumMember member, boolean vote) {
+    /** One of a node that belongs to the cluster's first bootstrap, or to none. */
+    public MembershipQuery(Kind kind, Optional<UUID> clusterId, QuorumMember member, boolean vote) {
       this(kind, clusterId, member, vote, clusterId.map(Generation::first), false);
     }
 
-    public static Question of(Kind kind, ClusterFile cluster, QuorumMember member) {
-      return new Question(
+    public static MembershipQuery of(Kind kind, ClusterFile cluster, QuorumMember member) {
+      return new MembershipQuery(
           kind,
           Optional.of(cluster.clusterId()),
           member,
@@ -64,19 +64,19 @@ public sealed interface MembershipMessage {
           false);
     }
 
-    /** The same as a node of another founding. */
-    public Question as(Generation other) {
-      return new Question(kind, clusterId, member, vote, Optional.of(other), invited);
+    /** The same as a node of another bootstrap. */
+    public MembershipQuery as(Generation other) {
+      return new MembershipQuery(kind, clusterId, member, vote, Optional.of(other), invited);
     }
 
     /** The same, asking for a vote as well. */
-    public Question withVote(boolean promised) {
-      return new Question(kind, clusterId, member, true, generation, promised);
+    public MembershipQuery withVote(boolean promised) {
+      return new MembershipQuery(kind, clusterId, member, true, generation, promised);
     }
   }
 
   /**
-   * The answer to any question.
+   * The response to any request.
    *
    * @param clusterId empty if the node belongs to no cluster yet
    * @param logEnd of its Raft log
@@ -109,7 +109,7 @@ public sealed interface MembershipMessage {
       return standing.filter(MembershipStatus::restored).isPresent();
     }
 
-    /** Whether the node belongs to this founding of its cluster. */
+    /** Whether the node belongs to this bootstrap of its cluster. */
     public boolean isOf(Generation generation) {
       return standing.filter(its -> its.generation().equals(generation)).isPresent();
     }
@@ -120,17 +120,17 @@ public sealed interface MembershipMessage {
     try (DataOutputStream out = new DataOutputStream(bytes)) {
       out.writeByte(VERSION);
       switch (message) {
-        case Question question -> {
-          out.writeUTF(question.kind().name());
-          writeId(out, question.clusterId());
-          writeMember(out, question.member());
-          out.writeBoolean(question.vote());
+        case MembershipQuery query -> {
+          out.writeUTF(query.kind().name());
+          writeId(out, query.clusterId());
+          writeMember(out, query.member());
+          out.writeBoolean(query.vote());
           // What follows is not read by releases up to 0.1.
-          out.writeBoolean(question.generation().isPresent());
-          if (question.generation().isPresent()) {
-            writeGeneration(out, question.generation().get());
+          out.writeBoolean(query.generation().isPresent());
+          if (query.generation().isPresent()) {
+            writeGeneration(out, query.generation().get());
           }
-          out.writeBoolean(question.invited());
+          out.writeBoolean(query.invited());
         }
         case Response response -> {
           writeId(out, response.clusterId());
@@ -154,18 +154,18 @@ public sealed interface MembershipMessage {
     return bytes.toByteArray();
   }
 
-  static Question question(byte[] bytes) throws IOException {
+  static MembershipQuery query(byte[] bytes) throws IOException {
     DataInputStream in = open(bytes);
     String kind = in.readUTF();
     try {
-      Question plain =
-          new Question(Kind.valueOf(kind), readId(in), readMember(in), in.readBoolean());
+      MembershipQuery plain =
+          new MembershipQuery(Kind.valueOf(kind), readId(in), readMember(in), in.readBoolean());
       if (in.available() == 0) {
         return plain;
       }
       Optional<Generation> generation =
           in.readBoolean() ? Optional.of(readGeneration(in)) : Optional.empty();
-      return new Question(
+      return new MembershipQuery(
           plain.kind(),
           plain.clusterId(),
           plain.member(),
@@ -177,7 +177,7 @@ public sealed interface MembershipMessage {
     }
   }
 
-  static Response respond(byte[] bytes) throws IOException {
+  static Response response(byte[] bytes) throws IOException {
     DataInputStream in = open(bytes);
     Optional<UUID> clusterId = readId(in);
     return new Response(

@@ -2,7 +2,7 @@ package io.barnabas.quorum.ratis.rpc;
 
 import io.barnabas.quorum.ratis.config.RatisOptions;
 import io.barnabas.quorum.ratis.config.RatisSettings;
-import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.MembershipQuery;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
 import io.barnabas.quorum.ratis.transport.CheckedTransport;
 import io.barnabas.quorum.ratis.transport.RaftRequestAdmission;
@@ -47,7 +47,7 @@ import org.apache.ratis.util.JavaUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Questions between nodes, on the port that also carries Raft. Of Ratis's own services, only the
+ * Requests between nodes, on the port that also carries Raft. Of Ratis's own services, only the
  * one between servers is open. So only this package can found groups and change members.
  */
 public final class MembershipRpc implements Closeable {
@@ -101,14 +101,14 @@ public final class MembershipRpc implements Closeable {
   private boolean closed;
 
   /**
-   * What a node answers.
+   * A node's handlers.
    *
-   * @param questions may hold up its caller
+   * @param requests may hold up its caller
    * @param readIndexes gives the index up to which a reader must have applied entries
    */
   public record Responses(
-      Function<Question, Response> questions,
-      Function<Question, CompletableFuture<Long>> readIndexes) {}
+      Function<MembershipQuery, Response> requests,
+      Function<MembershipQuery, CompletableFuture<Long>> readIndexes) {}
 
   public MembershipRpc(RatisOptions options) {
     this.options = options;
@@ -120,9 +120,9 @@ public final class MembershipRpc implements Closeable {
   }
 
   /**
-   * Lets a server answer questions, and only these and Raft's between servers.
+   * Lets a server handle requests, and only these and Raft's between servers.
    *
-   * @param self the member that answers Raft's requests here
+   * @param self the member that handles Raft's requests here
    * @param gate open while Raft runs here; else its requests would be met by exceptions
    * @param votes whether this node has a vote, as far as it knows
    */
@@ -137,7 +137,7 @@ public final class MembershipRpc implements Closeable {
         .addMethod(
             ASK,
             ServerCalls.asyncUnaryCall(
-                (request, observer) -> respond(request, observer, responses.questions())))
+                (request, observer) -> respond(request, observer, responses.requests())))
         .addMethod(
             READ_INDEX,
             ServerCalls.asyncUnaryCall(
@@ -165,10 +165,10 @@ public final class MembershipRpc implements Closeable {
   }
 
   private static void respond(
-      byte[] request, StreamObserver<byte[]> observer, Function<Question, Response> responses) {
+      byte[] request, StreamObserver<byte[]> observer, Function<MembershipQuery, Response> responses) {
     byte[] response;
     try {
-      response = MembershipMessage.encode(responses.apply(MembershipMessage.question(request)));
+      response = MembershipMessage.encode(responses.apply(MembershipMessage.query(request)));
     } catch (IOException | RuntimeException e) {
       observer.onError(Status.INVALID_ARGUMENT.withDescription(e.toString()).asRuntimeException());
       return;
@@ -180,10 +180,10 @@ public final class MembershipRpc implements Closeable {
   private static void respondToReadIndex(
       byte[] request,
       StreamObserver<byte[]> observer,
-      Function<Question, CompletableFuture<Long>> readIndexes) {
+      Function<MembershipQuery, CompletableFuture<Long>> readIndexes) {
     CompletableFuture<Long> found;
     try {
-      found = readIndexes.apply(MembershipMessage.question(request));
+      found = readIndexes.apply(MembershipMessage.query(request));
     } catch (IOException | RuntimeException e) {
       found = CompletableFuture.failedFuture(e);
     }
@@ -223,21 +223,21 @@ public final class MembershipRpc implements Closeable {
     }
   }
 
-  /** Asks a node. Fails with an {@link IOException} if it does not answer in time. */
-  public CompletableFuture<Response> ask(String host, int port, Question question, long timeoutMs) {
-    return ask(ASK, host, port, question, timeoutMs, MembershipMessage::respond);
+  /** Asks a node. Fails with an {@link IOException} if it does not respond in time. */
+  public CompletableFuture<Response> ask(String host, int port, MembershipQuery query, long timeoutMs) {
+    return ask(ASK, host, port, query, timeoutMs, MembershipMessage::response);
   }
 
   /**
    * Asks a leader for the index up to which a reader must have applied entries. Fails with an
-   * {@link IOException} if the node does not lead, or does not answer in time.
+   * {@link IOException} if the node does not lead, or does not respond in time.
    *
-   * @param question says which cluster the reader belongs to
+   * @param query says which cluster the reader belongs to
    */
   public CompletableFuture<Long> readIndex(
-      String host, int port, Question question, long timeoutMs) {
+      String host, int port, MembershipQuery query, long timeoutMs) {
     return ask(
-        READ_INDEX, host, port, question, timeoutMs, bytes -> ByteBuffer.wrap(bytes).getLong());
+        READ_INDEX, host, port, query, timeoutMs, bytes -> ByteBuffer.wrap(bytes).getLong());
   }
 
   private interface Decoder<A> {
@@ -248,7 +248,7 @@ public final class MembershipRpc implements Closeable {
       MethodDescriptor<byte[], byte[]> method,
       String host,
       int port,
-      Question question,
+      MembershipQuery query,
       long timeoutMs,
       Decoder<A> decoder) {
     CompletableFuture<A> response = new CompletableFuture<>();
@@ -257,7 +257,7 @@ public final class MembershipRpc implements Closeable {
           channel(host, port)
               .newCall(
                   method, CallOptions.DEFAULT.withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS)),
-          MembershipMessage.encode(question),
+          MembershipMessage.encode(query),
           new ResponseObserver<>(response, decoder));
     } catch (IOException | RuntimeException e) {
       response.completeExceptionally(new IOException("Not asked: " + e.getMessage(), e));
@@ -265,7 +265,7 @@ public final class MembershipRpc implements Closeable {
     return response;
   }
 
-  /** Whether a question failed because no process listens at the address. */
+  /** Whether a request failed because no process listens at the address. */
   public static boolean isRefusedConnection(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof ConnectException) {
@@ -275,12 +275,12 @@ public final class MembershipRpc implements Closeable {
     return false;
   }
 
-  /** Whether a question failed because there was no answer in time. */
+  /** Whether a request failed because there was no response in time. */
   public static boolean isLate(Throwable failure) {
     return Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED;
   }
 
-  /** Whether a question failed because the node's release does not know it. */
+  /** Whether a request failed because the node's release does not know it. */
   public static boolean isUnknownCall(Throwable failure) {
     return Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED;
   }
@@ -410,7 +410,7 @@ public final class MembershipRpc implements Closeable {
     return builder.build();
   }
 
-  /** Open questions fail. */
+  /** Open requests fail. */
   @Override
   public synchronized void close() {
     closed = true;

@@ -8,9 +8,9 @@ import java.util.UUID;
 /**
  * How a node that has a cluster stands in it. Nodes up to release 0.1 do not say.
  *
- * @param generation the founding that its directory is from
+ * @param generation the bootstrap that its directory is from
  * @param settled whether it takes part; before, it asks the others whether there was a later
- *     founding
+ *     bootstrap
  * @param restored whether its directory is a copy from a backup that was not compared with the
  *     others yet, so that it does not vote
  * @param invited the nodes that are to have a vote as soon as they have joined

@@ -23,18 +23,18 @@ import java.util.zip.CRC32C;
 /**
  * Which cluster a directory belongs to, on disk before Ratis hears of it: Ratis itself keeps the
  * members that a group begins with only in memory until the group has a leader. Each step from one
- * founding to a later one is one replacement of this file, so that a crash leaves one of the two.
+ * bootstrap to a later one is one replacement of this file, so that a crash leaves one of the two.
  *
  * @param self whose directory it is
  * @param voters those that the group began with, or had when this node joined
  * @param begun whether Ratis has made its own directory
- * @param generation the founding that the directory takes part in
+ * @param generation the bootstrap that the directory takes part in
  * @param place where Ratis's directory is: each time that the node begins with a new one, it is in
  *     another folder; 0 is none
  * @param invited the nodes that are to have a vote as soon as they have joined, this one perhaps
  *     among them
  * @param restored whether the other voters may have newer files: these are a copy from a backup, or
- *     were founded anew while the others went on; a later founding, or joining it, begins without
+ *     were re-bootstrapped while the others went on; a later bootstrap, or joining it, begins without
  *     that
  */
 public record ClusterFile(
@@ -51,14 +51,14 @@ public record ClusterFile(
   private static final String CLUSTER_ID = "cluster.id";
   private static final String VOTERS = "voters";
   private static final String BEGUN = "begun";
-  private static final String FOUNDING = "founding";
+  private static final String GENERATION_KEY = "founding";
   private static final String GROUP = "group";
   private static final String PLACE = "place";
   private static final String INVITED = "invited";
   private static final String RESTORED = "restored";
   private static final String CHECKSUM = "#crc32c=";
 
-  /** The folder for files of earlier foundings, which are not read any more. */
+  /** The folder for files of earlier bootstraps, which are not read any more. */
   private static final String SET_ASIDE = "set-aside";
 
   public ClusterFile {
@@ -101,7 +101,7 @@ public record ClusterFile(
               voters,
               Boolean.parseBoolean(value(properties, BEGUN, file)),
               new Generation(
-                  Integer.parseInt(properties.getProperty(FOUNDING, "0")),
+                  Integer.parseInt(properties.getProperty(GENERATION_KEY, "0")),
                   UUID.fromString(properties.getProperty(GROUP, clusterId.toString()))),
               Integer.parseInt(properties.getProperty(PLACE, "0")),
               Stream.of(properties.getProperty(INVITED, "").split(",", -1))
@@ -170,23 +170,23 @@ public record ClusterFile(
         restored);
   }
 
-  /** The same node as a new member of a founding, which has nothing of it yet. */
+  /** The same node as a new member of a bootstrap, which has nothing of it yet. */
   public ClusterFile joining(
       Generation joined, List<QuorumMember> itsVoters, List<Integer> itsInvited) {
     return new ClusterFile(clusterId, self, itsVoters, false, joined, place + 1, itsInvited, false);
   }
 
-  /** The same node, perhaps at a new address, as the only voter of a later founding. */
-  public ClusterFile founding(Generation later, QuorumMember founder, List<Integer> itsInvited) {
+  /** The same node, perhaps at a new address, as the only voter of a later bootstrap. */
+  public ClusterFile bootstrapping(Generation later, QuorumMember initialVoter, List<Integer> itsInvited) {
     return new ClusterFile(
-        clusterId, founder, List.of(founder), true, later, place + 1, itsInvited, false);
+        clusterId, initialVoter, List.of(initialVoter), true, later, place + 1, itsInvited, false);
   }
 
   public boolean invitesSelf() {
     return invited.contains(self.nodeId());
   }
 
-  /** Replaces the file, and forces it. */
+  /** Replaces the file, and fsyncs it. */
   public void write(Path directory) throws IOException {
     Files.createDirectories(directory);
     Path file = directory.resolve(NAME);
@@ -205,7 +205,7 @@ public record ClusterFile(
             SELF + "=" + text(self),
             VOTERS + "=" + voters.stream().map(ClusterFile::text).collect(Collectors.joining(",")),
             BEGUN + "=" + begun,
-            FOUNDING + "=" + generation.number(),
+            GENERATION_KEY + "=" + generation.number(),
             GROUP + "=" + generation.group(),
             PLACE + "=" + place,
             INVITED + "=" + invited.stream().map(String::valueOf).collect(Collectors.joining(",")),
@@ -238,8 +238,8 @@ public record ClusterFile(
   }
 
   /**
-   * Moves what the node had of earlier foundings to a folder of its own. A release that does not
-   * know of foundings would go on with it.
+   * Moves what the node had of earlier bootstraps to a folder of its own. A release that does not
+   * know of bootstraps would go on with it.
    */
   public void setEarlierAside(Path directory) throws IOException {
     if (place == 0) {
@@ -300,7 +300,7 @@ public record ClusterFile(
   }
 
   /**
-   * Forces the open segment of the log. Ratis confirms all entries that it finds at its start, and
+   * Fsyncs the open segment of the log. Ratis confirms all entries that it finds at its start, and
    * a killed process may have left some that are not on disk yet.
    */
   public void fsyncOpenSegment(Path directory) throws IOException {

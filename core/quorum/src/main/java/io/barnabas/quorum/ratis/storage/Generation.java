@@ -3,12 +3,12 @@ package io.barnabas.quorum.ratis.storage;
 import java.util.UUID;
 
 /**
- * Which founding of a cluster a group of Raft's comes from. A cluster is founded anew when most of
- * its voters are lost, or have only older copies of their disks. Of two foundings the later one
+ * Which bootstrap of a cluster a group of Raft's comes from. A cluster is re-bootstrapped when most of
+ * its voters are lost, or have only older copies of their disks. Of two bootstraps the later one
  * counts: nodes of the earlier one set their files aside and join as new members.
  *
  * @param number 0 at the cluster's beginning, and one more each time
- * @param group the id of Raft's group, so that the members of two foundings never talk
+ * @param group the id of Raft's group, so that the members of two bootstraps never talk
  */
 public record Generation(int number, UUID group) {
   /** The cluster's beginning, the only one that releases up to 0.1 know. */
@@ -20,7 +20,7 @@ public record Generation(int number, UUID group) {
     return number > other.number;
   }
 
-  /** Whether the cluster was founded anew twice, on two nodes that did not know of each other. */
+  /** Whether the cluster was re-bootstrapped twice, on two nodes that did not know of each other. */
   public boolean contradicts(Generation other) {
     return number == other.number && !group.equals(other.group);
   }

@@ -86,7 +86,7 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
   /**
    * Makes sure that the file of the members is durable, and has this entry or a later one. A
    * snapshot lets the log drop the entry, and Ratis only logs it if it cannot write the file. The
-   * node would then start with the voters of the cluster's founding.
+   * node would then start with the voters of the cluster's bootstrap.
    */
   public void keepMembers(LogEntryProto configuration) throws IOException {
     Path file = storage().getStorageDir().getCurrentDir().toPath().resolve("raft-meta.conf");
@@ -103,7 +103,7 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
       LogEntryProto entry = LogEntryProto.parseFrom(stored);
       return entry.hasConfigurationEntry() && entry.getIndex() >= index;
     } catch (InvalidProtocolBufferException e) {
-      // Only its beginning had room.
+      // Only its beginning had space.
       return false;
     }
   }
@@ -123,7 +123,7 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
     return raftStorage;
   }
 
-  /** Writes and forces a snapshot; from then on it is the latest. */
+  /** Writes and fsyncs a snapshot; from then on it is the latest. */
   public Path write(TermIndex applied, Content content) throws IOException {
     Path file = getSnapshotFile(applied.getTerm(), applied.getIndex()).toPath();
     MD5Hash md5 = write(file, content);
@@ -131,7 +131,7 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
     return file;
   }
 
-  /** Writes and forces a snapshot under Ratis's name for it. */
+  /** Writes and fsyncs a snapshot under Ratis's name for it. */
   public static MD5Hash write(Path file, Content content) throws IOException {
     Path unfinished = file.resolveSibling(file.getFileName() + ".unfinished");
     ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
@@ -190,7 +190,7 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
   }
 
   /**
-   * Ratis puts a received snapshot in place, and drops the entries that are in it, without forcing
+   * Ratis puts a received snapshot in place, and drops the entries that are in it, without fsyncing
    * it to disk first.
    */
   public void fsyncReceived() throws IOException {

@@ -22,7 +22,7 @@ import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 /**
  * Writes a node's term and vote, in Ratis's format and in its stead. Ratis (3.3.0) renames the new
  * file over the old one even if it could not write it. So a new term on a full disk would leave an
- * empty file, with which the node never starts again. Ratis also does not force the new name, so a
+ * empty file, with which the node never starts again. Ratis also does not fsync the new name, so a
  * power cut could take a vote back. Thread-safe.
  */
 public final class VoteFile implements RaftStorageMetadataFile {

@@ -22,7 +22,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 
 /**
- * Ratis's transport over gRPC, which also tells a {@link LeadershipCheck} what followers answer. It
+ * Ratis's transport over gRPC, which also tells a {@link LeadershipCheck} the followers' responses. It
  * makes up for a {@link LostResponse}. Ratis makes it by its class's name.
  */
 public final class CheckedTransport implements RpcType {

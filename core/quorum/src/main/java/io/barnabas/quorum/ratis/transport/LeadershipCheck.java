@@ -20,18 +20,18 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * Asks the voters whether this node still leads: a majority must answer heartbeats that were sent
- * after the question. Ratis (3.3.0) asks them only once for each committed index. So a leader that
+ * Asks the voters whether this node still leads: a majority must respond to heartbeats that were sent
+ * after the request. Ratis (3.3.0) asks them only once for each committed index. So a leader that
  * was frozen and replaced would confirm an old state. Safe for use by any thread.
  */
 public final class LeadershipCheck {
-  /** More questions than this are not open at once. */
+  /** More requests than this are not open at once. */
   private static final int MAX_OPEN = 1_000;
 
   private static final long TIMEOUT_NANOS = 2_000_000_000L;
 
-  /** One question to all voters. */
-  private static final class Question {
+  /** One request to all voters. */
+  private static final class MembershipQuery {
     private final RaftServer.Division division;
     private final CompletableFuture<Void> confirmed = new CompletableFuture<>();
 
@@ -40,7 +40,7 @@ public final class LeadershipCheck {
 
     private final Set<RaftPeerId> followers = new HashSet<>();
 
-    Question(RaftServer.Division division) {
+    MembershipQuery(RaftServer.Division division) {
       this.division = division;
     }
 
@@ -66,7 +66,7 @@ public final class LeadershipCheck {
 
   // Under this object's lock.
   private final Map<RaftPeerId, LogAppender> senders = new HashMap<>();
-  private final List<Question> open = new ArrayList<>();
+  private final List<MembershipQuery> open = new ArrayList<>();
 
   public LeadershipCheck(Clock clock) {
     this.clock = clock;
@@ -77,7 +77,7 @@ public final class LeadershipCheck {
     // Each keeps the server of its leadership, with the log that is in memory.
     senders.values().removeIf(former -> !former.isRunning());
     senders.put(sender.getFollowerId(), sender);
-    open.forEach(question -> question.firstCallIds.put(sender.getFollowerId(), sender.getCallId()));
+    open.forEach(query -> query.firstCallIds.put(sender.getFollowerId(), sender.getCallId()));
   }
 
   /**
@@ -88,22 +88,22 @@ public final class LeadershipCheck {
    *     is not known in time
    */
   public CompletableFuture<Void> ask(RaftServer.Division division) {
-    Question question = new Question(division);
+    MembershipQuery query = new MembershipQuery(division);
     synchronized (this) {
       if (open.size() >= MAX_OPEN) {
         return CompletableFuture.failedFuture(new IOException("Too many readers wait"));
       }
       for (LogAppender sender : senders.values()) {
-        if (question.isVoter(sender.getFollowerId())) {
-          question.firstCallIds.put(sender.getFollowerId(), sender.getCallId());
+        if (query.isVoter(sender.getFollowerId())) {
+          query.firstCallIds.put(sender.getFollowerId(), sender.getCallId());
           sender.triggerHeartbeat();
         }
       }
-      open.add(question);
+      open.add(query);
     }
     completeConfirmed();
-    Clock.Timer timer = clock.schedule(TIMEOUT_NANOS, () -> giveUp(question));
-    return question.confirmed.whenComplete((none, failure) -> timer.cancel());
+    Clock.Timer timer = clock.schedule(TIMEOUT_NANOS, () -> giveUp(query));
+    return query.confirmed.whenComplete((none, failure) -> timer.cancel());
   }
 
   void responded(LogAppender sender, AppendEntriesReplyProto response) {
@@ -115,13 +115,13 @@ public final class LeadershipCheck {
         return;
       }
       long callId = response.getServerReply().getCallId();
-      for (Question question : open) {
-        Long first = question.firstCallIds.get(follower);
+      for (MembershipQuery query : open) {
+        Long first = query.firstCallIds.get(follower);
         if (first == null) {
           continue;
         }
         if (sender.getCallIdComparator().compare(callId, first) >= 0) {
-          question.followers.add(follower);
+          query.followers.add(follower);
         } else {
           // Ratis forgets a heartbeat that is asked for while it sends another one.
           sender.triggerHeartbeat();
@@ -132,19 +132,19 @@ public final class LeadershipCheck {
   }
 
   private void completeConfirmed() {
-    List<Question> confirmed;
+    List<MembershipQuery> confirmed;
     synchronized (this) {
-      confirmed = open.stream().filter(Question::isConfirmed).toList();
+      confirmed = open.stream().filter(MembershipQuery::isConfirmed).toList();
       open.removeAll(confirmed);
     }
-    confirmed.forEach(question -> question.confirmed.complete(null));
+    confirmed.forEach(query -> query.confirmed.complete(null));
   }
 
-  private void giveUp(Question question) {
+  private void giveUp(MembershipQuery query) {
     synchronized (this) {
-      open.remove(question);
+      open.remove(query);
     }
-    question.confirmed.completeExceptionally(
+    query.confirmed.completeExceptionally(
         new IOException("Most voters of the quorum do not respond this node"));
   }
 }

@@ -12,18 +12,18 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the leader send its last entry again if one follower's answer to it was lost. After a broken
- * connection, Ratis (3.3.0) takes the entry for sent, and an answer to a heartbeat confirms no
+ * Has the leader send its last entry again if one follower's response to it was lost. After a broken
+ * connection, Ratis (3.3.0) takes the entry for sent, and a response to a heartbeat confirms no
  * entry. If the majority needs that follower, the entry is not committed before the next one comes.
  * After the first entry of a term, no next one can come.
  *
- * <p>The follower confirms the repeated entry only after its first copy is forced: see {@link
+ * <p>The follower confirms the repeated entry only after its first copy is fsynced: see {@link
  * UnflushedEntries}.
  */
 final class LostResponse {
   private final RaftLog log;
 
-  /** The sender, if its latest answer was to a heartbeat and it expected no other answer. */
+  /** The sender, if its latest response was to a heartbeat and it expected no other response. */
   private final AtomicReference<@Nullable LogAppenderBase> idle = new AtomicReference<>();
 
   /** The index of the latest repeated entry. For the sender's thread. */
@@ -33,7 +33,7 @@ final class LostResponse {
     this.log = log;
   }
 
-  /** The follower has answered. For any thread. */
+  /** The follower has responded. For any thread. */
   void responded(LogAppender sender, AppendEntriesReplyProto response) {
     LogAppenderBase base = (LogAppenderBase) sender;
     boolean follows = response.getIsHearbeat() && response.getServerReply().getSuccess();

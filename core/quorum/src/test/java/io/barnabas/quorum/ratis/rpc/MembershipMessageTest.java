@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
-import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.MembershipQuery;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
 import io.barnabas.quorum.ratis.storage.Generation;
 import io.barnabas.quorum.ratis.storage.LogEnd;
@@ -18,8 +18,8 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class MembershipMessageTest {
-  private static final Question HERE =
-      new Question(
+  private static final MembershipQuery HERE =
+      new MembershipQuery(
           Kind.HERE,
           Optional.of(new UUID(1, 2)),
           new QuorumMember(3, new UUID(4, 5), "host", 6),
@@ -29,43 +29,43 @@ class MembershipMessageTest {
       new MembershipStatus(new Generation(3, new UUID(7, 8)), false, true, List.of(2));
 
   @Test
-  void aQuestionIsReadAsItWasWritten() throws IOException {
-    assertThat(MembershipMessage.question(MembershipMessage.encode(HERE))).isEqualTo(HERE);
+  void aRequestIsReadAsItWasWritten() throws IOException {
+    assertThat(MembershipMessage.query(MembershipMessage.encode(HERE))).isEqualTo(HERE);
   }
 
   /** As while nodes of two releases belong to one cluster. */
   @Test
-  void aLaterReleasesQuestionIsRefused() {
+  void aLaterReleasesRequestIsRefused() {
     String bytes = new String(MembershipMessage.encode(HERE), StandardCharsets.ISO_8859_1);
     byte[] later = bytes.replace("HERE", "LATE").getBytes(StandardCharsets.ISO_8859_1);
-    assertThatThrownBy(() -> MembershipMessage.question(later))
+    assertThatThrownBy(() -> MembershipMessage.query(later))
         .isInstanceOf(IOException.class)
         .hasMessage("Unknown request LATE");
   }
 
   @Test
-  void anAnswerSaysWhichFoundingANodeIsFrom() throws IOException {
-    Response response = respond(Optional.of(STANDING));
-    assertThat(MembershipMessage.respond(MembershipMessage.encode(response))).isEqualTo(response);
-    assertThat(MembershipMessage.respond(MembershipMessage.encode(respond(Optional.empty()))))
-        .isEqualTo(respond(Optional.empty()));
+  void aResponseSaysWhichBootstrapANodeIsFrom() throws IOException {
+    Response response = response(Optional.of(STANDING));
+    assertThat(MembershipMessage.response(MembershipMessage.encode(response))).isEqualTo(response);
+    assertThat(MembershipMessage.response(MembershipMessage.encode(response(Optional.empty()))))
+        .isEqualTo(response(Optional.empty()));
   }
 
   /** Release 0.1 ends its messages before that, and does not read on in those of later ones. */
   @Test
-  void whatReleaseOneSaysIsOfTheFirstFounding() throws IOException {
-    byte[] question = MembershipMessage.encode(HERE);
+  void whatReleaseOneSaysIsOfTheFirstBootstrap() throws IOException {
+    byte[] query = MembershipMessage.encode(HERE);
     int generation = 1 + Integer.BYTES + 2 * Long.BYTES;
     assertThat(
-            MembershipMessage.question(Arrays.copyOf(question, question.length - generation - 1)))
+            MembershipMessage.query(Arrays.copyOf(query, query.length - generation - 1)))
         .isEqualTo(HERE);
-    byte[] response = MembershipMessage.encode(respond(Optional.of(STANDING)));
+    byte[] response = MembershipMessage.encode(response(Optional.of(STANDING)));
     int standing = generation + 2 + 2 * Integer.BYTES;
-    assertThat(MembershipMessage.respond(Arrays.copyOf(response, response.length - standing)))
-        .isEqualTo(respond(Optional.of(MembershipStatus.usual(new UUID(1, 2)))));
+    assertThat(MembershipMessage.response(Arrays.copyOf(response, response.length - standing)))
+        .isEqualTo(response(Optional.of(MembershipStatus.usual(new UUID(1, 2)))));
   }
 
-  private static Response respond(Optional<MembershipStatus> standing) {
+  private static Response response(Optional<MembershipStatus> standing) {
     return new Response(
         Optional.of(new UUID(1, 2)),
         HERE.member(),

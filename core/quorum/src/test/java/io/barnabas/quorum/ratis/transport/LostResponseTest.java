@@ -29,7 +29,7 @@ class LostResponseTest {
 
   /** The connection breaks after the follower has got the entry. No later entry follows. */
   @Test
-  void theLastEntryIsCommittedThoughItsAnswerWasLost() throws IOException {
+  void theLastEntryIsCommittedThoughItsResponseWasLost() throws IOException {
     AtomicBoolean lost = new AtomicBoolean();
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 2, 0);
         Forwarder toFirst = new Forwarder(nodes.world, nodes.options(1).bindPort());
@@ -59,7 +59,7 @@ class LostResponseTest {
   }
 
   @Test
-  void aFollowersEntriesAreUnderWayUntilTheyAreForced() throws IOException {
+  void aFollowersEntriesAreUnderWayUntilTheyAreFsynced() throws IOException {
     AtomicBoolean seen = new AtomicBoolean();
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 2, 0)) {
       nodes.start(1, 2);

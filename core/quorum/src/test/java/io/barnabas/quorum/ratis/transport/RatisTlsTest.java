@@ -7,7 +7,7 @@ import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.ratis.TestNodes;
 import io.barnabas.quorum.ratis.config.RatisOptions;
 import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
-import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.MembershipQuery;
 import io.barnabas.quorum.ratis.rpc.MembershipRpc;
 import java.io.IOException;
 import java.io.InputStream;
@@ -99,7 +99,7 @@ class RatisTlsTest {
       return rpc.ask(
               its.host(),
               its.port(),
-              new Question(Kind.GREET, Optional.empty(), asking, false),
+              new MembershipQuery(Kind.GREET, Optional.empty(), asking, false),
               60_000)
           .join()
           .clusterId()

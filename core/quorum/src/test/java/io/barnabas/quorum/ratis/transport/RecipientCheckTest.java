@@ -117,7 +117,7 @@ class RecipientCheckTest {
 
   @ParameterizedTest
   @ValueSource(longs = {0, 1})
-  void aRequestWaitsUntilTheEarlierCopiesOfItsEntriesAreForced(long underWay) {
+  void aRequestWaitsUntilTheEarlierCopiesOfItsEntriesAreFsynced(long underWay) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     AtomicLong passedNanos = new AtomicLong(Long.MIN_VALUE);
     long forcedNanos = world.clock().nanoTime() + SECOND_NANOS;

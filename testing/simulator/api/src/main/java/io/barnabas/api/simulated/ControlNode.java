@@ -76,7 +76,7 @@ public final class ControlNode {
     client = new InternalClient(world, 1, "PLAINTEXT", pipeline);
   }
 
-  /** Runs a test on a new lone node with the id 1. */
+  /** Runs a test on a new standalone node with the id 1. */
   public static void run(Body body) {
     run(SettingCatalog.of(), body);
   }

@@ -47,7 +47,7 @@ public final class DataNode {
 
   private DataNode(World plain) throws IOException {
     world = new TrackedWorld(plain);
-    // So that a file's forced bytes tell what may be acknowledged.
+    // So that a file's fsynced bytes tell what may be acknowledged.
     LogDirectoryOptions options = LogDirectoryOptions.defaults().with(JournalOptions.NONE);
     directory = LogDirectory.open(world, Path.of("/data"), options);
     replicas = new Replicas(world, LogDirectories.of(directory), 1, Map.of());
@@ -105,8 +105,8 @@ public final class DataNode {
     return image;
   }
 
-  public void apply(List<MetadataRecord> facts) {
-    image = image.apply(facts);
+  public void apply(List<MetadataRecord> records) {
+    image = image.apply(records);
     replicas.reconcile(image).join();
   }
 
@@ -122,16 +122,16 @@ public final class DataNode {
   /** A new topic, all partitions led here. */
   public Uuid topic(String name, int partitions, Map<String, String> settings) {
     Uuid id = new Uuid(name.hashCode(), 5);
-    List<MetadataRecord> facts = new ArrayList<>();
-    facts.add(new MetadataRecord.TopicCreated(name, id));
+    List<MetadataRecord> records = new ArrayList<>();
+    records.add(new MetadataRecord.TopicCreated(name, id));
     for (int i = 0; i < partitions; i++) {
-      facts.add(new MetadataRecord.PartitionAdded(id, i, led(1, 0)));
+      records.add(new MetadataRecord.PartitionAdded(id, i, led(1, 0)));
     }
     ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
     settings.forEach(
         (key, value) ->
-            facts.add(new MetadataRecord.ConfigChanged(resource, key, Optional.of(value))));
-    apply(facts);
+            records.add(new MetadataRecord.ConfigChanged(resource, key, Optional.of(value))));
+    apply(records);
     return id;
   }
 

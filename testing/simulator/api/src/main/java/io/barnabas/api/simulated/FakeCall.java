@@ -25,14 +25,14 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request of one client. Its answer is what the client reads: written in the call's version,
- * records included, and read again. Records must have been forced to disk before they are answered.
+ * A request of one client. Its response is what the client reads: written in the call's version,
+ * records included, and read again. Records must have been fsynced to disk before the response.
  */
 public final class FakeCall implements Call {
   private final short version;
   private final String clientId;
   private final Access access;
-  private final CompletableFuture<ApiMessage> answer = new CompletableFuture<>();
+  private final CompletableFuture<ApiMessage> sent = new CompletableFuture<>();
   private final CompletableFuture<String> end = new CompletableFuture<>();
   private final AtomicBoolean ended = new AtomicBoolean();
   private CompletableFuture<?> held = CompletableFuture.completedFuture(null);
@@ -56,16 +56,16 @@ public final class FakeCall implements Call {
     this.access = access;
   }
 
-  /** Waits for the answer. */
+  /** Waits for the response. */
   public <A extends ApiMessage> A await(Class<A> type) {
-    return type.cast(answer.join());
+    return type.cast(sent.join());
   }
 
   public boolean hasResponded() {
-    return answer.isDone();
+    return sent.isDone();
   }
 
-  /** Waits until the call ends without an answer: "nothing", or why the connection is closed. */
+  /** Waits until the call ends without a response: "nothing", or why the connection is closed. */
   public String awaitEnd() {
     return end.join();
   }
@@ -153,7 +153,7 @@ public final class FakeCall implements Call {
     response.write(new ByteBufferAccessor(bytes), cache, version);
     ApiMessage read = newLike(response);
     read.read(new ByteBufferAccessor(bytes.flip()), version);
-    answer.complete(read);
+    sent.complete(read);
   }
 
   private static ApiMessage newLike(ApiMessage message) {

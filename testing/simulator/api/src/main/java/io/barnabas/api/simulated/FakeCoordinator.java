@@ -14,7 +14,7 @@ import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartiti
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 
-/** A coordinator of transactions that answers as a test wants. It confirms all at first. */
+/** A coordinator of transactions that responds as a test wants. It confirms all at first. */
 public final class FakeCoordinator implements CoordinatorLink {
   /** The transactions of each request. */
   public final List<List<AddPartitionsToTxnTransaction>> requests = new ArrayList<>();

@@ -144,7 +144,7 @@ public final class Requests {
     assertThat(Errors.forCode(result.errorCode())).as(name).isEqualTo(Errors.NONE);
   }
 
-  /** The answer to creating a topic of one partition. */
+  /** The response to creating a topic of one partition. */
   public static Errors tryCreateTopic(TestClient client, String name) throws IOException {
     CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(WAIT_MS);
     request
@@ -159,7 +159,7 @@ public final class Requests {
             .errorCode());
   }
 
-  /** The answer to a change of a broker's setting, or of all brokers' with the name "". */
+  /** The response to a change of a broker's setting, or of all brokers' with the name "". */
   public static Errors alterBroker(TestClient client, String broker, String name, String value)
       throws IOException {
     IncrementalAlterConfigsRequestData.AlterConfigsResource resource =
@@ -258,7 +258,7 @@ public final class Requests {
     return produce(client, topic, partition, -1, batch);
   }
 
-  /** The answer to one record without a key and with this many bytes. */
+  /** The response to one record without a key and with this many bytes. */
   public static Errors produce(TestClient client, Uuid topic, int partition, int acks, int bytes)
       throws IOException {
     MemoryRecords batch =
@@ -319,7 +319,7 @@ public final class Requests {
         .getFirst();
   }
 
-  /** The records of an answer from an offset on. Their batch may also have earlier ones. */
+  /** The records of a response from an offset on. Their batch may also have earlier ones. */
   public static List<Fetched> records(FetchResponseData.PartitionData answer, long offset) {
     List<Fetched> records = new ArrayList<>();
     for (Record record : ((Records) answer.records()).records()) {

@@ -40,7 +40,7 @@ public final class TestClient implements Closeable {
   }
 
   /**
-   * Sends a request and waits for its answer, which must be valid in that version to its last byte.
+   * Sends a request and waits for its response, which must be valid in that version to its last byte.
    */
   public <T extends ApiMessage> T call(
       ApiKeys api, int version, ApiMessage request, Class<T> responseType) throws IOException {
@@ -48,7 +48,7 @@ public final class TestClient implements Closeable {
     return receive(api, version, responseType);
   }
 
-  /** Sends requests that arrive together. The answers must be received in the same order. */
+  /** Sends requests that arrive together. The responses must be received in the same order. */
   public void send(ApiKeys api, int version, ApiMessage... requests) throws IOException {
     ByteArrayOutputStream frames = new ByteArrayOutputStream();
     for (ApiMessage request : requests) {
@@ -61,7 +61,7 @@ public final class TestClient implements Closeable {
     connection.write(ByteBuffer.wrap(frames.toByteArray()));
   }
 
-  /** Waits for the answer to the oldest unanswered request, as {@link #call} does. */
+  /** Waits for the response to the oldest pending request, as {@link #call} does. */
   public <T extends ApiMessage> T receive(ApiKeys api, int version, Class<T> responseType)
       throws IOException {
     respondedId++;

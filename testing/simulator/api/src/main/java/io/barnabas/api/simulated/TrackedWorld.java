@@ -18,7 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A world that knows which of its files are open, and how much of each was forced. */
+/** A world that knows which of its files are open, and how much of each was fsynced. */
 public final class TrackedWorld implements World {
   private final World world;
   private final AtomicInteger openFiles = new AtomicInteger();

@@ -25,7 +25,7 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
-/** Short ways to write requests and to read answers. */
+/** Short ways to write requests and to read responses. */
 public final class Wire {
   /** When simulations begin. */
   public static final long FIRST_TIMESTAMP = 1_800_000_000_000L;

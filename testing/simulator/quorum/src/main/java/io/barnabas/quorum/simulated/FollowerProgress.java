@@ -28,7 +28,7 @@ final class FollowerProgress {
     return match;
   }
 
-  /** The last round that the follower answered. */
+  /** The last round that the follower confirmed. */
   long round() {
     return round;
   }

@@ -65,12 +65,12 @@ final class Leading {
     return values.get(values.size() / 2);
   }
 
-  /** Is answered once a majority has answered a later round. */
+  /** Completes once a majority has confirmed a later round. */
   void read(CompletableFuture<Long> response) {
     reads.add(new Read(round + 1, response));
   }
 
-  /** Answers the reads that can be answered now. */
+  /** Completes the reads that can complete now. */
   void serveReads() {
     if (self.committed() < beginning) {
       return;

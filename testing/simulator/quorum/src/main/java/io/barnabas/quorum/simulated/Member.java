@@ -204,7 +204,7 @@ final class Member {
   /**
    * Changes the member as a crash does.
    *
-   * @param lost how many of the entries that were not forced, at most
+   * @param lost how many of the entries that were not fsynced, at most
    */
   private void crashed(long lost) {
     long kept = Math.max(Math.max(fsynced, committed), log.lastPosition() - lost);

@@ -24,7 +24,7 @@ sealed interface Message {
       implements Message {}
 
   /**
-   * A follower's answer to an append.
+   * A follower's response to an append.
    *
    * @param termAsked the leader's
    * @param accepted whether the follower has all up to {@code position}; if not, that is the last
@@ -37,7 +37,7 @@ sealed interface Message {
   /** A node wants to know how far it must read. */
   record Ask(Member asker, long number) implements Message {}
 
-  /** The answer. */
+  /** The response. */
   record Told(long number, long index) implements Message {}
 
   /** The state after an entry. */

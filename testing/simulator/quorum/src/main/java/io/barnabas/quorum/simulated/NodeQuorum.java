@@ -28,7 +28,7 @@ final class NodeQuorum implements Quorum {
   private final Member self;
   private final Applier applier;
 
-  /** This member's open questions to a leader, by number. */
+  /** This member's open requests to a leader, by number. */
   private final Map<Long, CompletableFuture<Long>> asked = new HashMap<>();
 
   private boolean started;
@@ -271,7 +271,7 @@ final class NodeQuorum implements Quorum {
       heardNanos = nowNanos();
       waitForLeader();
       if (self.hangs()) {
-        // The entries are not on this member's disk, so it does not answer.
+        // The entries are not on this member's disk, so it does not respond.
         applier.wake();
         return;
       }
@@ -387,7 +387,7 @@ final class NodeQuorum implements Quorum {
     return response;
   }
 
-  /** Never answered if this node does not lead. */
+  /** Never completed if this node does not lead. */
   private void read(CompletableFuture<Long> response) {
     Leading term = leading;
     if (term != null) {

@@ -20,7 +20,7 @@ final class Responses {
   }
 
   /**
-   * Answers a proposer.
+   * Responds to a proposer.
    *
    * @param taken whether the entry took effect; nothing if that is not known
    * @param why it is not known
@@ -55,7 +55,7 @@ final class Responses {
             });
   }
 
-  /** Gives all answers that are still to come. */
+  /** Gives all responses that are still to come. */
   void end() {
     List<Runnable> left = List.copyOf(late);
     late.clear();

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /**
  * The quorum of a simulated cluster: the state of all its nodes together. No message passes between
- * machines that are not connected. A machine that crashes may lose its unforced entries.
+ * machines that are not connected. A machine that crashes may lose its unflushed entries.
  * Deterministic for a seed of the world.
  */
 public final class SimulatedQuorum {
@@ -102,7 +102,7 @@ public final class SimulatedQuorum {
     of(nodeId).forEach(Member::hang);
   }
 
-  /** A node's disk answers again. */
+  /** A node's disk responds again. */
   public void heal(int nodeId) {
     of(nodeId).forEach(Member::resume);
   }

@@ -202,7 +202,7 @@ final class Cluster {
     }
   }
 
-  /** Asks all running nodes how far to read. Each answer must cover all that was acknowledged. */
+  /** Asks all running nodes how far to read. Each response must cover all that was acknowledged. */
   void checkReads(int acknowledged) {
     for (int id : running()) {
       var _ =

@@ -220,7 +220,7 @@ abstract class QuorumContract {
   }
 
   @Test
-  void aQuorumStartsOnceAndAnswersOnlyFromThenOn() throws Exception {
+  void aQuorumStartsOnceAndRespondsOnlyFromThenOn() throws Exception {
     with(
         nodes -> {
           Quorum early = nodes.open(nodes.members().getFirst());

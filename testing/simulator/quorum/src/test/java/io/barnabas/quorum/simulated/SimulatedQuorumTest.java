@@ -124,7 +124,7 @@ class SimulatedQuorumTest {
   }
 
   @Test
-  void whereADiskHangsNothingTakesEffectUntilItAnswers() {
+  void whereADiskHangsNothingTakesEffectUntilItResponds() {
     for (long seed : Seeds.atLeast(20)) {
       simulate(
           seed,

@@ -6,9 +6,9 @@ public enum DiskOperation {
   READ,
   /** Appending to a file. */
   APPEND,
-  /** Cutting a file. */
+  /** Truncating a file. */
   TRUNCATE,
-  /** Forcing a file. */
+  /** Fsyncing a file. */
   FSYNC,
   /** Writing to a file whose writes are on the disk when they return. */
   WRITE_THROUGH,
@@ -20,6 +20,6 @@ public enum DiskOperation {
   RENAME,
   /** Removing a file or directory. */
   DELETE,
-  /** Forcing a directory. */
+  /** Fsyncing a directory. */
   FSYNC_DIRECTORY
 }

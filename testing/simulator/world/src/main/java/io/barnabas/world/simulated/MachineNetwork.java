@@ -77,7 +77,7 @@ final class MachineNetwork implements Network {
     return List.of(named.address());
   }
 
-  /** Null if no answer comes. */
+  /** Null if no response comes. */
   private @Nullable SimulatedListener reach(@Nullable SimulatedMachine target, int port)
       throws ConnectException {
     if (target == null || (target.isCrashed() && !target.isKilled())) {

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * it directly, from their own thread too, which never waits. Paths are those of the machine's one
  * file system; the real one is never touched.
  *
- * <p>A crash treats each file's content and each directory's names separately. So a forced file is
- * lost if its directory was not forced.
+ * <p>A crash treats each file's content and each directory's names separately. So a fsynced file is
+ * lost if its directory was not fsynced.
  */
 public final class SimulatedDisk implements Disk {
   /** A change of the disk. */
@@ -128,13 +128,13 @@ public final class SimulatedDisk implements Disk {
   }
 
   /** Refuses to overwrite bytes if their copy does not fit. The old bytes are free at once. */
-  void checkRoomForCopy(long bytes) throws IOException {
+  void checkSpaceForCopy(long bytes) throws IOException {
     if (copiesOnWrite && bytes > Math.max(0, totalBytes - usedBytes)) {
       throw DiskFaults.noSpace();
     }
   }
 
-  /** Flips bits of a byte of a file as the disk itself might, forced or not. */
+  /** Flips bits of a byte of a file as the disk itself might, fsynced or not. */
   public void corrupt(Path path, long position, int mask) throws IOException {
     tree.file(path).flip(Math.toIntExact(position), mask);
   }
@@ -419,7 +419,7 @@ public final class SimulatedDisk implements Disk {
     running.enter();
   }
 
-  /** Takes room for bytes of a linked file; gives back how many of them there is room for. */
+  /** Takes space for bytes of a linked file; gives back how many of them there is space for. */
   int reserve(FileNode file, int count) {
     if (!file.isLinked()) {
       return count;

@@ -99,7 +99,7 @@ final class SimulatedFile implements DiskFile {
   }
 
   private void overwrite(int position, byte[] bytes) throws IOException {
-    disk.checkRoomForCopy(bytes.length);
+    disk.checkSpaceForCopy(bytes.length);
     int more = Math.max(0, position + bytes.length - node.content().size());
     if (disk.reserve(node, more) < more) {
       throw DiskFaults.noSpace();
@@ -132,7 +132,7 @@ final class SimulatedFile implements DiskFile {
   @Override
   public void rewrite(long from) throws IOException {
     checkWritable();
-    disk.checkRoomForCopy(node.content().size() - from);
+    disk.checkSpaceForCopy(node.content().size() - from);
     beginChange();
     try {
       disk.change(

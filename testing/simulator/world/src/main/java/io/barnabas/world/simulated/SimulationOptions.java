@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * @param yieldOneIn one in how many calls of the world lets another thread go first; 0 means none
  * @param spuriousWakeOneIn one in how many waits on a monitor wakes without a signal; 0 means none
  * @param diskDelay how long a slow disk operation takes, which is one in four
- * @param fsyncDelay how long forcing a file or a directory takes
+ * @param fsyncDelay how long fsyncing a file or a directory takes
  * @param diskBytes the size of each new disk
  * @param networkDelay how long bytes are on the way
  * @param networkBufferBytes how many bytes fit into one direction of a connection before the writer

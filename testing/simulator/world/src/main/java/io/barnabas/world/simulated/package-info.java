@@ -1,6 +1,6 @@
 /**
  * A whole world in one process, run from a seed: virtual time, a scheduler that picks the next
- * thread at random, a network that delays and breaks, disks that lose unforced data. The same seed
+ * thread at random, a network that delays and breaks, disks that lose unflushed data. The same seed
  * gives the same run. For tests only; it never ships.
  *
  * <p>All threads of a simulation are virtual threads that take turns on the one platform thread

@@ -35,7 +35,7 @@ class SimulatedDiskTest {
   }
 
   @Test
-  void aStrictCrashLosesExactlyWhatWasNotForced() throws IOException {
+  void aStrictCrashLosesExactlyWhatWasNotFsynced() throws IOException {
     DiskFile file = append(FILE, "forced");
     file.fsync();
     disk.fsyncDirectory(HOME);
@@ -49,7 +49,7 @@ class SimulatedDiskTest {
   }
 
   @Test
-  void aForceCoversOnlyWhatCameBeforeIt() throws IOException {
+  void anFsyncCoversOnlyWhatCameBeforeIt() throws IOException {
     long second = 1_000_000_000;
     SimulationOptions options =
         SimulationOptions.defaults()
@@ -61,7 +61,7 @@ class SimulatedDiskTest {
           world.disk().fsyncDirectory(Path.of("/"));
           file.append(buffer("before"));
           WorldThread fsyncing =
-              world.threads().startPlatform("forcing", () -> forceUnchecked(file));
+              world.threads().startPlatform("forcing", () -> fsyncUnchecked(file));
           world.threads().sleep(second / 2);
           file.append(buffer(" during"));
           fsyncing.join();
@@ -70,7 +70,7 @@ class SimulatedDiskTest {
     assertThat(world.disk().content(Path.of("/file"))).isEqualTo(bytes("before"));
   }
 
-  private static void forceUnchecked(DiskFile file) {
+  private static void fsyncUnchecked(DiskFile file) {
     try {
       file.fsync();
     } catch (IOException e) {
@@ -79,7 +79,7 @@ class SimulatedDiskTest {
   }
 
   @Test
-  void aForcedTruncationAndAnEmptyFileSurvive() throws IOException {
+  void anFsyncedTruncationAndAnEmptyFileSurvive() throws IOException {
     DiskFile file = append(FILE, "abcdef");
     file.truncate(3);
     file.append(buffer("XY"));
@@ -92,7 +92,7 @@ class SimulatedDiskTest {
   }
 
   @Test
-  void renamesAndDeletionsComeBackUnlessTheDirectoryWasForced() throws IOException {
+  void renamesAndDeletionsComeBackUnlessTheDirectoryWasFsynced() throws IOException {
     append(FILE, "a").fsync();
     append(OTHER, "b").fsync();
     disk.fsyncDirectory(HOME);
@@ -232,7 +232,7 @@ class SimulatedDiskTest {
   }
 
   @Test
-  void aFailedForceLosesWhatItShouldHaveForced() throws IOException {
+  void aFailedFsyncLosesWhatItShouldHaveFsynced() throws IOException {
     DiskFile file = append(FILE, "abc");
     disk.fsyncDirectory(HOME);
     disk.failNext(DiskOperation.FSYNC);
@@ -245,7 +245,7 @@ class SimulatedDiskTest {
   }
 
   @Test
-  void whatIsWrittenAnewCanBeForced() throws IOException {
+  void whatIsWrittenAnewCanBeFsynced() throws IOException {
     DiskFile file = append(FILE, "abc");
     disk.fsyncDirectory(HOME);
     disk.failNext(DiskOperation.FSYNC);

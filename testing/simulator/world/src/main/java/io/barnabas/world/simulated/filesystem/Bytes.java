@@ -3,7 +3,7 @@ package io.barnabas.world.simulated.filesystem;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** Bytes that grow and are cut at the end. */
+/** Bytes that grow and are truncated at the end. */
 public final class Bytes {
   private byte[] array;
   private int size;
@@ -38,7 +38,7 @@ public final class Bytes {
     }
   }
 
-  /** Reads up to the room in the buffer; 0 at or past the end. */
+  /** Reads up to the space in the buffer; 0 at or past the end. */
   public int read(ByteBuffer target, long position) {
     if (position >= size) {
       return 0;

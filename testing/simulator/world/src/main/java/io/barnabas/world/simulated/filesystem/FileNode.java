@@ -52,7 +52,7 @@ public final class FileNode implements Node {
     return lastModifiedMillis;
   }
 
-  /** Whether a name leads to the file. A file without a name takes no room on the disk. */
+  /** Whether a name leads to the file. A file without a name takes no space on the disk. */
   public boolean isLinked() {
     return linked;
   }
@@ -130,7 +130,7 @@ public final class FileNode implements Node {
     fsynced.clear();
   }
 
-  /** As after a failed force: the changes never reach the disk, not even with a later force. */
+  /** As after a failed fsync: the changes never reach the disk, not even with a later fsync. */
   public void forgetUnflushed() {
     unflushed.clear();
   }
@@ -162,7 +162,7 @@ public final class FileNode implements Node {
     return new FileNode(new Bytes(durable.copy()), durable, lastModifiedMillis);
   }
 
-  /** Keeps the cuts. Keeps each written page by chance. */
+  /** Keeps the truncations. Keeps each written page by chance. */
   private void scatter(Change change, SeededRandom random) {
     if (!(change instanceof Written written)) {
       makeDurable(change);

@@ -71,7 +71,7 @@ public final class FileTree {
     }
   }
 
-  /** Forces the directory that has this name. */
+  /** Fsyncs the directory that has this name. */
   public void fsyncParent(Path path) throws FileSystemException {
     parent(path).fsync();
   }
