@@ -43,9 +43,9 @@ final class ImageInvariants {
    */
   void check(ClusterImage before, List<MetadataRecord> records, ClusterImage after) {
     ClusterImage image = before;
-    for (MetadataRecord fact : records) {
-      ClusterImage next = image.apply(List.of(fact));
-      checkStep(image, fact, next);
+    for (MetadataRecord metadataRecord : records) {
+      ClusterImage next = image.apply(List.of(metadataRecord));
+      checkStep(image, metadataRecord, next);
       image = next;
     }
     require(image.digest() == after.digest(), "the facts one by one", image, after);
@@ -69,11 +69,11 @@ final class ImageInvariants {
     }
   }
 
-  private void checkStep(ClusterImage before, MetadataRecord fact, ClusterImage after) {
-    require(after.nextProducerId() >= before.nextProducerId(), "producer ids go back", fact, after);
+  private void checkStep(ClusterImage before, MetadataRecord metadataRecord, ClusterImage after) {
+    require(after.nextProducerId() >= before.nextProducerId(), "producer ids go back", metadataRecord, after);
     int epoch = before.activeController().epoch();
     require(after.activeController().epoch() >= epoch, "a controller's epoch goes back", fact, "");
-    switch (fact) {
+    switch (metadataRecord) {
       case MetadataRecord.BrokerRegistered _ -> checkBrokers(before, after);
       case MetadataRecord.PartitionAdded(Uuid topic, int number, PartitionImage _) ->
           checkReign(after, topic, number);

@@ -40,9 +40,9 @@ class StoredMetadataTest {
             listener -> listener.loadSnapshot(image.version(), ImageCodec.encode(image)),
             Set.of(2, 3),
             false);
-    ClusterImage founded = MetadataSnapshot.decode(origin.state()).image();
-    assertThat(founded.brokers().values()).hasSize(3).allMatch(BrokerImage::fenced);
-    PartitionImage partition = founded.partition(TOPIC, 0).orElseThrow();
+    ClusterImage bootstrapped = MetadataSnapshot.decode(origin.state()).image();
+    assertThat(bootstrapped.brokers().values()).hasSize(3).allMatch(BrokerImage::fenced);
+    PartitionImage partition = bootstrapped.partition(TOPIC, 0).orElseThrow();
     assertThat(partition.leader()).isEqualTo(PartitionImage.NO_LEADER);
     assertThat(partition.isr()).isEqualTo(all);
   }

@@ -268,8 +268,8 @@ class RecordCodecTest {
                 + "140022016901016f0171010172000000000000000100000000000000020000000000000003"
                 + "140003016900"
                 + "150000");
-    for (MetadataRecord fact : OF_TOKENS) {
-      assertThatThrownBy(() -> RecordCodec.encode(List.of(fact), (short) 0))
+    for (MetadataRecord metadataRecord : OF_TOKENS) {
+      assertThatThrownBy(() -> RecordCodec.encode(List.of(metadataRecord), (short) 0))
           .hasMessageContaining("may not be written at level 0");
     }
   }

@@ -60,9 +60,9 @@ class ClusterDefaultsTest {
 
   @Test
   void whatTheFirstControllersFileSaysStays() {
-    ClusterImage founded = activated(ClusterImage.empty("c"), Optional.of("1"));
-    assertThat(minimum(founded)).contains("1");
-    ClusterImage three = with(with(with(founded, 1), 2), 3);
+    ClusterImage bootstrapped = activated(ClusterImage.empty("c"), Optional.of("1"));
+    assertThat(minimum(bootstrapped)).contains("1");
+    ClusterImage three = with(with(with(bootstrapped, 1), 2), 3);
     assertThat(minimum(three)).contains("1");
     assertThat(ClusterDefaults.atActivation(three, Optional.of("3"), Optional.empty())).isEmpty();
   }

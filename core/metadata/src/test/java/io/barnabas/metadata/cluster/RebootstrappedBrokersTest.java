@@ -30,7 +30,7 @@ class RebootstrappedBrokersTest {
   private static final int EMPTY = 100;
 
   /** What the metadata of node 1 says last: all are alive. */
-  private static ClusterImage founded(String partition) {
+  private static ClusterImage bootstrapped(String partition) {
     ClusterImage image = Partitions.cluster("aaaa", partition, Map.of());
     List<MetadataRecord> directories = new ArrayList<>();
     for (int id = 1; id <= 3; id++) {
@@ -101,9 +101,9 @@ class RebootstrappedBrokersTest {
   @ParameterizedTest
   @CsvSource({"AS_LEFT, 2", "CRASHED, 2", "AS_LEFT, 1", "CRASHED, 3"})
   void theOneThatIsLeftLeadsWhatItHasInSync(Files files, int leader) {
-    ClusterImage founded = founded("123 isr 123 led by " + leader);
-    assertThat(Partitions.show(founded)).isEqualTo("123 isr 123 led by -");
-    assertThat(Partitions.show(start(founded, 1, files, 1))).isEqualTo("123 isr 1 elr 23 led by 1");
+    ClusterImage bootstrapped = bootstrapped("123 isr 123 led by " + leader);
+    assertThat(Partitions.show(bootstrapped)).isEqualTo("123 isr 123 led by -");
+    assertThat(Partitions.show(start(bootstrapped, 1, files, 1))).isEqualTo("123 isr 1 elr 23 led by 1");
   }
 
   /** In any order, whether they come back with empty disks or not at all. */
@@ -113,7 +113,7 @@ class RebootstrappedBrokersTest {
     Random random = new Random(seed);
     List<Integer> order = new ArrayList<>(List.of(1, 2, 3));
     Collections.shuffle(order, random);
-    ClusterImage image = founded("123 isr 23 led by 2");
+    ClusterImage image = bootstrapped("123 isr 23 led by 2");
     for (int broker : order) {
       assertThat(RebootstrappedBrokers.areAwaited(image, Partitions.of(image)) || broker == 1)
           .as("%s is awaited", broker)
@@ -133,19 +133,19 @@ class RebootstrappedBrokersTest {
 
   @Test
   void oneThatComesBackWithItsDiskLeadsWhatItHasInSync() {
-    ClusterImage founded = start(founded("123 isr 23 led by 2"), 1, Files.AS_LEFT, 1);
-    assertThat(Partitions.show(founded)).isEqualTo("123 isr 23 led by -");
-    assertThat(ElectNewest.awaited(founded, Partitions.of(founded), Set.of()))
+    ClusterImage bootstrapped = start(bootstrapped("123 isr 23 led by 2"), 1, Files.AS_LEFT, 1);
+    assertThat(Partitions.show(bootstrapped)).isEqualTo("123 isr 23 led by -");
+    assertThat(ElectNewest.awaited(bootstrapped, Partitions.of(bootstrapped), Set.of()))
         .containsExactly(2, 3);
-    assertThat(Partitions.show(start(founded, 3, Files.CRASHED, 3)))
+    assertThat(Partitions.show(start(bootstrapped, 3, Files.CRASHED, 3)))
         .isEqualTo("123 isr 3 elr 2 led by 3");
   }
 
   /** There is nothing to compare. */
   @Test
   void whatNobodyHasAnyMoreStaysAsItIs() {
-    ClusterImage founded = founded("23 isr 23 led by 2");
-    ClusterImage without = unregister(unregister(founded, 2), 3);
+    ClusterImage bootstrapped = bootstrapped("23 isr 23 led by 2");
+    ClusterImage without = unregister(unregister(bootstrapped, 2), 3);
     assertThat(RestoredMetadata.isWaiting(Partitions.of(without))).isFalse();
   }
 }

@@ -33,15 +33,15 @@ class UpdateFeaturesTest {
   private static final String ELR = "eligible.leader.replicas.version";
   private static final int SELF = 1;
 
-  private final ClusterImage founded = founded(ofBrokers(1));
+  private final ClusterImage bootstrapped = bootstrapped(ofBrokers(1));
 
   private final ClusterImage atLevelOne =
-      founded.apply(
+      bootstrapped.apply(
           List.of(
               new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) 1),
               new MetadataRecord.FeatureLevelSet(Features.SHARE_VERSION, (short) 0)));
 
-  private static ClusterImage founded(ClusterImage image) {
+  private static ClusterImage bootstrapped(ClusterImage image) {
     return image.apply(Features.bootstrapping(image));
   }
 
@@ -55,7 +55,7 @@ class UpdateFeaturesTest {
 
   @Test
   void aNewClusterHasWhatItsFirstControllerSupports() {
-    assertThat(founded.features())
+    assertThat(bootstrapped.features())
         .isEqualTo(
             Map.of(
                 "metadata.version",
@@ -74,7 +74,7 @@ class UpdateFeaturesTest {
                 (short) 2,
                 Features.RELEASE,
                 (short) 3));
-    assertThat(Features.bootstrapping(founded)).isEmpty();
+    assertThat(Features.bootstrapping(bootstrapped)).isEmpty();
   }
 
   @ParameterizedTest
@@ -92,7 +92,7 @@ class UpdateFeaturesTest {
       })
   void whatCannotBe(String feature, int level, UpgradeType type, String reason) {
     Decision<Result> decision =
-        decide(founded, update(ELR, 1, UPGRADE), update(feature, level, type));
+        decide(bootstrapped, update(ELR, 1, UPGRADE), update(feature, level, type));
     assertThat(decision.records()).isEmpty();
     assertThat(decision.response().error()).isEqualTo(Errors.INVALID_UPDATE_VERSION);
     assertThat(decision.response().message())
@@ -105,7 +105,7 @@ class UpdateFeaturesTest {
   @Test
   void levelsGoDownOnlyIfThatIsSaid() {
     ClusterImage higher =
-        founded.apply(List.of(new MetadataRecord.FeatureLevelSet(ELR, (short) 2)));
+        bootstrapped.apply(List.of(new MetadataRecord.FeatureLevelSet(ELR, (short) 2)));
     assertThat(decide(higher, update(ELR, 1, UPGRADE)).response().message())
         .get()
         .asString()
@@ -116,7 +116,7 @@ class UpdateFeaturesTest {
     }
     assertThat(decide(higher, update(ELR, 1, UNKNOWN)).records()).isEmpty();
     ClusterImage without =
-        founded.apply(List.of(new MetadataRecord.FeatureLevelSet(ELR, (short) 0)));
+        bootstrapped.apply(List.of(new MetadataRecord.FeatureLevelSet(ELR, (short) 0)));
     assertThat(decide(without, update(ELR, 1, SAFE_DOWNGRADE)).response().message())
         .get()
         .asString()
@@ -128,12 +128,12 @@ class UpdateFeaturesTest {
   @Test
   void askingChangesNothingNorDoesWhatIsSoAlready() {
     ClusterImage without =
-        founded.apply(List.of(new MetadataRecord.FeatureLevelSet(ELR, (short) 0)));
+        bootstrapped.apply(List.of(new MetadataRecord.FeatureLevelSet(ELR, (short) 0)));
     Decision<Result> asked =
         new UpdateFeatures(SELF, List.of(update(ELR, 1, UPGRADE)), true).decide(without, 0);
     assertThat(asked.response()).isEqualTo(new Result(Errors.NONE, Optional.empty()));
     assertThat(asked.records()).isEmpty();
-    assertThat(decide(founded, update(ELR, 1, UPGRADE)).records()).isEmpty();
+    assertThat(decide(bootstrapped, update(ELR, 1, UPGRADE)).records()).isEmpty();
   }
 
   @Test
@@ -143,7 +143,7 @@ class UpdateFeaturesTest {
         new MetadataRecord.BrokerImage(
             2, 9, new Uuid(1, 2), Optional.empty(), List.of(), List.of(), others, true, false);
     ClusterImage without =
-        founded.apply(List.of(new MetadataRecord.FeatureLevelSet(ELR, (short) 0)));
+        bootstrapped.apply(List.of(new MetadataRecord.FeatureLevelSet(ELR, (short) 0)));
     ClusterImage withBroker = without.apply(List.of(new MetadataRecord.BrokerRegistered(old)));
     assertThat(decide(withBroker, update(ELR, 1, UPGRADE)).response().message())
         .get()
@@ -206,7 +206,7 @@ class UpdateFeaturesTest {
     String feature = Features.SHARE_VERSION;
     assertThat(decide(atLevelOne, update(feature, 1, UPGRADE)).response().message())
         .contains("Raise barnabas.version to 2 before share.version.");
-    ClusterImage off = founded.apply(decide(founded, update(feature, 0, SAFE_DOWNGRADE)).records());
+    ClusterImage off = bootstrapped.apply(decide(bootstrapped, update(feature, 0, SAFE_DOWNGRADE)).records());
     assertThat(Features.shareVersion(off)).isZero();
     assertThat(decide(off, update(Features.RELEASE, 2, UPGRADE)).records()).isEmpty();
   }
@@ -218,7 +218,7 @@ class UpdateFeaturesTest {
             new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) 2),
             new MetadataRecord.FeatureLevelSet(Features.SHARE_VERSION, (short) 2),
             new BalancerChange.Marked(Mark.UPGRADED, true).record());
-    assertThat(decide(founded, update(Features.RELEASE, 1, SAFE_DOWNGRADE)).response().message())
+    assertThat(decide(bootstrapped, update(Features.RELEASE, 1, SAFE_DOWNGRADE)).response().message())
         .get()
         .asString()
         .contains("may have records that nodes of level 1 cannot read");

@@ -129,7 +129,7 @@ final class Bootstrap {
       checkClusterId(clusters.get(0));
       return join(clusters.get(0), newest(responses.values()).orElseThrow());
     }
-    return foundIfAllAgree(responses, veto.get());
+    return bootstrapIfAllAgree(responses, veto.get());
   }
 
   /**
@@ -160,7 +160,7 @@ final class Bootstrap {
   }
 
   /** Goes on with the responses of voters of which none belongs to a cluster. */
-  Round foundIfAllAgree(Map<Voter, Response> responses, Optional<String> veto) throws IOException {
+  Round bootstrapIfAllAgree(Map<Voter, Response> responses, Optional<String> veto) throws IOException {
     Optional<String> objection = objection(responses);
     if (objection.isPresent()) {
       return new Round(Optional.empty(), objection.get());

@@ -96,18 +96,18 @@ class BootstrapServersTest {
       EarlierCluster earlier = new EarlierCluster(clock, options);
       earlier.listens();
       try (MembershipRpc rpc = new MembershipRpc(options)) {
-        Bootstrap founding = new Bootstrap(options, options.self(), rpc);
-        assertThat(founding.ask(earlier::objection).obstacle()).contains("listens for brokers");
+        Bootstrap bootstrap = new Bootstrap(options, options.self(), rpc);
+        assertThat(bootstrap.ask(earlier::objection).obstacle()).contains("listens for brokers");
 
         earlier.heard(
             new MembershipQuery(Kind.GREET, Optional.of(new UUID(7, 7)), nodes.options(2).self(), false));
         clock.advance(5_000_000_000L);
-        assertThat(founding.ask(earlier::objection).obstacle())
+        assertThat(bootstrap.ask(earlier::objection).obstacle())
             .contains("node 2 belongs to the cluster");
         assertThat(RatisQuorum.isKnownIn(options.directory())).isFalse();
 
         clock.advance(5_000_000_000L);
-        assertThat(founding.ask(earlier::objection).cluster()).isPresent();
+        assertThat(bootstrap.ask(earlier::objection).cluster()).isPresent();
       }
     }
   }
@@ -121,10 +121,10 @@ class BootstrapServersTest {
       nodes.changePort(1);
       RatisOptions behind = nodes.options(1, List.of(balancer)).with(COMBINED);
       try (MembershipRpc rpc = new MembershipRpc(behind)) {
-        Bootstrap founding = new Bootstrap(behind, behind.self(), rpc);
-        Bootstrap.Round round = founding.ask();
-        while (!founding.greetings().unidentified().isEmpty()) {
-          round = founding.ask();
+        Bootstrap bootstrap = new Bootstrap(behind, behind.self(), rpc);
+        Bootstrap.Round round = bootstrap.ask();
+        while (!bootstrap.greetings().unidentified().isEmpty()) {
+          round = bootstrap.ask();
         }
         assertThat(round.cluster()).isEmpty();
         assertThat(round.obstacle()).contains("may lead to other controllers");

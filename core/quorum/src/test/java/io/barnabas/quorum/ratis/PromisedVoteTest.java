@@ -61,9 +61,9 @@ class PromisedVoteTest {
       nodes.awaitActive();
       RatisOptions options = nodes.options(2);
       try (MembershipRpc rpc = new MembershipRpc(options)) {
-        Bootstrap founding = new Bootstrap(options, options.self(), rpc);
-        ClusterFile own = founding.remembered().orElseThrow();
-        Rejoin returning = new Rejoin(options, options.self(), rpc, founding);
+        Bootstrap bootstrap = new Bootstrap(options, options.self(), rpc);
+        ClusterFile own = bootstrap.remembered().orElseThrow();
+        Rejoin returning = new Rejoin(options, options.self(), rpc, bootstrap);
         returning.recall(own);
         assertThat(returning.voters(own)).hasSize(2);
         ClusterFile joined = returning.ask(own).cluster().orElseThrow();
@@ -81,9 +81,9 @@ class PromisedVoteTest {
       RatisOptions options = nodes.options(follower);
       ClusterFile cluster = ClusterFile.read(options.directory()).orElseThrow();
       try (MembershipRpc rpc = new MembershipRpc(options)) {
-        Bootstrap founding = new Bootstrap(options, options.self(), rpc);
+        Bootstrap bootstrap = new Bootstrap(options, options.self(), rpc);
         MembershipTasks tasks =
-            new MembershipTasks(nodes.world, options, options.self(), rpc, founding);
+            new MembershipTasks(nodes.world, options, options.self(), rpc, bootstrap);
         Optional<String> refusal;
         do {
           refusal = tasks.join(cluster, null, true, true);

@@ -81,11 +81,11 @@ class RatisBootstrapTest {
       RatisOptions first = options.apply(1);
       try (RatisQuorum second = RatisQuorum.open(RealWorld.create(), options.apply(2));
           MembershipRpc rpc = new MembershipRpc(first)) {
-        Bootstrap founding = new Bootstrap(first, first.self(), rpc);
+        Bootstrap bootstrap = new Bootstrap(first, first.self(), rpc);
         MembershipQuery greeting = new MembershipQuery(Kind.GREET, Optional.empty(), first.self(), false);
         Bootstrap.Round round =
-            founding.foundIfAllAgree(
-                founding.greetings().greetPatiently(greeting, first.voters()).join(),
+            bootstrap.bootstrapIfAllAgree(
+                bootstrap.greetings().greetPatiently(greeting, first.voters()).join(),
                 Optional.empty());
         assertThat(round.obstacle()).contains("node %s has partitions".formatted(withPartitions));
         assertThat(RatisQuorum.isKnownIn(first.directory())).isFalse();
@@ -137,18 +137,18 @@ class RatisBootstrapTest {
       for (int node = 1; node <= 3; node++) {
         opened.add(nodes.open(node));
       }
-      UUID founded = opened.getFirst().bootstrapped().join();
+      UUID bootstrapped = opened.getFirst().bootstrapped().join();
       // Written down by the first; perhaps not by the others, and Ratis has not heard of it.
       for (RatisQuorum quorum : opened) {
         quorum.close();
       }
       nodes.start(3, 2, 1);
-      assertThat(nodes.get(3).quorum().clusterId()).isEqualTo(founded);
+      assertThat(nodes.get(3).quorum().clusterId()).isEqualTo(bootstrapped);
       nodes.commit("first");
       nodes.stop(1, 2, 3);
       nodes.start(1, 2, 3);
       nodes.commit("second");
-      assertThat(nodes.get(1).quorum().clusterId()).isEqualTo(founded);
+      assertThat(nodes.get(1).quorum().clusterId()).isEqualTo(bootstrapped);
     }
   }
 
@@ -200,17 +200,17 @@ class RatisBootstrapTest {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 3, 0);
         MembershipRpc rpc = new MembershipRpc(nodes.options(1))) {
       RatisOptions options = nodes.options(1);
-      Bootstrap founding = new Bootstrap(options, self(options), rpc);
+      Bootstrap bootstrap = new Bootstrap(options, self(options), rpc);
       ClusterFile own = new ClusterFile(new UUID(1, 1), self(options), List.of(), true);
       RatisOptions.Voter second = options.voters().get(1);
       RatisOptions.Voter third = options.voters().get(2);
-      assertThat(founding.disagreement(own, Map.of())).isEmpty();
-      assertThat(founding.disagreement(own, Map.of(second, of(new UUID(1, 1), options)))).isEmpty();
-      assertThat(founding.disagreement(own, Map.of(second, of(new UUID(2, 2), options))))
+      assertThat(bootstrap.disagreement(own, Map.of())).isEmpty();
+      assertThat(bootstrap.disagreement(own, Map.of(second, of(new UUID(1, 1), options)))).isEmpty();
+      assertThat(bootstrap.disagreement(own, Map.of(second, of(new UUID(2, 2), options))))
           .hasValueSatisfying(text -> assertThat(text).contains(ClusterIds.text(new UUID(2, 2))));
       assertThatThrownBy(
               () ->
-                  founding.disagreement(
+                  bootstrap.disagreement(
                       own,
                       Map.of(
                           second, of(new UUID(2, 2), options), third, of(new UUID(2, 2), options))))

@@ -173,9 +173,9 @@ class RebootstrapTest {
   private static Bootstrap.Round ask(TestNodes nodes, int node) throws IOException {
     RatisOptions options = nodes.options(node).with(heritage(nodes));
     try (MembershipRpc rpc = new MembershipRpc(options)) {
-      Bootstrap founding = new Bootstrap(options, options.self(), rpc);
-      ClusterFile own = founding.remembered().orElseThrow();
-      Rejoin returning = new Rejoin(options, options.self(), rpc, founding);
+      Bootstrap bootstrap = new Bootstrap(options, options.self(), rpc);
+      ClusterFile own = bootstrap.remembered().orElseThrow();
+      Rejoin returning = new Rejoin(options, options.self(), rpc, bootstrap);
       returning.recall(own);
       return returning.ask(own);
     }
@@ -398,8 +398,8 @@ class RebootstrapTest {
       nodes.moveTo("localhost", 1);
       assertThat(lost(nodes, 1).foundAnew()).isEqualTo(2);
       assertThat(unfinished).doesNotExist();
-      ClusterFile founded = ClusterFile.read(nodes.directory(1)).orElseThrow();
-      assertThat(founded.voters()).containsExactly(nodes.options(1).self());
+      ClusterFile bootstrapped = ClusterFile.read(nodes.directory(1)).orElseThrow();
+      assertThat(bootstrapped.voters()).containsExactly(nodes.options(1).self());
       nodes.start(1, 2, 3);
       awaitVoters(nodes, 1, 2, 3);
       awaitEntries(nodes, List.of("a"), 1, 2, 3);

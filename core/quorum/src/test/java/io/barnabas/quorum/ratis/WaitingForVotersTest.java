@@ -48,9 +48,9 @@ class WaitingForVotersTest {
       nodes.stop(1, 2);
       RatisOptions options = nodes.options(1);
       try (MembershipRpc rpc = new MembershipRpc(options)) {
-        Bootstrap founding = new Bootstrap(options, options.self(), rpc);
-        ClusterFile own = founding.remembered().orElseThrow();
-        Rejoin returning = new Rejoin(options, options.self(), rpc, founding);
+        Bootstrap bootstrap = new Bootstrap(options, options.self(), rpc);
+        ClusterFile own = bootstrap.remembered().orElseThrow();
+        Rejoin returning = new Rejoin(options, options.self(), rpc, bootstrap);
         returning.recall(own);
         return returning.ask(own);
       }

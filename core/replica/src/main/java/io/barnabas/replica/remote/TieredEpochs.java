@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * forgets its epochs below the local start. Thread-safe, and never waits for a download.
  */
 public final class TieredEpochs {
-  private record Question(int epoch, long startOffset, long endOffset) {}
+  private record EpochQuery(int epoch, long startOffset, long endOffset) {}
 
   /** The batches below {@code found} are not of a later epoch, and those from {@code high} are. */
-  private record Search(Question question, EpochEnd found, long high) {}
+  private record Search(EpochQuery query, EpochEnd found, long high) {}
 
   private final LongFunction<LogSlice> batchAt;
 
@@ -36,10 +36,10 @@ public final class TieredEpochs {
    * @return empty while a download is under way
    */
   public Optional<EpochEnd> endOf(int epoch, long startOffset, long endOffset) throws IOException {
-    Question question = new Question(epoch, startOffset, endOffset);
+    EpochQuery query = new EpochQuery(epoch, startOffset, endOffset);
     Search search = last;
-    if (search == null || !search.question().equals(question)) {
-      search = new Search(question, new EpochEnd(epoch, startOffset), endOffset);
+    if (search == null || !search.query().equals(query)) {
+      search = new Search(query, new EpochEnd(epoch, startOffset), endOffset);
     }
     while (search.found().endOffset() < search.high()) {
       long middle = (search.found().endOffset() + search.high()) >>> 1;
@@ -56,17 +56,17 @@ public final class TieredEpochs {
 
   private static Search narrowed(Search search, long middle, LogSlice batch) throws IOException {
     if (batch.regions().isEmpty()) {
-      return new Search(search.question(), search.found(), middle);
+      return new Search(search.query(), search.found(), middle);
     }
     FileRegion first = batch.regions().getFirst();
     ByteBuffer header = ByteBuffer.allocate(BatchFormat.HEADER_BYTES);
     first.file().read(header, first.position());
     int epoch = header.getInt(BatchFormat.LEADER_EPOCH);
-    if (epoch > search.question().epoch()) {
+    if (epoch > search.query().epoch()) {
       long high = Math.min(middle, BatchFormat.baseOffset(header, 0));
-      return new Search(search.question(), search.found(), high);
+      return new Search(search.query(), search.found(), high);
     }
     long end = Math.min(search.high(), BatchFormat.lastOffset(header, 0) + 1);
-    return new Search(search.question(), new EpochEnd(Math.max(0, epoch), end), search.high());
+    return new Search(search.query(), new EpochEnd(Math.max(0, epoch), end), search.high());
   }
 }

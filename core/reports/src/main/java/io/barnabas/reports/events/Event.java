@@ -17,7 +17,7 @@ import java.util.OptionalInt;
  * @param node the broker, controller or replica that changed; the new leader, if there is one
  * @param causeNode the node that the cause is about, such as the broker that failed
  * @param change how the partition changed, for the events of partitions
- * @param details further facts by name, such as durationMs, or the member of a group
+ * @param details further values by name, such as durationMs, or the member of a group
  */
 public record Event(
     long sequence,

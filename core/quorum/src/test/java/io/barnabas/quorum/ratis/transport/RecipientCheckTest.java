@@ -120,11 +120,11 @@ class RecipientCheckTest {
   void aRequestWaitsUntilTheEarlierCopiesOfItsEntriesAreFsynced(long underWay) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     AtomicLong passedNanos = new AtomicLong(Long.MIN_VALUE);
-    long forcedNanos = world.clock().nanoTime() + SECOND_NANOS;
+    long fsyncedNanos = world.clock().nanoTime() + SECOND_NANOS;
     world.run(
         () -> {
           RaftRequestAdmission gate = new RaftRequestAdmission(world);
-          gate.watch(index -> index == underWay && world.clock().nanoTime() < forcedNanos);
+          gate.watch(index -> index == underWay && world.clock().nanoTime() < fsyncedNanos);
           gate.open();
           ServerCall.Listener<Object> ratis =
               new ServerCall.Listener<>() {
@@ -139,7 +139,7 @@ class RecipientCheckTest {
                       .addEntries(LogEntryProto.newBuilder().setIndex(1).setTerm(2))
                       .build());
         });
-    assertThat(passedNanos.get()).isGreaterThanOrEqualTo(forcedNanos);
+    assertThat(passedNanos.get()).isGreaterThanOrEqualTo(fsyncedNanos);
   }
 
   @Test

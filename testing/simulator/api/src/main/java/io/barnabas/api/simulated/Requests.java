@@ -228,7 +228,7 @@ public final class Requests {
   }
 
   public static long newProducerId(TestClient client) throws IOException {
-    InitProducerIdResponseData answer =
+    InitProducerIdResponseData received =
         client.call(
             ApiKeys.INIT_PRODUCER_ID,
             4,
@@ -236,8 +236,8 @@ public final class Requests {
                 .setTransactionalId(null)
                 .setTransactionTimeoutMs(WAIT_MS),
             InitProducerIdResponseData.class);
-    assertThat(Errors.forCode(answer.errorCode())).isEqualTo(Errors.NONE);
-    return answer.producerId();
+    assertThat(Errors.forCode(received.errorCode())).isEqualTo(Errors.NONE);
+    return received.producerId();
   }
 
   public static ProduceResponseData.PartitionProduceResponse produce(
@@ -320,9 +320,9 @@ public final class Requests {
   }
 
   /** The records of a response from an offset on. Their batch may also have earlier ones. */
-  public static List<Fetched> records(FetchResponseData.PartitionData answer, long offset) {
+  public static List<Fetched> records(FetchResponseData.PartitionData received, long offset) {
     List<Fetched> records = new ArrayList<>();
-    for (Record record : ((Records) answer.records()).records()) {
+    for (Record record : ((Records) received.records()).records()) {
       if (record.offset() >= offset) {
         records.add(
             new Fetched(record.offset(), StandardCharsets.UTF_8.decode(record.value()).toString()));
@@ -337,12 +337,12 @@ public final class Requests {
     List<Fetched> all = new ArrayList<>();
     long offset = 0;
     while (true) {
-      FetchResponseData.PartitionData answer = fetch(client, topic, partition, offset, 0);
-      assertThat(Errors.forCode(answer.errorCode())).isEqualTo(Errors.NONE);
-      List<Fetched> records = records(answer, offset);
+      FetchResponseData.PartitionData received = fetch(client, topic, partition, offset, 0);
+      assertThat(Errors.forCode(received.errorCode())).isEqualTo(Errors.NONE);
+      List<Fetched> records = records(received, offset);
       all.addAll(records);
       if (records.isEmpty()) {
-        assertThat(offset).isEqualTo(answer.highWatermark());
+        assertThat(offset).isEqualTo(received.highWatermark());
         return all;
       }
       offset = records.getLast().offset() + 1;
