@@ -209,13 +209,13 @@ public final class ClusterRecovery implements AutoCloseable {
    * @return the number of this bootstrap
    * @throws StartupException if another controller still has the metadata, or if the disk fails
    */
-  public int foundAnew() throws StartupException {
+  public int rebootstrap() throws StartupException {
     if (!report.running().isEmpty()) {
       throw new StartupException(
           "Controllers of the cluster can be reached: " + report.running() + ".");
     }
     try {
-      return quorum.foundAnew();
+      return quorum.rebootstrap();
     } catch (IOException e) {
       throw new StartupException(
           "The data directory %s cannot be used: %s."

@@ -114,7 +114,7 @@ class ClusterRecoveryTest {
       assertThat(report.clusterId()).isEqualTo(clusterId);
       assertThat(report.others()).extracting(ClusterRecovery.Other::nodeId).containsExactly(2, 3);
       assertThat(report.running()).isEmpty();
-      assertThat(recovery.foundAnew()).isEqualTo(1);
+      assertThat(recovery.rebootstrap()).isEqualTo(1);
     }
     try (Node node = Node.start(world, three)) {
       assertThat(node.clusterId()).isEqualTo(clusterId);

@@ -80,7 +80,7 @@ public final class RecoverCommand implements Callable<Integer> {
         tell(out, json(report, OptionalInt.empty()), text(report));
       } else {
         refuseUnlessLost(report);
-        int founding = recovery.foundAnew();
+        int founding = recovery.rebootstrap();
         tell(out, json(report, OptionalInt.of(founding)), outcome(report, founding));
       }
       return 0;

@@ -130,9 +130,9 @@ public final class LostMajority {
    *
    * @return the number of the bootstrap, 1 for the first one after the cluster's beginning
    */
-  public int foundAnew() throws IOException {
+  public int rebootstrap() throws IOException {
     // The next start sets the earlier files aside: if that failed here, the cluster would be
     // re-bootstrapped all the same.
-    return NewGroup.foundAnew(options, cluster, stored).generation().number();
+    return NewGroup.rebootstrap(options, cluster, stored).generation().number();
   }
 }

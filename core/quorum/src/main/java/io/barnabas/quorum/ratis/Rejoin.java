@@ -268,7 +268,7 @@ final class Rejoin {
                   new IOException(
                       "None of the controllers has metadata that it can read; restore a backup, or"
                           + " empty their data directories, so that they found a cluster"));
-      return new Round(Optional.of(NewGroup.foundAnew(options, own, newest)), "");
+      return new Round(Optional.of(NewGroup.rebootstrap(options, own, newest)), "");
     }
     return waiting(
         "node "

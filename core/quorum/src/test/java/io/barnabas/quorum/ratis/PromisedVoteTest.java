@@ -37,7 +37,7 @@ class PromisedVoteTest {
       nodes.start(1, 2);
       nodes.awaitActive();
       nodes.stop(1, 2);
-      lost(nodes, 1).foundAnew();
+      lost(nodes, 1).rebootstrap();
       nodes.nameOnly(1);
       nodes.start(1, 2);
       QuorumStatus status;
@@ -56,7 +56,7 @@ class PromisedVoteTest {
       nodes.start(1, 2);
       nodes.awaitActive();
       nodes.stop(1, 2);
-      lost(nodes, 1).foundAnew();
+      lost(nodes, 1).rebootstrap();
       nodes.start(1);
       nodes.awaitActive();
       RatisOptions options = nodes.options(2);
@@ -101,7 +101,7 @@ class PromisedVoteTest {
       nodes.awaitActive();
       nodes.stop(1, 2);
       Files.writeString(nodes.directory(1).resolve("set-aside"), "No folder");
-      assertThat(lost(nodes, 1).foundAnew()).isEqualTo(1);
+      assertThat(lost(nodes, 1).rebootstrap()).isEqualTo(1);
       assertThat(ClusterFile.read(nodes.directory(1)).orElseThrow().voters())
           .isEqualTo(List.of(nodes.options(1).self()));
     }

@@ -202,7 +202,7 @@ class RebootstrapTest {
       nodes.commit("a");
       awaitEntries(nodes, List.of("a"), 1, 2, 3);
       nodes.stop(1, 2, 3);
-      lost(nodes, 3).foundAnew();
+      lost(nodes, 3).rebootstrap();
       nodes.start(3);
       respondLate(nodes, way);
       try (RatisQuorum _ = nodes.open(2)) {
@@ -234,7 +234,7 @@ class RebootstrapTest {
             .extracting(LostMajority.Other::state)
             .containsExactly(State.SILENT, State.EMPTY);
       }
-      assertThat(lost(nodes, 1).foundAnew()).isEqualTo(1);
+      assertThat(lost(nodes, 1).rebootstrap()).isEqualTo(1);
       // The old controller starts while the new bootstrap's only node is down: it waits for it.
       assertThat(obstacle(nodes, 2)).contains("these are not ready yet", "1@", "3@");
       RatisQuorum second = nodes.open(2);
@@ -261,7 +261,7 @@ class RebootstrapTest {
       nodes.commit("a");
       awaitEntries(nodes, List.of("a"), 1, 2);
       nodes.stop(1, 2);
-      lost(nodes, 1).foundAnew();
+      lost(nodes, 1).rebootstrap();
       AtomicBoolean begun = new AtomicBoolean();
       CodeInjectionForTesting.put(
           "RaftServerImpl.appendEntries",
@@ -305,7 +305,7 @@ class RebootstrapTest {
       nodes.commit("a");
       awaitEntries(nodes, List.of("a"), 1, 2, 3);
       nodes.stop(3);
-      lost(nodes, 3).foundAnew();
+      lost(nodes, 3).rebootstrap();
       while (!RatisQuorum.isRestored(nodes.directory(3))) {
         // On a slow machine only one of the others responds in time.
         assertThat(obstacle(nodes, 3)).contains("as it was before it was re-bootstrapped here");
@@ -324,7 +324,7 @@ class RebootstrapTest {
       nodes.stop(1, 2);
       third.close();
       // Only if an operator says so once more.
-      lost(nodes, 3).foundAnew();
+      lost(nodes, 3).rebootstrap();
       nodes.start(3, 1, 2);
       awaitVoters(nodes, 1, 2, 3);
       nodes.commit("d");
@@ -341,7 +341,7 @@ class RebootstrapTest {
       nodes.commit("a");
       awaitEntries(nodes, List.of("a"), 1, 2, 3);
       nodes.stop(3);
-      lost(nodes, 3).foundAnew();
+      lost(nodes, 3).rebootstrap();
       toFirst.hold(true);
       toSecond.hold(true);
       Witness alone = new Witness(nodes.world);
@@ -391,12 +391,12 @@ class RebootstrapTest {
       nodes.commit("a");
       awaitEntries(nodes, List.of("a"), 1, 2, 3);
       nodes.stop(1, 2, 3);
-      assertThat(lost(nodes, 1).foundAnew()).isEqualTo(1);
+      assertThat(lost(nodes, 1).rebootstrap()).isEqualTo(1);
       // A bootstrap that was interrupted leaves files.
       Path unfinished = nodes.directory(1).resolve("place-2").resolve("unfinished");
       Files.createDirectories(unfinished);
       nodes.moveTo("localhost", 1);
-      assertThat(lost(nodes, 1).foundAnew()).isEqualTo(2);
+      assertThat(lost(nodes, 1).rebootstrap()).isEqualTo(2);
       assertThat(unfinished).doesNotExist();
       ClusterFile bootstrapped = ClusterFile.read(nodes.directory(1)).orElseThrow();
       assertThat(bootstrapped.voters()).containsExactly(nodes.options(1).self());
@@ -446,7 +446,7 @@ class RebootstrapTest {
       nodes.stop(1, 2, 3);
       RatisQuorum.declareRestored(nodes.directory(1));
       assertThat(obstacle(nodes, 1)).contains("these did not tell theirs: 2@", "3@");
-      assertThat(lost(nodes, 1).foundAnew()).isEqualTo(1);
+      assertThat(lost(nodes, 1).rebootstrap()).isEqualTo(1);
       assertThat(ask(nodes, 1).cluster()).isPresent();
     }
   }

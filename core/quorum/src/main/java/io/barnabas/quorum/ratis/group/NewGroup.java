@@ -32,7 +32,7 @@ public final class NewGroup {
    * @param own what the directory says; replaced at the end
    * @param stored what the cluster goes on with
    */
-  public static ClusterFile foundAnew(RatisOptions options, ClusterFile own, StoredGroup stored)
+  public static ClusterFile rebootstrap(RatisOptions options, ClusterFile own, StoredGroup stored)
       throws IOException {
     InitialState origin = options.heritage().maker().of(stored);
     // A node that was to have a vote and has none yet is not forgotten.
