@@ -33,9 +33,10 @@ import org.slf4j.LoggerFactory;
  * The work of the controller's thread. While this node leads the quorum, it takes requests from two
  * bounded queues, those of members first. It decides them one after the other on the newest image,
  * and proposes their metadata records to the quorum as one entry. If there are no metadata records,
- * the quorum must confirm that the image is the newest. Then the loop tells the listeners and responds to the requests. Only one entry is in flight; requests of a refused one are decided again.
- * The first entry of each epoch names the new active controller. Any thread may call the methods
- * except {@link #run}.
+ * the quorum must confirm that the image is the newest. Then the loop tells the listeners and
+ * responds to the requests. Only one entry is in flight; requests of a refused one are decided
+ * again. The first entry of each epoch names the new active controller. Any thread may call the
+ * methods except {@link #run}.
  */
 final class ControlLoop {
   static final int MAX_ENTRY_BYTES = 4 << 20;

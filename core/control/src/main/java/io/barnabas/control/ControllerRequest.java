@@ -38,10 +38,7 @@ final class ControllerRequest<A> {
     return command.isMembers() ? Kind.MEMBER : Kind.CLIENT;
   }
 
-  /**
-   * Whether a partition's leader proposes its ISR. That elects no leader without
-   * records.
-   */
+  /** Whether a partition's leader proposes its ISR. That elects no leader without records. */
   boolean isOfLeader() {
     return command instanceof AlterPartition;
   }

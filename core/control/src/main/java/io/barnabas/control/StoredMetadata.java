@@ -79,15 +79,16 @@ public final class StoredMetadata {
   }
 
   /**
-   * The first image of a quorum that follows a standalone node. It unregisters the node's broker, which
-   * then registers anew: a standalone node notes no registration in its directories, so a cluster would
-   * take them for old copies.
+   * The first image of a quorum that follows a standalone node. It unregisters the node's broker,
+   * which then registers anew: a standalone node notes no registration in its directories, so a
+   * cluster would take them for old copies.
    */
   public static InitialState ofStandaloneNode(World world, String clusterId, StoredEntries stored)
       throws IOException {
     MetadataSnapshot replayed = replay(world, clusterId, stored);
     ClusterImage alone = replayed.image();
-    // A standalone node begins an epoch with each start and writes at least one entry in it, so no epoch
+    // A standalone node begins an epoch with each start and writes at least one entry in it, so no
+    // epoch
     // is above this.
     int lastEpoch = Math.toIntExact(alone.version() + 1);
     List<MetadataRecord> records = new ArrayList<>();

@@ -70,9 +70,17 @@ final class ImageInvariants {
   }
 
   private void checkStep(ClusterImage before, MetadataRecord metadataRecord, ClusterImage after) {
-    require(after.nextProducerId() >= before.nextProducerId(), "producer ids go back", metadataRecord, after);
+    require(
+        after.nextProducerId() >= before.nextProducerId(),
+        "producer ids go back",
+        metadataRecord,
+        after);
     int epoch = before.activeController().epoch();
-    require(after.activeController().epoch() >= epoch, "a controller's epoch goes back", fact, "");
+    require(
+        after.activeController().epoch() >= epoch,
+        "a controller's epoch goes back",
+        metadataRecord,
+        "");
     switch (metadataRecord) {
       case MetadataRecord.BrokerRegistered _ -> checkBrokers(before, after);
       case MetadataRecord.PartitionAdded(Uuid topic, int number, PartitionImage _) ->

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The active controller is cut off or frozen while it serves readers. Another one takes over, and
- * the first one returns. No response may be older than the changes that were acknowledged before its request.
+ * the first one returns. No response may be older than the changes that were acknowledged before
+ * its request.
  */
 @Tag("seeded")
 class ReplacedControllerSimulationTest {

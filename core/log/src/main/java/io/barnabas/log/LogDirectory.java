@@ -25,7 +25,7 @@ import io.barnabas.log.disk.WatchedDisk;
 import io.barnabas.log.journal.Journal;
 import io.barnabas.log.journal.JournalMarker;
 import io.barnabas.log.journal.JournalReplay;
-import io.barnabas.log.recovery.Evidence;
+import io.barnabas.log.recovery.CheckpointedOffsets;
 import io.barnabas.log.recovery.LogSalvage;
 import io.barnabas.log.recovery.Opening;
 import io.barnabas.log.segment.CorruptLogException;
@@ -386,7 +386,10 @@ public final class LogDirectory implements DataDirectory, Closeable {
     return files.folders().stored();
   }
 
-  /** As {@link #openOrCreate(TopicIdPartition, LogConfig, Opening)}, with {@link Opening#STANDALONE}. */
+  /**
+   * As {@link #openOrCreate(TopicIdPartition, LogConfig, Opening)}, with {@link
+   * Opening#STANDALONE}.
+   */
   public PartitionLog openOrCreate(TopicIdPartition id, LogConfig config) throws IOException {
     return openOrCreate(id, config, Opening.STANDALONE);
   }
@@ -447,7 +450,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
       return;
     }
     if (!files.bounds().has(id)) {
-      Evidence known = from.files.bounds().of(id, from.files.watermarks().of(id));
+      CheckpointedOffsets known = from.files.bounds().of(id, from.files.watermarks().of(id));
       files.bounds().put(id, known.startOffset(), known.recoveryPoint());
       files.watermarks().put(id, known.highWatermark());
       services.checkpointSoon();

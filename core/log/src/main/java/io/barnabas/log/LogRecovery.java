@@ -5,7 +5,7 @@ import io.barnabas.log.directory.DirectoryServices;
 import io.barnabas.log.disk.MalformedFileException;
 import io.barnabas.log.journal.JournalledLog;
 import io.barnabas.log.partition.LogLoader;
-import io.barnabas.log.recovery.Evidence;
+import io.barnabas.log.recovery.CheckpointedOffsets;
 import io.barnabas.log.recovery.LogSalvage;
 import io.barnabas.log.recovery.Opening;
 import io.barnabas.log.segment.CorruptLogException;
@@ -70,7 +70,7 @@ final class LogRecovery {
     boolean isDurable =
         config.flushMessages() == 1 && !files.unflushed().mayBeDeferred(id.topicId());
     boolean isFuture = directory.isFuture(id, folder);
-    Evidence evidence =
+    CheckpointedOffsets evidence =
         files.bounds().of(id, isDurable && !isFuture ? files.watermarks().of(id) : 0);
     LogLoader.Known known =
         new LogLoader.Known(
@@ -95,14 +95,14 @@ final class LogRecovery {
   }
 
   CorruptLogException gone(Path folder, TopicIdPartition id) {
-    Evidence evidence = evidenceOf(id);
+    CheckpointedOffsets evidence = evidenceOf(id);
     long last =
         evidence.endOffset() > evidence.startOffset() ? evidence.endOffset() - 1 : Long.MAX_VALUE;
     return new CorruptLogException(folder, 0, evidence.startOffset(), last, "is gone");
   }
 
   /** With the high watermark of any topic: it tells which offsets were used. */
-  Evidence evidenceOf(TopicIdPartition id) {
+  CheckpointedOffsets evidenceOf(TopicIdPartition id) {
     return files.bounds().of(id, files.watermarks().of(id));
   }
 
@@ -169,7 +169,7 @@ final class LogRecovery {
       make(folder, id);
     }
     checkOwner(folder, id);
-    Evidence evidence = evidenceOf(id);
+    CheckpointedOffsets evidence = evidenceOf(id);
     long nowMs = directory.world().clock().wallTimeMillis();
     long end =
         new LogSalvage(

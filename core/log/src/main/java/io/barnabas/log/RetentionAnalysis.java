@@ -1,7 +1,7 @@
 package io.barnabas.log;
 
 import io.barnabas.log.compaction.Cleaner;
-import io.barnabas.log.partition.Cleanable;
+import io.barnabas.log.partition.CleanableRange;
 import io.barnabas.log.partition.LogParts;
 import io.barnabas.log.partition.LogState;
 import io.barnabas.log.segment.Segment;
@@ -103,12 +103,12 @@ final class RetentionAnalysis {
 
   private Compaction compaction() {
     long stable = log.producers().lastStableOffset(highWatermark);
-    Cleanable cleanable = log.compaction().estimate(state, stable);
+    CleanableRange cleanable = log.compaction().estimate(state, stable);
     return new Compaction(
         waitsFor(cleanable, stable), cleanable.firstDirty(), cleanable.dirtyRatio());
   }
 
-  private Compaction.State waitsFor(Cleanable cleanable, long lastStableOffset) {
+  private Compaction.State waitsFor(CleanableRange cleanable, long lastStableOffset) {
     int next = state.indexOf(cleanable.firstDirty());
     if (cleanable.firstDirty() >= state.endOffset()) {
       return Compaction.State.DONE;

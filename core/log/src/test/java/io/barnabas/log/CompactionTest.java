@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.log.compaction.UncleanableException;
-import io.barnabas.log.partition.Cleanable;
+import io.barnabas.log.partition.CleanableRange;
 import io.barnabas.log.partition.CleaningAbortedException;
 import io.barnabas.log.segment.LogSlice;
 import io.barnabas.log.settings.CleanerOptions;
@@ -416,7 +416,7 @@ class CompactionTest {
             log.truncateTo(4, 0);
             assertThat(checkpoint()).contains("\ntopic 0 4\n");
             write(log, 4, "a", "b", "a", "c", "d", "c");
-            Cleanable cleanable = log.compaction().cleanable();
+            CleanableRange cleanable = log.compaction().cleanable();
             assertThat(cleanable.firstDirty()).isEqualTo(4);
             long truncations = log.compaction().truncations();
             log.truncateTo(9, 0);

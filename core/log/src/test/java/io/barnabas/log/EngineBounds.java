@@ -180,7 +180,8 @@ final class EngineBounds {
 
   private void takeBack(PartitionLog log) throws IOException {
     long next = safeEnd;
-    for (RecordBatch batch : truncatedAway.isEmpty() ? List.<RecordBatch>of() : Compacted.batches(log)) {
+    for (RecordBatch batch :
+        truncatedAway.isEmpty() ? List.<RecordBatch>of() : Compacted.batches(log)) {
       Optional<Batch> written = batch.baseOffset() < safeEnd ? Optional.empty() : gone(batch);
       if (written.isPresent() && !isKnown(batch, written.get())) {
         script.add("%s is there after all", written.get());

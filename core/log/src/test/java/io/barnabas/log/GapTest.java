@@ -81,7 +81,8 @@ class GapTest {
             () -> {
               try (LogDirectory logs = openWithoutJournal(world)) {
                 assertThat(
-                        valuesOf(logs.openOrCreate(ID, config, isCopied ? COPIED : Opening.STANDALONE)))
+                        valuesOf(
+                            logs.openOrCreate(ID, config, isCopied ? COPIED : Opening.STANDALONE)))
                     .isEqualTo(expected(0, batches));
               }
             });

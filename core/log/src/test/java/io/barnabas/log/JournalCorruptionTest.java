@@ -121,13 +121,13 @@ class JournalCorruptionTest {
   }
 
   /**
-   * A log has two records in each segment, and is truncated within its second one. Both rounds that tell
-   * of the truncation are damaged.
+   * A log has two records in each segment, and is truncated within its second one. Both rounds that
+   * tell of the truncation are damaged.
    *
    * @param replacements are fsynced in their files
    */
-  private List<String> valuesAfterUnnoticedTruncation(LogConfig afterTruncation, List<String> replacements)
-      throws IOException {
+  private List<String> valuesAfterUnnoticedTruncation(
+      LogConfig afterTruncation, List<String> replacements) throws IOException {
     int[] before = {0};
     live(
         RunEnd.CRASHED,

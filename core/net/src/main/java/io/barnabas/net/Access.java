@@ -6,8 +6,8 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * The permissions of the client that sent a call. A handler checks each topic, group or other resource
- * that the request names. Thread-safe; never waits.
+ * The permissions of the client that sent a call. A handler checks each topic, group or other
+ * resource that the request names. Thread-safe; never waits.
  */
 @FunctionalInterface
 public interface Access {

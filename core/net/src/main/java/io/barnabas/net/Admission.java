@@ -4,8 +4,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Decides for each request whether its handler may run, and what the client may do. The
- * reading threads of connections call it for every request. Thread-safe; must not wait.
+ * Decides for each request whether its handler may run, and what the client may do. The reading
+ * threads of connections call it for every request. Thread-safe; must not wait.
  */
 public interface Admission {
   /** Admits every request: for a node without ACLs and quotas. */
@@ -42,6 +42,9 @@ public interface Admission {
     return access(client, api);
   }
 
-  /** Called after a client could not authenticate, or has sent another request before authentication. */
+  /**
+   * Called after a client could not authenticate, or has sent another request before
+   * authentication.
+   */
   default void loginFailed(Client client, String reason) {}
 }

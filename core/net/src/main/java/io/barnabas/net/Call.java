@@ -4,8 +4,9 @@ import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * One request on its way to its response. Its handler or any other thread calls exactly one of {@link
- * #respond}, {@link #respondNothing} and {@link #close}, once. None of them waits for the client.
+ * One request on its way to its response. Its handler or any other thread calls exactly one of
+ * {@link #respond}, {@link #respondNothing} and {@link #close}, once. None of them waits for the
+ * client.
  */
 public interface Call {
   /** The version in which the client sent the request. */
@@ -60,14 +61,14 @@ public interface Call {
   /**
    * Stops reading from the connection until a stage ends, and keeps the request's bytes until then.
    * So a handler can go on with the request on another thread, such as after another node has
-   * responded. Must be called before the handler returns. The stage must end in a bounded time, even
-   * if the client has gone.
+   * responded. Must be called before the handler returns. The stage must end in a bounded time,
+   * even if the client has gone.
    */
   void holdUntil(CompletionStage<?> done);
 
   /**
-   * Stops reading from the connection for this time, but still responds to the requests that were read.
-   * Any thread may call this before it responds.
+   * Stops reading from the connection for this time, but still responds to the requests that were
+   * read. Any thread may call this before it responds.
    */
   void holdFor(long nanos);
 
@@ -92,7 +93,8 @@ public interface Call {
   void onDisconnect(Runnable action);
 
   /**
-   * Sets the action that runs once if the node stops before the response. The handler should then respond with the result so far. It runs at once if the node is stopping. It must not block. A
+   * Sets the action that runs once if the node stops before the response. The handler should then
+   * respond with the result so far. It runs at once if the node is stopping. It must not block. A
    * call takes one such action.
    */
   void onDrain(Runnable action);

@@ -24,8 +24,8 @@ public final class ErrorResponses {
    * The error response to a request that was parsed before.
    *
    * @param request with its header, from the buffer's position to its limit
-   * @return empty if the client expects no response, or if the library takes the request's values for
-   *     invalid. Kafka has no response then either.
+   * @return empty if the client expects no response, or if the library takes the request's values
+   *     for invalid. Kafka has no response then either.
    */
   public static Optional<ApiMessage> of(ByteBuffer request, Errors error) {
     ByteBuffer body = request.duplicate();

@@ -150,7 +150,8 @@ class HungDiskGuardTest {
   }
 
   /**
-   * Until its own disk responds, a leader may not learn that no other replica is in the ISR any more.
+   * Until its own disk responds, a leader may not learn that no other replica is in the ISR any
+   * more.
    */
   @Test
   void whatNobodyElseCanLeadAnyMoreIsServedAgain() {

@@ -7,7 +7,7 @@ import io.barnabas.console.access.Credentials.UserPassword;
 import io.barnabas.metadata.MetadataRecord.ScramUser;
 import io.barnabas.metadata.SecurityImage.StoredScramCredential;
 import io.barnabas.net.Client;
-import io.barnabas.net.sasl.RefusedLoginException;
+import io.barnabas.net.sasl.RefusedAuthenticationException;
 import io.barnabas.net.sasl.SaslExchange;
 import io.barnabas.net.sasl.SaslServers;
 import io.barnabas.net.sasl.SaslUser;
@@ -70,7 +70,7 @@ record SaslAuthenticator(Clock clock, NodeParts node, List<String> listeners, Ra
             return login;
           }
           reasons.add("its token has expired");
-        } catch (RefusedLoginException e) {
+        } catch (RefusedAuthenticationException e) {
           reasons.add(e.reason());
         } catch (SaslException e) {
           reasons.add("its user name or password cannot be used with " + mechanism);
@@ -88,7 +88,7 @@ record SaslAuthenticator(Clock clock, NodeParts node, List<String> listeners, Ra
    * differ, but the console's clients need more than one.
    */
   private Optional<Login> logIn(Credentials credentials, String listener, String mechanism)
-      throws RefusedLoginException, SaslException {
+      throws RefusedAuthenticationException, SaslException {
     // Read first: if the password changes during the exchange, the login is not current.
     Optional<StoredScramCredential> stored = stored(credentials, mechanism);
     SaslExchange exchange = servers(listener).begin(mechanism).orElseThrow();

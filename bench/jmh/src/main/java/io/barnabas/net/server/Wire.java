@@ -21,7 +21,7 @@ final class Wire {
             new Client(1, "PLAINTEXT", Sink.ADDRESS, Sink.ADDRESS),
             queue,
             pauses,
-            new Burst(actions -> actions.forEach(Runnable::run)),
+            new ProduceBurst(actions -> actions.forEach(Runnable::run)),
             Admission.UNLIMITED,
             new RequestCounters(world));
   }

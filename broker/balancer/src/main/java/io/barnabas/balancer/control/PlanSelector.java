@@ -292,7 +292,10 @@ public record PlanSelector(
   private Status statusFor(Set<Goal> goals, int id, Status status) {
     boolean mustPlace = goals.contains(Goal.REPLACE) || goals.contains(Goal.REPLICATION_FACTOR);
     boolean isFull =
-        image.broker(id).filter(broker -> !broker.hasSpaceIn(PartitionImage.UNASSIGNED)).isPresent();
+        image
+            .broker(id)
+            .filter(broker -> !broker.hasSpaceIn(PartitionImage.UNASSIGNED))
+            .isPresent();
     if (mustPlace && isFull && status != Status.LEAVING) {
       return Status.AWAY;
     }

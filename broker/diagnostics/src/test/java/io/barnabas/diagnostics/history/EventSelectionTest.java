@@ -43,7 +43,9 @@ class EventSelectionTest {
 
   EventSelectionTest() {
     state =
-        state.apply(Features.bootstrapping(state.image()), 5).apply(List.of(broker(1), broker(2)), 10);
+        state
+            .apply(Features.bootstrapping(state.image()), 5)
+            .apply(List.of(broker(1), broker(2)), 10);
     create("a", 2, List.of(1, 2));
     create("b", 1, List.of(2));
     FenceBrokers fence =

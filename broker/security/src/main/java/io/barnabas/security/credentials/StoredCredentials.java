@@ -3,7 +3,7 @@ package io.barnabas.security.credentials;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord.ScramUser;
 import io.barnabas.metadata.SecurityImage.StoredScramCredential;
-import io.barnabas.net.sasl.Delegation;
+import io.barnabas.net.sasl.DelegationCredential;
 import io.barnabas.net.sasl.ScramCredentials;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -45,7 +45,7 @@ public final class StoredCredentials implements ScramCredentials {
   }
 
   @Override
-  public Optional<Delegation> findDelegation(String mechanism, String tokenId) {
+  public Optional<DelegationCredential> findDelegation(String mechanism, String tokenId) {
     ScramUser wanted = new ScramUser(tokenId, ScramMechanism.fromMechanismName(mechanism));
     return delegations.flatMap(tokens -> tokens.find(wanted));
   }

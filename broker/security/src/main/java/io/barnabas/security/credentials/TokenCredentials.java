@@ -3,7 +3,7 @@ package io.barnabas.security.credentials;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.DelegationTokenImage;
 import io.barnabas.metadata.MetadataRecord.ScramUser;
-import io.barnabas.net.sasl.Delegation;
+import io.barnabas.net.sasl.DelegationCredential;
 import io.barnabas.security.commands.CreateDelegationToken;
 import io.barnabas.security.settings.DelegationTokenSettings;
 import io.barnabas.world.World;
@@ -42,13 +42,13 @@ public final class TokenCredentials {
    *
    * @param user has the token's id as its name
    */
-  Optional<Delegation> find(ScramUser user) {
+  Optional<DelegationCredential> find(ScramUser user) {
     String id = user.name();
     return token(id)
         .filter(token -> leftMs(token) > 0)
         .map(
             token ->
-                new Delegation(
+                new DelegationCredential(
                     token.owner(), credential(user), () -> token(id).map(this::leftMs).orElse(0L)));
   }
 

@@ -1,7 +1,7 @@
 package io.barnabas.log.compaction;
 
 import io.barnabas.log.disk.NotWrittenException;
-import io.barnabas.log.partition.Cleanable;
+import io.barnabas.log.partition.CleanableRange;
 import io.barnabas.log.partition.CleaningAbortedException;
 import io.barnabas.log.partition.LogParts;
 import io.barnabas.log.segment.CorruptLogException;
@@ -36,7 +36,7 @@ public final class Cleaner {
   /** A longer pause means never, and adding it to the time would overflow. */
   private static final long LONGEST_PAUSE_MS = TimeUnit.DAYS.toMillis(365);
 
-  private record Candidate(LogParts log, Cleanable cleanable) {}
+  private record Candidate(LogParts log, CleanableRange cleanable) {}
 
   private final World world;
   private final Path directory;
@@ -145,7 +145,7 @@ public final class Cleaner {
       return Optional.empty();
     }
     try {
-      Cleanable cleanable = log.compaction().cleanable();
+      CleanableRange cleanable = log.compaction().cleanable();
       return cleanable.isDue(log.context().config())
           ? Optional.of(new Candidate(log, cleanable))
           : Optional.empty();

@@ -1,7 +1,7 @@
 package io.barnabas.log.compaction;
 
 import io.barnabas.log.batch.BatchFormat;
-import io.barnabas.log.partition.Cleanable;
+import io.barnabas.log.partition.CleanableRange;
 import io.barnabas.log.partition.CleaningAbortedException;
 import io.barnabas.log.partition.LogCompaction;
 import io.barnabas.log.partition.LogParts;
@@ -64,7 +64,7 @@ public final class CleaningPass {
   }
 
   private boolean run() throws IOException, CleaningAbortedException, UncleanableException {
-    Cleanable cleanable = compaction.cleanable();
+    CleanableRange cleanable = compaction.cleanable();
     long durable = compaction.makeDurable();
     LogState state = log.segments().state();
     // A crash or a new leader can still remove later markers.
@@ -72,7 +72,7 @@ public final class CleaningPass {
     TransactionOutcomes transactions =
         TransactionOutcomes.read(reader, state.segments(), cleanable.firstDirty(), kept);
     long limit = Math.min(Math.min(cleanable.upTo(), kept), transactions.firstUndecided());
-    long upTo = Cleanable.segmentAt(state, limit);
+    long upTo = CleanableRange.segmentAt(state, limit);
     // Retention may have removed segments meanwhile.
     if (upTo <= Math.max(cleanable.firstDirty(), state.segments().getFirst().baseOffset)) {
       return false;

@@ -3,7 +3,7 @@ package io.barnabas.log.directory;
 import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.disk.MalformedFileException;
 import io.barnabas.log.disk.NotWrittenException;
-import io.barnabas.log.recovery.Evidence;
+import io.barnabas.log.recovery.CheckpointedOffsets;
 import io.barnabas.world.Disk;
 import io.barnabas.world.concurrent.Mutex;
 import java.io.IOException;
@@ -139,7 +139,7 @@ public final class OffsetCheckpoints {
   }
 
   /** What the files say of a log, together with its checkpointed high watermark. */
-  public Evidence of(TopicIdPartition id, long highWatermark) {
+  public CheckpointedOffsets of(TopicIdPartition id, long highWatermark) {
     TopicPartition name = id.topicPartition();
     lock.lock();
     try {
@@ -150,13 +150,13 @@ public final class OffsetCheckpoints {
         start = Math.max(ownStart, lowerStarts.getOrDefault(name, start));
       }
       Long point = recoveryPoints.get(name);
-      Evidence.Source source = Evidence.Source.CHECKPOINT;
+      CheckpointedOffsets.Source source = CheckpointedOffsets.Source.CHECKPOINT;
       if (point == null && wasCleanlyClosed) {
-        source = Evidence.Source.CLEAN_STOP;
+        source = CheckpointedOffsets.Source.CLEAN_STOP;
       } else if (point != null && ownStart == null) {
-        source = Evidence.Source.EARLIER_CHECKPOINT;
+        source = CheckpointedOffsets.Source.EARLIER_CHECKPOINT;
       }
-      return new Evidence(
+      return new CheckpointedOffsets(
           editedStarts.getOrDefault(name, start),
           ownStart != null || starts.containsKey(name),
           point == null ? assumedPoints.getOrDefault(name, 0L) : point,

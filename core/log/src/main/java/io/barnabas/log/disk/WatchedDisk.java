@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A disk that measures how long its oldest pending call has been running. A slow disk that completes each call does not count as hung, however many calls there are. Thread-safe.
+ * A disk that measures how long its oldest pending call has been running. A slow disk that
+ * completes each call does not count as hung, however many calls there are. Thread-safe.
  *
  * <p>Calls that remove, truncate or rewrite a file are not measured. Some file systems need seconds
  * to free the space of a large file, and complete other calls meanwhile. If the disk hangs, other

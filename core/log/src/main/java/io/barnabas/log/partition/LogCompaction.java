@@ -97,7 +97,7 @@ public final class LogCompaction {
   }
 
   /** The part that can be compacted now, as far as segments and checkpoints tell. */
-  public Cleanable cleanable() throws IOException {
+  public CleanableRange cleanable() throws IOException {
     LogState now = segments.state();
     long firstDirty = firstDirty(now);
     LogConfig config = log.config();
@@ -106,14 +106,14 @@ public final class LogCompaction {
     if (firstDirty < requestedEnd) {
       earliestMs = Long.MIN_VALUE;
     }
-    return Cleanable.of(now, firstDirty, decidedEnd(), config, log.nowMs(), earliestMs);
+    return CleanableRange.of(now, firstDirty, decidedEnd(), config, log.nowMs(), earliestMs);
   }
 
   /**
    * As {@link #cleanable}, but waits for neither a lock nor the disk. It may see too late that
    * max.compaction.lag.ms has passed.
    */
-  public Cleanable estimate(LogState now, long lastStableOffset) {
+  public CleanableRange estimate(LogState now, long lastStableOffset) {
     long firstDirty = firstDirty(now);
     long earliestMs =
         now.segments().subList(now.indexOf(firstDirty), now.segments().size() - 1).stream()
@@ -122,7 +122,8 @@ public final class LogCompaction {
             .filter(timestamp -> timestamp > 0)
             .min()
             .orElse(Long.MAX_VALUE);
-    return Cleanable.of(now, firstDirty, lastStableOffset, log.config(), log.nowMs(), earliestMs);
+    return CleanableRange.of(
+        now, firstDirty, lastStableOffset, log.config(), log.nowMs(), earliestMs);
   }
 
   public long compactedEnd() {
@@ -131,7 +132,7 @@ public final class LogCompaction {
 
   private long firstDirty(LogState now) {
     OptionalLong known = log.directory.files().cleaned().firstDirty(log.id.topicPartition());
-    return Cleanable.firstDirty(now, known);
+    return CleanableRange.firstDirty(now, known);
   }
 
   /** As {@code PartitionLog.watchCompactedByOthers}. */

@@ -6,7 +6,7 @@ import io.barnabas.log.disk.MalformedFileException;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.disk.WatchedDisk;
 import io.barnabas.log.recovery.BatchJudge;
-import io.barnabas.log.recovery.Evidence;
+import io.barnabas.log.recovery.CheckpointedOffsets;
 import io.barnabas.log.recovery.FolderListing;
 import io.barnabas.log.recovery.GapSegments;
 import io.barnabas.log.recovery.LogTail;
@@ -48,7 +48,7 @@ public final class LogLoader {
   private final Path folder;
   private final long nowMs;
   private final Known known;
-  private final Evidence evidence;
+  private final CheckpointedOffsets evidence;
   private final long recoveryPoint;
   private final boolean rebuildEpochs;
   private final FolderListing found;
@@ -88,7 +88,7 @@ public final class LogLoader {
    * @param fsynced segments' files that were fsynced since their last change, with their names
    */
   public record Known(
-      Evidence evidence,
+      CheckpointedOffsets evidence,
       Opening opening,
       boolean readAll,
       boolean endIsDoubtful,
@@ -228,7 +228,7 @@ public final class LogLoader {
 
   private boolean mayBeCompactedUpTo(long base) {
     boolean wasServed =
-        evidence.source() == Evidence.Source.EARLIER_CHECKPOINT
+        evidence.source() == CheckpointedOffsets.Source.EARLIER_CHECKPOINT
             && log.config().compacted()
             && base <= recoveryPoint
             && known.opening().tail() != Opening.Tail.REFUSE;

@@ -16,7 +16,10 @@ import java.util.NavigableMap;
  * @param isDense whether the log is neither compacted nor mirrored, so that it skips no offsets
  */
 public record BatchJudge(
-    Evidence evidence, NavigableMap<Long, Integer> notedEpochs, int newestEpoch, boolean isDense) {
+    CheckpointedOffsets evidence,
+    NavigableMap<Long, Integer> notedEpochs,
+    int newestEpoch,
+    boolean isDense) {
 
   /**
    * The place of a batch in its log.

@@ -61,7 +61,7 @@ public final class LogSalvage {
    * @return the log end offset
    * @throws NotWrittenException if the disk is too full
    */
-  public long run(Evidence evidence, long leastEndOffset) throws IOException {
+  public long run(CheckpointedOffsets evidence, long leastEndOffset) throws IOException {
     FolderListing found = listing();
     // It is rebuilt from the batches that stay, and may itself be what is corrupt.
     disk.delete(folder.resolve(EpochCache.FILE));

@@ -65,7 +65,7 @@ public final class LogTail {
    * @return whether there was one
    * @throws CorruptLogException if that is not allowed; nothing was changed
    */
-  public boolean giveUp(Evidence evidence, Opening opening, SetAsideFiles.Keeper keeper)
+  public boolean giveUp(CheckpointedOffsets evidence, Opening opening, SetAsideFiles.Keeper keeper)
       throws IOException {
     if (end.endOffset() < evidence.recoveryPoint()) {
       throw corrupt(evidence.recoveryPoint());
@@ -78,7 +78,8 @@ public final class LogTail {
     }
     Segment segment = last.get();
     UnreadableBytes found = classify(segment);
-    if (found == UnreadableBytes.OLD_FORMAT || evidence.source() == Evidence.Source.CLEAN_STOP) {
+    if (found == UnreadableBytes.OLD_FORMAT
+        || evidence.source() == CheckpointedOffsets.Source.CLEAN_STOP) {
       throw corrupt(Long.MAX_VALUE);
     }
     boolean isDoubtful =

@@ -10,7 +10,8 @@ package io.barnabas.log.recovery;
  */
 public record Opening(Tail tail, int leaderEpoch, boolean isReliedOn, boolean mayHaveMore) {
   /** For a log that no metadata describes. */
-  public static final Opening STANDALONE = new Opening(Tail.TRUNCATE, Integer.MAX_VALUE, false, false);
+  public static final Opening STANDALONE =
+      new Opening(Tail.TRUNCATE, Integer.MAX_VALUE, false, false);
 
   /** The treatment of unreadable batches above the recovery point. */
   public enum Tail {

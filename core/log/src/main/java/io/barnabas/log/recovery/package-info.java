@@ -3,7 +3,7 @@
  *
  * <p>Owns the judgement of batches and of the bytes behind them, the folders with files that were
  * set aside, and the rewriting of a log whose loss the operator has accepted. Start at {@link
- * io.barnabas.log.recovery.Evidence}, then {@link io.barnabas.log.recovery.BatchJudge}.
+ * io.barnabas.log.recovery.CheckpointedOffsets}, then {@link io.barnabas.log.recovery.BatchJudge}.
  */
 @NullMarked
 package io.barnabas.log.recovery;

@@ -20,10 +20,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A leader proposes the ISR. Each partition is decided separately. May complete a
- * reassignment. An accepted change raises the partition epoch even if it changes nothing else. So a
- * leader that missed the response to an earlier proposal knows that this proposal can no longer
- * take effect.
+ * A leader proposes the ISR. Each partition is decided separately. May complete a reassignment. An
+ * accepted change raises the partition epoch even if it changes nothing else. So a leader that
+ * missed the response to an earlier proposal knows that this proposal can no longer take effect.
  *
  * @param brokerEpoch of the leading broker
  */

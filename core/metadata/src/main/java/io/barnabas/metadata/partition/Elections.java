@@ -141,8 +141,8 @@ public final class Elections {
    * leader of partitions that may have lost records. It leads the replicas of a lost directory
    * again only when that directory is back. It reports the new places of its replicas bit by bit,
    * as there may be a hundred thousand. A replica with old files leads only by an unclean election,
-   * even if no other replica is in the ISR. After a crash such a last replica does lead: it can lack
-   * only records that its topic acknowledges before they are fsynced.
+   * even if no other replica is in the ISR. After a crash such a last replica does lead: it can
+   * lack only records that its topic acknowledges before they are fsynced.
    *
    * @param start how the broker has started
    * @param directories the directories that it still has; empty if that is not known

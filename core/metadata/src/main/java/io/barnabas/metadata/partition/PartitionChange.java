@@ -22,10 +22,10 @@ import org.apache.kafka.common.Uuid;
  *   <li>A change is recorded with its causes.
  *   <li>The leader is in the in-sync replicas and online, or there is none. A leader goes on
  *       leading while that is so. Otherwise the first assigned replica leads that is in sync and
- *       online. Next comes an in-sync replica whose broker is about to stop or has a hung disk. Next
- *       comes the first eligible replica (KIP-966), which is then alone in the ISR. Last, if the topic
- *       allows unclean elections, comes the first online replica among the last ISR, or else
- *       among all. That replica may lack acknowledged records. After a restore of the cluster
+ *       online. Next comes an in-sync replica whose broker is about to stop or has a hung disk.
+ *       Next comes the first eligible replica (KIP-966), which is then alone in the ISR. Last, if
+ *       the topic allows unclean elections, comes the first online replica among the last ISR, or
+ *       else among all. That replica may lack acknowledged records. After a restore of the cluster
  *       metadata, all replicas are compared first.
  *   <li>A replica whose directory is full does not lead if an in-sync replica has free space. That
  *       holds even if it leads already, or is preferred. The same goes for a broker in maintenance.
@@ -39,8 +39,8 @@ import org.apache.kafka.common.Uuid;
  *   <li>The partition epoch grows with each change, and with each proposal of a leader; the leader
  *       epoch with each change of the leader, when an assigned replica goes, and when a replica is
  *       corrupt, so that no leader relies on that replica's earlier position.
- *   <li>A replica whose data was found corrupt is neither in the ISR nor eligible if another one is,
- *       and leads nothing. Only an operator's unclean election takes that mark away.
+ *   <li>A replica whose data was found corrupt is neither in the ISR nor eligible if another one
+ *       is, and leads nothing. Only an operator's unclean election takes that mark away.
  *   <li>A reassignment is complete when all added replicas are in sync, and as many of those that
  *       stay as {@code min.insync.replicas} asks for. If there will be fewer replicas than before,
  *       all that stay must be. A replica in doubt does not count, as all are after a restore.

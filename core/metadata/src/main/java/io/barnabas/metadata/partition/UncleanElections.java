@@ -13,8 +13,8 @@ public final class UncleanElections {
   private UncleanElections() {}
 
   /**
-   * The number of partitions that get a leader which was corrupt, or neither in the ISR nor eligible
-   * before.
+   * The number of partitions that get a leader which was corrupt, or neither in the ISR nor
+   * eligible before.
    *
    * @param before the image that the metadata records were decided on
    */

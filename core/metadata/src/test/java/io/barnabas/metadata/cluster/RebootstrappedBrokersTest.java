@@ -103,7 +103,8 @@ class RebootstrappedBrokersTest {
   void theOneThatIsLeftLeadsWhatItHasInSync(Files files, int leader) {
     ClusterImage bootstrapped = bootstrapped("123 isr 123 led by " + leader);
     assertThat(Partitions.show(bootstrapped)).isEqualTo("123 isr 123 led by -");
-    assertThat(Partitions.show(start(bootstrapped, 1, files, 1))).isEqualTo("123 isr 1 elr 23 led by 1");
+    assertThat(Partitions.show(start(bootstrapped, 1, files, 1)))
+        .isEqualTo("123 isr 1 elr 23 led by 1");
   }
 
   /** In any order, whether they come back with empty disks or not at all. */

@@ -206,7 +206,8 @@ class UpdateFeaturesTest {
     String feature = Features.SHARE_VERSION;
     assertThat(decide(atLevelOne, update(feature, 1, UPGRADE)).response().message())
         .contains("Raise barnabas.version to 2 before share.version.");
-    ClusterImage off = bootstrapped.apply(decide(bootstrapped, update(feature, 0, SAFE_DOWNGRADE)).records());
+    ClusterImage off =
+        bootstrapped.apply(decide(bootstrapped, update(feature, 0, SAFE_DOWNGRADE)).records());
     assertThat(Features.shareVersion(off)).isZero();
     assertThat(decide(off, update(Features.RELEASE, 2, UPGRADE)).records()).isEmpty();
   }
@@ -218,7 +219,8 @@ class UpdateFeaturesTest {
             new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) 2),
             new MetadataRecord.FeatureLevelSet(Features.SHARE_VERSION, (short) 2),
             new BalancerChange.Marked(Mark.UPGRADED, true).record());
-    assertThat(decide(bootstrapped, update(Features.RELEASE, 1, SAFE_DOWNGRADE)).response().message())
+    assertThat(
+            decide(bootstrapped, update(Features.RELEASE, 1, SAFE_DOWNGRADE)).response().message())
         .get()
         .asString()
         .contains("may have records that nodes of level 1 cannot read");

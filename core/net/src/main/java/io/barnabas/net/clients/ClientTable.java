@@ -141,13 +141,13 @@ public final class ClientTable {
     return all.stream()
         .map(Usage::client)
         .filter(row -> which.test(row.key()))
-        .map(row -> row.report(Now.of(clock), withPartitions))
+        .map(row -> row.report(ClockReading.of(clock), withPartitions))
         .toList();
   }
 
   /** The failed connections of the last hour, the newest first. */
   public List<FailedConnection> failedConnections() {
-    Now now = Now.of(clock);
+    ClockReading now = ClockReading.of(clock);
     return failures.report(now, now.nanos() - KEEP_NANOS);
   }
 }

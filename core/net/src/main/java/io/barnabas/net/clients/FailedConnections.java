@@ -42,7 +42,7 @@ final class FailedConnections {
           + HeapShare.bytesOf(message);
     }
 
-    FailedConnection report(Now now) {
+    FailedConnection report(ClockReading now) {
       return new FailedConnection(
           key.host(),
           key.listener(),
@@ -96,7 +96,7 @@ final class FailedConnections {
   }
 
   /** The failures since a time, the newest first. Forgets the others. */
-  List<FailedConnection> report(Now now, long sinceNanos) {
+  List<FailedConnection> report(ClockReading now, long sinceNanos) {
     lock.lock();
     try {
       newestFirst().stream()

@@ -93,11 +93,11 @@ final class RecentRefusals {
     bytes = 0;
   }
 
-  List<Refusal> refusals(Now now) {
+  List<Refusal> refusals(ClockReading now) {
     return refusals.stream().map(entry -> report(entry.last(), entry.times(), now)).toList();
   }
 
-  private static Refusal report(RefusedRequest last, Occurrences times, Now now) {
+  private static Refusal report(RefusedRequest last, Occurrences times, ClockReading now) {
     return new Refusal(
         last.api().name,
         last.error().name(),
@@ -111,7 +111,7 @@ final class RecentRefusals {
         now.wallMsOf(times.lastNanos()));
   }
 
-  List<Throttling> throttling(Now now) {
+  List<Throttling> throttling(ClockReading now) {
     List<Throttling> all = new ArrayList<>();
     pauses.forEach(
         (quota, each) ->

@@ -40,18 +40,19 @@ final class RecentTimes {
    * Divides the wait of all writes as that of the sampled ones. A write that waits for no follower
    * is not sampled.
    */
-  RequestTimes ofWrites(Now now) {
+  RequestTimes ofWrites(ClockReading now) {
     long sampled = sums.sum(SAMPLED_DISK) + sums.sum(SAMPLED_REPLICAS);
     double replicasMs =
         sampled == 0 ? 0 : averageMs(WAIT) * (double) sums.sum(SAMPLED_REPLICAS) / (double) sampled;
     return report(now, averageMs(WAIT) - replicasMs, replicasMs, 0);
   }
 
-  RequestTimes ofFetches(Now now) {
+  RequestTimes ofFetches(ClockReading now) {
     return report(now, 0, 0, averageMs(WAIT));
   }
 
-  private RequestTimes report(Now now, double diskMs, double replicasMs, double recordsMs) {
+  private RequestTimes report(
+      ClockReading now, double diskMs, double replicasMs, double recordsMs) {
     return new RequestTimes(
         sums.sum(REQUESTS),
         now.wallMsOf(lastNanos),

@@ -268,7 +268,7 @@ public final class TrackedClient implements ClientActivity {
     return isEvicted;
   }
 
-  ClientReport report(Now now, boolean withPartitions) {
+  ClientReport report(ClockReading now, boolean withPartitions) {
     lock.lock();
     try {
       var fetches = Optional.ofNullable(fetchTimes).map(times -> times.ofFetches(now));

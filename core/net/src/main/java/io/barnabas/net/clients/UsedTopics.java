@@ -43,7 +43,7 @@ final class UsedTopics {
       traffic = new RecentSums(1, nowNanos);
     }
 
-    List<PartitionFetch> partitions(Now now) {
+    List<PartitionFetch> partitions(ClockReading now) {
       List<PartitionFetch> all = new ArrayList<>();
       for (int i = 0; i < states.length; i++) {
         if (states[i] != NEVER_FETCHED) {
@@ -135,7 +135,7 @@ final class UsedTopics {
   }
 
   /** The topics by name. */
-  List<TopicTraffic> report(Now now, boolean withPartitions) {
+  List<TopicTraffic> report(ClockReading now, boolean withPartitions) {
     List<TopicTraffic> all = new ArrayList<>();
     topics.forEach(
         (name, topic) ->

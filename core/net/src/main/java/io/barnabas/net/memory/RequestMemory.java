@@ -111,7 +111,10 @@ public final class RequestMemory {
         };
     unauthenticatedShares =
         Arrays.stream(lanes)
-            .map(lane -> new UnauthenticatedShare(world.threads().newMonitor(), lane.unauthenticatedPlaces()))
+            .map(
+                lane ->
+                    new UnauthenticatedShare(
+                        world.threads().newMonitor(), lane.unauthenticatedPlaces()))
             .toList();
   }
 
@@ -155,7 +158,10 @@ public final class RequestMemory {
     return takeReserved(lane, capacity, false);
   }
 
-  /** A request of this length from a client without authentication needs a place in this share first. */
+  /**
+   * A request of this length from a client without authentication needs a place in this share
+   * first.
+   */
   public UnauthenticatedShare unauthenticatedShare(int total) {
     return unauthenticatedShares.get(indexOfLane(SlabPool.capacityFor(total)));
   }
@@ -298,7 +304,8 @@ public final class RequestMemory {
   }
 
   /**
-   * Whether a request waits for a place in an unauthenticated share. Only clients without authentication have one.
+   * Whether a request waits for a place in an unauthenticated share. Only clients without
+   * authentication have one.
    */
   public boolean isScarceForUnauthenticated() {
     return unauthenticatedShares.stream().anyMatch(UnauthenticatedShare::isScarce);

@@ -13,9 +13,9 @@ import java.util.concurrent.locks.ReentrantLock;
  * Bounds the heap for long requests and responses that wait, over all connections. Thread-safe.
  *
  * <p>A client decides how long its fetch or its response waits, and the end of its connection frees
- * both. So the connections that have waited longest are closed to make space. A request in the queue
- * of a coordinator or the controller stays there without its connection. So further such requests
- * are refused instead.
+ * both. So the connections that have waited longest are closed to make space. A request in the
+ * queue of a coordinator or the controller stays there without its connection. So further such
+ * requests are refused instead.
  */
 public final class WaitingMemory {
   /** Less is not counted. The number of calls of a connection bounds it. */

@@ -16,7 +16,7 @@ final class FirstRequests {
    *
    * @throws IOException if the peer gives no valid response
    */
-  static ApiMessage ask(Connection open, Exchange exchange) throws IOException {
+  static ApiMessage ask(Connection open, PeerExchange exchange) throws IOException {
     open.write(exchange.frame());
     int bytes = read(open, Integer.BYTES).getInt();
     if (bytes < Integer.BYTES || bytes > MAX_RESPONSE_BYTES) {
@@ -30,7 +30,7 @@ final class FirstRequests {
   }
 
   /** The bytes may come from any program that listens at the peer's address. */
-  private static ApiMessage parse(Exchange exchange, ByteBuffer body) throws IOException {
+  private static ApiMessage parse(PeerExchange exchange, ByteBuffer body) throws IOException {
     try {
       return exchange.read(body);
     } catch (RuntimeException e) {

@@ -36,8 +36,8 @@ final class PeerConnection {
   private final CompletableFuture<PeerVersions> versions = new CompletableFuture<>();
 
   // Under the monitor.
-  private final Deque<Exchange> queued = new ArrayDeque<>();
-  private final Deque<Exchange> inFlight = new ArrayDeque<>();
+  private final Deque<PeerExchange> queued = new ArrayDeque<>();
+  private final Deque<PeerExchange> inFlight = new ArrayDeque<>();
   private @Nullable Connection connection;
   private @Nullable IOException ended;
   private @Nullable WorldThread writer;
@@ -79,11 +79,11 @@ final class PeerConnection {
   }
 
   /** Queues a request; false if the connection has ended or takes no further requests. */
-  boolean offer(Exchange exchange, int timeoutMs) {
+  boolean offer(PeerExchange exchange, int timeoutMs) {
     monitor.lock();
     try {
       if (ended != null
-          || LoggedInConnection.isOver(connection, world.clock().nanoTime())
+          || AuthenticatedConnection.isOver(connection, world.clock().nanoTime())
           || (limits.replacesLate() && hasLateReply())) {
         return false;
       }
@@ -113,7 +113,9 @@ final class PeerConnection {
     return inFlight.stream().anyMatch(each -> each.reply().isDone());
   }
 
-  /** The versions that the peer serves, once it has responded; empty if the connection has ended. */
+  /**
+   * The versions that the peer serves, once it has responded; empty if the connection has ended.
+   */
   Optional<CompletableFuture<PeerVersions>> versions() {
     monitor.lock();
     try {
@@ -123,7 +125,7 @@ final class PeerConnection {
     }
   }
 
-  private void expire(Exchange exchange, int timeoutMs) {
+  private void expire(PeerExchange exchange, int timeoutMs) {
     String what = "%s: no response to %s within %s ms".formatted(peer, exchange, timeoutMs);
     boolean neverSent;
     boolean waits;
@@ -146,7 +148,7 @@ final class PeerConnection {
    * Ends the connection if no reply at all has arrived for too long; checks again later while the
    * late reply is missing.
    */
-  private void endIfSilent(Exchange late) {
+  private void endIfSilent(PeerExchange late) {
     long silentNanos;
     long leftNanos;
     monitor.lock();
@@ -212,7 +214,7 @@ final class PeerConnection {
       versions.complete(served);
       WorldThread reader = world.threads().startVirtual(name + "-replies", () -> readAll(open));
       try {
-        for (Exchange next = next(); next != null; next = next()) {
+        for (PeerExchange next = next(); next != null; next = next()) {
           if (isServed(next, served)) {
             open.write(next.frame());
           }
@@ -259,11 +261,11 @@ final class PeerConnection {
   }
 
   /** The next request to write; null when the connection ends. */
-  private @Nullable Exchange next() {
+  private @Nullable PeerExchange next() {
     monitor.lock();
     try {
       while (ended == null) {
-        Exchange next = queued.poll();
+        PeerExchange next = queued.poll();
         if (next != null) {
           next.sentAt(world.clock().nanoTime());
           inFlight.add(next);
@@ -284,7 +286,7 @@ final class PeerConnection {
   }
 
   /** Whether the peer serves the request. If not, fails the request, of which nothing was sent. */
-  private boolean isServed(Exchange exchange, PeerVersions served) {
+  private boolean isServed(PeerExchange exchange, PeerVersions served) {
     try {
       exchange.fit(served);
       return true;
@@ -304,8 +306,8 @@ final class PeerConnection {
   }
 
   private void failAll() {
-    List<Exchange> sent;
-    List<Exchange> notSent;
+    List<PeerExchange> sent;
+    List<PeerExchange> notSent;
     IOException cause;
     monitor.lock();
     try {
@@ -317,8 +319,8 @@ final class PeerConnection {
     } finally {
       monitor.unlock();
     }
-    sent.forEach(Exchange::cancelTimer);
-    notSent.forEach(Exchange::cancelTimer);
+    sent.forEach(PeerExchange::cancelTimer);
+    notSent.forEach(PeerExchange::cancelTimer);
     sent.forEach(exchange -> exchange.reply().completeExceptionally(cause));
     NotSentException neverSent = new NotSentException(cause);
     versions.completeExceptionally(neverSent);
@@ -347,7 +349,7 @@ final class PeerConnection {
   }
 
   private void receive(Connection open, int length, int correlationId) throws IOException {
-    Exchange exchange = oldest();
+    PeerExchange exchange = oldest();
     if (exchange == null || !exchange.hasId(correlationId)) {
       throw new IOException("a response to no request, or not to the oldest");
     }
@@ -364,7 +366,7 @@ final class PeerConnection {
     exchange.reply().complete(message);
   }
 
-  private @Nullable Exchange oldest() {
+  private @Nullable PeerExchange oldest() {
     monitor.lock();
     try {
       return inFlight.peek();
@@ -373,7 +375,7 @@ final class PeerConnection {
     }
   }
 
-  private void replied(Exchange exchange) {
+  private void replied(PeerExchange exchange) {
     monitor.lock();
     try {
       inFlight.remove(exchange);

@@ -125,7 +125,7 @@ public final class PeerLine implements AutoCloseable {
   public ApiMessage ask(
       InetSocketAddress to, ApiKeys api, short newest, ApiMessage request, int waitMs)
       throws IOException {
-    Exchange exchange = Exchange.of(api, newest, purpose, request);
+    PeerExchange exchange = PeerExchange.of(api, newest, purpose, request);
     return ask(
         to,
         served -> {
@@ -149,7 +149,7 @@ public final class PeerLine implements AutoCloseable {
         to,
         served -> {
           short version = served.newest(api, api.oldestVersion(), newest);
-          return Exchange.of(api, version, purpose, request.apply(version));
+          return PeerExchange.of(api, version, purpose, request.apply(version));
         },
         RequestBytes::new,
         waitMs);
@@ -157,7 +157,7 @@ public final class PeerLine implements AutoCloseable {
 
   private ApiMessage ask(
       InetSocketAddress to,
-      Function<PeerVersions, Exchange> request,
+      Function<PeerVersions, PeerExchange> request,
       Function<ByteBuffer, Readable> reader,
       int waitMs)
       throws IOException {
@@ -165,7 +165,7 @@ public final class PeerLine implements AutoCloseable {
     boolean replied = false;
     try {
       Connection open = connected(to);
-      Exchange exchange = request.apply(versions(open));
+      PeerExchange exchange = request.apply(versions(open));
       exchange.number(correlationId);
       beginWait(TimeUnit.MILLISECONDS.toNanos(waitMs));
       open.write(exchange.frame());
@@ -249,7 +249,7 @@ public final class PeerLine implements AutoCloseable {
       long idleNanos = world.clock().nanoTime() - lastAskedNanos;
       if (present != null
           && to.equals(address)
-          && !LoggedInConnection.isOver(present, world.clock().nanoTime())
+          && !AuthenticatedConnection.isOver(present, world.clock().nanoTime())
           && idleNanos < TimeUnit.MILLISECONDS.toNanos(limits.maxIdleMs())) {
         return present;
       }
@@ -286,7 +286,7 @@ public final class PeerLine implements AutoCloseable {
   }
 
   /** Reads one whole reply. Returns the bytes after its correlation id. */
-  private ByteBuffer receive(Connection open, Exchange exchange) throws IOException {
+  private ByteBuffer receive(Connection open, PeerExchange exchange) throws IOException {
     shrink();
     ByteBuffer bytes = memory.clear();
     readUpTo(HEAD_BYTES, open, bytes);
@@ -355,7 +355,8 @@ public final class PeerLine implements AutoCloseable {
    * Gives up the current request, or the next one if there is none. Lets a reply that has begun to
    * arrive finish: with repeated calls a long reply would never arrive.
    *
-   * <p>Giving up a request that was sent costs the connection, and with it a TLS handshake and authentication. If the connection was slow to open, the reply gets as much time again.
+   * <p>Giving up a request that was sent costs the connection, and with it a TLS handshake and
+   * authentication. If the connection was slow to open, the reply gets as much time again.
    */
   public void breakIn() {
     if (graceNanos == 0) {

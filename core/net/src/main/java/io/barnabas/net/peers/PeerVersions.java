@@ -39,8 +39,8 @@ public final class PeerVersions {
    * @throws IOException if the peer gives no valid response
    */
   static PeerVersions ask(Connection open, String purpose) throws IOException {
-    Exchange exchange =
-        Exchange.of(ApiKeys.API_VERSIONS, VERSION, purpose, new ApiVersionsRequestData());
+    PeerExchange exchange =
+        PeerExchange.of(ApiKeys.API_VERSIONS, VERSION, purpose, new ApiVersionsRequestData());
     ApiVersionsResponseData response = (ApiVersionsResponseData) FirstRequests.ask(open, exchange);
     if (response.errorCode() != Errors.NONE.code()) {
       throw new IOException(

@@ -66,7 +66,7 @@ public final class Peers implements AutoCloseable {
    */
   public CompletableFuture<ApiMessage> send(
       InetSocketAddress to, ApiKeys api, short newest, ApiMessage request, int timeoutMs) {
-    return send(to, Exchange.of(api, newest, purpose, request), timeoutMs);
+    return send(to, PeerExchange.of(api, newest, purpose, request), timeoutMs);
   }
 
   /**
@@ -105,7 +105,7 @@ public final class Peers implements AutoCloseable {
   }
 
   private CompletableFuture<ApiMessage> send(
-      InetSocketAddress address, Exchange exchange, int timeoutMs) {
+      InetSocketAddress address, PeerExchange exchange, int timeoutMs) {
     monitor.lock();
     try {
       if (closed) {

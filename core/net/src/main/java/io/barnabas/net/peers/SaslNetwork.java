@@ -26,7 +26,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Authenticates with SASL on each new connection to another node, before it returns the connection. */
+/**
+ * Authenticates with SASL on each new connection to another node, before it returns the connection.
+ */
 public final class SaslNetwork implements Network {
   private static final Logger LOG = LoggerFactory.getLogger(SaslNetwork.class);
 
@@ -76,7 +78,7 @@ public final class SaslNetwork implements Network {
       // Another connection must be there before this one's session ends.
       return lifetimeNanos <= 0
           ? open
-          : new LoggedInConnection(open, world.clock().nanoTime() + lifetimeNanos / 2);
+          : new AuthenticatedConnection(open, world.clock().nanoTime() + lifetimeNanos / 2);
     } catch (SaslException e) {
       tell(address, Printable.line(String.valueOf(e.getMessage()), MAX_REASON_CHARACTERS));
       throw e;
@@ -105,7 +107,7 @@ public final class SaslNetwork implements Network {
     SaslHandshakeResponseData begun =
         (SaslHandshakeResponseData)
             FirstRequests.ask(
-                open, Exchange.of(ApiKeys.SASL_HANDSHAKE, VERSION, CLIENT_ID, handshake));
+                open, PeerExchange.of(ApiKeys.SASL_HANDSHAKE, VERSION, CLIENT_ID, handshake));
     if (begun.errorCode() != Errors.NONE.code()) {
       throw new SaslException(
           "%s; it takes %s"
@@ -130,7 +132,7 @@ public final class SaslNetwork implements Network {
     SaslAuthenticateResponseData response =
         (SaslAuthenticateResponseData)
             FirstRequests.ask(
-                open, Exchange.of(ApiKeys.SASL_AUTHENTICATE, VERSION, CLIENT_ID, request));
+                open, PeerExchange.of(ApiKeys.SASL_AUTHENTICATE, VERSION, CLIENT_ID, request));
     if (response.errorCode() != Errors.NONE.code()) {
       throw new SaslException(String.valueOf(response.errorMessage()));
     }

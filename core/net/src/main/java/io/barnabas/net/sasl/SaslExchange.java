@@ -14,10 +14,10 @@ public final class SaslExchange {
   private static final String WRONG_NONCE = "Invalid client nonce";
 
   private final SaslServer server;
-  private final LoginCheck check;
+  private final AuthenticationCheck check;
   private final long maxSessionMs;
 
-  SaslExchange(SaslServer server, LoginCheck check, long maxSessionMs) {
+  SaslExchange(SaslServer server, AuthenticationCheck check, long maxSessionMs) {
     this.server = server;
     this.check = check;
     this.maxSessionMs = maxSessionMs;
@@ -29,7 +29,7 @@ public final class SaslExchange {
    * @param requestBytes the length of the whole request
    * @return the token for the client, which may be empty
    */
-  public byte[] respond(byte[] token, int requestBytes) throws RefusedLoginException {
+  public byte[] respond(byte[] token, int requestBytes) throws RefusedAuthenticationException {
     check.begin(requestBytes);
     try {
       byte[] response = server.evaluateResponse(token);
@@ -45,7 +45,7 @@ public final class SaslExchange {
       throw refused(invalid(), e);
     } catch (StackOverflowError e) {
       // The library's regular expressions use stack space for each letter.
-      throw new RefusedLoginException(
+      throw new RefusedAuthenticationException(
           invalid(), "its token of %s bytes is too long to be read".formatted(token.length));
     }
   }
@@ -55,14 +55,14 @@ public final class SaslExchange {
     return "Authentication failed due to invalid credentials with SASL mechanism " + mechanism();
   }
 
-  private RefusedLoginException refused(String message, Exception cause) {
-    return new RefusedLoginException(message, reason(String.valueOf(cause.getMessage())));
+  private RefusedAuthenticationException refused(String message, Exception cause) {
+    return new RefusedAuthenticationException(message, reason(String.valueOf(cause.getMessage())));
   }
 
   private String reason(String cause) {
     return cause.startsWith(WRONG_NONCE)
         ? "its client library has a defect in SCRAM, as librdkafka has before 2.6.1: update it"
-        : check.reason().orElse(RefusedLoginException.quoted(cause));
+        : check.reason().orElse(RefusedAuthenticationException.quoted(cause));
   }
 
   public String mechanism() {
@@ -78,8 +78,10 @@ public final class SaslExchange {
     return server.getAuthorizationID();
   }
 
-  /** The delegation token that the client authenticated with. Valid once the exchange is complete. */
-  public Optional<Delegation> delegation() {
+  /**
+   * The delegation token that the client authenticated with. Valid once the exchange is complete.
+   */
+  public Optional<DelegationCredential> delegation() {
     return check.delegation();
   }
 

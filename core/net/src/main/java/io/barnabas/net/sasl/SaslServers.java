@@ -79,15 +79,16 @@ public final class SaslServers {
   }
 
   private SaslExchange begin(SaslSettings.Mechanism mechanism) {
-    LoginCheck check =
+    AuthenticationCheck check =
         mechanism
             .tokens()
-            .<LoginCheck>map(tokens -> new TokenCheck(tokens.claims(), keys.apply(tokens.keys())))
+            .<AuthenticationCheck>map(
+                tokens -> new TokenCheck(tokens.claims(), keys.apply(tokens.keys())))
             .orElseGet(() -> new UserCheck(mechanism, credentials));
     return new SaslExchange(server(mechanism.name(), check), check, mechanism.maxSessionMs());
   }
 
-  private static SaslServer server(String mechanism, LoginCheck check) {
+  private static SaslServer server(String mechanism, AuthenticationCheck check) {
     try {
       return switch (mechanism) {
         case PLAIN -> new PlainSaslServer(check);

@@ -14,7 +14,7 @@ public interface ScramCredentials {
   Optional<ScramCredential> find(String mechanism, String user);
 
   /** The delegation token of an id, for one mechanism; empty if it is unknown or has ended. */
-  default Optional<Delegation> findDelegation(String mechanism, String tokenId) {
+  default Optional<DelegationCredential> findDelegation(String mechanism, String tokenId) {
     return Optional.empty();
   }
 

@@ -29,11 +29,13 @@ import org.jose4j.keys.resolvers.VerificationKeyResolver;
 import org.jose4j.lang.JoseException;
 import org.jose4j.lang.UnresolvableKeyException;
 
-/** Checks the token of one authentication: its signature, its times, its audience and its issuer. */
-final class TokenCheck implements LoginCheck {
+/**
+ * Checks the token of one authentication: its signature, its times, its audience and its issuer.
+ */
+final class TokenCheck implements AuthenticationCheck {
   /**
-   * An authentication with a longer request does not wait for an unknown key. It would hold a part of the
-   * bound on long requests, which other requests need.
+   * An authentication with a longer request does not wait for an unknown key. It would hold a part
+   * of the bound on long requests, which other requests need.
    */
   private static final int MAX_HELD_BYTES = 32 * 1024;
 
@@ -84,7 +86,8 @@ final class TokenCheck implements LoginCheck {
     } catch (MalformedClaimException | JwtValidatorException e) {
       refuse(
           asked,
-          "its token has an invalid claim: " + RefusedLoginException.quoted("" + e.getMessage()));
+          "its token has an invalid claim: "
+              + RefusedAuthenticationException.quoted("" + e.getMessage()));
     }
   }
 
@@ -183,7 +186,7 @@ final class TokenCheck implements LoginCheck {
         .map(
             detail ->
                 "its token cannot be used: "
-                    + RefusedLoginException.quoted("" + detail.getErrorMessage())
+                    + RefusedAuthenticationException.quoted("" + detail.getErrorMessage())
                         .replaceFirst("\\.$", ""))
         .orElse("its token cannot be read");
   }
@@ -203,6 +206,6 @@ final class TokenCheck implements LoginCheck {
 
   private static String claim(InvalidJwtException refusal, String name) {
     Object value = refusal.getJwtContext().getJwtClaims().getClaimValue(name);
-    return value == null ? "none" : RefusedLoginException.quoted(value.toString());
+    return value == null ? "none" : RefusedAuthenticationException.quoted(value.toString());
   }
 }

@@ -47,8 +47,8 @@ public final class TokenKeys implements AutoCloseable {
   private static final int SMALL_BYTES = 4 * 1024;
 
   /**
-   * The most bytes in the longer requests of all waiting authentications. Any client can send such requests,
-   * and other requests need the memory, too.
+   * The most bytes in the longer requests of all waiting authentications. Any client can send such
+   * requests, and other requests need the memory, too.
    */
   static final int MAX_WAITING_BYTES = 4 << 20;
 
@@ -177,8 +177,8 @@ public final class TokenKeys implements AutoCloseable {
   }
 
   /**
-   * Waits until the keys are good for an authentication. Returns also if the next read does not find such
-   * keys, if it takes too long, and if too many authentications wait.
+   * Waits until the keys are good for an authentication. Returns also if the next read does not
+   * find such keys, if it takes too long, and if too many authentications wait.
    *
    * @param requestBytes the length of the authentication's request, which stays in memory meanwhile
    */

@@ -14,12 +14,12 @@ import org.apache.kafka.common.security.scram.ScramCredential;
 import org.apache.kafka.common.security.scram.ScramCredentialCallback;
 
 /** Finds the credentials of one authentication's user for the SASL mechanism. For one thread. */
-final class UserCheck implements LoginCheck {
+final class UserCheck implements AuthenticationCheck {
   private final SaslSettings.Mechanism mechanism;
   private final ScramCredentials credentials;
   private String user = "";
   private Optional<String> reason = Optional.empty();
-  private Optional<Delegation> delegation = Optional.empty();
+  private Optional<DelegationCredential> delegation = Optional.empty();
 
   UserCheck(SaslSettings.Mechanism mechanism, ScramCredentials credentials) {
     this.mechanism = mechanism;
@@ -73,8 +73,8 @@ final class UserCheck implements LoginCheck {
                 .DelegationTokenCredentialCallback
             ofToken) {
       findDelegation();
-      delegation.map(Delegation::owner).ifPresent(ofToken::tokenOwner);
-      delegation.map(Delegation::credential).ifPresent(asked::scramCredential);
+      delegation.map(DelegationCredential::owner).ifPresent(ofToken::tokenOwner);
+      delegation.map(DelegationCredential::credential).ifPresent(asked::scramCredential);
     } else {
       scramCredential().ifPresent(asked::scramCredential);
     }
@@ -100,7 +100,7 @@ final class UserCheck implements LoginCheck {
   }
 
   private String shown() {
-    return RefusedLoginException.quoted(user);
+    return RefusedAuthenticationException.quoted(user);
   }
 
   @Override
@@ -117,7 +117,7 @@ final class UserCheck implements LoginCheck {
   }
 
   @Override
-  public Optional<Delegation> delegation() {
+  public Optional<DelegationCredential> delegation() {
     return delegation;
   }
 

@@ -1,8 +1,8 @@
 package io.barnabas.net.server;
 
 import io.barnabas.net.MalformedRequestException;
-import io.barnabas.net.sasl.Delegation;
-import io.barnabas.net.sasl.RefusedLoginException;
+import io.barnabas.net.sasl.DelegationCredential;
+import io.barnabas.net.sasl.RefusedAuthenticationException;
 import io.barnabas.net.sasl.SaslExchange;
 import io.barnabas.net.sasl.SaslServers;
 import io.barnabas.reports.clients.FailedConnection.Cause;
@@ -22,10 +22,10 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The authentication of one connection with SASL. Until the client has proved its identity, the connection
- * serves only ApiVersions and the requests of the authentication. A client may authenticate again while its other
- * requests are under way: all responses keep their order. For the connection's reading thread, unless
- * a method says otherwise.
+ * The authentication of one connection with SASL. Until the client has proved its identity, the
+ * connection serves only ApiVersions and the requests of the authentication. A client may
+ * authenticate again while its other requests are under way: all responses keep their order. For
+ * the connection's reading thread, unless a method says otherwise.
  */
 final class Authentication {
   private final World world;
@@ -50,7 +50,7 @@ final class Authentication {
   private volatile @Nullable KafkaPrincipal principal;
 
   /** The delegation token of the last authentication, if it had one. */
-  private Optional<Delegation> delegation = Optional.empty();
+  private Optional<DelegationCredential> delegation = Optional.empty();
 
   Authentication(
       World world,
@@ -65,7 +65,9 @@ final class Authentication {
     this.failed = failed;
   }
 
-  /** The identity that the client has proved; empty before its first authentication. For any thread. */
+  /**
+   * The identity that the client has proved; empty before its first authentication. For any thread.
+   */
   Optional<KafkaPrincipal> principal() {
     return Optional.ofNullable(principal);
   }
@@ -96,8 +98,8 @@ final class Authentication {
   }
 
   /**
-   * Refuses a request that must not be parsed, because the client has not authenticated. Must be called
-   * before {@link #handles}.
+   * Refuses a request that must not be parsed, because the client has not authenticated. Must be
+   * called before {@link #handles}.
    *
    * @param frame the request, from its position to its limit
    */
@@ -178,7 +180,7 @@ final class Authentication {
           response
               .setAuthBytes(reply)
               .setSessionLifetimeMs(current.isComplete() ? current.sessionMs() : 0));
-    } catch (RefusedLoginException e) {
+    } catch (RefusedAuthenticationException e) {
       refuse(
           call,
           response
@@ -199,7 +201,7 @@ final class Authentication {
     refusals.await(requestBytes);
   }
 
-  private static String sentence(RefusedLoginException e) {
+  private static String sentence(RefusedAuthenticationException e) {
     return "it failed to authenticate: " + e.reason();
   }
 
@@ -216,13 +218,13 @@ final class Authentication {
     }
     try {
       return respond(current, token);
-    } catch (RefusedLoginException e) {
+    } catch (RefusedAuthenticationException e) {
       fail(sentence(e));
       throw new CloseException(sentence(e));
     }
   }
 
-  private byte[] respond(SaslExchange current, byte[] token) throws RefusedLoginException {
+  private byte[] respond(SaslExchange current, byte[] token) throws RefusedAuthenticationException {
     if (principal != null && !current.mechanism().equals(mechanism)) {
       throw refused(
           "SASL mechanism '%s' requested by client is not supported for re-authentication of"
@@ -236,7 +238,7 @@ final class Authentication {
     return reply;
   }
 
-  private void complete(SaslExchange current) throws RefusedLoginException {
+  private void complete(SaslExchange current) throws RefusedAuthenticationException {
     KafkaPrincipal proved =
         new KafkaPrincipal(
             KafkaPrincipal.USER_TYPE, current.user(), current.delegation().isPresent());
@@ -254,8 +256,8 @@ final class Authentication {
     bare = false;
   }
 
-  private static RefusedLoginException refused(String message, Object before, Object now) {
+  private static RefusedAuthenticationException refused(String message, Object before, Object now) {
     String sentence = message.formatted(before, now);
-    return new RefusedLoginException(sentence, sentence);
+    return new RefusedAuthenticationException(sentence, sentence);
   }
 }

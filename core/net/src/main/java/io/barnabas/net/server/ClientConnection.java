@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One client's connection. Its reading thread carries out the requests in order and writes the
- * responses that are ready at once. Its writing thread, which starts with the first response that is
- * not ready, writes the others. Thread-safe.
+ * responses that are ready at once. Its writing thread, which starts with the first response that
+ * is not ready, writes the others. Thread-safe.
  */
 final class ClientConnection {
   /** Operators configure the logger by this name. */
@@ -50,7 +50,7 @@ final class ClientConnection {
   private final ResponseWriter writer;
   private final ResponseQueue responses;
   private final ReadPauses holds;
-  private final Burst burst;
+  private final ProduceBurst burst;
   private final WaitingMemory.Account memory;
   private final ConnectionTracker tracker;
 
@@ -81,7 +81,7 @@ final class ClientConnection {
     writer = new ResponseWriter(connection, shared.pool());
     responses = new ResponseQueue(shared.world().threads().newMonitor(), writer, new Responding());
     holds = new ReadPauses(shared.world());
-    burst = new Burst(shared.world().clock(), responses, holds, this::tell);
+    burst = new ProduceBurst(shared.world().clock(), responses, holds, this::tell);
     memory = shared.waiting().open(() -> end("it has waited longest, and the heap is scarce"));
     tracker = shared.clients().track();
     authentication = serving.newAuthentication(shared, this::credentialsRefused).orElse(null);
@@ -327,7 +327,8 @@ final class ClientConnection {
       if (authentication == null || !authentication.hasFailed()) {
         tracker.failed(client(), e.kind(), e.reason());
       }
-      // The requests before the malformed one get responses, as if the client had sent them one at a
+      // The requests before the malformed one get responses, as if the client had sent them one at
+      // a
       // time.
       finishResponses();
       end(e.reason());
@@ -381,7 +382,8 @@ final class ClientConnection {
       }
       track(incoming.call(), receivedNanos);
       handled =
-          isServed(incoming) && (isOfAuthentication(incoming) || isRefused(incoming) || handle(incoming));
+          isServed(incoming)
+              && (isOfAuthentication(incoming) || isRefused(incoming) || handle(incoming));
     }
     boolean inUse = handled && holds.areBytesInUse();
     try {

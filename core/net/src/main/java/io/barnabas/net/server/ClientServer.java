@@ -114,7 +114,8 @@ public final class ClientServer implements Closeable {
             this::gone);
     ListenerApis.Early first =
         new ListenerApis.Early(
-            new RequestDispatcher(early.always()), new RequestDispatcher(early.beforeAuthentication()));
+            new RequestDispatcher(early.always()),
+            new RequestDispatcher(early.beforeAuthentication()));
     listeners.all().forEach(each -> serving.put(each, new ListenerApis(world, first, each.sasl())));
   }
 

@@ -3,8 +3,8 @@ package io.barnabas.net.server;
 import io.barnabas.net.memory.UnauthenticatedShare;
 
 /**
- * Ends one connection if it is idle or not authenticated for too long, or if its unfinished request or
- * unread response holds memory that others need. The server's sweep calls it at intervals, so a
+ * Ends one connection if it is idle or not authenticated for too long, or if its unfinished request
+ * or unread response holds memory that others need. The server's sweep calls it at intervals, so a
  * busy connection need not read the clock or set timers. For one thread.
  */
 final class ConnectionTimeouts {
@@ -71,7 +71,8 @@ final class ConnectionTimeouts {
   }
 
   /**
-   * The names and proofs of real users are short, so a long request before authentication is suspect.
+   * The names and proofs of real users are short, so a long request before authentication is
+   * suspect.
    */
   private long patienceNanos() {
     return connection.isAuthenticated() ? SCARCE_FRAME_NANOS : 0;

@@ -8,7 +8,8 @@ import java.util.List;
  * The handlers of a node that cannot serve everything yet.
  *
  * @param always those for all clients
- * @param beforeAuthentication those for clients that have yet to authenticate, at listeners that expect authentication
+ * @param beforeAuthentication those for clients that have yet to authenticate, at listeners that
+ *     expect authentication
  */
 public record EarlyHandlers(List<ApiHandler<?>> always, List<ApiHandler<?>> beforeAuthentication) {
   public EarlyHandlers {

@@ -9,8 +9,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Log lines about clients whose TLS handshake or authentication failed, or that sent a bad request. Each
- * host gets one line a minute, so that no client can fill the log. Thread-safe.
+ * Log lines about clients whose TLS handshake or authentication failed, or that sent a bad request.
+ * Each host gets one line a minute, so that no client can fill the log. Thread-safe.
  */
 final class FailedHandshakes {
   private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -32,9 +32,9 @@ final class FailedHandshakes {
   }
 
   /**
-   * The log line for a failed authentication or a bad request; empty if the host had the same line less than
-   * a minute ago. Each reason is counted separately, as the operator may be trying one user after
-   * the other.
+   * The log line for a failed authentication or a bad request; empty if the host had the same line
+   * less than a minute ago. Each reason is counted separately, as the operator may be trying one
+   * user after the other.
    */
   Optional<String> lineForReason(Client client, String why) {
     String host = client.remoteAddress().getHostString();

@@ -13,9 +13,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The APIs that one listener serves, and the authentications that it expects. A starting node serves only a
- * few; other requests wait for a limited time, as if the connection had not been accepted yet.
- * Thread-safe.
+ * The APIs that one listener serves, and the authentications that it expects. A starting node
+ * serves only a few; other requests wait for a limited time, as if the connection had not been
+ * accepted yet. Thread-safe.
  */
 final class ListenerApis {
   /** After this time a client should try another node. */

@@ -1,6 +1,6 @@
 package io.barnabas.net.server;
 
-import io.barnabas.net.sasl.RefusedLoginException;
+import io.barnabas.net.sasl.RefusedAuthenticationException;
 import io.barnabas.world.Clock;
 import io.barnabas.world.World;
 import java.util.concurrent.CompletableFuture;
@@ -8,9 +8,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Checks long tokens of authentications in turns, each on a platform thread. A token of 500 kB takes a tenth
- * of a second. A virtual thread would keep its carrier thread for so long, and a few clients
- * without authentication could then stop all requests. Thread-safe.
+ * Checks long tokens of authentications in turns, each on a platform thread. A token of 500 kB
+ * takes a tenth of a second. A virtual thread would keep its carrier thread for so long, and a few
+ * clients without authentication could then stop all requests. Thread-safe.
  */
 final class LongTokenChecks {
   /** A token of this length is checked within a few milliseconds. */
@@ -24,7 +24,7 @@ final class LongTokenChecks {
 
   /** The check of one token. Returns the token for the client. */
   interface Check {
-    byte[] run() throws RefusedLoginException;
+    byte[] run() throws RefusedAuthenticationException;
   }
 
   private final World world;
@@ -37,14 +37,14 @@ final class LongTokenChecks {
   }
 
   /** Returns the check's result. A short token is checked on the caller's thread. */
-  byte[] check(int tokenBytes, Check check) throws RefusedLoginException {
+  byte[] check(int tokenBytes, Check check) throws RefusedAuthenticationException {
     if (tokenBytes <= SHORT_BYTES) {
       return check.run();
     }
     try {
       return startInTurn(tokenBytes, check).join();
     } catch (CompletionException e) {
-      if (e.getCause() instanceof RefusedLoginException refusal) {
+      if (e.getCause() instanceof RefusedAuthenticationException refusal) {
         throw refusal;
       }
       throw e;
@@ -72,7 +72,10 @@ final class LongTokenChecks {
   private static void run(Check check, CompletableFuture<byte[]> result) {
     try {
       result.complete(check.run());
-    } catch (RefusedLoginException | RuntimeException | LinkageError | StackOverflowError e) {
+    } catch (RefusedAuthenticationException
+        | RuntimeException
+        | LinkageError
+        | StackOverflowError e) {
       result.completeExceptionally(e);
     }
   }

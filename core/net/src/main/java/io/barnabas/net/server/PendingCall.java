@@ -60,7 +60,8 @@ final class PendingCall implements Call {
   private long queuedNanos;
 
   /**
-   * The length of a response that was ready when the call was queued, without records; 0 for others.
+   * The length of a response that was ready when the call was queued, without records; 0 for
+   * others.
    */
   private int waitingBytes;
 
@@ -322,7 +323,8 @@ final class PendingCall implements Call {
   }
 
   /**
-   * Counts the request's time and the response's errors; called right before the response is written.
+   * Counts the request's time and the response's errors; called right before the response is
+   * written.
    *
    * @return the time
    */

@@ -13,9 +13,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * Counts the requests of all clients: {@code requests[API, version]}, {@code refused-requests[API]}
  * for those that were not admitted, and {@code request-time[API]} from a request's last byte to its
  * response's first byte. Within that, {@code request-local-time[API]} ends with the handler, and
- * {@code answer-queue-time[API]} begins when the response is ready. {@code request-remote-time[API]}
- * is the rest: the wait for disks, other nodes and records. Fetch also has the times of {@code
- * FetchConsumer} and {@code FetchFollower}, as in Kafka. Thread-safe.
+ * {@code answer-queue-time[API]} begins when the response is ready. {@code
+ * request-remote-time[API]} is the rest: the wait for disks, other nodes and records. Fetch also
+ * has the times of {@code FetchConsumer} and {@code FetchFollower}, as in Kafka. Thread-safe.
  */
 final class RequestCounters {
   private final World world;

@@ -135,8 +135,8 @@ final class RequestDispatcher {
      * Runs the handler.
      *
      * @throws RuntimeException if the handler threw it
-     * @throws MalformedRequestException if the heap has no space for the request to wait. No further
-     *     request may be read, because a producer's next batch must not overtake this one
+     * @throws MalformedRequestException if the heap has no space for the request to wait. No
+     *     further request may be read, because a producer's next batch must not overtake this one
      */
     void handle() throws MalformedRequestException;
   }

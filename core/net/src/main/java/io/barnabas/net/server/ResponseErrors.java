@@ -21,9 +21,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.Message;
 
 /**
- * Counts the error codes in responses as {@code request-errors[API, error]}. A response has a code for
- * each of its parts, such as partitions. NONE is not counted. Also notes the errors as the client's
- * refusals, except those of Produce and Fetch, whose handlers know more. Thread-safe.
+ * Counts the error codes in responses as {@code request-errors[API, error]}. A response has a code
+ * for each of its parts, such as partitions. NONE is not counted. Also notes the errors as the
+ * client's refusals, except those of Produce and Fetch, whose handlers know more. Thread-safe.
  *
  * <p>Kafka's messages have no common method for their codes, so reflection finds the fields. The
  * responses to Produce and Fetch are read directly, because they are frequent.

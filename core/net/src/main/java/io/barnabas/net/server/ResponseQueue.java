@@ -16,7 +16,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The responses of one connection, in the order of their requests. The reading thread writes a response that is ready at once if the queue is empty. The writing thread writes all others; it
+ * The responses of one connection, in the order of their requests. The reading thread writes a
+ * response that is ready at once if the queue is empty. The writing thread writes all others; it
  * starts with the first call that is queued. {@link Call#respondHere} lets a third thread write the
  * oldest response. Thread-safe.
  *

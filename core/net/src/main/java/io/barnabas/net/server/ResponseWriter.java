@@ -23,10 +23,10 @@ import org.apache.kafka.common.record.internal.UnalignedMemoryRecords;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes responses to a connection through a small buffer. A full buffer is sent at once, so a client
- * that does not read costs no more memory than that buffer, however long its response is. Large
- * records go from their buffers and files to the connection without a copy. For one thread at a
- * time.
+ * Writes responses to a connection through a small buffer. A full buffer is sent at once, so a
+ * client that does not read costs no more memory than that buffer, however long its response is.
+ * Large records go from their buffers and files to the connection without a copy. For one thread at
+ * a time.
  */
 final class ResponseWriter implements Writable {
   /** Most responses are smaller. On the heap, because every connection keeps this buffer. */
@@ -280,9 +280,9 @@ final class ResponseWriter implements Writable {
   }
 
   /**
-   * Copies a small region into the buffer, so that the whole response goes out in one write and wakes
-   * the client once. In measurements this cost a third less than sending the file without a copy,
-   * even at 60 KB.
+   * Copies a small region into the buffer, so that the whole response goes out in one write and
+   * wakes the client once. In measurements this cost a third less than sending the file without a
+   * copy, even at 60 KB.
    */
   private void copy(FileRegion region) throws IOException {
     ByteBuffer target = room(region.length());

@@ -15,7 +15,7 @@ record Session(
     Client client,
     ResponseQueue responses,
     ReadPauses holds,
-    Burst burst,
+    ProduceBurst burst,
     Admission admission,
     RequestCounters counters) {
 

@@ -18,7 +18,7 @@ final class Handshake {
   private final Connection stream;
   private final SSLEngine engine;
   private final PacketReader reader;
-  private final Packets packets;
+  private final TlsPacketBuffers packets;
   private final Handshakes all;
   private final long limitNanos;
 
@@ -26,7 +26,7 @@ final class Handshake {
       Connection stream,
       SSLEngine engine,
       PacketReader reader,
-      Packets packets,
+      TlsPacketBuffers packets,
       Handshakes all,
       long limitNanos) {
     this.stream = stream;

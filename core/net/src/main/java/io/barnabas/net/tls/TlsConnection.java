@@ -29,7 +29,7 @@ public final class TlsConnection extends ForwardingConnection {
   private final SslPrincipalMapper names;
   private final Handshake handshake;
   private final PacketReader reader;
-  private final Packets packets;
+  private final TlsPacketBuffers packets;
   private final ReentrantLock settling = new ReentrantLock();
   private final ReentrantLock writing = new ReentrantLock();
   private volatile boolean settled;
@@ -38,7 +38,7 @@ public final class TlsConnection extends ForwardingConnection {
       Connection stream,
       SSLEngine engine,
       SslPrincipalMapper names,
-      Packets packets,
+      TlsPacketBuffers packets,
       Handshakes handshakes,
       long handshakeLimitNanos) {
     super(stream);

@@ -31,7 +31,7 @@ public final class TlsNetwork implements Network {
   private static final int MAX_HANDSHAKES = 1_000;
 
   private final World world;
-  private final Packets packets = new Packets();
+  private final TlsPacketBuffers packets = new TlsPacketBuffers();
   private final Handshakes opening;
   private final Handshakes accepting;
   private final TlsFiles files;

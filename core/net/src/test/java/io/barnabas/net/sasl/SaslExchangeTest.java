@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Test;
 class SaslExchangeTest {
   private static final String NONCE = "G{|ZZUlcF";
 
-  /** What librdkafka sends before version 2.6.1: its nonce twice, the second time in the response. */
+  /**
+   * What librdkafka sends before version 2.6.1: its nonce twice, the second time in the response.
+   */
   @Test
   void aClientWithADefectIsNotTakenForOneWithAWrongPassword() throws Exception {
     ScramCredential credential =
@@ -31,7 +33,7 @@ class SaslExchangeTest {
     String last = "c=biws,r=%s%s,p=bm8gcHJvb2Y=".formatted(NONCE, nonce);
     assertThatThrownBy(() -> exchange.respond(last.getBytes(UTF_8), last.length()))
         .isInstanceOfSatisfying(
-            RefusedLoginException.class,
+            RefusedAuthenticationException.class,
             refusal -> assertThat(refusal.reason()).contains("as librdkafka has before 2.6.1"));
   }
 }

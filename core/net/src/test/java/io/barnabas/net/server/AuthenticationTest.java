@@ -161,7 +161,8 @@ class AuthenticationTest {
         ApiKeys.LIST_GROUPS, (short) 0, correlationId, new ListGroupsRequestData());
   }
 
-  private Connection authenticate(String mechanism, String user, String password) throws IOException {
+  private Connection authenticate(String mechanism, String user, String password)
+      throws IOException {
     SaslUser as = new SaslUser(mechanism, user, new Password(password));
     return new SaslNetwork(world, world.network(), as).connect(SERVER, 5 * SECOND_NANOS);
   }

@@ -3,7 +3,7 @@ package io.barnabas.net.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.net.sasl.RefusedLoginException;
+import io.barnabas.net.sasl.RefusedAuthenticationException;
 import io.barnabas.world.WorldThread;
 import io.barnabas.world.real.RealWorld;
 import io.barnabas.world.simulated.RunEnd;
@@ -18,7 +18,7 @@ class LongTokenChecksTest {
   private static final int LONG_BYTES = LongTokenChecks.SHORT_BYTES + 1;
 
   @Test
-  void onlyALongTokenIsCheckedOnAPlatformThreadOfItsOwn() throws RefusedLoginException {
+  void onlyALongTokenIsCheckedOnAPlatformThreadOfItsOwn() throws RefusedAuthenticationException {
     LongTokenChecks tokens = new LongTokenChecks(RealWorld.create());
     AtomicReference<Thread> checker = new AtomicReference<>();
     LongTokenChecks.Check check =
@@ -35,7 +35,7 @@ class LongTokenChecksTest {
 
   @Test
   void theRefusalOfALongTokenReachesTheCaller() {
-    RefusedLoginException refusal = new RefusedLoginException("refused", "wrong");
+    RefusedAuthenticationException refusal = new RefusedAuthenticationException("refused", "wrong");
     LongTokenChecks.Check refusing =
         () -> {
           throw refusal;
@@ -88,7 +88,7 @@ class LongTokenChecksTest {
   private static void pass(LongTokenChecks tokens, int bytes, LongTokenChecks.Check check) {
     try {
       tokens.check(bytes, check);
-    } catch (RefusedLoginException e) {
+    } catch (RefusedAuthenticationException e) {
       throw new AssertionError(e);
     }
   }

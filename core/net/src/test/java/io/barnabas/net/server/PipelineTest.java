@@ -98,7 +98,8 @@ class PipelineTest {
   }
 
   /**
-   * Waits for another party's response, then responds whether the request's bytes are still unchanged.
+   * Waits for another party's response, then responds whether the request's bytes are still
+   * unchanged.
    */
   private TestHandler<EnvelopeRequestData> asking(CompletableFuture<Void> other) {
     return new TestHandler<>(

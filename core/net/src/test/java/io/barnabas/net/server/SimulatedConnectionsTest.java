@@ -34,8 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Clients of every kind, from seeds. Each request gets one response, in order, and no memory
- * leaks.
+ * Clients of every kind, from seeds. Each request gets one response, in order, and no memory leaks.
  */
 @Tag("seeded")
 class SimulatedConnectionsTest {

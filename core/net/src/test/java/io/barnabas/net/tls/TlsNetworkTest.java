@@ -242,7 +242,7 @@ class TlsNetworkTest {
       throws TlsException {
     Handshakes handshakes = new Handshakes(world, 1);
     return new TlsConnection(
-        stream, engine, engines(client).names(), new Packets(), handshakes, SECOND_NANOS);
+        stream, engine, engines(client).names(), new TlsPacketBuffers(), handshakes, SECOND_NANOS);
   }
 
   @Test

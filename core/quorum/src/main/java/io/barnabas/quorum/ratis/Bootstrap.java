@@ -28,12 +28,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Finds out which cluster an empty directory belongs to, or bootstraps one. A cluster is bootstrapped only
- * by the lowest voter, and only when all voters respond that they belong to none and have no
- * partitions; it writes down the cluster with all voters, and the others ask again and write down
- * the same. A voter that finds itself in another one's bootstrap is one of the initial voters; any other
- * node begins as an observer. Each step may be the last one before a crash: the written results
- * stay, and the node asks for the rest again.
+ * Finds out which cluster an empty directory belongs to, or bootstraps one. A cluster is
+ * bootstrapped only by the lowest voter, and only when all voters respond that they belong to none
+ * and have no partitions; it writes down the cluster with all voters, and the others ask again and
+ * write down the same. A voter that finds itself in another one's bootstrap is one of the initial
+ * voters; any other node begins as an observer. Each step may be the last one before a crash: the
+ * written results stay, and the node asks for the rest again.
  */
 final class Bootstrap {
   private final RatisOptions options;
@@ -133,8 +133,8 @@ final class Bootstrap {
   }
 
   /**
-   * Why no new cluster may begin with this node; empty if one may. A voter says that in its response
-   * to a greeting.
+   * Why no new cluster may begin with this node; empty if one may. A voter says that in its
+   * response to a greeting.
    */
   String objection() {
     return options
@@ -160,7 +160,8 @@ final class Bootstrap {
   }
 
   /** Goes on with the responses of voters of which none belongs to a cluster. */
-  Round bootstrapIfAllAgree(Map<Voter, Response> responses, Optional<String> veto) throws IOException {
+  Round bootstrapIfAllAgree(Map<Voter, Response> responses, Optional<String> veto)
+      throws IOException {
     Optional<String> objection = objection(responses);
     if (objection.isPresent()) {
       return new Round(Optional.empty(), objection.get());
@@ -221,9 +222,9 @@ final class Bootstrap {
   }
 
   /**
-   * Bootstraps the quorum of a cluster that was this standalone node until now. The others join it. Each of
-   * them has to say first that it belongs to no cluster: if this node's files are an old copy, the
-   * others may have gone on with the cluster.
+   * Bootstraps the quorum of a cluster that was this standalone node until now. The others join it.
+   * Each of them has to say first that it belongs to no cluster: if this node's files are an old
+   * copy, the others may have gone on with the cluster.
    */
   private Round grow(InitialState alone) throws IOException {
     UUID clusterId = options.clusterId().orElseThrow();
@@ -279,8 +280,8 @@ final class Bootstrap {
   }
 
   /**
-   * Initial voters are in what the others wrote down. Another node waits until one of these takes part,
-   * as they may be about to re-bootstrap the cluster.
+   * Initial voters are in what the others wrote down. Another node waits until one of these takes
+   * part, as they may be about to re-bootstrap the cluster.
    */
   private Round join(UUID clusterId, Response member) throws IOException {
     MembershipStatus standing =

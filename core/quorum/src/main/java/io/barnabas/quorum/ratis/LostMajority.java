@@ -125,8 +125,8 @@ public final class LostMajority {
   }
 
   /**
-   * Re-bootstraps the cluster: when this returns, it begins with this directory and this node as its
-   * only voter, and the others join it. A crash before leaves everything as it was.
+   * Re-bootstraps the cluster: when this returns, it begins with this directory and this node as
+   * its only voter, and the others join it. A crash before leaves everything as it was.
    *
    * @return the number of the bootstrap, 1 for the first one after the cluster's beginning
    */

@@ -56,7 +56,11 @@ final class MembershipTasks {
   private boolean granted;
 
   MembershipTasks(
-      World world, RatisOptions options, QuorumMember self, MembershipRpc rpc, Bootstrap bootstrap) {
+      World world,
+      RatisOptions options,
+      QuorumMember self,
+      MembershipRpc rpc,
+      Bootstrap bootstrap) {
     this.world = world;
     this.options = options;
     this.self = self;
@@ -88,7 +92,8 @@ final class MembershipTasks {
         greetings =
             bootstrap
                 .greetings()
-                .greet(MembershipQuery.of(Kind.GREET, cluster, self), bootstrap.greetings().named());
+                .greet(
+                    MembershipQuery.of(Kind.GREET, cluster, self), bootstrap.greetings().named());
       }
       return Optional.empty();
     }

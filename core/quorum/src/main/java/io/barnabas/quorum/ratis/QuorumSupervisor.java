@@ -86,7 +86,11 @@ final class QuorumSupervisor {
   private final HangCheck hangCheck;
 
   QuorumSupervisor(
-      World world, RatisOptions options, QuorumMember self, MembershipRpc rpc, Bootstrap bootstrap) {
+      World world,
+      RatisOptions options,
+      QuorumMember self,
+      MembershipRpc rpc,
+      Bootstrap bootstrap) {
     this.world = world;
     this.options = options;
     this.self = self;

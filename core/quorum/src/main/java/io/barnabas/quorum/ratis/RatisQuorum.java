@@ -77,8 +77,8 @@ public final class RatisQuorum implements Quorum {
   }
 
   /**
-   * Takes the port, then begins to find out which cluster this node belongs to; {@link #bootstrapped}
-   * tells. Nothing is written before the port is taken.
+   * Takes the port, then begins to find out which cluster this node belongs to; {@link
+   * #bootstrapped} tells. Nothing is written before the port is taken.
    *
    * @throws IOException with a message for the operator: the port is taken, a certificate is not
    *     usable, or the directory is another node's or another cluster's
@@ -96,8 +96,9 @@ public final class RatisQuorum implements Quorum {
   }
 
   /**
-   * Whether a directory says which cluster it belongs to. It does from before {@link #bootstrapped} is
-   * complete; one that did, and does not any more, has lost what its node promised to the others.
+   * Whether a directory says which cluster it belongs to. It does from before {@link #bootstrapped}
+   * is complete; one that did, and does not any more, has lost what its node promised to the
+   * others.
    */
   public static boolean isKnownIn(Path directory) {
     return ClusterFile.isIn(directory);
@@ -114,7 +115,8 @@ public final class RatisQuorum implements Quorum {
 
   /**
    * Declares that a directory is a copy from a backup, so that it is compared with the other
-   * voters' before it counts. The declaration ends in the same step in which the node re-bootstraps the cluster, or joins it. Does nothing if the directory belongs to no cluster.
+   * voters' before it counts. The declaration ends in the same step in which the node re-bootstraps
+   * the cluster, or joins it. Does nothing if the directory belongs to no cluster.
    */
   public static void declareRestored(Path directory) throws IOException {
     ClusterFile.declareRestored(directory);

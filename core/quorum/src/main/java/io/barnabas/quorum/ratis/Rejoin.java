@@ -30,13 +30,14 @@ import java.util.stream.Collectors;
 /**
  * A node that starts with a directory of its cluster asks the others before it votes or follows.
  * Only with a majority could it do either, so it waits until it has heard one, and learns on the
- * way whether the cluster was re-bootstrapped without it. Then it sets its own files aside and joins
- * as a new member.
+ * way whether the cluster was re-bootstrapped without it. Then it sets its own files aside and
+ * joins as a new member.
  *
  * <p>Voters whose directories are copies from a backup may have forgotten what they promised, and
  * two older copies would overrule the newest. So they do not vote: if enough others go on, they
- * join these as new members. Else the one with the newest entries re-bootstraps the cluster, as soon
- * as each voter was heard. Of the supervisor's thread, but for {@link #end} and {@link #voters}.
+ * join these as new members. Else the one with the newest entries re-bootstraps the cluster, as
+ * soon as each voter was heard. Of the supervisor's thread, but for {@link #end} and {@link
+ * #voters}.
  */
 final class Rejoin {
   private static final long ASK_TIMEOUT_MS = 8_000;

@@ -100,7 +100,8 @@ class BootstrapServersTest {
         assertThat(bootstrap.ask(earlier::objection).obstacle()).contains("listens for brokers");
 
         earlier.heard(
-            new MembershipQuery(Kind.GREET, Optional.of(new UUID(7, 7)), nodes.options(2).self(), false));
+            new MembershipQuery(
+                Kind.GREET, Optional.of(new UUID(7, 7)), nodes.options(2).self(), false));
         clock.advance(5_000_000_000L);
         assertThat(bootstrap.ask(earlier::objection).obstacle())
             .contains("node 2 belongs to the cluster");
@@ -150,7 +151,8 @@ class BootstrapServersTest {
       nodes.addNode(4);
       try (RatisQuorum _ = RatisQuorum.open(nodes.world, options(nodes, 1, COMBINED, 1, 4));
           MembershipRpc rpc = new MembershipRpc(empty)) {
-        MembershipQuery greeting = new MembershipQuery(Kind.GREET, Optional.empty(), empty.self(), false);
+        MembershipQuery greeting =
+            new MembershipQuery(Kind.GREET, Optional.empty(), empty.self(), false);
         while (!rpc.ask(TestNodes.HOST, empty.port(), greeting, 60_000)
             .join()
             .refusal()

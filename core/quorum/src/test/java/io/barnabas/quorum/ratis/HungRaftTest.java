@@ -42,8 +42,8 @@ class HungRaftTest {
   @TempDir Path root;
 
   /**
-   * The test takes the server's lock. Then a follower responds to nothing any more. A leader goes on
-   * sending heartbeats, but takes no entry.
+   * The test takes the server's lock. Then a follower responds to nothing any more. A leader goes
+   * on sending heartbeats, but takes no entry.
    */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})

@@ -82,7 +82,8 @@ class RatisBootstrapTest {
       try (RatisQuorum second = RatisQuorum.open(RealWorld.create(), options.apply(2));
           MembershipRpc rpc = new MembershipRpc(first)) {
         Bootstrap bootstrap = new Bootstrap(first, first.self(), rpc);
-        MembershipQuery greeting = new MembershipQuery(Kind.GREET, Optional.empty(), first.self(), false);
+        MembershipQuery greeting =
+            new MembershipQuery(Kind.GREET, Optional.empty(), first.self(), false);
         Bootstrap.Round round =
             bootstrap.bootstrapIfAllAgree(
                 bootstrap.greetings().greetPatiently(greeting, first.voters()).join(),
@@ -102,7 +103,8 @@ class RatisBootstrapTest {
       try (RatisQuorum _ = nodes.open(2);
           MembershipRpc rpc = new MembershipRpc(first)) {
         MembershipQuery ofBroker =
-            new MembershipQuery(Kind.GREET, Optional.of(new UUID(7, 7)), nodes.options(3).self(), false);
+            new MembershipQuery(
+                Kind.GREET, Optional.of(new UUID(7, 7)), nodes.options(3).self(), false);
         rpc.ask(TestNodes.HOST, nodes.options(2).port(), ofBroker, 60_000).join();
         Bootstrap.Round round = new Bootstrap(first, first.self(), rpc).ask();
         assertThat(round.cluster()).isEmpty();
@@ -205,7 +207,8 @@ class RatisBootstrapTest {
       RatisOptions.Voter second = options.voters().get(1);
       RatisOptions.Voter third = options.voters().get(2);
       assertThat(bootstrap.disagreement(own, Map.of())).isEmpty();
-      assertThat(bootstrap.disagreement(own, Map.of(second, of(new UUID(1, 1), options)))).isEmpty();
+      assertThat(bootstrap.disagreement(own, Map.of(second, of(new UUID(1, 1), options))))
+          .isEmpty();
       assertThat(bootstrap.disagreement(own, Map.of(second, of(new UUID(2, 2), options))))
           .hasValueSatisfying(text -> assertThat(text).contains(ClusterIds.text(new UUID(2, 2))));
       assertThatThrownBy(

@@ -111,7 +111,8 @@ class RebootstrapTest {
       }
       nodes.start(2, 3);
       try (RatisQuorum first = RatisQuorum.open(nodes.world, old)) {
-        assertThatThrownBy(() -> first.bootstrapped().join()).hasMessageContaining("is an old copy");
+        assertThatThrownBy(() -> first.bootstrapped().join())
+            .hasMessageContaining("is an old copy");
       }
       assertThat(nodes.directory(1)).doesNotExist();
     }

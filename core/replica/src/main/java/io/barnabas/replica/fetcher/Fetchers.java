@@ -62,8 +62,8 @@ public final class Fetchers {
   }
 
   /**
-   * Keeps a connection to the broker that is about to lead a partition. A TLS handshake and authentication
-   * after the election would delay the new leader's acknowledgements.
+   * Keeps a connection to the broker that is about to lead a partition. A TLS handshake and
+   * authentication after the election would delay the new leader's acknowledgements.
    *
    * @param next {@link PartitionImage#NO_LEADER} if no other leader is expected
    */

@@ -263,7 +263,9 @@ public final class LeaderState {
     boolean test(int broker, long brokerEpoch);
   }
 
-  /** Whether a replica counts as possibly in the ISR because the outcome of a proposal is unknown. */
+  /**
+   * Whether a replica counts as possibly in the ISR because the outcome of a proposal is unknown.
+   */
   public boolean isInDoubt() {
     return !perhapsAdded.isEmpty();
   }

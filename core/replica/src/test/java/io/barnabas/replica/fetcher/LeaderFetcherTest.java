@@ -38,7 +38,9 @@ public class LeaderFetcherTest extends FollowerFixture {
               .map(Wanted::highWatermark)
               .containsExactly(Wanted.NO_HURRY);
           assertThat(withRecord.maxWaitMs()).isEqualTo(100);
-          assertThat(afterResponse().maxWaitMs()).as("while another follower is slow").isEqualTo(100);
+          assertThat(afterResponse().maxWaitMs())
+              .as("while another follower is slow")
+              .isEqualTo(100);
           assertThat(afterResponse(withWatermark(NOTHING, 1)).maxWaitMs()).isEqualTo(500);
         });
   }
@@ -193,7 +195,8 @@ public class LeaderFetcherTest extends FollowerFixture {
           world
               .threads()
               .sleep(2 * LogDirectoryOptions.defaults().checkpointIntervalMs() * 1_000_000);
-          assertThat(afterResponse().changed()).containsExactly(new Wanted(id(7), 0, 3, 0, 2, 3, -1));
+          assertThat(afterResponse().changed())
+              .containsExactly(new Wanted(id(7), 0, 3, 0, 2, 3, -1));
         });
   }
 

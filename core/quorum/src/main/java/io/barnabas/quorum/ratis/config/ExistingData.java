@@ -8,8 +8,8 @@ import java.util.Optional;
 /**
  * The data that a node brings along when it takes part in a quorum of several.
  *
- * @param alone its metadata from the time when it was its whole cluster; it bootstraps the quorum with
- *     that
+ * @param alone its metadata from the time when it was its whole cluster; it bootstraps the quorum
+ *     with that
  * @param maker makes the state of a cluster that is re-bootstrapped from this node's files
  * @param orphans a directory with partitions whose metadata this node lacks; no new cluster begins
  *     with this node then

@@ -53,8 +53,8 @@ public final class NewGroup {
   }
 
   /**
-   * Bootstraps a group with a state and one voter. A crash before the end leaves the directory as it
-   * was, but for unused files, which the next try removes.
+   * Bootstraps a group with a state and one voter. A crash before the end leaves the directory as
+   * it was, but for unused files, which the next try removes.
    *
    * @param cluster says so; written last
    * @param term after which the group's own terms begin

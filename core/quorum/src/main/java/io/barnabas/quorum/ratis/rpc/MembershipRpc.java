@@ -47,8 +47,8 @@ import org.apache.ratis.util.JavaUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests between nodes, on the port that also carries Raft. Of Ratis's own services, only the
- * one between servers is open. So only this package can found groups and change members.
+ * Requests between nodes, on the port that also carries Raft. Of Ratis's own services, only the one
+ * between servers is open. So only this package can found groups and change members.
  */
 public final class MembershipRpc implements Closeable {
   private static final String SERVICE = "io.barnabas.quorum.Lobby";
@@ -165,7 +165,9 @@ public final class MembershipRpc implements Closeable {
   }
 
   private static void respond(
-      byte[] request, StreamObserver<byte[]> observer, Function<MembershipQuery, Response> responses) {
+      byte[] request,
+      StreamObserver<byte[]> observer,
+      Function<MembershipQuery, Response> responses) {
     byte[] response;
     try {
       response = MembershipMessage.encode(responses.apply(MembershipMessage.query(request)));
@@ -224,7 +226,8 @@ public final class MembershipRpc implements Closeable {
   }
 
   /** Asks a node. Fails with an {@link IOException} if it does not respond in time. */
-  public CompletableFuture<Response> ask(String host, int port, MembershipQuery query, long timeoutMs) {
+  public CompletableFuture<Response> ask(
+      String host, int port, MembershipQuery query, long timeoutMs) {
     return ask(ASK, host, port, query, timeoutMs, MembershipMessage::response);
   }
 
@@ -236,8 +239,7 @@ public final class MembershipRpc implements Closeable {
    */
   public CompletableFuture<Long> readIndex(
       String host, int port, MembershipQuery query, long timeoutMs) {
-    return ask(
-        READ_INDEX, host, port, query, timeoutMs, bytes -> ByteBuffer.wrap(bytes).getLong());
+    return ask(READ_INDEX, host, port, query, timeoutMs, bytes -> ByteBuffer.wrap(bytes).getLong());
   }
 
   private interface Decoder<A> {

@@ -34,8 +34,8 @@ import java.util.zip.CRC32C;
  * @param invited the nodes that are to have a vote as soon as they have joined, this one perhaps
  *     among them
  * @param restored whether the other voters may have newer files: these are a copy from a backup, or
- *     were re-bootstrapped while the others went on; a later bootstrap, or joining it, begins without
- *     that
+ *     were re-bootstrapped while the others went on; a later bootstrap, or joining it, begins
+ *     without that
  */
 public record ClusterFile(
     UUID clusterId,
@@ -177,7 +177,8 @@ public record ClusterFile(
   }
 
   /** The same node, perhaps at a new address, as the only voter of a later bootstrap. */
-  public ClusterFile bootstrapping(Generation later, QuorumMember initialVoter, List<Integer> itsInvited) {
+  public ClusterFile bootstrapping(
+      Generation later, QuorumMember initialVoter, List<Integer> itsInvited) {
     return new ClusterFile(
         clusterId, initialVoter, List.of(initialVoter), true, later, place + 1, itsInvited, false);
   }

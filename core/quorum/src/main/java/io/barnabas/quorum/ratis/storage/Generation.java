@@ -3,8 +3,8 @@ package io.barnabas.quorum.ratis.storage;
 import java.util.UUID;
 
 /**
- * Which bootstrap of a cluster a group of Raft's comes from. A cluster is re-bootstrapped when most of
- * its voters are lost, or have only older copies of their disks. Of two bootstraps the later one
+ * Which bootstrap of a cluster a group of Raft's comes from. A cluster is re-bootstrapped when most
+ * of its voters are lost, or have only older copies of their disks. Of two bootstraps the later one
  * counts: nodes of the earlier one set their files aside and join as new members.
  *
  * @param number 0 at the cluster's beginning, and one more each time
@@ -20,7 +20,9 @@ public record Generation(int number, UUID group) {
     return number > other.number;
   }
 
-  /** Whether the cluster was re-bootstrapped twice, on two nodes that did not know of each other. */
+  /**
+   * Whether the cluster was re-bootstrapped twice, on two nodes that did not know of each other.
+   */
   public boolean contradicts(Generation other) {
     return number == other.number && !group.equals(other.group);
   }

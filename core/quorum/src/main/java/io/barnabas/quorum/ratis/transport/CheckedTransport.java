@@ -22,8 +22,8 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 
 /**
- * Ratis's transport over gRPC, which also tells a {@link LeadershipCheck} the followers' responses. It
- * makes up for a {@link LostResponse}. Ratis makes it by its class's name.
+ * Ratis's transport over gRPC, which also tells a {@link LeadershipCheck} the followers' responses.
+ * It makes up for a {@link LostResponse}. Ratis makes it by its class's name.
  */
 public final class CheckedTransport implements RpcType {
   private static final String CHECK = LeadershipCheck.class.getName();

@@ -20,9 +20,9 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * Asks the voters whether this node still leads: a majority must respond to heartbeats that were sent
- * after the request. Ratis (3.3.0) asks them only once for each committed index. So a leader that
- * was frozen and replaced would confirm an old state. Safe for use by any thread.
+ * Asks the voters whether this node still leads: a majority must respond to heartbeats that were
+ * sent after the request. Ratis (3.3.0) asks them only once for each committed index. So a leader
+ * that was frozen and replaced would confirm an old state. Safe for use by any thread.
  */
 public final class LeadershipCheck {
   /** More requests than this are not open at once. */

@@ -12,10 +12,10 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the leader send its last entry again if one follower's response to it was lost. After a broken
- * connection, Ratis (3.3.0) takes the entry for sent, and a response to a heartbeat confirms no
- * entry. If the majority needs that follower, the entry is not committed before the next one comes.
- * After the first entry of a term, no next one can come.
+ * Has the leader send its last entry again if one follower's response to it was lost. After a
+ * broken connection, Ratis (3.3.0) takes the entry for sent, and a response to a heartbeat confirms
+ * no entry. If the majority needs that follower, the entry is not committed before the next one
+ * comes. After the first entry of a term, no next one can come.
  *
  * <p>The follower confirms the repeated entry only after its first copy is fsynced: see {@link
  * UnflushedEntries}.

@@ -17,13 +17,15 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes a server's call on to Ratis only if it is addressed to this member. Ratis alone would also accept calls to the member that the node was with its former disk, and fail when entries come to
+ * Passes a server's call on to Ratis only if it is addressed to this member. Ratis alone would also
+ * accept calls to the member that the node was with its former disk, and fail when entries come to
  * both at the same time. No call passes while Raft does not run here, as Ratis would log each one
  * as an error with a stack trace.
  *
  * <p>Nor does a request for a vote come through to a member without one. The node that asks has
  * made it a voter, and this one has not heard of it yet. Ratis would refuse the vote (3.3.0), and
- * an only voter whose leadership ended while it got company would never lead again. Without a response it leads.
+ * an only voter whose leadership ended while it got company would never lead again. Without a
+ * response it leads.
  */
 public final class RecipientCheck<Q, A> extends ForwardingServerCallListener<Q>
     implements RaftRequestAdmission.Call {

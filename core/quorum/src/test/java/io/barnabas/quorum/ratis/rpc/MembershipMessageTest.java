@@ -56,8 +56,7 @@ class MembershipMessageTest {
   void whatReleaseOneSaysIsOfTheFirstBootstrap() throws IOException {
     byte[] query = MembershipMessage.encode(HERE);
     int generation = 1 + Integer.BYTES + 2 * Long.BYTES;
-    assertThat(
-            MembershipMessage.query(Arrays.copyOf(query, query.length - generation - 1)))
+    assertThat(MembershipMessage.query(Arrays.copyOf(query, query.length - generation - 1)))
         .isEqualTo(HERE);
     byte[] response = MembershipMessage.encode(response(Optional.of(STANDING)));
     int standing = generation + 2 + 2 * Integer.BYTES;

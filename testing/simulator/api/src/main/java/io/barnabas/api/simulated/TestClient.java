@@ -40,7 +40,8 @@ public final class TestClient implements Closeable {
   }
 
   /**
-   * Sends a request and waits for its response, which must be valid in that version to its last byte.
+   * Sends a request and waits for its response, which must be valid in that version to its last
+   * byte.
    */
   public <T extends ApiMessage> T call(
       ApiKeys api, int version, ApiMessage request, Class<T> responseType) throws IOException {

@@ -23,7 +23,7 @@ final class Applier {
   private final Member member;
   private final Monitor monitor;
   private final List<Proposal> waiting = new ArrayList<>();
-  private final Responses responses;
+  private final ProposalOutcomes responses;
   private Leadership told = Leadership.NONE;
   private long applied;
   private boolean closed;
@@ -33,7 +33,7 @@ final class Applier {
   Applier(NodeQuorum node, Member member) {
     this.node = node;
     this.member = member;
-    responses = new Responses(node);
+    responses = new ProposalOutcomes(node);
     monitor = node.machine().threads().newMonitor();
   }
 

@@ -33,7 +33,7 @@ final class NodeQuorum implements Quorum {
 
   private boolean started;
   private boolean closed;
-  private @Nullable Leading leading;
+  private @Nullable SimulatedLeader leading;
   private Optional<Member> leader = Optional.empty();
   private long heardNanos;
   private long electionAtNanos;
@@ -111,7 +111,7 @@ final class NodeQuorum implements Quorum {
     if (!isRunning()) {
       return;
     }
-    Leading term = leading;
+    SimulatedLeader term = leading;
     long patienceNanos = 2 * options().electionTimeout().maxNanos();
     if (term == null) {
       if (nowNanos() - electionAtNanos >= 0) {
@@ -155,7 +155,7 @@ final class NodeQuorum implements Quorum {
     lives.forEach(life -> life.follow(term, Optional.empty()));
     self.log.append(LogEntry.beginning(term, self.log.lastIndex()));
     leader = Optional.of(self);
-    Leading now = new Leading(quorum, self, self.log.lastPosition(), nowNanos);
+    SimulatedLeader now = new SimulatedLeader(quorum, self, self.log.lastPosition(), nowNanos);
     leading = now;
     lives.forEach(NodeQuorum::voted);
     fsync();
@@ -193,7 +193,7 @@ final class NodeQuorum implements Quorum {
 
   // --- messages
 
-  private void broadcast(Leading term) {
+  private void broadcast(SimulatedLeader term) {
     long round = term.nextRound();
     for (Member other : quorum.members()) {
       if (other != self) {
@@ -205,7 +205,7 @@ final class NodeQuorum implements Quorum {
     }
   }
 
-  private void append(Leading term, Member to, long round) {
+  private void append(SimulatedLeader term, Member to, long round) {
     if (leading != term) {
       return;
     }
@@ -292,7 +292,7 @@ final class NodeQuorum implements Quorum {
       follow(response.term(), Optional.empty());
       applier.wake();
     }
-    Leading term = leading;
+    SimulatedLeader term = leading;
     if (term == null || response.termAsked() != self.term()) {
       return;
     }
@@ -323,7 +323,7 @@ final class NodeQuorum implements Quorum {
   }
 
   /** Commits the entries that a majority has, if it may. */
-  private void advance(Leading term) {
+  private void advance(SimulatedLeader term) {
     boolean more = self.commit(term.onMajority());
     term.serveReads();
     if (more) {
@@ -338,7 +338,7 @@ final class NodeQuorum implements Quorum {
 
   @Override
   public CompletableFuture<Boolean> propose(long expectedIndex, byte[] entry) {
-    Leading term = leading;
+    SimulatedLeader term = leading;
     Leadership told = applier.told();
     if (!isRunning()) {
       return CompletableFuture.failedFuture(new IOException("The quorum is not running"));
@@ -389,7 +389,7 @@ final class NodeQuorum implements Quorum {
 
   /** Never completed if this node does not lead. */
   private void read(CompletableFuture<Long> response) {
-    Leading term = leading;
+    SimulatedLeader term = leading;
     if (term != null) {
       term.read(response);
       broadcast(term);
@@ -403,7 +403,7 @@ final class NodeQuorum implements Quorum {
 
   @Override
   public QuorumStatus status() {
-    return Statuses.status(quorum, self, applier.told(), leading, machine.clock());
+    return QuorumStatuses.status(quorum, self, applier.told(), leading, machine.clock());
   }
 
   @Override

@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Clients send numbers to a server, which writes them to a file and responds when it is fsynced. */
+/**
+ * Clients send numbers to a server, which writes them to a file and responds when it is fsynced.
+ */
 final class SampleProgram {
   static final Path DIRECTORY = Path.of("/data/sample");
   static final Path FILE = DIRECTORY.resolve("numbers");

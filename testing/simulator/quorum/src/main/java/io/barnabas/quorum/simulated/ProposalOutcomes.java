@@ -11,11 +11,11 @@ import java.util.concurrent.CompletableFuture;
  * after the listener was told, as a thread of a real quorum may be held up in between. Some
  * proposers never learn the outcome.
  */
-final class Responses {
+final class ProposalOutcomes {
   private final NodeQuorum node;
   private final List<Runnable> late = new ArrayList<>();
 
-  Responses(NodeQuorum node) {
+  ProposalOutcomes(NodeQuorum node) {
     this.node = node;
   }
 

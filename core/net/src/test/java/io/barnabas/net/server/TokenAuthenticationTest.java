@@ -37,7 +37,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.Test;
 
 /** Authentications with tokens of an issuer whose keys are in a file. */
-class TokenLoginTest {
+class TokenAuthenticationTest {
   private static final InetSocketAddress SERVER = InetSocketAddress.createUnresolved("local", 9092);
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final Path KEYS = Path.of("/keys.json");

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A request to a peer on its way to its reply. The monitor of its connection guards the fields that
  * change.
  */
-final class Exchange {
+final class PeerExchange {
   private static final int CORRELATION_ID_AT = 8;
 
   private final ApiKeys api;
@@ -31,7 +31,7 @@ final class Exchange {
   private long sentNanos;
   private Clock.@Nullable Timer timer;
 
-  private Exchange(ApiKeys api, String clientId, short version, ByteBuffer frame) {
+  private PeerExchange(ApiKeys api, String clientId, short version, ByteBuffer frame) {
     this.api = api;
     this.clientId = clientId;
     this.version = version;
@@ -44,8 +44,8 @@ final class Exchange {
    * @throws org.apache.kafka.common.errors.UnsupportedVersionException if the version lacks a field
    *     that the request sets
    */
-  static Exchange of(ApiKeys api, short version, String clientId, ApiMessage request) {
-    return new Exchange(api, clientId, version, frame(api, version, clientId, request));
+  static PeerExchange of(ApiKeys api, short version, String clientId, ApiMessage request) {
+    return new PeerExchange(api, clientId, version, frame(api, version, clientId, request));
   }
 
   private static ByteBuffer frame(ApiKeys api, short version, String clientId, ApiMessage request) {

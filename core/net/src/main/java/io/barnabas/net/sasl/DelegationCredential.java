@@ -11,4 +11,4 @@ import org.apache.kafka.common.security.scram.ScramCredential;
  * @param leftMs the time for which the token still counts; 0 or less once it has ended. A renewal
  *     or an early end changes it. Thread-safe; never waits
  */
-public record Delegation(String owner, ScramCredential credential, LongSupplier leftMs) {}
+public record DelegationCredential(String owner, ScramCredential credential, LongSupplier leftMs) {}

@@ -5,20 +5,21 @@ import io.barnabas.world.ForwardingConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection whose session ends at some time. The caller must open another connection before then:
- * the peer would close this one at the next request.
+ * A connection whose session ends at some time. The caller must open another connection before
+ * then: the peer would close this one at the next request.
  */
-final class LoggedInConnection extends ForwardingConnection {
+final class AuthenticatedConnection extends ForwardingConnection {
   /** By the world's clock. */
   private final long endsNanos;
 
-  LoggedInConnection(Connection stream, long endsNanos) {
+  AuthenticatedConnection(Connection stream, long endsNanos) {
     super(stream);
     this.endsNanos = endsNanos;
   }
 
   /** Whether a connection takes no further requests. */
   static boolean isOver(@Nullable Connection connection, long nowNanos) {
-    return connection instanceof LoggedInConnection authentication && nowNanos - authentication.endsNanos >= 0;
+    return connection instanceof AuthenticatedConnection authentication
+        && nowNanos - authentication.endsNanos >= 0;
   }
 }

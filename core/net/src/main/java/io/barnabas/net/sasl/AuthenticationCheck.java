@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import javax.security.auth.authentication.AppConfigurationEntry;
+import javax.security.auth.login.AppConfigurationEntry;
 import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
 
 /**
- * Handles the callbacks of one authentication's SASL mechanism, and notes why the authentication fails. The mechanism
- * itself does not report the reason. For one thread.
+ * Handles the callbacks of one authentication's SASL mechanism, and notes why the authentication
+ * fails. The mechanism itself does not report the reason. For one thread.
  */
-interface LoginCheck extends AuthenticateCallbackHandler {
+interface AuthenticationCheck extends AuthenticateCallbackHandler {
   /**
    * Called before the callbacks for each token.
    *
@@ -27,7 +27,7 @@ interface LoginCheck extends AuthenticateCallbackHandler {
   OptionalLong lifetimeMs();
 
   /** The delegation token that the client has named in place of a user. */
-  default Optional<Delegation> delegation() {
+  default Optional<DelegationCredential> delegation() {
     return Optional.empty();
   }
 

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  *
  * <p>A burst is what happens to have arrived, unless {@link Gathering} has the next requests wait.
  */
-final class Burst {
+final class ProduceBurst {
   /** A round that takes longer is held up by a fault, and other partitions must not wait for it. */
   private static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
 
@@ -30,7 +30,7 @@ final class Burst {
    *
    * @param runner runs all actions, even if one fails
    */
-  Burst(Clock clock, ResponseQueue responses, ReadPauses pauses, Consumer<List<Runnable>> runner) {
+  ProduceBurst(Clock clock, ResponseQueue responses, ReadPauses pauses, Consumer<List<Runnable>> runner) {
     this.clock = clock;
     this.responses = responses;
     this.pauses = pauses;

@@ -8,14 +8,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Describes the quorum as one member sees it. */
-final class Statuses {
-  private Statuses() {}
+final class QuorumStatuses {
+  private QuorumStatuses() {}
 
   static QuorumStatus status(
       SimulatedQuorum quorum,
       Member self,
       Leadership told,
-      @Nullable Leading leading,
+      @Nullable SimulatedLeader leading,
       Clock clock) {
     long nowMs = clock.wallTimeMillis();
     long lagNanos = leading == null ? self.lagNanos(clock.nanoTime()) : 0;
@@ -32,7 +32,7 @@ final class Statuses {
   }
 
   private static QuorumStatus.Progress progress(
-      Member self, Member member, @Nullable Leading leading, long nowMs) {
+      Member self, Member member, @Nullable SimulatedLeader leading, long nowMs) {
     if (member == self) {
       return new QuorumStatus.Progress(member.identity(), self.log.lastIndex(), nowMs, nowMs);
     }

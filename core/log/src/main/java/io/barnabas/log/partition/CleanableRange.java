@@ -15,7 +15,7 @@ import java.util.OptionalLong;
  * @param dirtyBytes of the segments with dirty records that can be compacted
  * @param overdue whether records have waited for longer than max.compaction.lag.ms
  */
-public record Cleanable(
+public record CleanableRange(
     long firstDirty, long upTo, long cleanBytes, long dirtyBytes, boolean overdue) {
   /** The dirty part of all these bytes. */
   public double dirtyRatio() {
@@ -47,7 +47,7 @@ public record Cleanable(
    * @param below the offset from which on records must stay
    * @param earliestMs the earliest time of a dirty segment
    */
-  static Cleanable of(
+  static CleanableRange of(
       LogState state, long firstDirty, long below, LogConfig config, long nowMs, long earliestMs) {
     List<Segment> segments = state.segments();
     long limit = Math.min(below, state.active().baseOffset);
@@ -69,6 +69,6 @@ public record Cleanable(
       dirty += inDirty ? segment.size() : 0;
     }
     boolean overdue = earliestMs < nowMs - Math.max(0, config.maxCompactionLagMs());
-    return new Cleanable(firstDirty, upTo, clean, dirty, overdue);
+    return new CleanableRange(firstDirty, upTo, clean, dirty, overdue);
   }
 }

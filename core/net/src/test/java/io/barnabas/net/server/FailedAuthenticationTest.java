@@ -33,7 +33,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What the node's log and audit hear of failed authentications. */
 @ExtendWith(NodeLanguage.class)
-class FailedLoginsTest {
+class FailedAuthenticationTest {
   private static final InetSocketAddress SERVER = InetSocketAddress.createUnresolved("local", 9092);
 
   private final SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
@@ -101,7 +101,8 @@ class FailedLoginsTest {
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
-  private static void authenticate(TestClient client, String mechanism, String token) throws IOException {
+  private static void authenticate(TestClient client, String mechanism, String token)
+      throws IOException {
     client.send(
         TestClient.frame(
             ApiKeys.SASL_HANDSHAKE,

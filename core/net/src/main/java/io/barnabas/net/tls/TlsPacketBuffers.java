@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Buffers for outgoing TLS packets, one packet each. A connection holds one only while it sends, so
  * few buffers serve many connections. Thread-safe.
  */
-final class Packets {
+final class TlsPacketBuffers {
   /** Further unused buffers are left to the garbage collector. */
   private static final int MAX_SPARE = 64;
 

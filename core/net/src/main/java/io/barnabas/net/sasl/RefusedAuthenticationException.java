@@ -3,7 +3,7 @@ package io.barnabas.net.sasl;
 import io.barnabas.world.Printable;
 
 /** A client could not prove its identity. */
-public final class RefusedLoginException extends Exception {
+public final class RefusedAuthenticationException extends Exception {
   /** The most characters of one text from the client that a reason repeats. */
   private static final int MAX_QUOTED_LENGTH = 100;
 
@@ -15,7 +15,7 @@ public final class RefusedLoginException extends Exception {
    * @param message for the client; the same for an unknown user and for a wrong password
    * @param reason for the log, where the two cases differ
    */
-  public RefusedLoginException(String message, String reason) {
+  public RefusedAuthenticationException(String message, String reason) {
     super(message, null, false, false);
     this.reason = reason;
   }

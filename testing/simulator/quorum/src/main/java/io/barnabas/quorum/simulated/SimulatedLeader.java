@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.ToLongFunction;
 
 /** A leader's state for the other members. */
-final class Leading {
+final class SimulatedLeader {
   private record Read(long round, CompletableFuture<Long> response) {}
 
   private final SimulatedQuorum quorum;
@@ -25,7 +25,7 @@ final class Leading {
    *
    * @param beginning the position of the entry that begins the term
    */
-  Leading(SimulatedQuorum quorum, Member self, long beginning, long nowNanos) {
+  SimulatedLeader(SimulatedQuorum quorum, Member self, long beginning, long nowNanos) {
     this.quorum = quorum;
     this.self = self;
     this.beginning = beginning;

@@ -11,7 +11,7 @@ package io.barnabas.log.recovery;
  *     topic that acknowledges records before they are durable
  * @param source how the recovery point is known
  */
-public record Evidence(
+public record CheckpointedOffsets(
     long startOffset, boolean hasStart, long recoveryPoint, long highWatermark, Source source) {
 
   public enum Source {
@@ -26,7 +26,7 @@ public record Evidence(
   }
 
   /** Leaves out the offsets that say nothing about the records from the log's start on. */
-  public Evidence {
+  public CheckpointedOffsets {
     recoveryPoint = recoveryPoint < startOffset ? 0 : recoveryPoint;
     highWatermark = highWatermark <= startOffset ? 0 : highWatermark;
   }
@@ -37,8 +37,8 @@ public record Evidence(
   }
 
   /** For a folder that Kafka wrote. Kafka has no fsync behind its high watermark. */
-  public Evidence ofKafka() {
-    return new Evidence(startOffset, false, recoveryPoint, 0, source);
+  public CheckpointedOffsets ofKafka() {
+    return new CheckpointedOffsets(startOffset, false, recoveryPoint, 0, source);
   }
 
   /**
