@@ -54,8 +54,7 @@ public final class ActiveController {
 
   /**
    * Every request goes to the leader of the quorum, even before that leader is active. Its
-   * controller then queues the request or responds with NOT_CONTROLLER, for its own node as for
-   * others.
+   * controller then queues the request or returns NOT_CONTROLLER, for its own node as for others.
    *
    * @param peerListener the name of the listener that nodes use among each other
    */

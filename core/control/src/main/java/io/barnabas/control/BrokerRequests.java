@@ -20,7 +20,6 @@ import org.apache.kafka.common.protocol.Errors;
 public final class BrokerRequests {
   private final Controller controller;
 
-  /** Has the controller decide the requests. */
   public BrokerRequests(Controller controller) {
     this.controller = controller;
   }

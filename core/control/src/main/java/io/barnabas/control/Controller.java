@@ -156,8 +156,7 @@ public final class Controller implements AutoCloseable {
   }
 
   /**
-   * Decides a command, commits its metadata records, tells the listeners, and responds. Never
-   * waits.
+   * Decides a command, commits its records, tells the listeners, and responds. Never waits.
    *
    * @param timeoutMs the time limit to begin with the command and to learn its outcome; at least a
    *     second

@@ -87,8 +87,7 @@ public final class StoredMetadata {
       throws IOException {
     MetadataSnapshot replayed = replay(world, clusterId, stored);
     ClusterImage alone = replayed.image();
-    // A standalone node begins an epoch with each start and writes at least one entry in it, so no
-    // epoch
+    // A standalone node begins an epoch at each start and writes an entry in it, so no epoch
     // is above this.
     int lastEpoch = Math.toIntExact(alone.version() + 1);
     List<MetadataRecord> records = new ArrayList<>();

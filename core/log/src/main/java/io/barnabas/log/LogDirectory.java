@@ -386,10 +386,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
     return files.folders().stored();
   }
 
-  /**
-   * As {@link #openOrCreate(TopicIdPartition, LogConfig, Opening)}, with {@link
-   * Opening#STANDALONE}.
-   */
+  /** Opens or creates a log with {@link Opening#STANDALONE}. */
   public PartitionLog openOrCreate(TopicIdPartition id, LogConfig config) throws IOException {
     return openOrCreate(id, config, Opening.STANDALONE);
   }

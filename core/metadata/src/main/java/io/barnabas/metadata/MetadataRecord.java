@@ -108,7 +108,6 @@ public sealed interface MetadataRecord {
   /** The cluster has had delegation tokens. Its metadata log may still have their records. */
   record DelegationTokensUsed() implements MetadataRecord {}
 
-  /** The balancer's state has changed. */
   record BalancerChanged(BalancerChange change) implements MetadataRecord {}
 
   /** A mirror or one of its topics has changed. */

@@ -61,7 +61,6 @@ record RecordLayouts(List<Since> newer) {
     return Math.max(0, ofFirstRelease(kind));
   }
 
-  /** Whether this release reads a layout of a kind. */
   boolean reads(int kind, int layout) {
     return layout <= newest(kind, Short.MAX_VALUE);
   }

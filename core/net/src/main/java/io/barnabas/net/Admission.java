@@ -42,9 +42,6 @@ public interface Admission {
     return access(client, api);
   }
 
-  /**
-   * Called after a client could not authenticate, or has sent another request before
-   * authentication.
-   */
+  /** Called after a client failed to authenticate, or sent another request first. */
   default void loginFailed(Client client, String reason) {}
 }

@@ -4,9 +4,8 @@ import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * One request on its way to its response. Its handler or any other thread calls exactly one of
- * {@link #respond}, {@link #respondNothing} and {@link #close}, once. None of them waits for the
- * client.
+ * A request that awaits its response. Its handler or any other thread calls exactly one of {@link
+ * #respond}, {@link #respondNothing} and {@link #close}, once. None of them waits for the client.
  */
 public interface Call {
   /** The version in which the client sent the request. */

@@ -79,7 +79,6 @@ public record DirectoryIdentity(Optional<String> clusterId, int nodeId, Uuid dir
     return MetaProperties.hasDate(disk, directory);
   }
 
-  /** Whether a directory has an identity. */
   public static boolean isIn(Disk disk, Path directory) throws IOException {
     return disk.exists(directory.resolve(MetaProperties.NAME));
   }

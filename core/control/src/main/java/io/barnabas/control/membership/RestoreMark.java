@@ -26,7 +26,6 @@ public enum RestoreMark {
     this.file = file;
   }
 
-  /** Whether a data directory has the mark. */
   public boolean isIn(Disk disk, Path directory) throws IOException {
     return disk.exists(directory.resolve(file));
   }

@@ -151,7 +151,6 @@ public final class DamagedFolders {
     }
   }
 
-  /** Removes the folders of a topic's partitions. */
   public void removeAllOf(String topic) throws IOException {
     for (Damaged each : known.values()) {
       Optional<TopicIdPartition> id =

@@ -143,7 +143,6 @@ public final class DirectoryServices {
     return room;
   }
 
-  /** Gives the housekeeper a task. */
   public void later(long delayMs, Housekeeper.Task task) {
     housekeeper.later(delayMs, task);
   }

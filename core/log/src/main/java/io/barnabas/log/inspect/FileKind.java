@@ -45,7 +45,6 @@ public enum FileKind {
     return Arrays.stream(values()).filter(kind -> kind.name.matcher(name).matches()).findFirst();
   }
 
-  /** Whether each segment has a file of this kind. */
   public boolean isOfSegment() {
     return switch (this) {
       case BATCHES, OFFSET_INDEX, TIME_INDEX, TRANSACTION_INDEX -> true;

@@ -77,7 +77,6 @@ abstract class IndexCheck<E extends IndexEntry> implements Closeable {
     reader.close();
   }
 
-  /** Checks an {@code .index}. */
   static final class OfOffsets extends IndexCheck<IndexEntry.OfOffset> {
     OfOffsets(Path path, IndexReader<IndexEntry.OfOffset> reader, Consumer<Corruption> found) {
       super(path, reader, found);

@@ -16,7 +16,6 @@ public final class JournalledLog {
    */
   public record End(long offset, long bytes, long truncations) {}
 
-  /** The open log. */
   public interface Owner {
     /** All records up to this end are on the disk, unless the log was truncated since. */
     void journalled(End end);

@@ -560,7 +560,6 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
     return journal;
   }
 
-  /** A log's durable end and recovery point. */
   record OnDisk(long durableEnd, long recoveryPoint) {}
 
   /**

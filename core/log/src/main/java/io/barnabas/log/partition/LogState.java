@@ -17,7 +17,6 @@ public record LogState(List<Segment> segments, long startOffset, long endOffset,
     segments = List.copyOf(segments);
   }
 
-  /** The segment that is appended to. */
   Segment active() {
     return segments.getLast();
   }

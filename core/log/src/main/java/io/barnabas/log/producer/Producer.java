@@ -194,7 +194,6 @@ final class Producer {
     return transactionStart >= 0;
   }
 
-  /** Whether a transaction of this epoch is open. */
   boolean isInTransaction(short ofEpoch) {
     return transactionStart >= 0 && epoch == ofEpoch;
   }

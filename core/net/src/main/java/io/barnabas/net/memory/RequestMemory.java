@@ -158,10 +158,7 @@ public final class RequestMemory {
     return takeReserved(lane, capacity, false);
   }
 
-  /**
-   * A request of this length from a client without authentication needs a place in this share
-   * first.
-   */
+  /** An unauthenticated client's request of this length needs a place in this share first. */
   public UnauthenticatedShare unauthenticatedShare(int total) {
     return unauthenticatedShares.get(indexOfLane(SlabPool.capacityFor(total)));
   }
@@ -303,10 +300,7 @@ public final class RequestMemory {
     return waiting > 0;
   }
 
-  /**
-   * Whether a request waits for a place in an unauthenticated share. Only clients without
-   * authentication have one.
-   */
+  /** Whether a request waits for a place in an unauthenticated clients' share. */
   public boolean isScarceForUnauthenticated() {
     return unauthenticatedShares.stream().anyMatch(UnauthenticatedShare::isScarce);
   }

@@ -19,7 +19,6 @@ final class AuthenticatedConnection extends ForwardingConnection {
 
   /** Whether a connection takes no further requests. */
   static boolean isOver(@Nullable Connection connection, long nowNanos) {
-    return connection instanceof AuthenticatedConnection authentication
-        && nowNanos - authentication.endsNanos >= 0;
+    return connection instanceof AuthenticatedConnection it && nowNanos - it.endsNanos >= 0;
   }
 }

@@ -113,9 +113,7 @@ final class PeerConnection {
     return inFlight.stream().anyMatch(each -> each.reply().isDone());
   }
 
-  /**
-   * The versions that the peer serves, once it has responded; empty if the connection has ended.
-   */
+  /** The peer's versions, once it has responded; empty if the connection has ended. */
   Optional<CompletableFuture<PeerVersions>> versions() {
     monitor.lock();
     try {

@@ -26,9 +26,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Authenticates with SASL on each new connection to another node, before it returns the connection.
- */
+/** Authenticates with SASL on each new connection to another node, before returning it. */
 public final class SaslNetwork implements Network {
   private static final Logger LOG = LoggerFactory.getLogger(SaslNetwork.class);
 

@@ -78,9 +78,7 @@ public final class SaslExchange {
     return server.getAuthorizationID();
   }
 
-  /**
-   * The delegation token that the client authenticated with. Valid once the exchange is complete.
-   */
+  /** The delegation token that the client used. Valid once the exchange is complete. */
   public Optional<DelegationCredential> delegation() {
     return check.delegation();
   }

@@ -29,9 +29,7 @@ import org.jose4j.keys.resolvers.VerificationKeyResolver;
 import org.jose4j.lang.JoseException;
 import org.jose4j.lang.UnresolvableKeyException;
 
-/**
- * Checks the token of one authentication: its signature, its times, its audience and its issuer.
- */
+/** Checks one client's token: its signature, its times, its audience and its issuer. */
 final class TokenCheck implements AuthenticationCheck {
   /**
    * An authentication with a longer request does not wait for an unknown key. It would hold a part

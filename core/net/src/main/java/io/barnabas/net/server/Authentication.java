@@ -65,9 +65,7 @@ final class Authentication {
     this.failed = failed;
   }
 
-  /**
-   * The identity that the client has proved; empty before its first authentication. For any thread.
-   */
+  /** The client's proven identity; empty before its first authentication. For any thread. */
   Optional<KafkaPrincipal> principal() {
     return Optional.ofNullable(principal);
   }

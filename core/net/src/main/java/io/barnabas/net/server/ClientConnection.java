@@ -327,9 +327,7 @@ final class ClientConnection {
       if (authentication == null || !authentication.hasFailed()) {
         tracker.failed(client(), e.kind(), e.reason());
       }
-      // The requests before the malformed one get responses, as if the client had sent them one at
-      // a
-      // time.
+      // Requests before the malformed one get responses, as if they had come one at a time.
       finishResponses();
       end(e.reason());
     }

@@ -70,10 +70,7 @@ final class ConnectionTimeouts {
     }
   }
 
-  /**
-   * The names and proofs of real users are short, so a long request before authentication is
-   * suspect.
-   */
+  /** Real users' names and proofs are short, so a long request before authentication is suspect. */
   private long patienceNanos() {
     return connection.isAuthenticated() ? SCARCE_FRAME_NANOS : 0;
   }

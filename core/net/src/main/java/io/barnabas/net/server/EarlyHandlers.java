@@ -8,8 +8,7 @@ import java.util.List;
  * The handlers of a node that cannot serve everything yet.
  *
  * @param always those for all clients
- * @param beforeAuthentication those for clients that have yet to authenticate, at listeners that
- *     expect authentication
+ * @param beforeAuthentication those for unauthenticated clients, at listeners with SASL
  */
 public record EarlyHandlers(List<ApiHandler<?>> always, List<ApiHandler<?>> beforeAuthentication) {
   public EarlyHandlers {

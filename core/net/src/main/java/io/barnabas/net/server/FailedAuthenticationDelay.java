@@ -31,8 +31,7 @@ final class FailedAuthenticationDelay {
   /** Waits until the refusal of a request of this length may be sent. */
   void await(int requestBytes) {
     if (Integer.BYTES + requestBytes > RequestMemory.SMALL_BYTES) {
-      // A long request holds a place in an UnauthenticatedShare, and other authentications may wait
-      // for that place.
+      // A long request holds a place in an UnauthenticatedShare, for which others may wait.
       world.threads().sleep(LEAST_NANOS);
       return;
     }

@@ -59,10 +59,7 @@ final class PendingCall implements Call {
   /** The request's wait in {@link HeavyRequests}. Set before the handler runs. */
   private long queuedNanos;
 
-  /**
-   * The length of a response that was ready when the call was queued, without records; 0 for
-   * others.
-   */
+  /** The length, without records, of a response that was ready when the call was queued; else 0. */
   private int waitingBytes;
 
   /** The heap that the parsed request takes. Set before the handler runs. */
@@ -323,8 +320,7 @@ final class PendingCall implements Call {
   }
 
   /**
-   * Counts the request's time and the response's errors; called right before the response is
-   * written.
+   * Counts the request's time and the response's errors, right before the response is written.
    *
    * @return the time
    */

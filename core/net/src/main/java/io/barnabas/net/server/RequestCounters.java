@@ -68,7 +68,6 @@ final class RequestCounters {
     }
   }
 
-  /** The counters of one API. */
   private static final class OfApi {
     private final LongAdder[] byVersion;
     private final LongAdder refused;

@@ -56,16 +56,12 @@ final class MembershipTasks {
   private boolean granted;
 
   MembershipTasks(
-      World world,
-      RatisOptions options,
-      QuorumMember self,
-      MembershipRpc rpc,
-      Bootstrap bootstrap) {
+      World world, RatisOptions options, QuorumMember self, MembershipRpc rpc, Bootstrap boot) {
     this.world = world;
     this.options = options;
     this.self = self;
     this.rpc = rpc;
-    this.bootstrap = bootstrap;
+    this.bootstrap = boot;
     long nowNanos = world.clock().nanoTime();
     greetedNanos = nowNanos;
     remindedNanos = nowNanos;

@@ -86,16 +86,12 @@ final class QuorumSupervisor {
   private final HangCheck hangCheck;
 
   QuorumSupervisor(
-      World world,
-      RatisOptions options,
-      QuorumMember self,
-      MembershipRpc rpc,
-      Bootstrap bootstrap) {
+      World world, RatisOptions options, QuorumMember self, MembershipRpc rpc, Bootstrap boot) {
     this.world = world;
     this.options = options;
     this.self = self;
     this.rpc = rpc;
-    this.bootstrap = bootstrap;
+    this.bootstrap = boot;
     returning = new Rejoin(options, self, rpc, bootstrap);
     tasks = new MembershipTasks(world, options, self, rpc, bootstrap);
     watch = new LeaderWatch(self, rpc, world.clock(), options.tuning().electionTimeoutMinMs());

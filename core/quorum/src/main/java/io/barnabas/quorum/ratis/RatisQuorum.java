@@ -97,8 +97,7 @@ public final class RatisQuorum implements Quorum {
 
   /**
    * Whether a directory says which cluster it belongs to. It does from before {@link #bootstrapped}
-   * is complete; one that did, and does not any more, has lost what its node promised to the
-   * others.
+   * is complete; one that no longer does has lost what its node promised to the others.
    */
   public static boolean isKnownIn(Path directory) {
     return ClusterFile.isIn(directory);

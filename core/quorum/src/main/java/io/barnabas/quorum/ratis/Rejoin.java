@@ -35,9 +35,8 @@ import java.util.stream.Collectors;
  *
  * <p>Voters whose directories are copies from a backup may have forgotten what they promised, and
  * two older copies would overrule the newest. So they do not vote: if enough others go on, they
- * join these as new members. Else the one with the newest entries re-bootstraps the cluster, as
- * soon as each voter was heard. Of the supervisor's thread, but for {@link #end} and {@link
- * #voters}.
+ * join these as new members. Else the one with the newest entries re-bootstraps the cluster, once
+ * each voter was heard. Of the supervisor's thread, but for {@link #end} and {@link #voters}.
  */
 final class Rejoin {
   private static final long ASK_TIMEOUT_MS = 8_000;

@@ -263,9 +263,7 @@ public final class LeaderState {
     boolean test(int broker, long brokerEpoch);
   }
 
-  /**
-   * Whether a replica counts as possibly in the ISR because the outcome of a proposal is unknown.
-   */
+  /** Whether a replica may be in the ISR because a proposal's outcome is unknown. */
   public boolean isInDoubt() {
     return !perhapsAdded.isEmpty();
   }

@@ -98,7 +98,6 @@ final class ReplicaLocations {
                 known.directoryOf(nodeId), mayBeNew(known, isMember), missing.contains(id)));
   }
 
-  /** Whether this is the directory of a replica. */
   boolean isIn(TopicIdPartition id, DataDirectory directory) {
     return locations.get(id) == directory;
   }

@@ -20,7 +20,6 @@ public record BalancerQuery(
   public static final int MAX_LIMIT = 2_000;
   public static final int MAX_WATCHED = 500;
 
-  /** A partition. */
   public record Name(String topic, int partition) {}
 
   public BalancerQuery {

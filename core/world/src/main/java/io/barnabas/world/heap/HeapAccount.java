@@ -36,7 +36,6 @@ public final class HeapAccount {
     }
   }
 
-  /** The account for the heap of this process. */
   public static HeapAccount ofProcess(LongSupplier wallTimeMs) {
     return new HeapAccount(processBytes(), wallTimeMs);
   }

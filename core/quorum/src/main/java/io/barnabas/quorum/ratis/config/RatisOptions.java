@@ -16,8 +16,7 @@ import java.util.function.Supplier;
  * @param nodeId 0 or more
  * @param directoryId drawn once for the node's data directory; goes with the disk
  * @param newClusterId draws one for a cluster that is bootstrapped without being given one
- * @param clusterId that of a cluster that is bootstrapped; one that exists already must have the
- *     same
+ * @param clusterId that of a new cluster; an existing one must have the same
  * @param bindHost the interface to listen at, empty for all
  * @param bindPort 1 to 65535
  * @param host where the other nodes reach this one

@@ -45,7 +45,6 @@ public final class RatisGroup implements QuorumStateMachine.Events {
   /** A server that takes longer to stop hangs. */
   private static final long STOP_NANOS = 10_000_000_000L;
 
-  /** A leader as of a term. */
   private record Elected(RaftPeerId leader, long term) {}
 
   private final World world;

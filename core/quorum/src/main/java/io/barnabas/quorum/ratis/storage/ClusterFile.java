@@ -177,10 +177,9 @@ public record ClusterFile(
   }
 
   /** The same node, perhaps at a new address, as the only voter of a later bootstrap. */
-  public ClusterFile bootstrapping(
-      Generation later, QuorumMember initialVoter, List<Integer> itsInvited) {
+  public ClusterFile bootstrapping(Generation later, QuorumMember voter, List<Integer> itsInvited) {
     return new ClusterFile(
-        clusterId, initialVoter, List.of(initialVoter), true, later, place + 1, itsInvited, false);
+        clusterId, voter, List.of(voter), true, later, place + 1, itsInvited, false);
   }
 
   public boolean invitesSelf() {

@@ -20,9 +20,7 @@ public record Generation(int number, UUID group) {
     return number > other.number;
   }
 
-  /**
-   * Whether the cluster was re-bootstrapped twice, on two nodes that did not know of each other.
-   */
+  /** Whether the cluster was re-bootstrapped twice, on two nodes unaware of each other. */
   public boolean contradicts(Generation other) {
     return number == other.number && !group.equals(other.group);
   }

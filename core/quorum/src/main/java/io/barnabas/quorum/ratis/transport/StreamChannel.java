@@ -63,12 +63,10 @@ final class StreamChannel extends AbstractChannel {
     }
   }
 
-  /** A channel that connects. */
   StreamChannel(Threads threads, Dial dial) {
     this(threads, null, dial, null);
   }
 
-  /** A channel that a server has accepted. */
   StreamChannel(Threads threads, Channel server, Connection accepted) {
     this(threads, server, null, accepted);
   }
