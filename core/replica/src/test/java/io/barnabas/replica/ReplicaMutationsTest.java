@@ -54,7 +54,7 @@ class ReplicaMutationsTest {
     ClassDesc set = ClassDesc.of("java.util.Set");
     return Mutation.call(
         LEADER,
-        "answered",
+        "responded",
         MATH,
         "min",
         code ->
