@@ -30,7 +30,8 @@ final class ProduceBurst {
    *
    * @param runner runs all actions, even if one fails
    */
-  ProduceBurst(Clock clock, ResponseQueue responses, ReadPauses pauses, Consumer<List<Runnable>> runner) {
+  ProduceBurst(
+      Clock clock, ResponseQueue responses, ReadPauses pauses, Consumer<List<Runnable>> runner) {
     this.clock = clock;
     this.responses = responses;
     this.pauses = pauses;
