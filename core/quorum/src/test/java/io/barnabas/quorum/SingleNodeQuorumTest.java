@@ -191,7 +191,7 @@ class SingleNodeQuorumTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"APPEND", "FORCE"})
+  @EnumSource(names = {"APPEND", "FSYNC"})
   void anIoErrorFailsTheQuorumForGood(DiskOperation operation) {
     live(
         NO_SNAPSHOTS,

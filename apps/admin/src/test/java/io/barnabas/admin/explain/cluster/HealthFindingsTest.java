@@ -13,11 +13,17 @@ import io.barnabas.admin.explain.Severity;
 import io.barnabas.admin.explain.TopicCause;
 import io.barnabas.admin.explain.topic.BrokerStates;
 import io.barnabas.metadata.cluster.IntendedVoters;
+import io.barnabas.reports.node.DiskReport;
+import io.barnabas.reports.node.NodeReport;
+import io.barnabas.reports.node.PartitionCounts;
+import io.barnabas.reports.node.Rates;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class HealthFindingsTest {
@@ -28,6 +34,14 @@ class HealthFindingsTest {
 
   private static List<Finding> findings(
       OptionalInt leader, List<Finding> replicas, Member... members) {
+    return findings(leader, replicas, Map.of(), members);
+  }
+
+  private static List<Finding> findings(
+      OptionalInt leader,
+      List<Finding> replicas,
+      Map<Integer, NodeReport> reports,
+      Member... members) {
     QuorumView quorum =
         new QuorumView(
             leader.isPresent() ? QuorumView.State.LED : QuorumView.State.LEADERLESS,
@@ -51,7 +65,7 @@ class HealthFindingsTest {
             Optional.empty(),
             Optional.empty(),
             ClusterTasks.NONE);
-    return new HealthFindings(view, new BrokerStates(List.of(), List.of()), Map.of(), replicas)
+    return new HealthFindings(view, new BrokerStates(List.of(), List.of()), reports, replicas)
         .all();
   }
 
@@ -80,6 +94,24 @@ class HealthFindingsTest {
             tuple("DISK_FULL", 1, Severity.ERROR, "The disk of /b on node 1 is full."));
     assertThat(found.getFirst().details()).containsExactly("t-0 is offline.");
     assertThat(found).allSatisfy(finding -> assertThat(finding.steps()).isNotEmpty());
+  }
+
+  @Test
+  void theRemedyForAFullDiskComesBeforeTheLookAtItsLargestTopic() {
+    NodeReport.Cluster cluster =
+        new NodeReport.Cluster(
+            "id", 1, OptionalInt.of(1), Set.of(), 0, PartitionCounts.NONE, List.of());
+    DiskReport disk = UsageFindingsTest.disk(90, Duration.ZERO, Duration.ZERO);
+    NodeReport report =
+        new NodeReport(
+            0, 0, Optional.empty(), cluster, Rates.NONE, List.of(), List.of(disk), List.of());
+    Member full =
+        member(1, Member.State.OK, Optional.of(new BrokerDisks(0, List.of(), List.of("/data"))));
+
+    Finding found = findings(OptionalInt.of(1), List.of(), Map.of(1, report), full).getFirst();
+
+    assertThat(found.steps()).hasSize(2);
+    assertThat(found.steps().getFirst().text()).startsWith("Free space");
   }
 
   @Test

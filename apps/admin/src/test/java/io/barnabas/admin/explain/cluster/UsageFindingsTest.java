@@ -40,7 +40,7 @@ class UsageFindingsTest {
   }
 
   /** A disk of 100 GiB, of which one is free. */
-  private static DiskReport disk(int replicasGib, Duration window, Duration untilFull) {
+  static DiskReport disk(int replicasGib, Duration window, Duration untilFull) {
     return new DiskReport(
         "/data",
         DiskState.OK,
