@@ -35,6 +35,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -199,7 +200,16 @@ class GroupReportsTest {
           at.pass(25);
           Query<?> times = new RecordTimesQuery(Map.of("secret", Map.of(0, 0L)));
           for (Query<?> query :
-              List.of(new GroupQuery("g"), ALL, GroupEventsQuery.latest(9), times)) {
+              List.of(
+                  new GroupQuery("g"),
+                  ALL,
+                  new GroupEventsQuery(
+                      Optional.empty(),
+                      OptionalLong.empty(),
+                      OptionalLong.empty(),
+                      Optional.empty(),
+                      9),
+                  times)) {
             assertThat(Json.of(at.ask(query, Access.UNLIMITED))).contains("secret");
             assertThat(Json.of(at.ask(query, NO_SECRETS))).doesNotContain("secret");
           }

@@ -8,7 +8,7 @@ import io.barnabas.api.audit.Auditor;
 import io.barnabas.api.audit.Change;
 import io.barnabas.api.simulated.ControlNode;
 import io.barnabas.api.simulated.FakeCall;
-import io.barnabas.api.verification.CoordinatorLink;
+import io.barnabas.api.simulated.FakeCoordinator;
 import io.barnabas.api.verification.TransactionVerifier;
 import io.barnabas.balancer.BalancerFeature;
 import io.barnabas.cluster.configs.ConfigsFeature;
@@ -80,7 +80,7 @@ class AuditorsTest {
         NodeCatalog.SETTINGS,
         node -> {
           TransactionVerifier verifier =
-              new TransactionVerifier(node.world(), CoordinatorLink.none());
+              new TransactionVerifier(node.world(), FakeCoordinator.none());
           node.install(
               new RecordsFeature(
                   node.world(),

@@ -18,20 +18,4 @@ public interface CoordinatorLink {
    */
   CompletableFuture<AddPartitionsToTxnResponseData> ask(
       int node, AddPartitionsToTxnRequestData request);
-
-  /** For a node without transactions. */
-  static CoordinatorLink none() {
-    return new CoordinatorLink() {
-      @Override
-      public OptionalInt coordinator(String transactionalId) {
-        return OptionalInt.empty();
-      }
-
-      @Override
-      public CompletableFuture<AddPartitionsToTxnResponseData> ask(
-          int node, AddPartitionsToTxnRequestData request) {
-        return CompletableFuture.failedFuture(new IOException("There are no coordinators"));
-      }
-    };
-  }
 }

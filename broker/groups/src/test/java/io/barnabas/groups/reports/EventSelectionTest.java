@@ -53,7 +53,7 @@ class EventSelectionTest {
     List<Event> all = new ArrayList<>();
     GroupEventsReport page;
     do {
-      page = report(GroupEventsQuery.latest(2).following(cursor));
+      page = report(latest(2).following(cursor));
       all.addAll(page.events());
       cursor.putAll(page.cursor());
     } while (page.more());
@@ -63,14 +63,18 @@ class EventSelectionTest {
 
   @Test
   void theNewestEventsComeWithACursorBehindAll() {
-    GroupEventsReport newest = report(GroupEventsQuery.latest(2));
+    GroupEventsReport newest = report(latest(2));
     assertThat(newest.events()).map(Event::sequence).containsExactly(7L, 8L);
     assertThat(newest.more()).isTrue();
-    assertThat(report(GroupEventsQuery.latest(2).following(newest.cursor())).events()).isEmpty();
-    assertThat(
-            report(GroupEventsQuery.latest(9).between(OptionalLong.of(2), OptionalLong.of(4)))
-                .events())
+    assertThat(report(latest(2).following(newest.cursor())).events()).isEmpty();
+    assertThat(report(latest(9).between(OptionalLong.of(2), OptionalLong.of(4))).events())
         .map(Event::sequence)
         .containsExactly(2L, 3L);
+  }
+
+  /** The newest events of all groups. */
+  static GroupEventsQuery latest(int limit) {
+    return new GroupEventsQuery(
+        Optional.empty(), OptionalLong.empty(), OptionalLong.empty(), Optional.empty(), limit);
   }
 }

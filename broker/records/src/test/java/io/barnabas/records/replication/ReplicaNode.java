@@ -5,8 +5,8 @@ import static io.barnabas.records.replication.HandMadeController.PORT;
 
 import io.barnabas.api.Route;
 import io.barnabas.api.quotas.Quotas;
+import io.barnabas.api.simulated.FakeCoordinator;
 import io.barnabas.api.simulated.ServedVersions;
-import io.barnabas.api.verification.CoordinatorLink;
 import io.barnabas.api.verification.TransactionVerifier;
 import io.barnabas.control.membership.NodeIdentity;
 import io.barnabas.log.LogDirectories;
@@ -105,7 +105,7 @@ final class ReplicaNode {
                   images,
                   opened,
                   new Quotas(machine.clock(), images),
-                  new TransactionVerifier(machine, CoordinatorLink.none()),
+                  new TransactionVerifier(machine, FakeCoordinator.none()),
                   new FetchLimits(1 << 20, 100, LISTENER::equals, true))
               .routes().stream().<ApiHandler<?>>map(Route::handler).toList();
       ClientServer _ =

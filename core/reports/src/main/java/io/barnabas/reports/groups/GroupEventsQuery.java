@@ -22,12 +22,6 @@ public record GroupEventsQuery(
     implements Query<GroupEventsReport> {
   public static final int MAX_LIMIT = 2_000;
 
-  /** The newest events of all groups. */
-  public static GroupEventsQuery latest(int limit) {
-    return new GroupEventsQuery(
-        Optional.empty(), OptionalLong.empty(), OptionalLong.empty(), Optional.empty(), limit);
-  }
-
   public GroupEventsQuery between(OptionalLong since, OptionalLong until) {
     return new GroupEventsQuery(group, since, until, after, limit);
   }

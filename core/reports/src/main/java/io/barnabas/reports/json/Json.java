@@ -89,12 +89,13 @@ public final class Json {
    * @throws IllegalArgumentException if the value has a part of another type, or an infinite number
    */
   public static String of(@Nullable Object value) {
-    return text(value, false);
-  }
-
-  /** As {@link #of}, for JavaScript, whose numbers have only 53 bits. */
-  public static String withLongsAsStrings(@Nullable Object value) {
-    return text(value, true);
+    StringWriter text = new StringWriter();
+    try {
+      write(value, false, text);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return text.toString();
   }
 
   /** As {@link #of}, in UTF-8. */
@@ -151,16 +152,6 @@ public final class Json {
           .disable(JsonGenerator.Feature.FLUSH_PASSED_TO_STREAM);
       new Json(out, quotesLongs).write(value);
     }
-  }
-
-  private static String text(@Nullable Object value, boolean quotesLongs) {
-    StringWriter text = new StringWriter();
-    try {
-      write(value, quotesLongs, text);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return text.toString();
   }
 
   private void write(@Nullable Object value) throws IOException {

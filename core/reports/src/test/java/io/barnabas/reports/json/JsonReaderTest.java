@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.world.simulated.seeds.Seeds;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -99,7 +102,7 @@ class JsonReaderTest {
       assertThat(Json.read(Json.bytesOf(tree), Tree.class))
           .as(Seeds.replayOptions(seed))
           .isEqualTo(tree);
-      assertThat(Json.read(Json.withLongsAsStrings(tree), Tree.class))
+      assertThat(Json.read(withLongsAsStrings(tree), Tree.class))
           .as(Seeds.replayOptions(seed))
           .isEqualTo(tree);
     }
@@ -175,7 +178,7 @@ class JsonReaderTest {
 
   @Test
   void onlyLongsAreQuotedForBrowsers() {
-    assertThat(Json.withLongsAsStrings(List.of(1, 2L, OptionalLong.of(Long.MAX_VALUE), 0.5)))
+    assertThat(withLongsAsStrings(List.of(1, 2L, OptionalLong.of(Long.MAX_VALUE), 0.5)))
         .isEqualTo("[1,\"2\",\"9223372036854775807\",0.5]");
   }
 
@@ -184,5 +187,15 @@ class JsonReaderTest {
     List<String> all = List.of("ü", "b", "c");
     assertThat(Json.fitting(all, 10)).containsExactly("ü", "b");
     assertThat(Json.fitting(all, 9)).containsExactly("ü");
+  }
+
+  private static String withLongsAsStrings(Object value) {
+    StringWriter text = new StringWriter();
+    try {
+      Json.write(value, true, text);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return text.toString();
   }
 }

@@ -27,6 +27,13 @@ public final class FakeCoordinator implements CoordinatorLink {
 
   public OptionalInt node = OptionalInt.of(1);
 
+  /** For a node without transactions. */
+  public static FakeCoordinator none() {
+    FakeCoordinator none = new FakeCoordinator();
+    none.node = OptionalInt.empty();
+    return none;
+  }
+
   @Override
   public OptionalInt coordinator(String transactionalId) {
     return node;
