@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Transactions of a client in JavaScript and of Java clients of old releases. Their programs write
  * and read the same, and others see the same of it. Both clients are fenced by a time-out.
  */
+@Tag("soak")
 @OnEverySubject
 class ClientTransactionsTest {
   private static final int PARTITIONS = 2;

@@ -14,10 +14,12 @@ import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands that show a cluster and even it out, with three brokers. */
+@Tag("soak")
 @OnEveryCluster
 class ClusterCommandLineTest {
   private static final int PARTITIONS = 12;

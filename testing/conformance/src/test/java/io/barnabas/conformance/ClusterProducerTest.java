@@ -23,9 +23,11 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What producers are promised while leaders change and replicas are away. */
+@Tag("soak")
 @OnEveryCluster
 class ClusterProducerTest {
 

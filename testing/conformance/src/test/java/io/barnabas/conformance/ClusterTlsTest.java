@@ -34,11 +34,13 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ArgumentsSource;
 
 /** Three brokers that reach each other, and are reached by clients, with certificates only. */
+@Tag("soak")
 class ClusterTlsTest {
   private static final String TOPIC = "protected";
   private static final int RECORDS = 300;

@@ -17,6 +17,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Groups of clients in Python (Debian's python3-confluent-kafka and python3-kafka) and in
  * JavaScript (kafkajs): two members share the partitions, and when one is killed the other has all.
  */
+@Tag("soak")
 @OnEverySubject
 class ForeignGroupsTest {
   private static final int PARTITIONS = 4;

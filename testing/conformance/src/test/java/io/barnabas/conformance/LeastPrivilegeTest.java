@@ -41,6 +41,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Kafka Streams, Kafka Connect and MirrorMaker 2 work with the rules of {@code barnabas acls grant}
  * and the rules for their topics. The nodes refuse them nothing, and their users can do no more.
  */
+@Tag("soak")
 class LeastPrivilegeTest {
   private static final String COUNTER = "counter";
   private static final String CONNECTOR = "connector";

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.source.util.JavacTask;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,9 +27,14 @@ import org.junit.jupiter.params.provider.MethodSource;
  * classes, because Maven's compiler plugin would load and warm them up anew for each module.
  */
 class ErrorProneTest {
+  private static final String OWN_CLASS_PATH = System.getProperty("java.class.path");
   private static final List<String> OPTIONS =
       List.of(
           "-proc:none",
+          // Error Prone looks for NullAway there. The classes still come from this JVM's own
+          // loader.
+          "-processorpath",
+          OWN_CLASS_PATH,
           "-Xlint:all,-processing,-serial,-classfile,-options,-path",
           "-XDcompilePolicy=simple",
           "--should-stop=ifError=FLOW",
@@ -42,20 +48,26 @@ class ErrorProneTest {
               "-XepOpt:NullAway:JSpecifyMode=true",
               "-XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup"));
 
-  static Stream<String> modules() throws IOException {
-    return Sources.modules().stream().map(Sources::name);
+  static Stream<String> sourceDirectories() throws IOException {
+    return Sources.modules().stream()
+        .flatMap(module -> Stream.of("src/main/java", "src/test/java").map(module::resolve))
+        .filter(Files::isDirectory)
+        .map(Sources::name);
   }
 
   @ParameterizedTest
-  @MethodSource("modules")
-  void aModuleHasNoWarnings(String name) throws IOException {
-    Path module = Sources.root().resolve(name);
-    Path dependencies = module.resolve("target/analysis.classpath");
+  @MethodSource("sourceDirectories")
+  void theSourcesHaveNoWarnings(String name) throws IOException {
+    Path directory = Sources.root().resolve(name);
+    Path target = directory.resolve("../../../target").normalize();
+    Path dependencies = target.resolve("analysis.classpath");
     assertThat(dependencies).as("written by a build of all modules with -Ptools").exists();
-    List<Path> files = Sources.javaFilesIn(module.resolve("src")).toList();
+    String classPath =
+        target.resolve("classes") + File.pathSeparator + Files.readString(dependencies).strip();
+    List<Path> files = Sources.javaFilesIn(directory).toList();
 
     assertThat(files).isNotEmpty();
-    assertThat(warnings(files, Files.readString(dependencies).strip())).isEmpty();
+    assertThat(warnings(files, classPath)).isEmpty();
   }
 
   @Test
@@ -72,7 +84,7 @@ class ErrorProneTest {
             }
             """);
 
-    assertThat(String.join("\n", warnings(List.of(file), System.getProperty("java.class.path"))))
+    assertThat(String.join("\n", warnings(List.of(file), OWN_CLASS_PATH)))
         .contains("[rawtypes]", "[StringCaseLocaleUsage]", "[NullAway]");
   }
 
