@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The shipped alert rules. The tests of faults also evaluate them with real scrapes. */
-@Tag("slow")
+@Tag("soak")
 class AlertRulesTest {
   private static final String CONTROLLER = "kafka_controller_kafkacontroller_";
   private static final String REPLICAS = "kafka_server_replicamanager_";

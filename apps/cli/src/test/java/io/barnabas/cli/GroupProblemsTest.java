@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The cluster's explanation and the list of groups lead to what {@code explain group} finds. */
 @Timeout(180)
-@Tag("slow")
+@Tag("soak")
 class GroupProblemsTest {
   private static final StringDeserializer TEXT = new StringDeserializer();
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands that change the members and replicas of a cluster. Node 1 bootstraps it. */
 @Timeout(600)
-@Tag("slow")
+@Tag("soak")
 class MembershipCommandsTest {
   private static final int NODES = 2;
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code barnabas mirror} between two nodes. */
-@Tag("slow")
+@Tag("soak")
 class MirrorCommandsTest {
   private static final String PASSWORD = "nobody-may-see-this";
   private static final String JAAS =

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands that destroy records, at a pseudo-terminal from util-linux's script. */
-@Tag("slow")
+@Tag("soak")
 class QuestionsTest {
   private static final Path SCRIPT = Path.of("/usr/bin/script");
   private static final String QUESTION = "[y/N]";

@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Each background task fails through what it uses, and {@code explain cluster} says so until the
  * repair. Tasks that take long to fail are in the simulated {@code FailingTasksTest}.
  */
-@Tag("slow")
+@Tag("soak")
 class TaskFaultsTest {
   private static final Map<BackgroundTask, String> NOT_PROVOKED =
       Map.of(COORDINATOR_TIMERS, "Only a defect makes it fail.");
@@ -218,7 +218,6 @@ class TaskFaultsTest {
   }
 
   @Test
-  @Tag("soak")
   void theJournalGetsNoFile() throws Exception {
     try (ServedNode node = start(Map.of())) {
       faults.lackFiles("openWriteThrough", "journal");
@@ -239,7 +238,6 @@ class TaskFaultsTest {
   }
 
   @Test
-  @Tag("soak")
   void noSnapshotOfTheMetadataCanBeWritten() throws Exception {
     QuorumFactory eager =
         (world, settings, identity) ->
@@ -264,7 +262,6 @@ class TaskFaultsTest {
   }
 
   @Test
-  @Tag("soak")
   void theStoreTakesNoBackup() throws Exception {
     try (ServedNode node = startTiered()) {
       faults.denyInStore("put", "/_meta/");
@@ -307,7 +304,6 @@ class TaskFaultsTest {
   }
 
   @Test
-  @Tag("soak")
   void aListenerAcceptsNoConnection() throws Exception {
     try (ServedNode node = start(twoListeners("PLAINTEXT"))) {
       node.refuseConnections(faults);
@@ -318,7 +314,6 @@ class TaskFaultsTest {
   }
 
   @Test
-  @Tag("soak")
   void theKeysOfTokensAreBroken() throws Exception {
     String keys = new JsonWebKeySet(RsaJwkGenerator.generateJwk(2_048)).toJson();
     Path file = Files.writeString(directory.resolve("keys"), keys);

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What operators see of tiered storage. */
-@Tag("slow")
+@Tag("soak")
 class TieringCommandsTest {
   private static final String RESTORE = "restore --from-bucket";
   static final String TIERED = " --config remote.storage.enable=true --config segment.ms=1";

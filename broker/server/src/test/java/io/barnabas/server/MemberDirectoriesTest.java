@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The data directories of nodes in a real quorum, whose only voter is node 1. */
 @Timeout(600)
-@Tag("slow")
+@Tag("soak")
 class MemberDirectoriesTest {
   private static final Uuid ANY_ID = new Uuid(7, 7);
 

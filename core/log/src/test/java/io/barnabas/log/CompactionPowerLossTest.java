@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * The power fails at each disk operation of two compactions. Also tests states that a crash leaves.
  */
-@Tag("slow")
+@Tag("soak")
 @Tag("seeded")
 class CompactionPowerLossTest {
   private static final LogConfig CONFIG =

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The power fails at each disk operation while transactions are written and ended. After that the
  * log's state of them fits to its batches.
  */
-@Tag("slow")
+@Tag("soak")
 class TransactionPowerLossTest {
   private static final LogConfig CONFIG =
       Samples.config("segment.bytes", "500", "segment.ms", Long.toString(Long.MAX_VALUE));

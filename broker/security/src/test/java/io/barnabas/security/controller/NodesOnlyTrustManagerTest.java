@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which certificates the quorum's listener takes. All of them are trusted. */
-@Tag("slow")
+@Tag("soak")
 class NodesOnlyTrustManagerTest {
   @TempDir Path directory;
 

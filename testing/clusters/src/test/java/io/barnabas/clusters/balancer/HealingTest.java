@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Whole nodes replace lost disks and voters, also where they must prove who they are. */
 @ExtendWith(NodeLanguage.class)
-@Tag("slow")
+@Tag("soak")
 class HealingTest {
   private static final int SOON_MS = 30_000;
 

@@ -69,7 +69,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The background tasks that take long to fail, each through what it uses. The commands' {@code
  * TaskFaultsTest} has the others, and shows that a failing task reaches the operator.
  */
-@Tag("slow")
+@Tag("soak")
 class FailingTasksTest {
   private static final Map<String, String> TWO_DIRECTORIES = Map.of("log.dirs", "/data,/more");
 

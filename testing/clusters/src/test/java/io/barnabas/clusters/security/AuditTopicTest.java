@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What clients change and are refused, as records of a topic. */
-@Tag("slow")
+@Tag("soak")
 class AuditTopicTest {
   private static final String NAME = "audit";
 

@@ -68,7 +68,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * and a broker has none of that name.
  */
 @Timeout(180)
-@Tag("slow")
+@Tag("soak")
 class ControllerListenerTest {
   private static final int BROKER = 0;
   private static final long CONNECT_NANOS = 60_000_000_000L;

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restore from a bucket that lacks something, or whose cluster has lived on. */
-@Tag("slow")
+@Tag("soak")
 class TieringIncompleteRestoreTest {
   /** Uploads three segments, waits for their backup, and returns the cluster's namespace. */
   private static String fill(TieringCluster cluster, Map<String, String> settings) {
