@@ -48,7 +48,7 @@ public final class QueueRules {
                 "An acknowledgement is confirmed after its state write",
                 UNDONE + "|held twice",
                 noWait("SharePartition", "awaitDurable"))
-            .lastFoundBy(17),
+            .lastFoundBy(27),
         SafetyRule.ofTest(
             "A back-off is stored",
             QueueFailoverTest.class,
@@ -79,7 +79,7 @@ public final class QueueRules {
                     ClassDesc.of(STATE + "SharePartitionState"),
                     "leaderEpoch",
                     code -> code.pop().iconst_0()))
-            .lastFoundBy(30),
+            .lastFoundBy(38),
         rule(
                 "A fetch gets records only after a state write has confirmed its leader",
                 UNDONE + "|held twice",
@@ -89,7 +89,7 @@ public final class QueueRules {
                     WRITER,
                     "isConfirmed",
                     code -> code.pop2().pop().iconst_1()))
-            .lastFoundBy(446));
+            .lastFoundBy(1324));
   }
 
   private static List<SafetyRule> deadLetters() {
@@ -98,12 +98,12 @@ public final class QueueRules {
                 "A record is archived only after its dead letter is acknowledged",
                 "lost record|lost dead letter",
                 archivingStoredAsArchived())
-            .lastFoundBy(33),
+            .lastFoundBy(37),
         rule(
                 "A dead letter is written only after its record is stored as archiving",
                 "dead letter despite accept",
                 noWait("DeadLetterSender", "run"))
-            .lastFoundBy(92));
+            .lastFoundBy(105));
   }
 
   private static Mutation archivingStoredAsArchived() {
@@ -135,12 +135,12 @@ public final class QueueRules {
                     ClassDesc.of("io.barnabas.queues.settings.ShareGroupConfig"),
                     "lockDurationMs",
                     code -> code.pop().loadConstant(QueueSettings.LOCK_MS / 4)))
-            .lastFoundBy(15),
+            .lastFoundBy(21),
         rule(
                 "Only the holder of a record acknowledges it",
                 "held twice|" + UNDONE,
                 Mutation.body(WINDOW + "DeliveryWindow", "check", CodeBuilder::return_))
-            .lastFoundBy(37),
+            .lastFoundBy(38),
         rule(
                 "A partition has no more locks than its group allows",
                 "too many locks",
@@ -148,7 +148,7 @@ public final class QueueRules {
                     WINDOW + "DeliveryWindow",
                     "freeLocks",
                     code -> code.loadConstant(10_000L).lreturn()))
-            .lastFoundBy(11),
+            .lastFoundBy(12),
         rule(
                 "With read_committed, aborted records are not delivered",
                 "aborted read",

@@ -37,7 +37,7 @@ final class CompactionRules {
                     "io.barnabas.log.producer.TransactionIndexLoader",
                     "scan",
                     CodeBuilder::return_))
-            .lastFoundBy(92));
+            .lastFoundBy(99));
   }
 
   private static SafetyRule ofAbsences(String text, String signs, Mutation bug) {

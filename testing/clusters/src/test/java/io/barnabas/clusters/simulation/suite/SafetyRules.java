@@ -127,13 +127,13 @@ final class SafetyRules {
                     code ->
                         code.invokevirtual(LOG, "view", MethodTypeDesc.of(VIEW))
                             .invokevirtual(VIEW, "logEndOffset", TO_LONG)))
-            .lastFoundBy(1235),
+            .lastFoundBy(1543),
         rule(
                 "A follower tells its leader only of what is on its disk",
                 Moment.FETCH,
                 LOSS,
                 followerThatDoesNotFsync())
-            .lastFoundBy(950),
+            .lastFoundBy(1433),
         rule(
             "The high watermark counts every in-sync replica",
             Moment.FETCH,
@@ -145,13 +145,13 @@ final class SafetyRules {
                 LOSS,
                 Mutation.call(
                     REPLICA + "isr.LeaderState", "replicatedEnd", SET, "iterator", none()))
-            .lastFoundBy(78),
+            .lastFoundBy(148),
         rule(
                 "Nothing is acknowledged while fewer than min.insync.replicas are in sync",
                 Moment.PROPOSAL,
                 LOSS,
                 Mutation.body(REPLICA + "isr.Role$Leader", "enough", returning(1)))
-            .lastFoundBy(1814));
+            .lastFoundBy(904));
   }
 
   private static Mutation followerThatDoesNotFsync() {
@@ -208,7 +208,7 @@ final class SafetyRules {
                 Moment.EPOCH,
                 "stale-end|end-back",
                 Mutation.body(REPLICA + "ReplicationState", "isSettled", returning(1)))
-            .lastFoundBy(314),
+            .lastFoundBy(517),
         new SafetyRule(
             "A deletion of records is answered only once every in-sync replica has made it",
             new SafetyRule.Guard(
@@ -367,7 +367,7 @@ final class SafetyRules {
                 "A transaction begins in a partition only with the word of its coordinator",
                 "holds up|have compacted|" + WRONG_READ,
                 unaskedCoordinator())
-            .lastFoundBy(232),
+            .lastFoundBy(266),
         ofTransactions(
             "The offsets of a committed transaction count",
             "offsets of",
