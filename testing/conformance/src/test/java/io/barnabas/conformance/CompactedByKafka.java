@@ -107,7 +107,6 @@ record CompactedByKafka(Path folder, List<String> records) {
   }
 
   private static String succeeds(String... arguments) throws Exception {
-    Path directory = Files.createTempDirectory(Path.of("target"), "compacted");
     CommandLine.Result result = CommandLine.run(List.of(arguments));
     assertThat(result.exitCode()).as(result.output() + result.errors()).isZero();
     return result.output();

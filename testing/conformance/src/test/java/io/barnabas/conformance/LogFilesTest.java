@@ -298,7 +298,6 @@ class LogFilesTest {
       arguments.add("--records");
     }
     paths.forEach(path -> arguments.add(path.toString()));
-    Path directory = Files.createTempDirectory(TARGET, "files");
     return CommandLine.run(arguments);
   }
 }

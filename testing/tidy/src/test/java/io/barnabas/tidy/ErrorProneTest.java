@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.Diagnostic;
 import javax.tools.DiagnosticCollector;
@@ -28,6 +30,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class ErrorProneTest {
   private static final String OWN_CLASS_PATH = System.getProperty("java.class.path");
+  private static final String OWN_RELEASE = Integer.toString(Runtime.version().feature());
+  private static final Pattern RELEASE = Pattern.compile("<maven.compiler.release>([0-9]+)<");
   private static final List<String> OPTIONS =
       List.of(
           "-proc:none",
@@ -67,7 +71,7 @@ class ErrorProneTest {
     List<Path> files = Sources.javaFilesIn(directory).toList();
 
     assertThat(files).isNotEmpty();
-    assertThat(warnings(files, classPath)).isEmpty();
+    assertThat(warnings(files, classPath, release(target.resolveSibling("pom.xml")))).isEmpty();
   }
 
   @Test
@@ -84,14 +88,22 @@ class ErrorProneTest {
             }
             """);
 
-    assertThat(String.join("\n", warnings(List.of(file), OWN_CLASS_PATH)))
+    assertThat(String.join("\n", warnings(List.of(file), OWN_CLASS_PATH, OWN_RELEASE)))
         .contains("[rawtypes]", "[StringCaseLocaleUsage]", "[NullAway]");
   }
 
-  private static List<String> warnings(List<Path> sources, String classPath) throws IOException {
+  /** The testkit's library is written for an older Java. */
+  private static String release(Path pom) throws IOException {
+    Matcher own = RELEASE.matcher(Files.readString(pom));
+    return own.find() ? own.group(1) : OWN_RELEASE;
+  }
+
+  private static List<String> warnings(List<Path> sources, String classPath, String release)
+      throws IOException {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     DiagnosticCollector<JavaFileObject> found = new DiagnosticCollector<>();
-    List<String> options = Stream.concat(OPTIONS.stream(), Stream.of("-cp", classPath)).toList();
+    List<String> options =
+        Stream.concat(OPTIONS.stream(), Stream.of("-cp", classPath, "-source", release)).toList();
     try (StandardJavaFileManager files =
         compiler.getStandardFileManager(found, Locale.ROOT, UTF_8)) {
       var units = files.getJavaFileObjectsFromPaths(sources);
