@@ -51,7 +51,7 @@ public final class HeavyRequests {
 
   public HeavyRequests(World world) {
     withDisks = new Lane(world, HeapShare.PARTITION_REQUESTS);
-    ofUnauthenticated = new Lane(world, HeapShare.UNAUTHENTICATED_REQUESTS);
+    ofUnauthenticated = new Lane(world, HeapShare.LOGIN_REQUESTS);
     others = new Lane(world, HeapShare.REQUESTS);
   }
 

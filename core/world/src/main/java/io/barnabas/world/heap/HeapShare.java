@@ -137,7 +137,7 @@ public enum HeapShare {
       0,
       "requests over 64 KiB that may wait for a disk",
       "They take turns. A request that exceeds the limit alone closes its connection."),
-  UNAUTHENTICATED_REQUESTS(
+  LOGIN_REQUESTS(
       0.5,
       1,
       0,
@@ -258,7 +258,7 @@ public enum HeapShare {
           PRODUCERS,
           CONNECTIONS,
           PARTITION_REQUESTS,
-          UNAUTHENTICATED_REQUESTS,
+          LOGIN_REQUESTS,
           REQUESTS,
           QUEUED_REQUESTS,
           QUEUED_WRITES,
