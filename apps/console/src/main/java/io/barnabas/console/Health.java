@@ -17,10 +17,12 @@ import java.util.Optional;
 final class Health {
   private final NodeSettings settings;
   private final NodeWatch watch;
+  private final CatchUp catchUp;
 
   Health(NodeSettings settings, NodeWatch watch) {
     this.settings = settings;
     this.watch = watch;
+    catchUp = new CatchUp(settings);
   }
 
   /** The reason why clients should not use the node now; empty if they should. */
@@ -42,6 +44,16 @@ final class Health {
         .broker(settings.nodeId())
         .filter(BrokerImage::fenced)
         .map(_ -> "The active controller has fenced this broker.");
+  }
+
+  /** As {@link #obstacle()}, and then what the node must catch up with. */
+  Optional<String> syncObstacle() {
+    Optional<String> obstacle = obstacle();
+    if (obstacle.isPresent()) {
+      catchUp.beginAgain();
+      return obstacle;
+    }
+    return watch.parts().flatMap(catchUp::obstacle);
   }
 
   /** What to say if there is no obstacle. */

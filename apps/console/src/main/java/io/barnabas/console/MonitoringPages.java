@@ -32,6 +32,7 @@ final class MonitoringPages implements HttpServer.Pages {
       """
       /live     whether the process works
       /ready    whether the node serves clients
+      /in-sync  whether it has also caught up, so that the next node may stop
       /status   the node's state as JSON
       /metrics  metrics for Prometheus
       """;
@@ -76,12 +77,9 @@ final class MonitoringPages implements HttpServer.Pages {
     switch (path) {
       case "/" -> reply.text(Reply.OK, CONTENTS);
       case "/live" -> reply.text(Reply.OK, "The process works.\n");
-      case "/ready" -> {
-        Optional<String> obstacle = health.obstacle();
-        reply.text(
-            obstacle.isPresent() ? Reply.UNAVAILABLE : Reply.OK,
-            obstacle.orElseGet(health::readiness) + "\n");
-      }
+      case "/ready" -> probe(health.obstacle(), health.readiness(), reply);
+      case "/in-sync" ->
+          probe(health.syncObstacle(), "The node serves clients, and has caught up.", reply);
       case "/status" ->
           reply.whole(Reply.OK, Reply.JSON, (Json.of(health.status()) + "\n").getBytes(UTF_8));
       case "/metrics" -> {
@@ -91,5 +89,11 @@ final class MonitoringPages implements HttpServer.Pages {
       }
       default -> reply.text(Reply.NOT_FOUND, "There is no such page. These exist:\n" + CONTENTS);
     }
+  }
+
+  private static void probe(Optional<String> obstacle, String otherwise, Reply reply)
+      throws IOException {
+    reply.text(
+        obstacle.isPresent() ? Reply.UNAVAILABLE : Reply.OK, obstacle.orElse(otherwise) + "\n");
   }
 }

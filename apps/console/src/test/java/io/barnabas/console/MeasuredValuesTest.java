@@ -2,6 +2,7 @@ package io.barnabas.console;
 
 import static io.barnabas.console.StartedNode.TOPIC_ID;
 import static io.barnabas.console.StartedNode.newTopic;
+import static io.barnabas.console.StartedNode.produce;
 import static io.barnabas.console.StartedNode.run;
 import static io.barnabas.console.StartedNode.write;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
@@ -33,11 +33,6 @@ import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
-import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -443,20 +438,6 @@ class MeasuredValuesTest {
     while (target.hasRemaining()) {
       assertThat(connection.read(target)).isPositive();
     }
-  }
-
-  private static ProduceRequestData produce(int partition) {
-    MemoryRecords records =
-        MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1]));
-    ProduceRequestData request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(5_000);
-    request
-        .topicData()
-        .add(
-            new TopicProduceData()
-                .setTopicId(TOPIC_ID)
-                .setPartitionData(
-                    List.of(new PartitionProduceData().setIndex(partition).setRecords(records))));
-    return request;
   }
 
   private static FetchRequestData fetch(int partition) {

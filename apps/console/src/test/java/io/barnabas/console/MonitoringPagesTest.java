@@ -100,7 +100,7 @@ class MonitoringPagesTest {
                 assertThat(Page.get(world, monitoring, "/metrics").status()).isEqualTo(200);
                 assertThat(Page.exchange(world, monitoring, session)).startsWith("HTTP/1.1 404");
                 assertThat(Page.exchange(world, browsers, session)).startsWith("HTTP/1.1 200");
-                for (String path : List.of("/metrics", "/status", "/ready", "/live")) {
+                for (String path : List.of("/metrics", "/status", "/ready", "/in-sync", "/live")) {
                   assertThat(Page.get(world, browsers, path).status()).as(path).isEqualTo(404);
                 }
               }

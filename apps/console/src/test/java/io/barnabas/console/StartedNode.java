@@ -31,8 +31,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 
@@ -133,6 +139,21 @@ record StartedNode(
         new TopicDefaults(1, 1, Map.of()),
         () -> TOPIC_ID,
         PartitionQuota.UNLIMITED);
+  }
+
+  /** One record for the topic of {@link #newTopic}, with acks=all. */
+  static ProduceRequestData produce(int partition) {
+    MemoryRecords records =
+        MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1]));
+    ProduceRequestData request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(5_000);
+    request
+        .topicData()
+        .add(
+            new TopicProduceData()
+                .setTopicId(TOPIC_ID)
+                .setPartitionData(
+                    List.of(new PartitionProduceData().setIndex(partition).setRecords(records))));
+    return request;
   }
 
   Page get(String path) throws Exception {
