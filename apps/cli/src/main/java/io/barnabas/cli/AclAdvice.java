@@ -69,7 +69,7 @@ final class AclAdvice {
       case "topics config set", "topics config unset" -> List.of(Kind.TOPIC.needs("alter-configs"));
       case "topics describe", "cluster ready-to-stop" ->
           List.of(Kind.TOPIC.needs("describe", "describe-configs"), Kind.CLUSTER.needs("describe"));
-      case "topics replicas", "cluster balance", "cluster remove-broker" ->
+      case "topics replicas", "cluster balance", "cluster drain", "cluster remove-broker" ->
           List.of(
               Kind.TOPIC.needs("describe", "alter-configs"),
               Kind.CLUSTER.needs("alter", "alter-configs"));
@@ -104,6 +104,8 @@ final class AclAdvice {
     return switch (command) {
       case "explain cluster", "explain node", "mirror list", "mirror status" ->
           List.of(Kind.CLUSTER.needs("describe"));
+      case "cluster ready-to-remove" ->
+          List.of(Kind.TOPIC.needs("describe"), Kind.CLUSTER.needs("describe"));
       case "explain topic", "explain partition" -> List.of(Kind.TOPIC.needs("describe"));
       case "explain group" -> List.of(Kind.GROUP.needs("describe"));
       case "events" ->

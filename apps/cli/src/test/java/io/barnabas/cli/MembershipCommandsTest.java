@@ -133,6 +133,30 @@ class MembershipCommandsTest {
     assertThat(terminal.output("cluster remove-broker 2")).endsWith("Node 2 is unregistered.\n");
   }
 
+  @Test
+  void aDrainedBrokerStaysEmptyUntilItIsRemovedAndItsSuccessorTakesReplicas() throws Exception {
+    terminal.output("topics create t --partitions 2 --replicas 1");
+    terminal.await(
+        3, "cluster ready-to-remove --from-node 2", "Node 2 has 1 replica.", "cluster drain 2 -b");
+    assertThat(terminal.errors(1, "cluster drain 1 2")).contains("no other broker");
+    assertThat(terminal.errors(1, "cluster drain 7")).contains("has no broker 7");
+    assertThat(terminal.errors(2, "cluster drain")).contains("--from-node");
+    assertThat(terminal.output("cluster disks")).doesNotContain("cordoned");
+
+    assertThat(terminal.output("cluster drain 2")).endsWith("1 broker is drained.\n");
+    terminal.await(0, "cluster ready-to-remove 2 --json", "\"nodes\":[2]");
+    terminal.output("cluster drain --from-node 2");
+    terminal.output("topics create u --partitions 2 --replicas 1");
+    terminal.output("cluster ready-to-remove 2");
+
+    stop(2);
+    assertThat(terminal.output("cluster remove-broker --from-node 2"))
+        .endsWith("Node 2 is unregistered.\n");
+    assertThat(terminal.output("cluster remove-broker --from-node 2")).isEmpty();
+    start(2);
+    terminal.await(3, "cluster ready-to-remove 2", "Node 2 is not cordoned");
+  }
+
   /** A command may ask any node, so each node must know the last change first. */
   private void changeReplicas(int count) {
     awaitOnEachNode(status -> status.contains(" 1 topic,"));

@@ -75,6 +75,16 @@ record BalanceInput(
         nodes.stream().map(node -> broker(node, loads, closed)).toList(), partitions, moving);
   }
 
+  /** How many replicas a broker has, with those that are moving to it or away from it. */
+  long replicasOn(int broker) {
+    return partitions.stream()
+        .filter(
+            each ->
+                (moving.containsKey(each.id()) ? moving.get(each.id()).replicas() : each.replicas())
+                    .contains(broker))
+        .count();
+  }
+
   /** With the traffic of the partitions that may move. */
   BalanceInput withTraffic(Admin admin, Reports reports) {
     Map<TopicPartition, Long> traffic =

@@ -16,11 +16,14 @@ record ReplicaPlan(List<Broker> brokers, List<Partition> partitions) {
   /**
    * The moves that leave a broker without replicas.
    *
+   * @param leaving this broker and others. A partition that moves leaves all of them at once
    * @throws AdminException if a partition has replicas on all brokers
    */
-  List<Move> without(int broker) {
+  List<Move> without(int broker, List<Integer> leaving) {
     return moves(
-        brokers.stream().map(it -> it.id() == broker ? it.with(Status.LEAVING) : it).toList(),
+        brokers.stream()
+            .map(it -> leaving.contains(it.id()) ? it.with(Status.LEAVING) : it)
+            .toList(),
         each -> each.fixed(!each.replicas().contains(broker)),
         Goal.REPLACE);
   }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.LogDirDescription;
@@ -18,10 +19,17 @@ public final class Brokers {
 
   /** The registered broker with this id. It may be fenced. */
   public static Optional<Node> find(Admin admin, int id) {
+    return registered(admin).filter(each -> each.id() == id).findFirst();
+  }
+
+  /** The ids of the registered brokers, in ascending order. */
+  public static List<Integer> ids(Admin admin) {
+    return registered(admin).map(Node::id).sorted().toList();
+  }
+
+  private static Stream<Node> registered(Admin admin) {
     DescribeClusterOptions all = new DescribeClusterOptions().includeFencedBrokers(true);
-    return Blocking.await(admin.describeCluster(all).nodes()).stream()
-        .filter(each -> each.id() == id)
-        .findFirst();
+    return Blocking.await(admin.describeCluster(all).nodes()).stream();
   }
 
   /** Whether the broker is registered and not fenced. */

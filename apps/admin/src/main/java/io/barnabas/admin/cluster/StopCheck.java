@@ -6,11 +6,14 @@ import io.barnabas.admin.cluster.ClusterView.Member;
 import io.barnabas.admin.units.Amounts;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 
@@ -19,12 +22,21 @@ public final class StopCheck {
   private final ClusterView view;
   private final int node;
   private final Map<String, Integer> minInsyncReplicas;
+  private final Harm harm;
   private final List<String> obstacles = new ArrayList<>();
 
   /** Whether a node may be stopped now, with a sentence for each reason why not. */
   public record Readiness(int node, boolean isReady, List<String> reasons) {}
 
-  private StopCheck(ClusterView view, int node, Map<String, Integer> minInsyncReplicas) {
+  /** Which effects of a stop count as reasons against it. */
+  public enum Harm {
+    ANY,
+    /** Those that the stop would not have once the other nodes run and are in sync. */
+    AVOIDABLE
+  }
+
+  private StopCheck(ClusterView view, int node, Map<String, Integer> minInsyncReplicas, Harm harm) {
+    this.harm = harm;
     this.view = view;
     this.node = node;
     this.minInsyncReplicas = Map.copyOf(minInsyncReplicas);
@@ -35,7 +47,7 @@ public final class StopCheck {
    *
    * @param admins opens an admin client, which would wait in vain for a starting node
    */
-  public static Readiness read(NodeProbe asked, Supplier<Admin> admins, int node) {
+  public static Readiness read(NodeProbe asked, Supplier<Admin> admins, int node, Harm harm) {
     QuorumView quorum = asked.quorum();
     if (quorum.isStarting()) {
       return new Readiness(node, false, List.of(quorum.sentence()));
@@ -45,7 +57,7 @@ public final class StopCheck {
       throw new AdminException("The cluster has no node %s.".formatted(node));
     }
     try (Admin admin = admins.get()) {
-      List<String> reasons = obstacles(view, node, minInsyncReplicas(admin, view));
+      List<String> reasons = obstacles(view, node, minInsyncReplicas(admin, view), harm);
       return new Readiness(node, reasons.isEmpty(), reasons);
     }
   }
@@ -71,8 +83,8 @@ public final class StopCheck {
    * @param minInsyncReplicas the setting of each topic
    */
   static List<String> obstacles(
-      ClusterView view, int node, Map<String, Integer> minInsyncReplicas) {
-    StopCheck check = new StopCheck(view, node, minInsyncReplicas);
+      ClusterView view, int node, Map<String, Integer> minInsyncReplicas, Harm harm) {
+    StopCheck check = new StopCheck(view, node, minInsyncReplicas, harm);
     check.nodes();
     check.partitions();
     return List.copyOf(check.obstacles);
@@ -86,7 +98,7 @@ public final class StopCheck {
         view.members().stream()
             .filter(each -> each.id() != node && each.state() != Member.State.OK)
             .toList();
-    if (!away.isEmpty()) {
+    if (!away.isEmpty() && harm == Harm.ANY) {
       obstacles.add("The cluster is already missing %s.".formatted(ClusterAdvice.nodes(away)));
     }
     controllers();
@@ -96,7 +108,9 @@ public final class StopCheck {
     List<Member> all = view.members().stream().filter(Member::isController).toList();
     long left = all.stream().filter(each -> each.id() != node && runs(each)).count();
     int needed = all.size() / 2 + 1;
-    if (all.stream().noneMatch(each -> each.id() == node) || left >= needed) {
+    if (all.stream().noneMatch(each -> each.id() == node)
+        || left >= needed
+        || (harm == Harm.AVOIDABLE && all.size() == needed)) {
       return;
     }
     obstacles.add(
@@ -115,17 +129,18 @@ public final class StopCheck {
   private void partitions() {
     List<String> unavailable = new ArrayList<>();
     List<String> refusing = new ArrayList<>();
+    Set<Integer> notCounted = new HashSet<>(Set.of(node));
+    if (harm == Harm.AVOIDABLE) {
+      // A node that has just failed is still in the ISR.
+      view.members(Member.State.SILENT).forEach(each -> notCounted.add(each.id()));
+    }
     for (ClusterView.Topic topic : view.topics()) {
       int wanted = minInsyncReplicas.getOrDefault(topic.name(), 1);
       for (TopicPartitionInfo partition : topic.partitions()) {
-        if (partition.replicas().stream().anyMatch(each -> each.id() == node)) {
-          long left = partition.isr().stream().filter(each -> each.id() != node).count();
-          String name = topic.name() + "-" + partition.partition();
-          if (left == 0) {
-            unavailable.add(name);
-          } else if (left < Math.min(wanted, partition.replicas().size())) {
-            refusing.add(name);
-          }
+        long left =
+            partition.isr().stream().filter(each -> !notCounted.contains(each.id())).count();
+        if (left < needed(partition, wanted)) {
+          (left == 0 ? unavailable : refusing).add(topic.name() + "-" + partition.partition());
         }
       }
     }
@@ -133,6 +148,19 @@ public final class StopCheck {
     add(
         refusing,
         "would refuse producers with acks=all, because the ISR would be below min.insync.replicas");
+  }
+
+  /** How many in-sync replicas a partition must have on other nodes. */
+  private int needed(TopicPartitionInfo partition, int wanted) {
+    int replicas = partition.replicas().size();
+    return switch (harm) {
+      case ANY -> hasNode(partition.replicas()) ? Math.min(wanted, replicas) : 0;
+      case AVOIDABLE -> hasNode(partition.isr()) ? Math.min(wanted, replicas - 1) : 0;
+    };
+  }
+
+  private boolean hasNode(List<Node> brokers) {
+    return brokers.stream().anyMatch(each -> each.id() == node);
   }
 
   private void add(List<String> partitions, String reason) {

@@ -36,8 +36,16 @@ class ReplicaPlanTest {
   void aBrokerIsLeftByOthersOfItsRack() {
     List<Partition> partitions =
         List.of(partition(0, 3, 1), partition(1, 1, 3), partition(2, 2, 1), partition(3, 2, 4));
-    assertThat(targets(new ReplicaPlan(BROKERS, partitions).without(3)))
+    assertThat(targets(new ReplicaPlan(BROKERS, partitions).without(3, List.of(3))))
         .containsExactly(List.of(4, 1), List.of(1, 4));
+  }
+
+  @Test
+  void noReplicaMovesToAnotherBrokerThatLeaves() {
+    List<Partition> partitions = List.of(partition(0, 3, 1), partition(1, 3, 4), partition(2, 4));
+    assertThat(targets(new ReplicaPlan(BROKERS, partitions).without(3, List.of(3, 4))))
+        .hasSize(2)
+        .allSatisfy(target -> assertThat(target).containsExactlyInAnyOrder(1, 2));
   }
 
   @Test
@@ -60,7 +68,7 @@ class ReplicaPlanTest {
   @Test
   void thereMustBeBrokersEnough() {
     List<Partition> partitions = List.of(partition(0, 1, 2, 3, 4));
-    assertThatThrownBy(() -> new ReplicaPlan(BROKERS, partitions).without(3))
+    assertThatThrownBy(() -> new ReplicaPlan(BROKERS, partitions).without(3, List.of(3)))
         .isInstanceOf(AdminException.class)
         .hasMessageStartingWith("There is no other broker for a replica of t-0.");
     assertThatThrownBy(() -> new ReplicaPlan(BROKERS, partitions).withCount("t", 5))

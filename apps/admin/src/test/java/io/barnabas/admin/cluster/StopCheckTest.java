@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.admin.cluster.ClusterView.Member;
 import io.barnabas.admin.cluster.QuorumView.Controller;
 import io.barnabas.admin.cluster.QuorumView.State;
+import io.barnabas.admin.cluster.StopCheck.Harm;
 import io.barnabas.metadata.cluster.IntendedVoters;
 import java.util.List;
 import java.util.Map;
@@ -83,19 +84,19 @@ class StopCheckTest {
   @Test
   void aNodeOfAWholeClusterMayBeStopped() {
     ClusterView view = three(nodes(1, 2, 3), nodes(1, 2, 3), Member.State.OK);
-    assertThat(StopCheck.obstacles(view, STOPPED, TWO_IN_SYNC)).isEmpty();
+    assertThat(StopCheck.obstacles(view, STOPPED, TWO_IN_SYNC, Harm.ANY)).isEmpty();
   }
 
   @Test
   void partitionsThatNeedTheNodeAreNamed() {
     ClusterView late = three(nodes(1, 2, 3), nodes(1, 2), Member.State.OK);
-    assertThat(StopCheck.obstacles(late, STOPPED, TWO_IN_SYNC))
+    assertThat(StopCheck.obstacles(late, STOPPED, TWO_IN_SYNC, Harm.ANY))
         .containsExactly(
             "1 partition (t-0) would refuse producers with acks=all, because the ISR would be below"
                 + " min.insync.replicas.");
-    assertThat(StopCheck.obstacles(late, 3, TWO_IN_SYNC)).isEmpty();
+    assertThat(StopCheck.obstacles(late, 3, TWO_IN_SYNC, Harm.ANY)).isEmpty();
     ClusterView single = three(nodes(2), nodes(2), Member.State.OK);
-    assertThat(StopCheck.obstacles(single, STOPPED, Map.of()))
+    assertThat(StopCheck.obstacles(single, STOPPED, Map.of(), Harm.ANY))
         .containsExactly(
             "1 partition (t-0) would have no leader, because no other replica is in the ISR.");
   }
@@ -103,7 +104,7 @@ class StopCheckTest {
   @Test
   void oneNodeAfterTheOther() {
     ClusterView view = three(nodes(1, 2), nodes(1, 2), Member.State.FENCED);
-    assertThat(StopCheck.obstacles(view, STOPPED, Map.of()))
+    assertThat(StopCheck.obstacles(view, STOPPED, Map.of(), Harm.ANY))
         .containsExactly(
             "The cluster is already missing node 3.",
             "2 of the 3 controllers must run, and only 1 would.");
@@ -112,9 +113,44 @@ class StopCheckTest {
   @Test
   void aStandaloneNodeIsNeeded() {
     ClusterView view = view(nodes(2), nodes(2), member(STOPPED, Member.State.OK));
-    assertThat(StopCheck.obstacles(view, STOPPED, Map.of()))
+    assertThat(StopCheck.obstacles(view, STOPPED, Map.of(), Harm.ANY))
         .containsExactly(
             "It is the only controller.",
             "1 partition (t-0) would have no leader, because no other replica is in the ISR.");
+  }
+
+  private static List<String> avoidable(ClusterView view) {
+    return StopCheck.obstacles(view, STOPPED, TWO_IN_SYNC, Harm.AVOIDABLE);
+  }
+
+  @Test
+  void harmThatNoWaitWouldPreventIsNotAvoidable() {
+    assertThat(avoidable(view(nodes(2), nodes(2), member(STOPPED, Member.State.OK)))).isEmpty();
+    assertThat(avoidable(three(nodes(1, 2), nodes(1, 2), Member.State.OK))).isEmpty();
+    assertThat(avoidable(three(nodes(1, 2, 3), nodes(1), Member.State.OK))).isEmpty();
+  }
+
+  @Test
+  void harmFromAnotherNodesAbsenceIsAvoidable() {
+    assertThat(avoidable(three(nodes(1, 2, 3), nodes(1, 2), Member.State.OK)))
+        .singleElement()
+        .asString()
+        .contains("would refuse producers");
+    assertThat(avoidable(three(nodes(1, 2), nodes(2), Member.State.OK)))
+        .singleElement()
+        .asString()
+        .contains("would have no leader");
+    assertThat(avoidable(three(nodes(1, 2), nodes(1, 2), Member.State.FENCED)))
+        .containsExactly("2 of the 3 controllers must run, and only 1 would.");
+  }
+
+  @Test
+  void aSilentNodeCountsOnlyForItsOwnPartitions() {
+    Member[] five =
+        Stream.of(1, 2, 3, 4, 5)
+            .map(id -> member(id, id == 5 ? Member.State.SILENT : Member.State.OK))
+            .toArray(Member[]::new);
+    assertThat(avoidable(view(nodes(1, 2, 3), nodes(1, 2, 3), five))).isEmpty();
+    assertThat(avoidable(view(nodes(1, 2, 5), nodes(1, 2, 5), five))).hasSize(1);
   }
 }

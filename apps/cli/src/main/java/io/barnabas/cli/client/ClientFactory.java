@@ -62,14 +62,20 @@ public final class ClientFactory {
   @Option(
       names = {"--client-config", "--command-config"},
       paramLabel = "FILE",
-      description = "A properties file with settings of Kafka's Java clients or of librdkafka.")
+      description = {
+        "A properties file with settings of Kafka's Java clients or of librdkafka.",
+        "Default: $BARNABAS_CLIENT_CONFIG."
+      })
   private @Nullable Path clientConfig;
+
+  private boolean isSecondCluster;
 
   private @Nullable ClientFile file;
 
   /** For a second cluster, which other options name. */
   public static ClientFactory of(String bootstrap, Optional<Path> clientConfig) {
     ClientFactory factory = new ClientFactory();
+    factory.isSecondCluster = true;
     factory.bootstrap = bootstrap;
     factory.clientConfig = clientConfig.orElse(null);
     return factory;
@@ -89,9 +95,20 @@ public final class ClientFactory {
   /** The client's file. It is read once, because it may be a pipe. */
   ClientFile file() {
     if (file == null) {
-      file = clientConfig == null ? ClientFile.NONE : ClientFile.read(clientConfig);
+      file =
+          Optional.ofNullable(clientConfig)
+              .or(this::defaultFile)
+              .map(ClientFile::read)
+              .orElse(ClientFile.NONE);
     }
     return file;
+  }
+
+  /** A second cluster must not get the credentials of the first. */
+  private Optional<Path> defaultFile() {
+    return unlessBlank(System.getenv("BARNABAS_CLIENT_CONFIG"))
+        .filter(_ -> !isSecondCluster)
+        .map(Path::of);
   }
 
   private Addresses addresses() {

@@ -27,6 +27,8 @@ import picocli.CommandLine.Command;
       MembershipCommands.ReadyToStop.class,
       MembershipCommands.AddController.class,
       MembershipCommands.RemoveController.class,
+      MembershipCommands.Drain.class,
+      MembershipCommands.ReadyToRemove.class,
       MembershipCommands.RemoveBroker.class,
       MembershipCommands.Unregister.class,
       RecoverCommand.class

@@ -1,24 +1,31 @@
 package io.barnabas.cli.cluster;
 
+import io.barnabas.admin.balance.BrokerDrain;
 import io.barnabas.admin.balance.BrokerRemoval;
 import io.barnabas.admin.balance.MoveExecutor;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.cluster.NodeProbe;
 import io.barnabas.admin.cluster.StopCheck;
 import io.barnabas.admin.cluster.Voters;
+import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.client.ClientCommand;
 import io.barnabas.cli.client.ClientFactory;
 import io.barnabas.cli.options.Confirmation;
 import io.barnabas.cli.options.ThrottleOption;
 import io.barnabas.cli.text.Output;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The subcommands of {@code barnabas cluster} that add, stop and remove nodes. */
 final class MembershipCommands {
+  private static final int NOT_READY = 3;
+
   private MembershipCommands() {}
 
   @Command(
@@ -29,17 +36,23 @@ final class MembershipCommands {
             + " responds."
       })
   static final class ReadyToStop extends ClientCommand {
-    private static final int NOT_READY = 3;
-
     @Parameters(index = "0", paramLabel = "NODE", description = "The node.id of the node.")
     private int id;
+
+    @Option(
+        names = "--avoidable",
+        description =
+            "Count only harm that a later stop could avoid. A partition with one replica, for"
+                + " example, is no reason to wait.")
+    private boolean isOnlyAvoidable;
 
     private boolean isReady;
 
     @Override
     protected void run(ClientFactory cluster, Output out) {
       try (NodeProbe node = cluster.askedNode()) {
-        StopCheck.Readiness readiness = StopCheck.read(node, cluster::admin, id);
+        StopCheck.Harm harm = isOnlyAvoidable ? StopCheck.Harm.AVOIDABLE : StopCheck.Harm.ANY;
+        StopCheck.Readiness readiness = StopCheck.read(node, cluster::admin, id, harm);
         isReady = readiness.isReady();
         out.show(
             readiness,
@@ -95,17 +108,14 @@ final class MembershipCommands {
   }
 
   @Command(
-      name = "remove-broker",
+      name = "drain",
       description = {
-        "Remove a broker permanently: copy its replicas to other brokers, remove it from the voters"
-            + " if it is a controller, wait until it is stopped, and unregister it.",
-        "The command can be repeated if it was interrupted."
+        "Move all replicas off brokers, which keep running, and cordon their directories.",
+        "The command can be repeated if it was interrupted. To use such a broker again, run"
+            + " 'barnabas cluster config unset --node NODE cordoned.log.dirs'."
       })
-  static final class RemoveBroker extends ClientCommand.WithReports {
-
-    @Parameters(index = "0", paramLabel = "NODE", description = "The node.id of the broker.")
-    private int id;
-
+  static final class Drain extends ClientCommand.WithReports {
+    @Mixin private ChosenBrokers brokers = new ChosenBrokers();
     @Mixin private ThrottleOption throttle = new ThrottleOption();
 
     @Override
@@ -113,7 +123,71 @@ final class MembershipCommands {
       MoveExecutor executor =
           new MoveExecutor(
               admin, reports, throttle.bytesPerSecond(), MoveExecutor.AT_ONCE, out::progress);
-      out.show(BrokerRemoval.run(executor, id), "Node %s is unregistered.".formatted(id));
+      BrokerDrain drain = BrokerDrain.run(executor, brokers.registered(admin));
+      out.show(drain, Amounts.countIs(drain.nodes().size(), "broker") + " drained.");
+    }
+  }
+
+  @Command(
+      name = "ready-to-remove",
+      description = {
+        "Check whether brokers are drained, so that they may be stopped for good.",
+        "The exit code is 0 if they are, 3 if not, 1 if no node responds."
+      })
+  static final class ReadyToRemove extends ClientCommand {
+    @Mixin private ChosenBrokers brokers = new ChosenBrokers();
+
+    private boolean isReady;
+
+    @Override
+    protected void run(ClientFactory cluster, Output out) {
+      try (Admin admin = cluster.admin();
+          Reports reports = cluster.reports()) {
+        BrokerDrain.Readiness readiness =
+            BrokerDrain.check(admin, reports, brokers.registered(admin));
+        isReady = readiness.isReady();
+        out.show(readiness, () -> print(readiness, cluster, out));
+      }
+    }
+
+    private static void print(BrokerDrain.Readiness readiness, ClientFactory cluster, Output out) {
+      if (readiness.isReady()) {
+        out.line(Amounts.countIs(readiness.nodes().size(), "broker") + " drained.");
+        return;
+      }
+      readiness.reasons().forEach(out::line);
+      out.line(
+          "First run: "
+              + cluster.withOptions(ShellCommand.of("cluster drain", readiness.nodes().toArray())));
+    }
+
+    @Override
+    protected int exitCode() {
+      return isReady ? 0 : NOT_READY;
+    }
+  }
+
+  @Command(
+      name = "remove-broker",
+      description = {
+        "Remove a broker permanently: copy its replicas to other brokers, remove it from the voters"
+            + " if it is a controller, wait until it is stopped, and unregister it.",
+        "The command can be repeated if it was interrupted."
+      })
+  static final class RemoveBroker extends ClientCommand.WithReports {
+    @Mixin private ChosenBrokers brokers = new ChosenBrokers();
+    @Mixin private ThrottleOption throttle = new ThrottleOption();
+
+    @Override
+    protected void run(Admin admin, Reports reports, Output out) {
+      MoveExecutor executor =
+          new MoveExecutor(
+              admin, reports, throttle.bytesPerSecond(), MoveExecutor.AT_ONCE, out::progress);
+      List<Integer> leaving = brokers.ids(admin);
+      for (int id : leaving) {
+        out.show(
+            BrokerRemoval.run(executor, id, leaving), "Node %s is unregistered.".formatted(id));
+      }
     }
   }
 

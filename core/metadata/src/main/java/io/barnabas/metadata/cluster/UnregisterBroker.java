@@ -10,7 +10,9 @@ import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.partition.Elections;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
 
 /**
@@ -18,6 +20,8 @@ import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
  * assigned to it until they are reassigned. Other brokers take over its leaderships.
  */
 public record UnregisterBroker(int id) implements Command<UnregisterBroker.Unregistered> {
+  /** The setting that keeps new replicas off a broker that is about to leave. */
+  public static final String CORDONED_LOG_DIRS = "cordoned.log.dirs";
 
   /**
    * A node that still runs registers again.
@@ -43,6 +47,11 @@ public record UnregisterBroker(int id) implements Command<UnregisterBroker.Unreg
     records.add(new MetadataRecord.BrokerUnregistered(id, broker.epoch()));
     for (Mark.Kind kind : List.of(Mark.Kind.MAINTENANCE, Mark.Kind.FILLING)) {
       image.balancer().marking(new Mark(kind, id), false).forEach(records::add);
+    }
+    // A later broker with this id would stay empty.
+    ConfigResource settings = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(id));
+    if (image.configsOf(settings).containsKey(CORDONED_LOG_DIRS)) {
+      records.add(new MetadataRecord.ConfigChanged(settings, CORDONED_LOG_DIRS, Optional.empty()));
     }
     // No healed partition can return to this broker, and its pin must not keep it where it is.
     image.balancer().pinned().entrySet().stream()
