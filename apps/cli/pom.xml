@@ -20,6 +20,14 @@
     </dependency>
     <dependency>
       <groupId>io.barnabas</groupId>
+      <artifactId>barnabas-net</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.barnabas</groupId>
+      <artifactId>barnabas-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.barnabas</groupId>
       <artifactId>barnabas-cluster</artifactId>
     </dependency>
     <dependency>

@@ -3,12 +3,12 @@ package io.barnabas.console;
 import io.barnabas.api.Lifecycle;
 import io.barnabas.api.StartupException;
 import io.barnabas.console.access.NodeCluster;
-import io.barnabas.console.http.HttpServer;
-import io.barnabas.console.http.Reply;
-import io.barnabas.console.http.Request;
 import io.barnabas.console.metrics.ClientMetrics;
 import io.barnabas.console.metrics.Metrics;
 import io.barnabas.console.web.WebConsole;
+import io.barnabas.net.http.HttpServer;
+import io.barnabas.net.http.Reply;
+import io.barnabas.net.http.Request;
 import io.barnabas.net.tls.TlsEngines;
 import io.barnabas.net.tls.TlsException;
 import io.barnabas.net.tls.TlsNetwork;
@@ -161,7 +161,7 @@ public final class Console implements AutoCloseable {
     public WebConsole get() {
       return new WebConsole(
           world,
-          new NodeCluster(world, settings, watch, ConsoleSettings.clientListener(settings)),
+          new NodeCluster(settings, watch, ConsoleSettings.clientListener(settings)),
           ConsoleSettings.policy(settings),
           List.of());
     }

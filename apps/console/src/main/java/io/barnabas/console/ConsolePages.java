@@ -1,10 +1,10 @@
 package io.barnabas.console;
 
-import io.barnabas.console.http.HttpServer;
-import io.barnabas.console.http.Reply;
-import io.barnabas.console.http.Request;
-import io.barnabas.console.http.RequestHead;
 import io.barnabas.console.web.WebConsole;
+import io.barnabas.net.http.HttpServer;
+import io.barnabas.net.http.Reply;
+import io.barnabas.net.http.Request;
+import io.barnabas.net.http.RequestHead;
 import java.io.IOException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;

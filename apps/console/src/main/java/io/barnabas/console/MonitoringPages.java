@@ -2,19 +2,18 @@ package io.barnabas.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.barnabas.console.http.HttpServer;
-import io.barnabas.console.http.Reply;
-import io.barnabas.console.http.Request;
-import io.barnabas.console.http.RequestHead;
-import io.barnabas.console.http.Workers;
-import io.barnabas.console.http.Workers.Stalled;
+import io.barnabas.net.http.HttpServer;
+import io.barnabas.net.http.Reply;
+import io.barnabas.net.http.Request;
+import io.barnabas.net.http.RequestHead;
+import io.barnabas.net.http.Workers;
+import io.barnabas.net.http.Workers.Stalled;
 import io.barnabas.reports.json.Json;
 import io.barnabas.world.World;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 
 /**
  * The pages for health checks and scrapers. They need no sign-in, and neither the node's disk nor a
@@ -36,10 +35,6 @@ final class MonitoringPages implements HttpServer.Pages {
       /status   the node's state as JSON
       /metrics  metrics for Prometheus
       """;
-
-  /** Names without a dot, addresses, and domains that cannot be registered. */
-  private static final Pattern NOT_PUBLIC =
-      Pattern.compile("[^.]*|[0-9.]+|\\[.*]|.*\\.(localhost|localdomain|internal)");
 
   private final Health health;
   private final Reply.Body metrics;
@@ -64,7 +59,7 @@ final class MonitoringPages implements HttpServer.Pages {
     RequestHead head = request.head();
     if (!head.isReading()) {
       reply.text(Reply.METHOD_NOT_ALLOWED, "Only GET and HEAD are served here.\n");
-    } else if (!hostNames.test(head.hostName()) && !NOT_PUBLIC.matcher(head.hostName()).matches()) {
+    } else if (!hostNames.test(head.hostName()) && head.hasPublicHostName()) {
       reply.text(
           Reply.MISDIRECTED,
           "This listener is on a loopback address. Use localhost or the address as the host.\n");

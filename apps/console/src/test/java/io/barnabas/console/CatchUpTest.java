@@ -2,7 +2,6 @@ package io.barnabas.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.console.http.Page;
 import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord.LeaderAndIsr;
@@ -17,6 +16,7 @@ import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.fixtures.Page;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

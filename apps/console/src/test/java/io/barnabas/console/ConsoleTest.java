@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.api.StartupException;
-import io.barnabas.console.http.Page;
 import io.barnabas.replica.TrafficCounters;
 import io.barnabas.server.NodeParts;
 import io.barnabas.server.NodeWatch;
@@ -15,6 +14,7 @@ import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.fixtures.Page;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

@@ -4,14 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.console.http.HttpServer;
-import io.barnabas.console.http.Page;
-import io.barnabas.console.http.Reply;
+import io.barnabas.net.http.HttpServer;
+import io.barnabas.net.http.Reply;
 import io.barnabas.server.NodeWatch;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.fixtures.Page;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;

@@ -3,12 +3,12 @@ package io.barnabas.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.console.http.Page;
 import io.barnabas.net.tls.TlsConnection;
 import io.barnabas.net.tls.TlsEngines;
 import io.barnabas.net.tls.TlsNetwork;
 import io.barnabas.net.tls.TlsSettings;
 import io.barnabas.world.simulated.fixtures.Certificates;
+import io.barnabas.world.simulated.fixtures.Page;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

@@ -3,7 +3,6 @@ package io.barnabas.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.api.StartupException;
-import io.barnabas.console.http.Page;
 import io.barnabas.metadata.topic.CreateTopics;
 import io.barnabas.metadata.topic.PartitionQuota;
 import io.barnabas.metadata.topic.TopicDefaults;
@@ -20,6 +19,7 @@ import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedMachine;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.fixtures.Page;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;

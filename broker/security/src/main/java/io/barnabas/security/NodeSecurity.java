@@ -6,11 +6,13 @@ import io.barnabas.api.MetadataWriter;
 import io.barnabas.api.StartupException;
 import io.barnabas.api.audit.AuditLog;
 import io.barnabas.api.audit.AuditTrail;
+import io.barnabas.api.login.SaslLogins;
 import io.barnabas.control.Controller;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MetadataRecord.Endpoint;
 import io.barnabas.net.Admission;
+import io.barnabas.net.sasl.SaslServers;
 import io.barnabas.net.server.BoundListeners;
 import io.barnabas.net.tls.TlsEngines;
 import io.barnabas.net.tls.TlsNetwork;
@@ -24,10 +26,14 @@ import io.barnabas.security.listeners.ListenerBinder;
 import io.barnabas.security.listeners.ListenerNetworks;
 import io.barnabas.security.settings.SecuritySettings;
 import io.barnabas.settings.NodeSettings;
+import io.barnabas.world.RareLog;
 import io.barnabas.world.World;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,12 +46,15 @@ import org.slf4j.LoggerFactory;
 public final class NodeSecurity {
   private static final Logger LOG = LoggerFactory.getLogger(NodeSecurity.class);
 
+  private static final int MAX_LOGGED_LOGINS = 100;
+
   private final World world;
   private final NodeSettings settings;
   private final AclAdmission admission;
   private final StoredCredentials credentials = new StoredCredentials();
   private final ListenerNetworks networks;
   private final BoundListeners listeners;
+  private final RareLog failedLogins;
 
   /**
    * Loads the keys and certificates, and binds the listeners.
@@ -62,6 +71,7 @@ public final class NodeSecurity {
       throws StartupException {
     this.world = world;
     this.settings = settings;
+    failedLogins = new RareLog(world.clock(), TimeUnit.MINUTES.toNanos(1), MAX_LOGGED_LOGINS);
     port.ifPresent(each -> lifecycle.add("The controller listener", each));
     admission = new AclAdmission(settings, world, audit);
     SecurityGaps.find(settings).forEach(LOG::warn);
@@ -87,6 +97,18 @@ public final class NodeSecurity {
     return networks.of(listener) instanceof TlsNetwork tls
         ? Optional.of(tls.engines())
         : Optional.empty();
+  }
+
+  /**
+   * Checks the credentials of HTTP clients.
+   *
+   * @param names of listeners with SASL, the preferred one first
+   * @param service completes "A sign-in to" in the log
+   */
+  public SaslLogins logins(List<String> names, String service, Supplier<ClusterImage> images) {
+    SequencedMap<String, SaslServers> servers = new LinkedHashMap<>();
+    names.forEach(name -> servers.put(name, listeners.sasl(name).orElseThrow()));
+    return new SaslLogins(world.clock(), images, admission, servers, service, failedLogins);
   }
 
   /** The endpoints to advertise, with their real ports. */

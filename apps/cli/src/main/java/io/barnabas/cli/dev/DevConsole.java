@@ -1,19 +1,20 @@
 package io.barnabas.cli.dev;
 
+import io.barnabas.api.login.Login;
+import io.barnabas.api.login.SaslLogins;
 import io.barnabas.cli.config.StartSettings;
 import io.barnabas.console.ConsolePages;
 import io.barnabas.console.access.AccessPolicy;
 import io.barnabas.console.access.Cluster;
-import io.barnabas.console.access.Login;
 import io.barnabas.console.access.Peer;
 import io.barnabas.console.access.Route;
 import io.barnabas.console.endpoint.ApiException;
 import io.barnabas.console.endpoint.ApiException.Code;
 import io.barnabas.console.endpoint.Endpoint;
 import io.barnabas.console.endpoint.Endpoint.NoInput;
-import io.barnabas.console.http.HttpServer;
-import io.barnabas.console.http.Reply;
 import io.barnabas.console.web.WebConsole;
+import io.barnabas.net.http.HttpServer;
+import io.barnabas.net.http.Reply;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.Listener;
 import io.barnabas.world.World;
@@ -148,7 +149,7 @@ final class DevConsole implements Cluster {
   }
 
   @Override
-  public Optional<Authenticator> authenticator() {
+  public Optional<SaslLogins> authenticator() {
     if (!isOpen) {
       throw new ApiException(
           Code.FORBIDDEN,

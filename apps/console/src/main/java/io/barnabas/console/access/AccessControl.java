@@ -1,12 +1,16 @@
 package io.barnabas.console.access;
 
-import io.barnabas.console.access.Cluster.Authenticator;
+import io.barnabas.api.login.Credentials;
+import io.barnabas.api.login.Login;
+import io.barnabas.api.login.SaslLogins;
+import io.barnabas.api.login.SignInException;
+import io.barnabas.api.login.SignInLimit;
 import io.barnabas.console.endpoint.ApiException;
 import io.barnabas.console.endpoint.ApiException.Code;
 import io.barnabas.console.endpoint.Endpoint.Kind;
-import io.barnabas.console.http.Reply;
-import io.barnabas.console.http.Request;
-import io.barnabas.console.http.Workers;
+import io.barnabas.net.http.Reply;
+import io.barnabas.net.http.Request;
+import io.barnabas.net.http.Workers;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
 import java.io.IOException;
@@ -74,6 +78,13 @@ public final class AccessControl implements AutoCloseable {
             || Peer.literal(name).isPresent());
   }
 
+  /** The same refusal with the console's code. */
+  public static ApiException refusal(SignInException reason) {
+    return new ApiException(
+        reason.isLimited() ? Code.TOO_MANY_REQUESTS : Code.SIGN_IN_REQUIRED,
+        String.valueOf(reason.getMessage()));
+  }
+
   /** The access of one request. */
   public Visit visit(Request request, Reply reply) {
     return new Visit(request, reply);
@@ -94,7 +105,7 @@ public final class AccessControl implements AutoCloseable {
 
     /** How a user can sign in; empty if the cluster has no authentication. */
     public Optional<List<String>> methods() {
-      return cluster.authenticator().map(Authenticator::methods);
+      return cluster.authenticator().map(SaslLogins::methods);
     }
 
     /** Known after {@link #identify} or {@link #signIn}. */
@@ -109,7 +120,7 @@ public final class AccessControl implements AutoCloseable {
 
     /** Finds the user by the request's Authorization header or its cookie, if it has one. */
     public void identify() throws IOException {
-      Optional<Authenticator> authenticator = cluster.authenticator();
+      Optional<SaslLogins> authenticator = cluster.authenticator();
       if (authenticator.isEmpty()) {
         return;
       }
@@ -117,7 +128,11 @@ public final class AccessControl implements AutoCloseable {
       Optional<String> header = request.head().header("authorization");
       Optional<String> id = sessionId();
       if (header.isPresent()) {
-        login = Optional.of(check(authenticator.get(), Credentials.ofHeader(header.get())));
+        try {
+          login = Optional.of(check(authenticator.get(), Credentials.ofHeader(header.get())));
+        } catch (SignInException e) {
+          throw refusal(e);
+        }
       } else if (id.isPresent()) {
         boolean isUnattended = request.head().header(UNATTENDED_HEADER).isPresent();
         login = isUnattended ? sessions.find(id.get()) : sessions.use(id.get());
@@ -130,7 +145,7 @@ public final class AccessControl implements AutoCloseable {
 
     /** Begins a session, and sets its cookie. */
     public void signIn(Credentials credentials) throws IOException {
-      Authenticator authenticator =
+      SaslLogins authenticator =
           cluster
               .authenticator()
               .orElseThrow(
@@ -167,17 +182,17 @@ public final class AccessControl implements AutoCloseable {
       }
     }
 
-    private Login check(Authenticator authenticator, Credentials credentials) throws IOException {
+    private Login check(SaslLogins authenticator, Credentials credentials) throws IOException {
       // A client without attempts must not fill the workers' queue.
-      attempts.pay(peer, credentials);
-      attempts.refund(peer, credentials);
+      attempts.pay(peer.address(), credentials);
+      attempts.refund(peer.address(), credentials);
       List<Login> accepted = new ArrayList<>();
       onWorker(
           () -> {
-            attempts.pay(peer, credentials);
-            authenticator.authenticate(credentials, peer).ifPresent(accepted::add);
+            attempts.pay(peer.address(), credentials);
+            authenticator.authenticate(credentials, peer.address()).ifPresent(accepted::add);
             if (!accepted.isEmpty()) {
-              attempts.refund(peer, credentials);
+              attempts.refund(peer.address(), credentials);
             }
           });
       if (accepted.isEmpty()) {
@@ -190,10 +205,11 @@ public final class AccessControl implements AutoCloseable {
       return accepted.getFirst();
     }
 
-    private Optional<Login> authenticate(Authenticator authenticator, Credentials credentials)
+    private Optional<Login> authenticate(SaslLogins authenticator, Credentials credentials)
         throws IOException {
       List<Login> accepted = new ArrayList<>();
-      onWorker(() -> authenticator.authenticate(credentials, peer).ifPresent(accepted::add));
+      onWorker(
+          () -> authenticator.authenticate(credentials, peer.address()).ifPresent(accepted::add));
       return accepted.stream().findFirst();
     }
 

@@ -1,7 +1,8 @@
 package io.barnabas.console.access;
 
-import io.barnabas.console.access.Credentials.Token;
-import io.barnabas.console.access.Credentials.UserPassword;
+import io.barnabas.api.login.Credentials.Token;
+import io.barnabas.api.login.Credentials.UserPassword;
+import io.barnabas.api.login.Login;
 import io.barnabas.net.sasl.SaslServers;
 import io.barnabas.net.tls.TlsEngines;
 import java.security.GeneralSecurityException;

@@ -1,6 +1,7 @@
 package io.barnabas.console.access;
 
-import java.util.List;
+import io.barnabas.api.login.Login;
+import io.barnabas.api.login.SaslLogins;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -16,7 +17,7 @@ public interface Cluster {
   Optional<String> id();
 
   /** Empty if the cluster has no authentication. */
-  Optional<Authenticator> authenticator();
+  Optional<SaslLogins> authenticator();
 
   /**
    * The way for one request's clients.
@@ -24,16 +25,4 @@ public interface Cluster {
    * @param login empty only if there is no authenticator
    */
   Route route(Optional<Login> login, Peer peer);
-
-  /** Checks credentials as the cluster's listeners do. */
-  interface Authenticator {
-    /** One or both of "password" and "token". */
-    List<String> methods();
-
-    /** Empty if the credentials are wrong, which is logged. Computes for some milliseconds. */
-    Optional<Login> authenticate(Credentials credentials, Peer peer);
-
-    /** False if the credentials must be checked again. */
-    boolean isCurrent(Login login);
-  }
 }

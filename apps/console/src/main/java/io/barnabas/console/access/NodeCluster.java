@@ -1,5 +1,7 @@
 package io.barnabas.console.access;
 
+import io.barnabas.api.login.Login;
+import io.barnabas.api.login.SaslLogins;
 import io.barnabas.console.endpoint.ApiException;
 import io.barnabas.console.endpoint.ApiException.Code;
 import io.barnabas.control.ControllerEndpoints;
@@ -11,8 +13,6 @@ import io.barnabas.server.NodeParts;
 import io.barnabas.server.NodeWatch;
 import io.barnabas.settings.ListenerAddress;
 import io.barnabas.settings.NodeSettings;
-import io.barnabas.world.RareLog;
-import io.barnabas.world.World;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Comparator;
@@ -22,35 +22,28 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /** The cluster as one of its nodes knows it. Chooses the listener for the console's clients. */
 public final class NodeCluster implements Cluster {
-  private static final int MAX_LOGGED_FAILURES = 100;
   private static final String PLAINTEXT = "PLAINTEXT";
 
-  private final World world;
   private final NodeSettings settings;
   private final SecuritySettings security;
   private final NodeWatch watch;
   private final Optional<String> onlyListener;
-  private final RareLog failures;
 
   /**
    * Follows a node that may still be starting.
    *
    * @param onlyListener the listener that the operator has chosen, in capitals
    */
-  public NodeCluster(
-      World world, NodeSettings settings, NodeWatch watch, Optional<String> onlyListener) {
-    this.world = world;
+  public NodeCluster(NodeSettings settings, NodeWatch watch, Optional<String> onlyListener) {
     this.settings = settings;
     this.watch = watch;
     this.onlyListener = onlyListener;
     security = SecuritySettings.of(settings);
-    failures = new RareLog(world.clock(), TimeUnit.MINUTES.toNanos(1), MAX_LOGGED_FAILURES);
   }
 
   @Override
@@ -64,16 +57,13 @@ public final class NodeCluster implements Cluster {
   }
 
   @Override
-  public Optional<Authenticator> authenticator() {
+  public Optional<SaslLogins> authenticator() {
     NodeParts node = node();
-    if (!hasAuthentication(node.controller().image())) {
+    if (!security.hasAuthentication(node.controller().image())) {
       return Optional.empty();
     }
     List<String> usable =
-        ownEndpoints(node).stream()
-            .map(Endpoint::listener)
-            .filter(name -> security.sasl(name).isPresent() && !clientAuth(name).equals("required"))
-            .toList();
+        ownEndpoints(node).stream().map(Endpoint::listener).filter(security::takesLogins).toList();
     if (usable.isEmpty()) {
       throw new ApiException(
           Code.FORBIDDEN,
@@ -84,7 +74,7 @@ public final class NodeCluster implements Cluster {
               : "This node is only a controller, so it cannot connect to brokers that have TLS or"
                   + " authentication. Open the console of a broker.");
     }
-    return Optional.of(new SaslAuthenticator(world.clock(), node, usable, failures));
+    return Optional.of(node.security().logins(usable, "the console", node.controller()::image));
   }
 
   private NodeParts node() {
@@ -95,29 +85,9 @@ public final class NodeCluster implements Cluster {
         .orElseThrow(() -> new ApiException(Code.UNAVAILABLE, state.sentence()));
   }
 
-  /** Of other brokers only the protocols are known, so their TLS may ask for certificates. */
-  private boolean hasAuthentication(ClusterImage image) {
-    List<String> own = settings.listeners().stream().map(ListenerAddress::name).toList();
-    return own.stream()
-            .anyMatch(name -> security.sasl(name).isPresent() || !clientAuth(name).equals("none"))
-        || image.brokers().values().stream()
-            .flatMap(NodeCluster::forClients)
-            .anyMatch(
-                each ->
-                    each.securityProtocol().startsWith("SASL")
-                        || (hasTls(each) && security.tls(each.listener()).isEmpty()));
-  }
-
   private static Stream<Endpoint> forClients(BrokerImage broker) {
     return broker.endpoints().stream()
         .filter(each -> !each.listener().equals(ControllerEndpoints.CONTROLLER_LISTENER));
-  }
-
-  private String clientAuth(String listener) {
-    return security
-        .tls(listener)
-        .map(tls -> String.valueOf(tls.configs().getOrDefault("ssl.client.auth", "none")))
-        .orElse("none");
   }
 
   private static boolean hasTls(Endpoint endpoint) {

@@ -1,6 +1,6 @@
 package io.barnabas.console.access;
 
-import io.barnabas.console.http.RequestHead;
+import io.barnabas.net.http.RequestHead;
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.Set;

@@ -1,5 +1,6 @@
 package io.barnabas.console.access;
 
+import io.barnabas.api.login.Login;
 import io.barnabas.world.World;
 import io.barnabas.world.concurrent.Mutex;
 import java.util.Base64;

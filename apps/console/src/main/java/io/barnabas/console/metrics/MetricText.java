@@ -2,7 +2,7 @@ package io.barnabas.console.metrics;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.barnabas.console.http.Reply;
+import io.barnabas.net.http.Reply;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.barnabas.console.metrics;
 
-import io.barnabas.console.http.Reply;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
@@ -8,6 +7,7 @@ import io.barnabas.metadata.history.ClusterEvent;
 import io.barnabas.metadata.history.ClusterHistory;
 import io.barnabas.metadata.history.Flapping;
 import io.barnabas.metadata.history.StoredEvent;
+import io.barnabas.net.http.Reply;
 import io.barnabas.replica.TrafficCounters;
 import io.barnabas.replica.fetcher.FetcherStats;
 import io.barnabas.server.NodeParts;

@@ -2,7 +2,7 @@ package io.barnabas.console.web;
 
 import io.barnabas.console.endpoint.ApiException;
 import io.barnabas.console.endpoint.ApiException.Code;
-import io.barnabas.console.http.Workers;
+import io.barnabas.net.http.Workers;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;

@@ -3,9 +3,11 @@ package io.barnabas.console.web;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.api.login.SignInException;
+import io.barnabas.console.access.AccessControl;
 import io.barnabas.console.endpoint.ApiException;
 import io.barnabas.console.endpoint.ApiException.Code;
-import io.barnabas.console.http.BadBodyException;
+import io.barnabas.net.http.BadBodyException;
 import io.barnabas.reports.json.InvalidJsonException;
 import io.barnabas.reports.json.Json;
 import java.io.IOException;
@@ -33,6 +35,7 @@ record ErrorResponse(@Json.Ignore int status, String error, String message) {
     String sentence = ErrorMessages.of(failure);
     return switch (failure) {
       case ApiException e -> own(e.code(), e);
+      case SignInException e -> of(AccessControl.refusal(e));
       case BadBodyException e -> own(e.isTooLong() ? Code.TOO_LARGE : Code.BAD_REQUEST, e);
       case InvalidJsonException e -> own(Code.BAD_REQUEST, e);
       case InvalidArgumentException e -> own(Code.BAD_REQUEST, e);

@@ -1,7 +1,7 @@
 package io.barnabas.console.web;
 
 import io.barnabas.console.endpoint.Endpoint;
-import io.barnabas.console.http.Reply;
+import io.barnabas.net.http.Reply;
 import io.barnabas.reports.json.Json;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;

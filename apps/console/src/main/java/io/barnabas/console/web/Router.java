@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.barnabas.console.endpoint.ApiException;
 import io.barnabas.console.endpoint.ApiException.Code;
 import io.barnabas.console.endpoint.Endpoint;
-import io.barnabas.console.http.RequestHead;
+import io.barnabas.net.http.RequestHead;
 import java.net.URLDecoder;
 import java.util.Comparator;
 import java.util.HashMap;

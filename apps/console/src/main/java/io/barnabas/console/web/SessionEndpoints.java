@@ -1,8 +1,8 @@
 package io.barnabas.console.web;
 
+import io.barnabas.api.login.Credentials;
 import io.barnabas.console.access.AccessControl.Visit;
 import io.barnabas.console.access.Cluster;
-import io.barnabas.console.access.Credentials;
 import io.barnabas.console.access.RequestCaller;
 import io.barnabas.console.endpoint.ApiException;
 import io.barnabas.console.endpoint.ApiException.Code;

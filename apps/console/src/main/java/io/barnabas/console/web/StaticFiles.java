@@ -1,7 +1,7 @@
 package io.barnabas.console.web;
 
-import io.barnabas.console.http.Reply;
-import io.barnabas.console.http.RequestHead;
+import io.barnabas.net.http.Reply;
+import io.barnabas.net.http.RequestHead;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

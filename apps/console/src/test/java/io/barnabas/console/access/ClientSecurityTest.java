@@ -2,6 +2,8 @@ package io.barnabas.console.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.api.login.Credentials;
+import io.barnabas.api.login.Login;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.barnabas.console.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.console.http.RequestHead;
+import io.barnabas.net.http.RequestHead;
 import java.net.InetAddress;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

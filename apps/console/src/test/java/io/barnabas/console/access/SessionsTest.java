@@ -2,6 +2,8 @@ package io.barnabas.console.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.api.login.Credentials;
+import io.barnabas.api.login.Login;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;

@@ -4,24 +4,25 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.admin.AdminException;
+import io.barnabas.api.login.Login;
+import io.barnabas.api.login.SaslLogins;
 import io.barnabas.console.ConsolePages;
 import io.barnabas.console.access.AccessPolicy;
 import io.barnabas.console.access.Cluster;
-import io.barnabas.console.access.Login;
 import io.barnabas.console.access.Peer;
 import io.barnabas.console.access.Route;
 import io.barnabas.console.endpoint.Endpoint;
 import io.barnabas.console.endpoint.Endpoint.Kind;
 import io.barnabas.console.endpoint.Endpoint.NoInput;
-import io.barnabas.console.http.HttpServer;
-import io.barnabas.console.http.Page;
-import io.barnabas.console.http.Reply;
+import io.barnabas.net.http.HttpServer;
+import io.barnabas.net.http.Reply;
 import io.barnabas.reports.json.Json;
 import io.barnabas.world.Connection;
 import io.barnabas.world.World;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.fixtures.Page;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -69,7 +70,7 @@ class WebConsoleTest {
     }
 
     @Override
-    public Optional<Authenticator> authenticator() {
+    public Optional<SaslLogins> authenticator() {
       return Optional.empty();
     }
 

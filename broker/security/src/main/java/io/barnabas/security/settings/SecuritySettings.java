@@ -1,5 +1,7 @@
 package io.barnabas.security.settings;
 
+import io.barnabas.control.ControllerEndpoints;
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.net.sasl.SaslSettings;
 import io.barnabas.net.sasl.SaslUser;
 import io.barnabas.net.tls.TlsSettings;
@@ -63,6 +65,35 @@ public final class SecuritySettings {
   /** The SASL mechanisms of one of the node's listeners; empty if it has none. */
   public Optional<SaslSettings> sasl(String listener) {
     return Optional.ofNullable(node.part(ListenerSasl.class).byListener().get(listener));
+  }
+
+  /** Whether a password or a token alone authenticates at one of the node's listeners. */
+  public boolean takesLogins(String listener) {
+    return sasl(listener).isPresent() && !clientAuth(listener).equals("required");
+  }
+
+  /**
+   * Whether any listener for clients authenticates them. Of other brokers only the protocols are
+   * known, so their TLS may ask for certificates.
+   */
+  public boolean hasAuthentication(ClusterImage image) {
+    return node.listeners().stream()
+            .map(ListenerAddress::name)
+            .anyMatch(name -> sasl(name).isPresent() || !clientAuth(name).equals("none"))
+        || image.brokers().values().stream()
+            .flatMap(broker -> broker.endpoints().stream())
+            .filter(each -> !each.listener().equals(ControllerEndpoints.CONTROLLER_LISTENER))
+            .anyMatch(
+                each ->
+                    each.securityProtocol().startsWith("SASL")
+                        || (each.securityProtocol().endsWith("SSL")
+                            && tls(each.listener()).isEmpty()));
+  }
+
+  private String clientAuth(String listener) {
+    return tls(listener)
+        .map(tls -> String.valueOf(tls.configs().getOrDefault("ssl.client.auth", "none")))
+        .orElse("none");
   }
 
   public Stream<SaslSettings.Mechanism> mechanisms() {

@@ -1,4 +1,4 @@
-package io.barnabas.console.http;
+package io.barnabas.net.http;
 
 /** The body of a request is too long, or its end cannot be found. */
 public final class BadBodyException extends RuntimeException {

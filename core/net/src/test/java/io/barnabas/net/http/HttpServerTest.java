@@ -1,4 +1,4 @@
-package io.barnabas.console.http;
+package io.barnabas.net.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
@@ -9,6 +9,7 @@ import io.barnabas.world.World;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.fixtures.Page;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -138,7 +139,7 @@ class HttpServerTest {
     run(
         world -> {
           List<Connection> silent = new ArrayList<>();
-          for (int i = 0; i < OpenConnections.MAX_CONNECTIONS; i++) {
+          for (int i = 0; i < HttpServer.MAX_CONNECTIONS; i++) {
             silent.add(connect(world));
           }
           world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
@@ -181,7 +182,7 @@ class HttpServerTest {
           working.write(UTF_8.encode("GET /endless HTTP/1.1\r\n\r\n"));
           world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
           List<Connection> deaf = new ArrayList<>();
-          for (int i = 0; i < 2 * OpenConnections.MAX_CONNECTIONS; i++) {
+          for (int i = 0; i < 2 * HttpServer.MAX_CONNECTIONS; i++) {
             deaf.add(connect(world));
             deaf.getLast().write(UTF_8.encode("GET /open HTTP/1.1\r\n\r\n".repeat(100)));
           }

@@ -1,10 +1,9 @@
-package io.barnabas.console.access;
+package io.barnabas.api.login;
 
-import io.barnabas.console.endpoint.ApiException;
-import io.barnabas.console.endpoint.ApiException.Code;
 import io.barnabas.world.Clock;
 import io.barnabas.world.TokenBucket;
 import io.barnabas.world.TokenBuckets;
+import java.net.InetAddress;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -12,45 +11,44 @@ import java.util.concurrent.TimeUnit;
  * wider one, against guesses at many names. A refused attempt costs nothing, so one user cannot use
  * up the limit of a proxy's address. Thread-safe.
  */
-final class SignInLimit {
+public final class SignInLimit {
   private static final int MAX_BUCKETS = 1_000;
 
   private final Clock clock;
   private final Limit ofAddress;
   private final Limit ofUser;
 
-  SignInLimit(Clock clock) {
+  public SignInLimit(Clock clock) {
     this.clock = clock;
     ofAddress = new Limit(50, 1);
     ofUser = new Limit(10, 3);
   }
 
   /** Counts an attempt in advance, so that parallel ones cannot pass the limit. */
-  void pay(Peer peer, Credentials credentials) {
-    if (ofAddress.tryTake(peer.host())) {
+  public void pay(InetAddress peer, Credentials credentials) {
+    if (ofAddress.tryTake(peer.getHostAddress())) {
       if (ofUser.tryTake(key(peer, credentials))) {
         return;
       }
-      ofAddress.giveBack(peer.host());
+      ofAddress.giveBack(peer.getHostAddress());
     }
-    throw new ApiException(
-        Code.TOO_MANY_REQUESTS, "Too many sign-ins have failed. Wait a few seconds.");
+    throw new SignInException("Too many sign-ins have failed. Wait a few seconds.", true);
   }
 
   /** Takes back an attempt that has not failed. */
-  void refund(Peer peer, Credentials credentials) {
-    ofAddress.giveBack(peer.host());
+  public void refund(InetAddress peer, Credentials credentials) {
+    ofAddress.giveBack(peer.getHostAddress());
     ofUser.giveBack(key(peer, credentials));
   }
 
   /** A hash, because names may be long and tokens are secret. */
-  private static String key(Peer peer, Credentials credentials) {
+  private static String key(InetAddress peer, Credentials credentials) {
     String name =
         switch (credentials) {
           case Credentials.UserPassword given -> given.user();
           case Credentials.Token given -> given.token().value();
         };
-    return peer.host() + " " + name.hashCode();
+    return peer.getHostAddress() + " " + name.hashCode();
   }
 
   /** So many failures at once, and then one in so many seconds. */

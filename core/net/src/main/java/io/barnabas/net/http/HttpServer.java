@@ -1,6 +1,6 @@
-package io.barnabas.console.http;
+package io.barnabas.net.http;
 
-import io.barnabas.console.http.OpenConnections.Slot;
+import io.barnabas.net.http.OpenConnections.Slot;
 import io.barnabas.world.Listener;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
@@ -19,6 +19,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class HttpServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
+
+  static final int MAX_CONNECTIONS = 128;
 
   /** The time limit for the wait for a request, and then for its response. */
   static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -40,10 +42,15 @@ public final class HttpServer implements AutoCloseable {
 
   /** Begins to accept connections. */
   public HttpServer(World world, Listener listener, Pages pages) {
+    this(world, listener, pages, MAX_CONNECTIONS);
+  }
+
+  /** The same with another limit of connections. */
+  public HttpServer(World world, Listener listener, Pages pages, int maxConnections) {
     this.world = world;
     this.listener = listener;
     this.pages = pages;
-    connections = new OpenConnections(world.clock());
+    connections = new OpenConnections(world.clock(), maxConnections);
     accepting = world.threads().startVirtual("barnabas-http", this::accept);
   }
 

@@ -1,9 +1,7 @@
-package io.barnabas.console.access;
+package io.barnabas.api.login;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.barnabas.console.endpoint.ApiException;
-import io.barnabas.console.endpoint.ApiException.Code;
 import java.util.Base64;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -15,7 +13,7 @@ public sealed interface Credentials {
   record UserPassword(String user, Password password) implements Credentials {
     public UserPassword {
       if (user.isEmpty() || password.value().isEmpty()) {
-        throw new ApiException(Code.SIGN_IN_REQUIRED, "Give a user name and a password.");
+        throw SignInException.invalid("Give a user name and a password.");
       }
     }
   }
@@ -26,7 +24,7 @@ public sealed interface Credentials {
 
     public Token {
       if (!FORM.matcher(token.value()).matches()) {
-        throw new ApiException(Code.SIGN_IN_REQUIRED, "This is not a bearer token.");
+        throw SignInException.invalid("This is not a bearer token.");
       }
     }
   }
@@ -40,8 +38,8 @@ public sealed interface Credentials {
     }
     String[] pair = (scheme.equals("basic") ? decoded(parts[1]) : "").split(":", 2);
     if (pair.length != 2) {
-      throw new ApiException(
-          Code.SIGN_IN_REQUIRED, "The Authorization header must be Basic or Bearer credentials.");
+      throw SignInException.invalid(
+          "The Authorization header must be Basic or Bearer credentials.");
     }
     return new UserPassword(pair[0], new Password(pair[1]));
   }

@@ -1,4 +1,4 @@
-package io.barnabas.console.http;
+package io.barnabas.net.http;
 
 import io.barnabas.world.Clock;
 import io.barnabas.world.Connection;
@@ -22,9 +22,8 @@ import org.jspecify.annotations.Nullable;
  * out. Thread-safe.
  */
 final class OpenConnections {
-  static final int MAX_CONNECTIONS = 128;
-
   private final Clock clock;
+  private final int maxConnections;
   private final Mutex lock = new Mutex();
 
   /** Oldest first. */
@@ -104,7 +103,8 @@ final class OpenConnections {
     }
   }
 
-  OpenConnections(Clock clock) {
+  OpenConnections(Clock clock, int maxConnections) {
+    this.maxConnections = maxConnections;
     this.clock = clock;
   }
 
@@ -114,7 +114,7 @@ final class OpenConnections {
     lock.lock();
     try {
       open.add(slot);
-      if (open.size() > MAX_CONNECTIONS) {
+      if (open.size() > maxConnections) {
         replaced = leastNeeded();
       }
     } finally {

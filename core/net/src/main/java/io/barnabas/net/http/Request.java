@@ -1,7 +1,8 @@
-package io.barnabas.console.http;
+package io.barnabas.net.http;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.barnabas.net.tls.TlsConnection;
 import io.barnabas.world.Connection;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.net.InetAddress;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /** One request, whose body is read only if a page asks for it. For one thread at a time. */
 public final class Request {
@@ -39,6 +41,11 @@ public final class Request {
   /** The other end of the connection, which may be a proxy. */
   public InetAddress peer() {
     return connection.remoteAddress().getAddress();
+  }
+
+  /** The name in the client's certificate; anonymous if it has shown none. */
+  public KafkaPrincipal principal() throws IOException {
+    return connection instanceof TlsConnection tls ? tls.principal() : KafkaPrincipal.ANONYMOUS;
   }
 
   /** This end of the connection. */

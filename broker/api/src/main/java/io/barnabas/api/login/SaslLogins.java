@@ -1,27 +1,32 @@
-package io.barnabas.console.access;
+package io.barnabas.api.login;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.barnabas.console.access.Credentials.Token;
-import io.barnabas.console.access.Credentials.UserPassword;
+import io.barnabas.api.login.Credentials.Token;
+import io.barnabas.api.login.Credentials.UserPassword;
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord.ScramUser;
 import io.barnabas.metadata.SecurityImage.StoredScramCredential;
+import io.barnabas.net.Admission;
 import io.barnabas.net.Client;
 import io.barnabas.net.sasl.RefusedAuthenticationException;
 import io.barnabas.net.sasl.SaslExchange;
 import io.barnabas.net.sasl.SaslServers;
 import io.barnabas.net.sasl.SaslUser;
-import io.barnabas.server.NodeParts;
 import io.barnabas.world.Clock;
 import io.barnabas.world.RareLog;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import javax.security.sasl.SaslClient;
 import javax.security.sasl.SaslException;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -30,13 +35,19 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs a SASL exchange with the node's listeners, without a connection. So the same code judges
- * browsers and Kafka's clients. Thread-safe.
+ * HTTP clients and Kafka's clients. Thread-safe.
  *
- * @param listeners the names of listeners with SASL, the preferred one first
+ * @param listeners those with SASL by their names, the preferred one first
+ * @param service completes "A sign-in to" in the log
  */
-record SaslAuthenticator(Clock clock, NodeParts node, List<String> listeners, RareLog failures)
-    implements Cluster.Authenticator {
-  private static final Logger LOG = LoggerFactory.getLogger(SaslAuthenticator.class);
+public record SaslLogins(
+    Clock clock,
+    Supplier<ClusterImage> images,
+    Admission admission,
+    SequencedMap<String, SaslServers> listeners,
+    String service,
+    RareLog failures) {
+  private static final Logger LOG = LoggerFactory.getLogger(SaslLogins.class);
 
   /** The lifetime of a session with an expired token. */
   private static final long ONE_REQUEST_MS = 1;
@@ -45,22 +56,22 @@ record SaslAuthenticator(Clock clock, NodeParts node, List<String> listeners, Ra
   private static final List<String> WITH_PASSWORD =
       List.of(SaslServers.SCRAM_SHA_512, SaslServers.SCRAM_SHA_256, SaslServers.PLAIN);
 
-  @Override
+  /** One or both of "password" and "token". */
   public List<String> methods() {
-    return listeners.stream()
-        .flatMap(listener -> servers(listener).mechanisms().stream())
+    return listeners.values().stream()
+        .flatMap(servers -> servers.mechanisms().stream())
         .map(mechanism -> WITH_PASSWORD.contains(mechanism) ? "password" : "token")
         .distinct()
         .sorted()
         .toList();
   }
 
-  @Override
-  public Optional<Login> authenticate(Credentials credentials, Peer peer) {
+  /** Empty if the credentials are wrong, which is logged. Computes for some milliseconds. */
+  public Optional<Login> authenticate(Credentials credentials, InetAddress peer) {
     List<String> mechanisms =
         credentials instanceof Token ? List.of(SaslServers.OAUTHBEARER) : WITH_PASSWORD;
     Set<String> reasons = new LinkedHashSet<>();
-    for (String listener : listeners) {
+    for (String listener : listeners.keySet()) {
       List<String> enabled = new ArrayList<>(mechanisms);
       enabled.retainAll(servers(listener).mechanisms());
       for (String mechanism : enabled) {
@@ -116,7 +127,7 @@ record SaslAuthenticator(Clock clock, NodeParts node, List<String> listeners, Ra
         new Login(exchange.user(), credentials, listener, mechanism, stored, endNanos));
   }
 
-  @Override
+  /** False if the credentials must be checked again. */
   public boolean isCurrent(Login login) {
     return login.stored().equals(stored(login.credentials(), login.mechanism()))
         && login.endNanos().stream().allMatch(endNanos -> endNanos - clock.nanoTime() > 0);
@@ -127,19 +138,20 @@ record SaslAuthenticator(Clock clock, NodeParts node, List<String> listeners, Ra
       return Optional.empty();
     }
     ScramUser user = new ScramUser(given.user(), ScramMechanism.fromMechanismName(mechanism));
-    return Optional.ofNullable(node.controller().image().security().scramCredentials().get(user));
+    return Optional.ofNullable(images.get().security().scramCredentials().get(user));
   }
 
   private SaslServers servers(String listener) {
-    return node.security().listeners().sasl(listener).orElseThrow();
+    return Objects.requireNonNull(listeners.get(listener));
   }
 
-  private void failed(Peer peer, String reason) {
-    String line = "A sign-in to the console from %s failed: %s".formatted(peer.host(), reason);
-    if (failures.take(peer.host(), line).isPresent()) {
+  private void failed(InetAddress peer, String reason) {
+    String host = peer.getHostAddress();
+    String line = "A sign-in to %s from %s failed: %s".formatted(service, host, reason);
+    if (failures.take(host, line).isPresent()) {
       LOG.info(line);
     }
-    InetSocketAddress browser = new InetSocketAddress(peer.address(), 0);
-    node.security().admission().loginFailed(new Client(-1, "HTTP", browser, browser), reason);
+    InetSocketAddress remote = new InetSocketAddress(peer, 0);
+    admission.loginFailed(new Client(-1, "HTTP", remote, remote), reason);
   }
 }

@@ -1,6 +1,6 @@
-package io.barnabas.console.http;
+package io.barnabas.net.http;
 
-import io.barnabas.console.http.OpenConnections.Slot;
+import io.barnabas.net.http.OpenConnections.Slot;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,4 +1,4 @@
-package io.barnabas.console.access;
+package io.barnabas.api.login;
 
 import io.barnabas.metadata.SecurityImage.StoredScramCredential;
 import java.util.Optional;

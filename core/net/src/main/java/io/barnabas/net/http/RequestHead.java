@@ -1,4 +1,4 @@
-package io.barnabas.console.http;
+package io.barnabas.net.http;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -31,6 +31,10 @@ public record RequestHead(
   private static final int MAX_LINES = 200;
   private static final Pattern NAME = Pattern.compile("[!#$%&'*+.^_`|~0-9A-Za-z-]+");
   private static final RequestHead MALFORMED = new RequestHead("", "", "", false, Map.of(), true);
+
+  /** Names without a dot, addresses, and domains that cannot be registered. */
+  private static final Pattern NOT_PUBLIC =
+      Pattern.compile("[^.]*|[0-9.]+|\\[.*]|.*\\.(localhost|localdomain|internal)");
 
   /** Reads to the end of the head. */
   static RequestHead read(HttpInput input) throws IOException {
@@ -94,6 +98,11 @@ public record RequestHead(
         .orElse("")
         .replaceFirst("\\.?(:[0-9]{0,5})?$", "")
         .toLowerCase(Locale.ROOT);
+  }
+
+  /** Whether a web page may have chosen the host's name, as it must for DNS rebinding. */
+  public boolean hasPublicHostName() {
+    return !NOT_PUBLIC.matcher(hostName()).matches();
   }
 
   boolean isWellFormed() {

@@ -1,6 +1,6 @@
-package io.barnabas.console.http;
+package io.barnabas.net.http;
 
-import io.barnabas.console.http.OpenConnections.Slot;
+import io.barnabas.net.http.OpenConnections.Slot;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import java.io.IOException;
