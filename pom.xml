@@ -22,6 +22,7 @@
     <module>core/net</module>
     <module>core/control</module>
     <module>core/reports</module>
+    <module>core/formats</module>
     <module>broker/settings</module>
     <module>broker/api</module>
     <module>testing/simulator/api</module>
@@ -56,6 +57,10 @@
     <jose4j.version>0.9.6</jose4j.version>
     <pcollections.version>5.0.0</pcollections.version>
     <re2j.version>1.8</re2j.version>
+    <avro.version>1.12.2</avro.version>
+    <protobuf.version>4.36.2</protobuf.version>
+    <wire.version>7.2.2</wire.version>
+    <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <picocli.version>4.7.7</picocli.version>
     <!-- The console's files name these two versions, too. -->
     <htm.version>3.1.1</htm.version>
@@ -152,6 +157,11 @@
       <dependency>
         <groupId>io.barnabas</groupId>
         <artifactId>barnabas-reports</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.barnabas</groupId>
+        <artifactId>barnabas-formats</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -283,6 +293,61 @@
         <groupId>com.fasterxml.jackson.core</groupId>
         <artifactId>jackson-core</artifactId>
         <version>${jackson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-databind</artifactId>
+        <version>${jackson.version}</version>
+      </dependency>
+      <!-- Only the parsers and the validator are used: not Avro's files, Wire's code generators, YAML or formats of dates. -->
+      <dependency>
+        <groupId>org.apache.avro</groupId>
+        <artifactId>avro</artifactId>
+        <version>${avro.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>org.apache.commons</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.squareup.wire</groupId>
+        <artifactId>wire-schema-jvm</artifactId>
+        <version>${wire.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>com.google.guava</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.squareup</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.palantir.javapoet</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.jetbrains</groupId>
+            <artifactId>annotations</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.networknt</groupId>
+        <artifactId>json-schema-validator</artifactId>
+        <version>${json-schema-validator.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>com.fasterxml.jackson.dataformat</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.ethlo.time</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

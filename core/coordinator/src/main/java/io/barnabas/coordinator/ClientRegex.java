@@ -2,6 +2,7 @@ package io.barnabas.coordinator;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import io.barnabas.world.regex.RegexSize;
 import org.apache.kafka.common.errors.InvalidRegularExpression;
 
 /** Regular expressions of requests. */

@@ -34,7 +34,8 @@ class ArchitectureTest {
           "coordinator",
           "net",
           "control",
-          "reports");
+          "reports",
+          "formats");
 
   /** A feature uses the core, settings and api, but no other feature. */
   private static final Set<String> BELOW_FEATURES = union(CORE, Set.of("settings", "api"));
@@ -66,6 +67,7 @@ class ArchitectureTest {
           entry("net", Set.of("world", "reports")),
           entry("control", Set.of("world", "log", "metadata", "quorum", "net", "reports")),
           entry("reports", Set.of()),
+          entry("formats", Set.of("world")),
           entry("settings", CORE),
           entry("api", union(CORE, Set.of("settings"))),
           // The group machine stores share groups in __consumer_offsets.
@@ -73,7 +75,15 @@ class ArchitectureTest {
           entry("server", union(BELOW_FEATURES, FEATURES)),
           entry(
               "admin",
-              Set.of("world", "log", "metadata", "reports", "balancer", "mirror", "security")),
+              Set.of(
+                  "world",
+                  "log",
+                  "metadata",
+                  "reports",
+                  "formats",
+                  "balancer",
+                  "mirror",
+                  "security")),
           entry(
               "console",
               union(

@@ -1,4 +1,4 @@
-package io.barnabas.coordinator;
+package io.barnabas.world.regex;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -8,9 +8,9 @@ import java.util.Deque;
  * characters may stand for a thousand million steps. Reads the syntax as RE2 does, and leaves its
  * validation to RE2. For one use.
  */
-final class RegexSize {
+public final class RegexSize {
   /** The limit for one expression, in characters, classes and other steps of its program. */
-  static final int MAX_STEPS = 5_000;
+  public static final int MAX_STEPS = 5_000;
 
   /** Groups within groups. */
   private static final int MAX_DEPTH = 100;
@@ -45,7 +45,7 @@ final class RegexSize {
   }
 
   /** Whether the expression is small enough to be compiled. */
-  static boolean isSmall(String regex) {
+  public static boolean isSmall(String regex) {
     return regex.length() <= MAX_STEPS && new RegexSize(regex).steps() <= MAX_STEPS;
   }
 

@@ -1,0 +1,230 @@
+package io.barnabas.formats.avro;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.barnabas.formats.json.JsonTrees;
+import io.barnabas.formats.schema.MismatchException;
+import io.barnabas.formats.schema.SchemaLimits;
+import io.barnabas.formats.schema.Steps;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.avro.Schema;
+import org.apache.avro.Schema.Field;
+import org.apache.avro.util.internal.Accessor;
+
+/**
+ * Turns JSON into Avro's binary encoding. It reads what {@link AvroDecoder} writes. A missing field
+ * takes its default, and a union's value that names no branch takes the first that fits. For one
+ * use.
+ */
+final class AvroEncoder {
+  /** Besides one for each character of the JSON. Trying the branches of unions can take many. */
+  private static final int MAX_STEPS = 200_000;
+
+  /**
+   * The place of a value.
+   *
+   * @param isDefault whether the value is from the schema, where bytes are written as Latin-1
+   */
+  private record Place(String path, int depth, boolean isDefault) {
+    Place below(String name) {
+      return new Place(SchemaLimits.path(path, ".", name), SchemaLimits.deeper(depth), isDefault);
+    }
+  }
+
+  private static final class Bytes extends ByteArrayOutputStream {
+    void truncate(int size) {
+      count = size;
+    }
+  }
+
+  private final Bytes out = new Bytes();
+  private final Steps steps;
+
+  private AvroEncoder(Steps steps) {
+    this.steps = steps;
+  }
+
+  static byte[] encode(Schema root, String json) {
+    JsonNode value = JsonTrees.value(json);
+    if (root.getType() == Schema.Type.BYTES) {
+      return AvroBytes.of(root, value, "");
+    }
+    AvroEncoder encoder = new AvroEncoder(new Steps((long) MAX_STEPS + json.length()));
+    try {
+      encoder.value(root, value, new Place("", 0, false));
+    } catch (Steps.ExhaustedException e) {
+      throw new MismatchException("it takes too many steps: name the branches of its unions");
+    }
+    return encoder.out.toByteArray();
+  }
+
+  private void value(Schema type, JsonNode json, Place place) {
+    String path = place.path();
+    steps.take(1L + (json.isTextual() ? json.textValue().length() / 32 : 0));
+    switch (type.getType()) {
+      case NULL -> require(json.isNull(), path, "null");
+      case BOOLEAN -> out.write(JsonTrees.bool(json, path) ? 1 : 0);
+      case INT, LONG -> varint(integer(type, json, path));
+      case FLOAT ->
+          fixed(Float.floatToIntBits((float) JsonTrees.real(json, path, Float.SIZE)), Float.BYTES);
+      case DOUBLE ->
+          fixed(Double.doubleToLongBits(JsonTrees.real(json, path, Double.SIZE)), Double.BYTES);
+      case STRING -> sized(JsonTrees.utf8(json, path));
+      case BYTES -> sized(bytes(type, json, place));
+      case FIXED -> {
+        byte[] bytes = bytes(type, json, place);
+        require(bytes.length == type.getFixedSize(), path, type.getFixedSize() + " bytes");
+        out.writeBytes(bytes);
+      }
+      case ENUM -> symbol(type, json, path);
+      case RECORD -> fields(type, json, place);
+      case ARRAY -> elements(type.getElementType(), json, place);
+      case MAP -> entries(type.getValueType(), json, place);
+      case UNION -> union(type, json, place);
+    }
+    if (out.size() > SchemaLimits.MAX_ENCODED_BYTES) {
+      throw new MismatchException("it would exceed " + SchemaLimits.MAX_ENCODED_BYTES + " bytes");
+    }
+  }
+
+  private static void require(boolean fits, String path, String kind) {
+    if (!fits) {
+      throw MismatchException.expected(path, kind);
+    }
+  }
+
+  private static long integer(Schema type, JsonNode json, String path) {
+    Optional<Long> time =
+        json.isTextual() && JsonTrees.number(json).isEmpty()
+            ? AvroTimes.number(type, json.textValue(), path)
+            : Optional.empty();
+    int bits = type.getType() == Schema.Type.INT ? Integer.SIZE : Long.SIZE;
+    return time.orElseGet(() -> JsonTrees.integer(json, path, bits, true));
+  }
+
+  private static byte[] bytes(Schema type, JsonNode json, Place place) {
+    return place.isDefault() && json.isTextual()
+        ? json.textValue().getBytes(StandardCharsets.ISO_8859_1)
+        : AvroBytes.of(type, json, place.path());
+  }
+
+  private void symbol(Schema type, JsonNode json, String path) {
+    if (!json.isTextual() || !type.hasEnumSymbol(json.textValue())) {
+      throw MismatchException.expected(
+          path, "one of " + type.getEnumSymbols().stream().limit(20).toList());
+    }
+    varint(type.getEnumOrdinal(json.textValue()));
+  }
+
+  private void fields(Schema type, JsonNode json, Place place) {
+    require(json.isObject(), place.path(), "an object");
+    for (Map.Entry<String, JsonNode> given : json.properties()) {
+      steps.take(1);
+      if (!place.isDefault() && type.getField(given.getKey()) == null) {
+        throw new MismatchException(type.getName() + " has no field " + given.getKey());
+      }
+    }
+    for (Field field : type.getFields()) {
+      Place below = place.below(field.name());
+      if (json.has(field.name())) {
+        value(field.schema(), json.get(field.name()), below);
+      } else if (field.hasDefaultValue()) {
+        Place ofDefault = new Place("the default of " + below.path(), below.depth(), true);
+        value(field.schema(), Accessor.defaultValue(field), ofDefault);
+      } else {
+        throw new MismatchException(below.path() + " is missing, and has no default");
+      }
+    }
+  }
+
+  private void elements(Schema type, JsonNode json, Place place) {
+    require(json.isArray(), place.path(), "an array");
+    if (!json.isEmpty()) {
+      varint(json.size());
+    }
+    for (int i = 0; i < json.size(); i++) {
+      value(type, json.get(i), place.below(Integer.toString(i)));
+    }
+    varint(0);
+  }
+
+  private void entries(Schema type, JsonNode json, Place place) {
+    require(json.isObject(), place.path(), "an object");
+    if (!json.isEmpty()) {
+      varint(json.size());
+    }
+    for (Map.Entry<String, JsonNode> entry : json.properties()) {
+      steps.take(entry.getKey().length() / 32);
+      sized(JsonTrees.utf8(TextNode.valueOf(entry.getKey()), place.path()));
+      value(type, entry.getValue(), place.below(entry.getKey()));
+    }
+    varint(0);
+  }
+
+  private record Reading(int branch, JsonNode json) {}
+
+  private void union(Schema type, JsonNode json, Place place) {
+    int start = out.size();
+    List<MismatchException> failures = new ArrayList<>();
+    for (Reading reading : readings(type, json)) {
+      try {
+        varint(reading.branch());
+        value(type.getTypes().get(reading.branch()), reading.json(), place);
+        return;
+      } catch (MismatchException e) {
+        failures.add(e);
+        out.truncate(start);
+      }
+    }
+    throw failures.size() == 1 || (!failures.isEmpty() && !AvroDecoder.namesBranches(type))
+        ? failures.getFirst()
+        : MismatchException.expected(
+            place.path(),
+            "one of " + type.getTypes().stream().limit(20).map(Schema::getFullName).toList());
+  }
+
+  /** The ways to read a union's value, the likeliest first. */
+  private List<Reading> readings(Schema union, JsonNode json) {
+    List<Reading> readings = new ArrayList<>();
+    Integer named =
+        json.isObject() && json.size() == 1 ? union.getIndexNamed(json.fieldNames().next()) : null;
+    if (named == null || !AvroDecoder.namesBranches(union)) {
+      steps.take(union.getTypes().size() / 8);
+      for (int i = 0; i < union.getTypes().size(); i++) {
+        Schema.Type kind = union.getTypes().get(i).getType();
+        if ((kind == Schema.Type.NULL) == json.isNull()) {
+          // A quoted number fits a number's branch, too.
+          readings.add(kind == Schema.Type.STRING ? 0 : readings.size(), new Reading(i, json));
+        }
+      }
+    }
+    if (named != null) {
+      readings.add(new Reading(named, json.elements().next()));
+    }
+    return readings;
+  }
+
+  private void sized(byte[] bytes) {
+    varint(bytes.length);
+    out.writeBytes(bytes);
+  }
+
+  private void fixed(long bits, int bytes) {
+    for (int i = 0; i < bytes; i++) {
+      out.write((int) (bits >>> (Byte.SIZE * i)));
+    }
+  }
+
+  private void varint(long number) {
+    long rest = (number << 1) ^ (number >> 63);
+    for (; (rest & ~0x7fL) != 0; rest >>>= 7) {
+      out.write((int) (rest & 0x7f) | 0x80);
+    }
+    out.write((int) rest);
+  }
+}

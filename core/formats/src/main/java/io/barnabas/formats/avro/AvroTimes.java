@@ -1,0 +1,92 @@
+package io.barnabas.formats.avro;
+
+import io.barnabas.formats.schema.MismatchException;
+import java.math.BigDecimal;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.util.Optional;
+import org.apache.avro.LogicalType;
+import org.apache.avro.Schema;
+
+/** The logical types for dates and times, as ISO 8601. */
+final class AvroTimes {
+  private AvroTimes() {}
+
+  /** Empty if the type is no time, or the number is beyond the calendar. */
+  static Optional<String> text(Schema type, long number) {
+    String name = name(type);
+    try {
+      return Optional.ofNullable(
+              switch (name) {
+                case "date" -> LocalDate.ofEpochDay(number);
+                case "time-millis", "time-micros" ->
+                    LocalTime.ofNanoOfDay(Math.multiplyExact(number, nanos(name)));
+                case "timestamp-millis", "timestamp-micros", "timestamp-nanos" ->
+                    instant(number, name);
+                case "local-timestamp-millis", "local-timestamp-micros", "local-timestamp-nanos" ->
+                    LocalDateTime.ofInstant(instant(number, name), ZoneOffset.UTC);
+                default -> null;
+              })
+          .map(Object::toString);
+    } catch (DateTimeException | ArithmeticException e) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Empty if the type is no time.
+   *
+   * @throws MismatchException if the text is malformed, or more exact than the type
+   */
+  static Optional<Long> number(Schema type, String text, String path) {
+    String name = name(type);
+    try {
+      return Optional.ofNullable(
+          switch (name) {
+            case "date" -> days(LocalDate.parse(text));
+            case "time-millis", "time-micros" ->
+                units(Instant.EPOCH.plusNanos(LocalTime.parse(text).toNanoOfDay()), name);
+            case "timestamp-millis", "timestamp-micros", "timestamp-nanos" ->
+                units(Instant.parse(text), name);
+            case "local-timestamp-millis", "local-timestamp-micros", "local-timestamp-nanos" ->
+                units(LocalDateTime.parse(text).toInstant(ZoneOffset.UTC), name);
+            default -> null;
+          });
+    } catch (DateTimeException | ArithmeticException e) {
+      throw MismatchException.expected(
+          path, "a %s: a number, or written as %s".formatted(name, text(type, 1).orElseThrow()));
+    }
+  }
+
+  private static Long days(LocalDate date) {
+    return Integer.valueOf(Math.toIntExact(date.toEpochDay())).longValue();
+  }
+
+  private static String name(Schema type) {
+    LogicalType logical = type.getLogicalType();
+    return logical == null ? "" : logical.getName();
+  }
+
+  /** The length of a type's unit. */
+  private static long nanos(String name) {
+    if (name.endsWith("millis")) {
+      return 1_000_000;
+    }
+    return name.endsWith("micros") ? 1_000 : 1;
+  }
+
+  private static Instant instant(long number, String name) {
+    return Instant.EPOCH.plus(Duration.ofNanos(nanos(name)).multipliedBy(number));
+  }
+
+  private static Long units(Instant time, String name) {
+    BigDecimal nanos =
+        BigDecimal.valueOf(time.getEpochSecond(), -9).add(BigDecimal.valueOf(time.getNano()));
+    return nanos.divide(BigDecimal.valueOf(nanos(name))).longValueExact();
+  }
+}

@@ -1,0 +1,119 @@
+package io.barnabas.formats.jsonschema;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.barnabas.formats.schema.Steps;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Takes schemas apart into the conditions that a value must all meet, and merges these. */
+final class Conjunction {
+  private static final List<String> COMBINING = List.of("$ref", "allOf", "anyOf", "oneOf");
+
+  private static final Set<String> LOWER_BOUNDS =
+      Set.of("minimum", "exclusiveMinimum", "minLength", "minItems", "minProperties");
+  private static final Set<String> UPPER_BOUNDS =
+      Set.of("maximum", "exclusiveMaximum", "maxLength", "maxItems", "maxProperties");
+
+  private final Bundle one;
+  private final Bundle other;
+  private final Steps steps;
+  private final IdentityHashMap<JsonNode, List<JsonNode>> known = new IdentityHashMap<>();
+
+  /** For the subschemas of two bundles. Not thread-safe. */
+  Conjunction(Bundle one, Bundle other, Steps steps) {
+    this.one = one;
+    this.other = other;
+    this.steps = steps;
+  }
+
+  /**
+   * The conditions of a schema: each is false, an object of plain keywords, or an array of
+   * alternatives. A schema that takes every value has none.
+   */
+  List<JsonNode> parts(JsonNode schema) {
+    List<JsonNode> parts = known.get(schema);
+    if (parts == null) {
+      parts = collect(schema);
+      known.put(schema, parts);
+    }
+    return parts;
+  }
+
+  /** The target of a schema that is only a reference, or else the schema. */
+  JsonNode followed(JsonNode schema) {
+    return schema.size() == 1 ? target(schema).orElse(schema) : schema;
+  }
+
+  private Optional<JsonNode> target(JsonNode schema) {
+    JsonNode ref = schema.path("$ref");
+    return one.target(ref).or(() -> other.target(ref));
+  }
+
+  private List<JsonNode> collect(JsonNode first) {
+    List<JsonNode> parts = new ArrayList<>();
+    Set<JsonNode> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    Deque<JsonNode> due = new ArrayDeque<>(List.of(first));
+    while (!due.isEmpty()) {
+      JsonNode schema = due.remove();
+      steps.take(1L + schema.size() / 8);
+      if (schema.isBoolean() && !schema.booleanValue()) {
+        return List.of(schema);
+      }
+      if (schema instanceof ObjectNode object && seen.add(object)) {
+        target(object).ifPresent(due::add);
+        object.path("allOf").forEach(due::add);
+        Stream.of("anyOf", "oneOf").map(object::path).filter(JsonNode::isArray).forEach(parts::add);
+        if (JsonKeywords.constrains(object)) {
+          parts.add(object.objectNode().<ObjectNode>setAll(object).remove(COMBINING));
+        }
+      }
+    }
+    return parts;
+  }
+
+  /** One object that takes at least the values that all of these take. */
+  ObjectNode merge(List<JsonNode> parts) {
+    ObjectNode merged = JsonNodeFactory.instance.objectNode();
+    for (JsonNode part : parts) {
+      steps.take(part.size() / 8);
+      for (Map.Entry<String, JsonNode> keyword : part.properties()) {
+        JsonNode before = merged.get(keyword.getKey());
+        JsonNode value = keyword.getValue();
+        merged.set(
+            keyword.getKey(), before == null ? value : both(keyword.getKey(), before, value));
+      }
+    }
+    return merged;
+  }
+
+  private JsonNode both(String keyword, JsonNode first, JsonNode second) {
+    steps.take((long) first.size() + second.size());
+    if (keyword.equals("properties")
+        && first instanceof ObjectNode a
+        && second instanceof ObjectNode b) {
+      return a.objectNode().<ObjectNode>setAll(a).setAll(b);
+    }
+    if (keyword.equals("required")
+        && first instanceof ArrayNode a
+        && second instanceof ArrayNode b) {
+      return a.arrayNode().addAll(a).addAll(b);
+    }
+    int order = first.decimalValue().compareTo(second.decimalValue());
+    boolean isFirstStricter =
+        (LOWER_BOUNDS.contains(keyword) && order > 0)
+            || (UPPER_BOUNDS.contains(keyword) && order < 0)
+            || (keyword.equals("type") && second.isArray());
+    return isFirstStricter ? first : second;
+  }
+}

@@ -1,0 +1,152 @@
+package io.barnabas.formats.jsonschema;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.barnabas.formats.schema.Direction;
+import io.barnabas.formats.schema.Incompatibility;
+import io.barnabas.formats.schema.Steps;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+
+/**
+ * Decides whether a reader's schema takes every value that a writer's takes. Where it cannot tell,
+ * it refuses. It reads {@code oneOf} as {@code anyOf}. For one use.
+ */
+final class JsonComparison {
+  private static final int MAX_STEPS = 1_000_000;
+
+  /** A remembered result also takes memory. */
+  private static final int PAIR_STEPS = 4;
+
+  private static final int MAX_DEPTH = 200;
+
+  private final Direction direction;
+  private final Steps steps = new Steps(MAX_STEPS);
+  private final Conjunction conjunction;
+  private final JsonKeywords keywords;
+
+  /** By the reader's and the writer's schema. A pair that is being compared counts as fitting. */
+  private final IdentityHashMap<JsonNode, IdentityHashMap<JsonNode, List<Incompatibility>>>
+      results = new IdentityHashMap<>();
+
+  /** The alternative that fitted last. Versions mostly keep their order, so the next is likely. */
+  private final IdentityHashMap<JsonNode, Integer> lastFitting = new IdentityHashMap<>();
+
+  private int depth;
+
+  private JsonComparison(Bundle reader, Bundle writer, Direction direction) {
+    this.direction = direction;
+    conjunction = new Conjunction(reader, writer, steps);
+    keywords = new JsonKeywords(this::compare, direction, steps);
+  }
+
+  static List<Incompatibility> problems(Bundle reader, Bundle writer, Direction direction) {
+    try {
+      return new JsonComparison(reader, writer, direction)
+          .compare(reader.root(), writer.root(), "#");
+    } catch (Steps.ExhaustedException | StackOverflowError e) {
+      return Incompatibility.tooComplex();
+    }
+  }
+
+  private List<Incompatibility> compare(JsonNode read, JsonNode written, String path) {
+    steps.take(PAIR_STEPS);
+    JsonNode reader = conjunction.followed(read);
+    JsonNode writer = conjunction.followed(written);
+    List<Incompatibility> known = resultsOf(reader).get(writer);
+    if (known != null) {
+      return known;
+    }
+    // A missing keyword, true and false are shared nodes, so their results have no one path.
+    boolean isRemembered = reader.isObject() && writer.isObject();
+    if (isRemembered) {
+      resultsOf(reader).put(writer, List.of());
+    }
+    List<Incompatibility> problems = compareAll(reader, conjunction.parts(writer), path);
+    if (isRemembered) {
+      resultsOf(reader).put(writer, problems);
+    }
+    return problems;
+  }
+
+  private IdentityHashMap<JsonNode, List<Incompatibility>> resultsOf(JsonNode reader) {
+    return results.computeIfAbsent(reader, _ -> new IdentityHashMap<>(2));
+  }
+
+  private List<Incompatibility> compareAll(JsonNode reader, List<JsonNode> written, String path) {
+    Problems problems = new Problems();
+    for (JsonNode part : conjunction.parts(reader)) {
+      problems.addAll(comparePart(part, written, path));
+    }
+    return problems.list();
+  }
+
+  private List<Incompatibility> comparePart(JsonNode read, List<JsonNode> written, String path) {
+    steps.take(1L + written.size());
+    if (++depth > MAX_DEPTH) {
+      throw new Steps.ExhaustedException();
+    }
+    boolean fits =
+        written.stream().anyMatch(JsonNode::isBoolean)
+            || (written.size() > 1
+                && written.stream().anyMatch(it -> comparePart(read, List.of(it), path).isEmpty()));
+    List<Incompatibility> problems = fits ? List.of() : compareCases(read, written, path);
+    depth--;
+    return problems;
+  }
+
+  /** Each of the writer's alternatives must fit. */
+  private List<Incompatibility> compareCases(JsonNode read, List<JsonNode> written, String path) {
+    Problems problems = new Problems();
+    for (int i = 0; i < written.size(); i++) {
+      if (written.get(i).isArray()) {
+        for (JsonNode alternative : written.get(i)) {
+          List<JsonNode> chosen = new ArrayList<>(written);
+          chosen.remove(i);
+          chosen.addAll(conjunction.parts(alternative));
+          problems.addAll(comparePart(read, chosen, path));
+        }
+        return problems.list();
+      }
+    }
+    ObjectNode plain = conjunction.merge(written);
+    if (read.isObject()) {
+      return keywords.compare(read, plain, path);
+    }
+    for (String type : keywords.writtenTypes(plain)) {
+      ObjectNode single = plain.objectNode().<ObjectNode>setAll(plain).put("type", type);
+      problems.addAll(chooseAlternative(read, single, path));
+    }
+    return problems.list();
+  }
+
+  /** One of the reader's alternatives must fit. The schema false has none. */
+  private List<Incompatibility> chooseAlternative(JsonNode read, ObjectNode written, String path) {
+    List<List<Incompatibility>> ofSameType = new ArrayList<>();
+    int first = lastFitting.getOrDefault(read, 0);
+    for (int i = 0; i < read.size(); i++) {
+      int index = (first + i) % read.size();
+      List<Incompatibility> problems = compareAll(read.get(index), List.of(written), path);
+      if (problems.isEmpty()) {
+        lastFitting.put(read, index);
+        return problems;
+      }
+      if (problems.stream()
+          .noneMatch(it -> it.path().equals(path) && it.rule().contains("TYPE_"))) {
+        ofSameType.add(problems);
+      }
+    }
+    return ofSameType.size() == 1
+        ? ofSameType.getFirst()
+        : List.of(
+            new Incompatibility(
+                "SUM_TYPE_NARROWED",
+                path,
+                "%s may write a value of type %s that no alternative in %s takes"
+                    .formatted(
+                        direction.writer(), written.path("type").asText(), direction.reader()),
+                direction.choose(
+                    "Keep each alternative.", "Put the new alternative into a new property.")));
+  }
+}

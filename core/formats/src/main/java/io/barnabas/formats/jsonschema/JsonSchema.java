@@ -1,0 +1,90 @@
+package io.barnabas.formats.jsonschema;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.barnabas.formats.json.JsonOutput;
+import io.barnabas.formats.json.JsonTrees;
+import io.barnabas.formats.schema.Direction;
+import io.barnabas.formats.schema.Incompatibility;
+import io.barnabas.formats.schema.InvalidSchemaException;
+import io.barnabas.formats.schema.MismatchException;
+import io.barnabas.formats.schema.Referenced;
+import io.barnabas.formats.schema.Schema;
+import io.barnabas.formats.schema.SchemaType;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+
+/** A JSON Schema. */
+public final class JsonSchema implements Schema {
+  private final String canonical;
+  private final Bundle bundle;
+  private final JsonValidator validator;
+
+  private JsonSchema(String canonical, Bundle bundle) {
+    this.canonical = canonical;
+    this.bundle = bundle;
+    this.validator = new JsonValidator(bundle);
+  }
+
+  /**
+   * Parses a schema.
+   *
+   * @param isStrict whether it must fit its draft's meta-schema, and each {@code $ref} must resolve
+   */
+  public static Schema parse(String text, List<Referenced> references, boolean isStrict) {
+    JsonNode root = JsonTrees.schema(text, false);
+    if (!root.isObject() && !root.isBoolean()) {
+      throw new InvalidSchemaException("A JSON Schema must be an object, true or false.");
+    }
+    if (isStrict) {
+      JsonValidator.checkSchema(root);
+    }
+    String canonical = root.toString();
+    return new JsonSchema(canonical, new Bundle(root, references, isStrict));
+  }
+
+  @Override
+  public SchemaType type() {
+    return SchemaType.JSON;
+  }
+
+  @Override
+  public String canonical() {
+    return canonical;
+  }
+
+  @Override
+  public String normalized() {
+    return JsonTrees.sorted(JsonTrees.schema(canonical, false), String::compareTo).toString();
+  }
+
+  @Override
+  public String indented() {
+    return JsonTrees.indented(canonical);
+  }
+
+  @Override
+  public List<Incompatibility> problemsReading(Schema writer, Direction direction) {
+    return writer instanceof JsonSchema other
+        ? JsonComparison.problems(bundle, other.bundle, direction)
+        : Incompatibility.ofTypes(this, writer, direction);
+  }
+
+  /** Does not validate: a record that breaks its schema is one that people want to see. */
+  @Override
+  public String decode(ByteBuffer afterId, ByteBuffer payload, int maxCharacters) {
+    return JsonOutput.write(
+        maxCharacters, out -> JsonOutput.copy(JsonOutput.text(payload.slice()), out));
+  }
+
+  @Override
+  public byte[] encode(String json, Optional<String> message) {
+    if (message.isPresent()) {
+      throw new MismatchException("only a Protobuf schema has message types");
+    }
+    JsonNode value = JsonTrees.value(json);
+    validator.check(value, json.length());
+    return JsonTrees.utf8(TextNode.valueOf(value.toString()), "each string");
+  }
+}

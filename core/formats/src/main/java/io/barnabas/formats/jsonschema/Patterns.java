@@ -1,0 +1,48 @@
+package io.barnabas.formats.jsonschema;
+
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
+import io.barnabas.formats.schema.Steps;
+import io.barnabas.world.regex.RegexSize;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** The regular expressions of schemas. RE2 matches in linear time, and has no look-around. */
+final class Patterns {
+  /** Matching takes a step for each character and instruction; this many count as one. */
+  private static final int MATCH_STEPS = 256;
+
+  private static final int COMPILE_STEPS = 4;
+
+  private final Steps steps;
+  private final Map<String, Optional<Pattern>> compiled = new HashMap<>();
+
+  /** Counts its work in these steps. Not thread-safe. */
+  Patterns(Steps steps) {
+    this.steps = steps;
+  }
+
+  /** Whether a part of the text matches; empty if the expression cannot be run. */
+  Optional<Boolean> finds(String regex, String text) {
+    return compiled
+        .computeIfAbsent(regex, this::compile)
+        .map(
+            pattern -> {
+              steps.take(1 + (long) pattern.programSize() * text.length() / MATCH_STEPS);
+              return pattern.matcher(text).find();
+            });
+  }
+
+  private Optional<Pattern> compile(String regex) {
+    String translated = regex.replaceAll("(?<!\\\\)\\\\u(\\p{XDigit}{4})", "\\\\x{$1}");
+    try {
+      Optional<Pattern> pattern =
+          Optional.of(translated).filter(RegexSize::isSmall).map(Pattern::compile);
+      steps.take(pattern.map(Pattern::programSize).orElse(regex.length()) / COMPILE_STEPS);
+      return pattern;
+    } catch (PatternSyntaxException e) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,197 @@
+package io.barnabas.formats.protobuf;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.Descriptors.OneofDescriptor;
+import io.barnabas.formats.schema.Direction;
+import io.barnabas.formats.schema.Incompatibility;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Compares messages by the numbers of their fields, also in imports. Each message is compared once,
+ * so the limit on declarations bounds the work. For one use.
+ */
+final class ProtoComparison {
+  private record Pair(Descriptor reader, Descriptor writer) {}
+
+  private final Direction direction;
+  private final Deque<Pair> due = new ArrayDeque<>();
+  private final Set<String> seen = new HashSet<>();
+  private final List<Incompatibility> problems = new ArrayList<>();
+
+  private ProtoComparison(Direction direction) {
+    this.direction = direction;
+  }
+
+  static List<Incompatibility> problems(
+      FileDescriptor reader, FileDescriptor writer, Direction direction) {
+    ProtoComparison comparison = new ProtoComparison(direction);
+    comparison.compare(reader, writer);
+    return List.copyOf(comparison.problems);
+  }
+
+  private void compare(FileDescriptor reader, FileDescriptor writer) {
+    if (!reader.getPackage().equals(writer.getPackage())) {
+      add(
+          "PACKAGE_CHANGED",
+          "the top",
+          differs("'" + reader.getPackage() + "'", "the package '" + writer.getPackage() + "'"),
+          "Keep the package, or use a new subject.");
+      return;
+    }
+    Map<String, Descriptor> readable = new HashMap<>();
+    MessageIndexes.withNested(reader.getMessageTypes())
+        .forEach(type -> readable.put(type.getFullName(), type));
+    for (Descriptor written : MessageIndexes.withNested(writer.getMessageTypes()).toList()) {
+      Descriptor read = readable.get(written.getFullName());
+      if (read != null) {
+        schedule(read, written);
+      } else {
+        add(
+            "MESSAGE_REMOVED",
+            written.getFullName(),
+            "%s may write this message, which %s lacks"
+                .formatted(direction.writer(), direction.reader()),
+            direction.choose(
+                "Keep the message.", "Declare the message in another file, and import that."));
+      }
+    }
+    while (!due.isEmpty()) {
+      compare(due.remove());
+    }
+  }
+
+  private void schedule(Descriptor reader, Descriptor writer) {
+    if (seen.add(writer.getFullName())) {
+      due.add(new Pair(reader, writer));
+    }
+  }
+
+  private void compare(Pair pair) {
+    for (FieldDescriptor read : pair.reader().getFields()) {
+      FieldDescriptor written = pair.writer().findFieldByNumber(read.getNumber());
+      if (written != null) {
+        compareTypes(read, written, read.getFullName());
+      }
+      if (read.isRequired() && (written == null || !written.isRequired())) {
+        refuseRequired("REQUIRED_FIELD_ADDED", read, direction.reader(), direction.writer());
+      }
+    }
+    for (FieldDescriptor written : pair.writer().getFields()) {
+      if (written.isRequired() && pair.reader().findFieldByNumber(written.getNumber()) == null) {
+        refuseRequired("REQUIRED_FIELD_REMOVED", written, direction.writer(), direction.reader());
+      }
+    }
+    Map<String, OneofDescriptor> written = new HashMap<>();
+    pair.writer().getRealOneofs().forEach(oneof -> written.put(oneof.getName(), oneof));
+    for (OneofDescriptor read : pair.reader().getRealOneofs()) {
+      compareOneof(read, Optional.ofNullable(written.get(read.getName())), pair.writer());
+    }
+  }
+
+  private void refuseRequired(String rule, FieldDescriptor field, String has, String lacks) {
+    add(
+        rule,
+        field.getFullName(),
+        "%s requires this field, and %s does not".formatted(has, lacks),
+        "Keep the required fields as they are, and make new fields optional.");
+  }
+
+  private void compareTypes(FieldDescriptor read, FieldDescriptor written, String path) {
+    String problem = differs(describe(read), describe(written) + " as field " + read.getNumber());
+    String remedy = "Keep the field as it was, and add one with a new number.";
+    if (ProtoValues.isMap(read) && ProtoValues.isMap(written)) {
+      compareTypes(ProtoValues.key(read), ProtoValues.key(written), path + ".key");
+      compareTypes(ProtoValues.value(read), ProtoValues.value(written), path + ".value");
+    } else if (isMessage(read) != isMessage(written)) {
+      add("FIELD_KIND_CHANGED", path, problem, remedy);
+    } else if (!encoding(read).equals(encoding(written))) {
+      String rule = isMessage(read) ? "FIELD_NAMED_TYPE_CHANGED" : "FIELD_SCALAR_KIND_CHANGED";
+      add(rule, path, problem, remedy);
+    } else if (isMessage(read)) {
+      schedule(read.getMessageType(), written.getMessageType());
+    } else if (read.isPackable() != written.isPackable()) {
+      add("FIELD_NUMERIC_LABEL_CHANGED", path, problem, remedy);
+    }
+  }
+
+  private static boolean isMessage(FieldDescriptor field) {
+    return field.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
+  }
+
+  /** The types of one encoding can read each other. */
+  private static String encoding(FieldDescriptor field) {
+    return switch (field.getType()) {
+      case INT32, INT64, UINT32, UINT64, BOOL, ENUM -> "varint";
+      case SINT32, SINT64 -> "zigzag";
+      case FIXED32, SFIXED32 -> "fixed32";
+      case FIXED64, SFIXED64 -> "fixed64";
+      case STRING, BYTES -> "bytes";
+      case FLOAT, DOUBLE -> field.getType().name();
+      case MESSAGE, GROUP -> field.getMessageType().getFullName();
+    };
+  }
+
+  private static String describe(FieldDescriptor field) {
+    return (field.isRepeated() ? "repeated " : "")
+        + switch (field.getJavaType()) {
+          case MESSAGE -> field.getMessageType().getFullName();
+          case ENUM -> field.getEnumType().getFullName();
+          default -> ProtoNames.scalar(field.getType().toProto());
+        };
+  }
+
+  private void compareOneof(
+      OneofDescriptor read, Optional<OneofDescriptor> namesake, Descriptor writer) {
+    Set<Integer> members =
+        read.getFields().stream().map(FieldDescriptor::getNumber).collect(Collectors.toSet());
+    for (FieldDescriptor field : namesake.map(OneofDescriptor::getFields).orElse(List.of())) {
+      if (!members.contains(field.getNumber())) {
+        add(
+            "ONEOF_FIELD_REMOVED",
+            field.getFullName(),
+            "%s lacks this field in the oneof %s, and would find the oneof unset"
+                .formatted(direction.reader(), read.getName()),
+            direction.choose("Keep the field in the oneof.", "Add the field outside the oneof."));
+      }
+    }
+    // The writer may set one field of each oneof, and each field outside of one.
+    long settable =
+        members.stream()
+            .map(writer::findFieldByNumber)
+            .filter(Objects::nonNull)
+            .map(it -> Objects.<Object>requireNonNullElse(it.getRealContainingOneof(), it))
+            .distinct()
+            .count();
+    if (settable > 1) {
+      add(
+          namesake.isPresent() ? "FIELD_MOVED_TO_EXISTING_ONEOF" : "MULTIPLE_FIELDS_MOVED_TO_ONEOF",
+          read.getFullName(),
+          "%s may set several fields of which %s keeps one"
+              .formatted(direction.writer(), direction.reader()),
+          "Move no fields into or out of a oneof: add fields with new numbers.");
+    }
+  }
+
+  private String differs(String read, String written) {
+    return "%s has %s, but %s has %s"
+        .formatted(direction.writer(), written, direction.reader(), read);
+  }
+
+  private void add(String rule, String path, String problem, String remedy) {
+    if (problems.size() < Incompatibility.MAX_COUNT) {
+      problems.add(new Incompatibility(rule, path, problem, remedy));
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package io.barnabas.formats.protobuf;
+
+import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
+import io.barnabas.formats.schema.InvalidSchemaException;
+import io.barnabas.formats.schema.SchemaLimits;
+import java.util.Locale;
+
+/** The names and literals that Protobuf derives. */
+final class ProtoNames {
+  private ProtoNames() {}
+
+  /**
+   * A full name.
+   *
+   * @throws InvalidSchemaException if it is too long
+   */
+  static String within(String scope, String name) {
+    return SchemaLimits.name(scope.isEmpty() ? name : scope + "." + name);
+  }
+
+  static String scalar(FieldDescriptorProto.Type type) {
+    return type.name().substring("TYPE_".length()).toLowerCase(Locale.ROOT);
+  }
+
+  /** A field's name in JSON, unless it declares another. */
+  static String json(String field) {
+    StringBuilder name = new StringBuilder();
+    for (int i = 0; i < field.length(); i++) {
+      char letter = field.charAt(i);
+      if (letter != '_') {
+        name.append(i > 0 && field.charAt(i - 1) == '_' ? Character.toUpperCase(letter) : letter);
+      }
+    }
+    return name.toString();
+  }
+
+  /** The message type that holds a key and a value of a map. */
+  static String mapEntry(String field) {
+    return json("_" + field) + "Entry";
+  }
+
+  static String quoted(String text) {
+    StringBuilder literal = new StringBuilder("\"");
+    for (int i = 0; i < text.length(); i++) {
+      char letter = text.charAt(i);
+      switch (letter) {
+        case '"', '\\' -> literal.append('\\').append(letter);
+        case '\n' -> literal.append("\\n");
+        default -> literal.append(letter < ' ' ? "\\%03o".formatted((int) letter) : letter);
+      }
+    }
+    return literal.append('"').toString();
+  }
+
+  static InvalidSchemaException groupIn(String message) {
+    return new InvalidSchemaException(
+        "%s has a group, which is not supported: use a nested message.".formatted(message));
+  }
+}

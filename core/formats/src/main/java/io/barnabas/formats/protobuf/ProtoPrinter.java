@@ -1,0 +1,327 @@
+package io.barnabas.formats.protobuf;
+
+import com.google.protobuf.DescriptorProtos.DescriptorProto;
+import com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
+import com.google.protobuf.DescriptorProtos.EnumValueDescriptorProto;
+import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
+import com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Label;
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.DescriptorProtos.MethodDescriptorProto;
+import com.google.protobuf.DescriptorProtos.ServiceDescriptorProto;
+import com.google.protobuf.ExtensionRegistry;
+import com.google.protobuf.Message;
+import io.barnabas.formats.schema.InvalidSchemaException;
+import io.barnabas.formats.schema.SchemaLimits;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Prints a file descriptor, which need not be valid. Messages keep their order, because records
+ * name them by their index. For one use.
+ */
+final class ProtoPrinter {
+  private final ProtoOptions options;
+  private final boolean isProto3;
+  private final boolean sorts;
+  private final StringBuilder text = new StringBuilder();
+  private int depth;
+
+  /** Whether the next line begins a new section of its block. */
+  private boolean needsGap;
+
+  private ProtoPrinter(FileDescriptorProto file, ExtensionRegistry extensions, boolean sorts) {
+    this.options = new ProtoOptions(extensions);
+    this.isProto3 = file.getSyntax().equals("proto3");
+    this.sorts = sorts;
+  }
+
+  static String print(FileDescriptorProto file, ExtensionRegistry extensions) {
+    return new ProtoPrinter(file, extensions, false).file(file);
+  }
+
+  /** Also sorts imports, options, fields, constants, and what is reserved. */
+  static String printSorted(FileDescriptorProto file, ExtensionRegistry extensions) {
+    return new ProtoPrinter(file, extensions, true).file(file);
+  }
+
+  private String file(FileDescriptorProto file) {
+    if (file.getSyntax().equals("editions")) {
+      throw new InvalidSchemaException("Editions are not supported: use proto2 or proto3.");
+    }
+    if (file.hasSyntax() || sorts) {
+      line("syntax = " + ProtoNames.quoted(ProtoSource.syntax(file)) + ";");
+    }
+    if (!file.getPackage().isEmpty()) {
+      line("package " + file.getPackage() + ";");
+    }
+    section(sorted(imports(file), Comparator.naturalOrder()), this::line);
+    declareOptions(file.getOptions());
+    section(file.getMessageTypeList(), this::message);
+    enums(file.getEnumTypeList());
+    extensions(file.getExtensionList());
+    section(file.getServiceList(), this::service);
+    return text.toString();
+  }
+
+  private static List<String> imports(FileDescriptorProto file) {
+    Set<Integer> shared = Set.copyOf(file.getPublicDependencyList());
+    Set<Integer> weak = Set.copyOf(file.getWeakDependencyList());
+    Map<String, List<String>> byKind = new TreeMap<>();
+    for (int i = 0; i < file.getDependencyCount(); i++) {
+      String kind = shared.contains(i) ? "public " : (weak.contains(i) ? "weak " : "");
+      byKind
+          .computeIfAbsent(kind, _ -> new ArrayList<>())
+          .add("import " + kind + ProtoNames.quoted(file.getDependency(i)) + ";");
+    }
+    return byKind.values().stream().flatMap(List::stream).toList();
+  }
+
+  private void message(DescriptorProto message) {
+    Map<String, DescriptorProto> maps = maps(message);
+    Map<Integer, List<FieldDescriptorProto>> byOneof =
+        sorted(message.getFieldList(), Comparator.comparingInt(FieldDescriptorProto::getNumber))
+            .stream()
+            .collect(
+                Collectors.groupingBy(
+                    it -> it.hasOneofIndex() && !it.getProto3Optional() ? it.getOneofIndex() : -1,
+                    LinkedHashMap::new,
+                    Collectors.toList()));
+    open("message " + message.getName());
+    reserved(
+        message.getReservedRangeList().stream()
+            .map(it -> range(it.getStart(), it.getEnd() - 1, ProtoReader.MAX_FIELD_NUMBER)),
+        message.getReservedNameList());
+    declareOptions(message.getOptions());
+    section(byOneof.getOrDefault(-1, List.of()), it -> field(it, typeWithLabel(it, maps)));
+    section(
+        byOneof.entrySet().stream().filter(it -> it.getKey() != -1).toList(),
+        it -> oneof(message, it.getKey(), it.getValue()));
+    section(
+        message.getExtensionRangeList().stream()
+            .map(it -> range(it.getStart(), it.getEnd() - 1, ProtoReader.MAX_FIELD_NUMBER))
+            .toList(),
+        range -> line("extensions " + range + ";"));
+    section(
+        message.getNestedTypeList().stream().filter(it -> !maps.containsKey(it.getName())).toList(),
+        this::message);
+    enums(message.getEnumTypeList());
+    extensions(message.getExtensionList());
+    close();
+  }
+
+  /**
+   * The entry types that are printed as maps, by name. An entry before another nested message stays
+   * a message, so that the other one keeps the index by which a client's records name it.
+   */
+  private Map<String, DescriptorProto> maps(DescriptorProto message) {
+    Set<String> used =
+        message.getFieldList().stream()
+            .filter(it -> it.getLabel() == Label.LABEL_REPEATED && namesItsEntry(it))
+            .map(it -> ProtoNames.mapEntry(it.getName()))
+            .collect(Collectors.toSet());
+    Map<String, DescriptorProto> maps = new HashMap<>();
+    for (DescriptorProto nested : message.getNestedTypeList()) {
+      if (nested.getOptions().getMapEntry()
+          && nested.getFieldCount() == 2
+          && used.contains(nested.getName())) {
+        maps.put(nested.getName(), nested);
+      } else if (!sorts) {
+        maps.clear();
+      }
+    }
+    return maps;
+  }
+
+  private static boolean namesItsEntry(FieldDescriptorProto field) {
+    return ("." + field.getTypeName()).endsWith("." + ProtoNames.mapEntry(field.getName()));
+  }
+
+  private void oneof(DescriptorProto message, int index, List<FieldDescriptorProto> fields) {
+    if (index < 0 || index >= message.getOneofDeclCount()) {
+      throw new InvalidSchemaException(
+          "A field of %s is in no oneof.".formatted(message.getName()));
+    }
+    open("oneof " + message.getOneofDecl(index).getName());
+    declareOptions(message.getOneofDecl(index).getOptions());
+    section(fields, it -> field(it, type(it)));
+    close();
+  }
+
+  private String typeWithLabel(FieldDescriptorProto field, Map<String, DescriptorProto> maps) {
+    DescriptorProto entry = maps.get(ProtoNames.mapEntry(field.getName()));
+    if (entry != null && namesItsEntry(field)) {
+      return "map<" + type(entry.getField(0)) + ", " + type(entry.getField(1)) + ">";
+    }
+    return switch (field.getLabel()) {
+      case LABEL_REPEATED -> "repeated " + type(field);
+      case LABEL_REQUIRED -> "required " + type(field);
+      case LABEL_OPTIONAL ->
+          (isProto3 && !field.getProto3Optional() ? "" : "optional ") + type(field);
+    };
+  }
+
+  private static String type(FieldDescriptorProto field) {
+    if (field.getType() == FieldDescriptorProto.Type.TYPE_GROUP) {
+      throw ProtoNames.groupIn("The schema");
+    }
+    return field.hasTypeName() ? field.getTypeName() : ProtoNames.scalar(field.getType());
+  }
+
+  private void field(FieldDescriptorProto field, String type) {
+    List<String> all = new ArrayList<>(optionTexts(field.getOptions()));
+    if (field.hasDefaultValue()) {
+      String value = field.getDefaultValue();
+      all.add(
+          "default = "
+              + switch (field.getType()) {
+                case TYPE_STRING -> ProtoNames.quoted(value);
+                case TYPE_BYTES -> "\"" + value + "\"";
+                // Wire cannot read the plus of an exponent.
+                default -> value.replace("+", "");
+              });
+    }
+    if (field.hasJsonName() && !field.getJsonName().equals(ProtoNames.json(field.getName()))) {
+      all.add("json_name = " + ProtoNames.quoted(field.getJsonName()));
+    }
+    numbered(type + " " + field.getName(), field.getNumber(), all);
+  }
+
+  private void numbered(String name, int number, List<String> all) {
+    String suffix =
+        switch (all.size()) {
+          case 0 -> "";
+          case 1 -> " [" + all.getFirst() + "]";
+          default -> ProtoOptions.bracketed(" [", all, "]");
+        };
+    line(name + " = " + number + suffix + ";");
+  }
+
+  private void enums(List<EnumDescriptorProto> types) {
+    for (EnumDescriptorProto type :
+        sorted(types, Comparator.comparing(EnumDescriptorProto::getName))) {
+      open("enum " + type.getName());
+      reserved(
+          type.getReservedRangeList().stream()
+              .map(it -> range(it.getStart(), it.getEnd(), Integer.MAX_VALUE)),
+          type.getReservedNameList());
+      declareOptions(type.getOptions());
+      // The first constant is the default, so it stays first.
+      Comparator<EnumValueDescriptorProto> order =
+          Comparator.comparingLong(
+              it ->
+                  it.getNumber() == type.getValue(0).getNumber() ? Long.MIN_VALUE : it.getNumber());
+      section(
+          sorted(type.getValueList(), order),
+          it -> numbered(it.getName(), it.getNumber(), optionTexts(it.getOptions())));
+      close();
+    }
+  }
+
+  private void extensions(List<FieldDescriptorProto> fields) {
+    fields.stream()
+        .collect(
+            Collectors.groupingBy(
+                FieldDescriptorProto::getExtendee, LinkedHashMap::new, Collectors.toList()))
+        .forEach(
+            (extendee, own) -> {
+              gap();
+              open("extend " + extendee);
+              own.forEach(it -> field(it, typeWithLabel(it, Map.of())));
+              close();
+            });
+  }
+
+  private void service(ServiceDescriptorProto service) {
+    open("service " + service.getName());
+    declareOptions(service.getOptions());
+    section(service.getMethodList(), this::method);
+    close();
+  }
+
+  private void method(MethodDescriptorProto method) {
+    String head =
+        "rpc %s(%s) returns (%s)"
+            .formatted(
+                method.getName(),
+                (method.getClientStreaming() ? "stream " : "") + method.getInputType(),
+                (method.getServerStreaming() ? "stream " : "") + method.getOutputType());
+    if (optionTexts(method.getOptions()).isEmpty()) {
+      line(head + ";");
+    } else {
+      open(head);
+      declareOptions(method.getOptions());
+      close();
+    }
+  }
+
+  private static String range(int first, int last, int max) {
+    return first == last ? "" + first : first + " to " + (last == max ? "max" : "" + last);
+  }
+
+  private void reserved(Stream<String> ranges, List<String> names) {
+    for (List<String> values :
+        List.of(ranges.toList(), names.stream().map(ProtoNames::quoted).toList())) {
+      if (!values.isEmpty()) {
+        Comparator<String> order =
+            Comparator.comparingInt((String it) -> (it + " ").indexOf(' ')).thenComparing(it -> it);
+        line("reserved " + String.join(", ", sorted(values, order)) + ";");
+      }
+    }
+  }
+
+  private List<String> optionTexts(Message all) {
+    return sorted(options.texts(all), Comparator.comparing(it -> it.substring(0, it.indexOf('='))));
+  }
+
+  private void declareOptions(Message all) {
+    section(optionTexts(all), option -> line("option " + option + ";"));
+  }
+
+  private <T> List<T> sorted(List<T> items, Comparator<T> order) {
+    return sorts ? items.stream().sorted(order).toList() : items;
+  }
+
+  private <T> void section(List<T> items, Consumer<T> print) {
+    if (!items.isEmpty()) {
+      gap();
+      items.forEach(print);
+    }
+  }
+
+  private void gap() {
+    if (needsGap) {
+      text.append('\n');
+      needsGap = false;
+    }
+  }
+
+  private void open(String head) {
+    line(head + " {");
+    depth++;
+    needsGap = false;
+  }
+
+  private void close() {
+    depth--;
+    line("}");
+  }
+
+  private void line(String lines) {
+    for (String line : lines.split("\n", -1)) {
+      text.repeat("  ", depth).append(line).append('\n');
+      if (text.length() > SchemaLimits.MAX_SCHEMA_BYTES) {
+        throw SchemaLimits.tooLarge();
+      }
+    }
+    needsGap = true;
+  }
+}

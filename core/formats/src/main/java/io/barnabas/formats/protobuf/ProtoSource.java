@@ -1,0 +1,120 @@
+package io.barnabas.formats.protobuf;
+
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.barnabas.formats.schema.InvalidSchemaException;
+import io.barnabas.formats.schema.Steps;
+import java.util.Base64;
+import java.util.Optional;
+
+/**
+ * Prepares a schema for Wire's parser, which bounds nothing, and whose time grows with the square
+ * of the number of comments and of types. For one use.
+ */
+final class ProtoSource {
+  /** For a file with all its imports. */
+  static final int MAX_DECLARATIONS = 30_000;
+
+  private static final int MAX_BLOCKS = 5_000;
+  private static final int MAX_OPTION_VALUES = 20_000;
+  private static final int MAX_DEPTH = 32;
+
+  private final String text;
+  private final Steps declarations;
+  private final Steps blocks = new Steps(MAX_BLOCKS);
+  private final Steps optionValues = new Steps(MAX_OPTION_VALUES);
+  private final StringBuilder kept = new StringBuilder();
+  private int next;
+  private int depth;
+
+  private ProtoSource(String text, Steps declarations) {
+    this.text = text;
+    this.declarations = declarations;
+  }
+
+  /** Empty unless the text is base 64, which no declaration is. */
+  static Optional<FileDescriptorProto> descriptor(String text) {
+    String stripped = text.strip();
+    if (stripped.startsWith("/") || !stripped.matches("[A-Za-z0-9+/]++={0,2}")) {
+      return Optional.empty();
+    }
+    try {
+      FileDescriptorProto proto =
+          FileDescriptorProto.parseFrom(Base64.getDecoder().decode(stripped));
+      return Optional.of(proto.toBuilder().setSyntax(syntax(proto)).build());
+    } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+      throw new InvalidSchemaException(
+          "The schema is neither Protobuf's text nor a file descriptor in base 64.");
+    }
+  }
+
+  static String syntax(FileDescriptorProto file) {
+    return file.getSyntax().isEmpty() ? "proto2" : file.getSyntax();
+  }
+
+  /**
+   * The text without its comments, with the same lines.
+   *
+   * @throws InvalidSchemaException if it has too many parts
+   */
+  static String withoutComments(String text, Steps declarations) {
+    ProtoSource source =
+        new ProtoSource(text.startsWith("\uFEFF") ? text.substring(1) : text, declarations);
+    try {
+      while (source.next < source.text.length()) {
+        source.readOne();
+      }
+    } catch (Steps.ExhaustedException e) {
+      throw new InvalidSchemaException(
+          ("A Protobuf file may have %s blocks and %s values of options, and %s declarations with"
+                  + " its imports.")
+              .formatted(MAX_BLOCKS, MAX_OPTION_VALUES, MAX_DECLARATIONS));
+    }
+    return source.kept.toString();
+  }
+
+  private void readOne() {
+    char letter = text.charAt(next);
+    if (text.startsWith("//", next)) {
+      int end = text.indexOf('\n', next);
+      next = end < 0 ? text.length() : end;
+    } else if (text.startsWith("/*", next)) {
+      int end = text.indexOf("*/", next + 2);
+      if (end < 0) {
+        throw new InvalidSchemaException("The Protobuf schema has a comment that does not end.");
+      }
+      for (; next < end + 2; next++) {
+        kept.append(text.charAt(next) == '\n' ? '\n' : ' ');
+      }
+    } else if (letter == '"' || letter == '\'') {
+      int end = next + 1;
+      while (end < text.length() && text.charAt(end) != letter) {
+        end += text.charAt(end) == '\\' ? 2 : 1;
+      }
+      kept.append(text, next, Math.min(end + 1, text.length()));
+      next = end + 1;
+    } else {
+      count(letter);
+      kept.append(letter);
+      next++;
+    }
+  }
+
+  private void count(char letter) {
+    switch (letter) {
+      case '{', '[', '<' -> depth++;
+      case '}', ']', '>' -> depth--;
+      case ',', ':' -> optionValues.take(1);
+      case ';' -> declarations.take(1);
+      default -> {}
+    }
+    if (letter == '{') {
+      blocks.take(1);
+      declarations.take(1);
+    }
+    if (depth > MAX_DEPTH) {
+      throw new InvalidSchemaException(
+          "A Protobuf schema may be nested %s levels deep.".formatted(MAX_DEPTH));
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package io.barnabas.formats.schema;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+
+/** A parsed schema with its references. Thread-safe. */
+public interface Schema {
+  SchemaType type();
+
+  /** The form that a registry stores and returns. Parsing it gives the same form again. */
+  String canonical();
+
+  /**
+   * The canonical form with all in order whose order has no meaning.
+   *
+   * @throws InvalidSchemaException if this form is too large
+   */
+  String normalized();
+
+  /** A file descriptor in base 64 for Protobuf, and the canonical form for the other formats. */
+  default String serialized() {
+    return canonical();
+  }
+
+  /** The canonical form on many lines, for people. */
+  String indented();
+
+  /**
+   * Why a consumer with this schema could not read all that a producer with the other one writes.
+   *
+   * @param direction only chooses the words
+   * @return empty if it can
+   */
+  List<Incompatibility> problemsReading(Schema writer, Direction direction);
+
+  /**
+   * Turns a key or a value into JSON on one line. Numbers keep all their digits.
+   *
+   * @param afterId what follows the schema's ID, where Protobuf names the message type. Unless the
+   *     ID is in a header, this is the same buffer as the payload
+   * @throws MismatchException if the bytes do not fit the schema, or the JSON is longer than this
+   */
+  String decode(ByteBuffer afterId, ByteBuffer payload, int maxCharacters);
+
+  /**
+   * Turns JSON into the bytes that follow the schema's ID in a key or a value.
+   *
+   * @param message the name of a Protobuf message type; empty for the first
+   * @throws MismatchException if the JSON does not fit the schema
+   */
+  byte[] encode(String json, Optional<String> message);
+}

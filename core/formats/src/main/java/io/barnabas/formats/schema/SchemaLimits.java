@@ -1,0 +1,100 @@
+package io.barnabas.formats.schema;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.List;
+
+/** The bounds on schemas and records. */
+public final class SchemaLimits {
+  public static final int MAX_SCHEMA_BYTES = 1 << 20;
+
+  /** For a schema with all its references. */
+  public static final int MAX_TOTAL_BYTES = 4 << 20;
+
+  /** Counts the references of references, too. */
+  public static final int MAX_REFERENCES = 200;
+
+  /** For a name with its namespace or package. */
+  public static final int MAX_NAME_CHARACTERS = 512;
+
+  /** For brackets within brackets in a schema, and for values within values in a record. */
+  public static final int MAX_DEPTH = 100;
+
+  /** For the bytes that one JSON value is encoded to. Defaults can make them many. */
+  public static final int MAX_ENCODED_BYTES = 32 << 20;
+
+  private static final int MAX_MESSAGE_CHARACTERS = 400;
+
+  private SchemaLimits() {}
+
+  /**
+   * Checks the sizes of a schema and its references.
+   *
+   * @throws InvalidSchemaException if one is too large
+   */
+  public static void check(String text, List<Referenced> references) {
+    if (references.size() > MAX_REFERENCES) {
+      throw new InvalidSchemaException(
+          "A schema may have at most %s references, with those of its references."
+              .formatted(MAX_REFERENCES));
+    }
+    long bytes = bytes(text) + references.stream().mapToLong(it -> bytes(it.text())).sum();
+    if (bytes > MAX_TOTAL_BYTES) {
+      throw new InvalidSchemaException(
+          "A schema and its references may have at most %s bytes.".formatted(MAX_TOTAL_BYTES));
+    }
+  }
+
+  private static int bytes(String text) {
+    int bytes = text.length() > MAX_SCHEMA_BYTES ? text.length() : text.getBytes(UTF_8).length;
+    if (bytes > MAX_SCHEMA_BYTES) {
+      throw tooLarge();
+    }
+    return bytes;
+  }
+
+  public static InvalidSchemaException tooLarge() {
+    return new InvalidSchemaException(
+        "A schema may have at most %s bytes: move types into references."
+            .formatted(MAX_SCHEMA_BYTES));
+  }
+
+  /**
+   * Returns a name.
+   *
+   * @throws InvalidSchemaException if it is too long
+   */
+  public static String name(String name) {
+    if (name.length() > MAX_NAME_CHARACTERS) {
+      throw new InvalidSchemaException(
+          "A name may have at most %s characters: %s".formatted(MAX_NAME_CHARACTERS, name));
+    }
+    return name;
+  }
+
+  /**
+   * Returns the depth of a value within one of this depth.
+   *
+   * @throws MismatchException if that is too deep
+   */
+  public static int deeper(int depth) {
+    if (depth >= MAX_DEPTH) {
+      throw new MismatchException("it is nested more than %s levels deep".formatted(MAX_DEPTH));
+    }
+    return depth + 1;
+  }
+
+  /** The path of a field or an element. A long path keeps only its end. */
+  public static String path(String parent, String separator, String name) {
+    String path = parent.isEmpty() ? shortened(name) : parent + separator + shortened(name);
+    int surplus = path.length() - MAX_MESSAGE_CHARACTERS / 2;
+    return surplus > 0 ? "…" + path.substring(surplus) : path;
+  }
+
+  /** Messages quote their input, which may be long. */
+  static String shortened(String text) {
+    return text.length() <= MAX_MESSAGE_CHARACTERS
+        ? text
+        : text.substring(0, MAX_MESSAGE_CHARACTERS) + "…";
+  }
+}
