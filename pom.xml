@@ -32,6 +32,7 @@
     <module>broker/queues</module>
     <module>broker/mirror</module>
     <module>broker/tiering</module>
+    <module>broker/schemas</module>
     <module>broker/cluster</module>
     <module>broker/security</module>
     <module>broker/diagnostics</module>
@@ -207,6 +208,11 @@
       <dependency>
         <groupId>io.barnabas</groupId>
         <artifactId>barnabas-tiering</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.barnabas</groupId>
+        <artifactId>barnabas-schemas</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

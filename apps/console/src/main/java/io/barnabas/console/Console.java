@@ -9,18 +9,12 @@ import io.barnabas.console.web.WebConsole;
 import io.barnabas.net.http.HttpServer;
 import io.barnabas.net.http.Reply;
 import io.barnabas.net.http.Request;
-import io.barnabas.net.tls.TlsEngines;
-import io.barnabas.net.tls.TlsException;
-import io.barnabas.net.tls.TlsNetwork;
-import io.barnabas.security.listeners.CertificateReloader;
-import io.barnabas.security.settings.SecuritySettings;
+import io.barnabas.server.HttpListeners;
 import io.barnabas.server.NodeWatch;
 import io.barnabas.settings.ListenerAddress;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.Setting;
-import io.barnabas.settings.SettingsException;
 import io.barnabas.world.Listener;
-import io.barnabas.world.Network;
 import io.barnabas.world.World;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -91,39 +85,14 @@ public final class Console implements AutoCloseable {
       return Optional.empty();
     }
     ListenerAddress wanted = given.get();
-    InetSocketAddress address =
-        wanted.host().isEmpty()
-            ? new InetSocketAddress(wanted.port())
-            : new InetSocketAddress(wanted.host(), wanted.port());
-    Network network = ConsoleSettings.hasTls(wanted) ? withTls(setting, wanted) : world.network();
     try {
-      return Optional.of(network.listen(address));
+      return Optional.of(new HttpListeners(world, settings, parts).bind(setting, wanted));
     } catch (IOException e) {
       if (settings.values().ifGiven(setting).isPresent()) {
         parts.stopAll();
-        throw new StartupException(
-            "The address %s:%s of %s cannot be used: %s."
-                .formatted(wanted.host(), wanted.port(), setting.name(), e.getMessage()),
-            e);
+        throw HttpListeners.unusable(setting, wanted, e);
       }
       return Optional.empty();
-    }
-  }
-
-  private Network withTls(Setting<String> setting, ListenerAddress wanted) throws StartupException {
-    try {
-      TlsNetwork network =
-          new TlsNetwork(
-              world, TlsEngines.load(SecuritySettings.of(settings).httpsTls(wanted.name())));
-      parts.add("The reload of certificates", new CertificateReloader(world, network));
-      return network;
-    } catch (SettingsException e) {
-      throw new StartupException(
-          "The setting %s has https. ".formatted(setting.name())
-              + String.valueOf(e.getMessage()).replace("In listeners, ", "The listener "),
-          e);
-    } catch (TlsException e) {
-      throw new StartupException(StartupException.sentence(e), e);
     }
   }
 

@@ -19,7 +19,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef.ValidString;
-import org.apache.kafka.common.config.ConfigException;
 
 /** The settings of the HTTP listener and of the web console. */
 public final class ConsoleSettings {
@@ -32,7 +31,7 @@ public final class ConsoleSettings {
           .ofString(
               "http.listener",
               "http://127.0.0.1:9404",
-              like("http://host:port or https://host:port", ConsoleSettings::checkAddress))
+              like("http://host:port or https://host:port", ListenerAddress::checkHttp))
           .doc(
               "The address for metrics, health and the web console. No host means all addresses."
                   + " Empty means none. If another process has the default port, the node runs"
@@ -43,7 +42,7 @@ public final class ConsoleSettings {
           .ofString(
               "console.http.listener",
               "",
-              like("http://host:port or https://host:port", ConsoleSettings::checkAddress))
+              like("http://host:port or https://host:port", ListenerAddress::checkHttp))
           .doc(
               "An address for the web console alone. http.listener then serves only metrics and"
                   + " health. Empty means that the console is at http.listener.");
@@ -80,13 +79,6 @@ public final class ConsoleSettings {
   public static final SettingCatalog CATALOG = NodeCatalog.SETTINGS.with(DECLARE.build());
 
   private ConsoleSettings() {}
-
-  private static void checkAddress(String name, String value) {
-    if (!value.isBlank()
-        && ListenerAddress.parse(value).filter(each -> each.name().matches("HTTPS?")).isEmpty()) {
-      throw new ConfigException(name, value, "Value must be like http://127.0.0.1:9404, or empty");
-    }
-  }
 
   /** The address of metrics and health; empty if there is to be none. */
   public static Optional<ListenerAddress> listener(NodeSettings settings) {

@@ -1,6 +1,7 @@
 package io.barnabas.records;
 
 import io.barnabas.api.Feature;
+import io.barnabas.api.ProduceChecks;
 import io.barnabas.api.Route;
 import io.barnabas.api.quotas.Quotas;
 import io.barnabas.api.verification.TransactionVerifier;
@@ -22,13 +23,26 @@ public record RecordsFeature(
     Replicas replicas,
     Quotas quotas,
     TransactionVerifier verifier,
-    FetchLimits limits)
+    FetchLimits limits,
+    ProduceChecks checks)
     implements Feature {
+
+  /** Without further checks of produced records. */
+  public RecordsFeature(
+      World world,
+      Supplier<ClusterImage> images,
+      Replicas replicas,
+      Quotas quotas,
+      TransactionVerifier verifier,
+      FetchLimits limits) {
+    this(world, images, replicas, quotas, verifier, limits, ProduceChecks.NONE);
+  }
+
   @Override
   public List<Route<?>> routes() {
     return List.of(
         // The node's own writes have no connection that a quota could pause.
-        Route.local(new ProduceHandler(world, replicas, images, verifier))
+        Route.local(new ProduceHandler(world, replicas, images, verifier, checks))
             .onArrival(next -> new ProduceQuotaHandler(quotas, next)),
         Route.local(
             new FetchQuotaHandler(quotas, new FetchHandler(world, replicas, images, limits))),

@@ -195,7 +195,7 @@ public final class Node implements AutoCloseable {
     controller.onImage(new DeferredFsyncWarning(live::topicDefaults)::accept);
   }
 
-  private Started startFeatures() {
+  private Started startFeatures() throws StartupException {
     controller.countHeapFor(nodeId(), world.heap());
     return new NodeFeatures(
             world,

@@ -3,6 +3,7 @@ package io.barnabas.server;
 import io.barnabas.api.Feature;
 import io.barnabas.api.Lifecycle;
 import io.barnabas.api.MetadataWriter;
+import io.barnabas.api.StartupException;
 import io.barnabas.api.audit.AuditLog;
 import io.barnabas.api.audit.AuditTrail;
 import io.barnabas.api.pipeline.InternalClient;
@@ -38,9 +39,14 @@ import io.barnabas.queues.state.ShareStateFeature;
 import io.barnabas.records.RecordsFeature;
 import io.barnabas.records.fetch.FetchLimits;
 import io.barnabas.replica.manager.Replicas;
+import io.barnabas.schemas.SchemaRegistry;
+import io.barnabas.schemas.SchemaSettings;
+import io.barnabas.schemas.SchemasFeature;
+import io.barnabas.schemas.topic.RegistryNode;
 import io.barnabas.security.NodeSecurity;
 import io.barnabas.server.audit.AuditFeature;
 import io.barnabas.server.membership.DiskHealth;
+import io.barnabas.settings.ListenerAddress;
 import io.barnabas.settings.LiveSettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.tiering.TieringFeature;
@@ -73,7 +79,7 @@ record NodeFeatures(
   record Started(List<Feature> all, QueuesFeature queues) {}
 
   /** Builds all features, then starts them in the order of the list. */
-  Started start(Lifecycle lifecycle, ClientServer server, NodeWatch watch) {
+  Started start(Lifecycle lifecycle, ClientServer server, NodeWatch watch) throws StartupException {
     NodeSettings settings = live.atStart();
     InternalClient client = client(settings);
     int nodeId = settings.nodeId();
@@ -98,9 +104,10 @@ record NodeFeatures(
         new TieringFeature(
             world, live, controller, replicas, client, groups::loadedOffsets, pipeline::topic);
     MirrorFeature mirror = new MirrorFeature(world, live, controller, replicas, client);
+    SchemasFeature schemas = new SchemasFeature(world, images, registry(client, lifecycle));
     List<Feature> features =
         List.of(
-            new RecordsFeature(world, images, replicas, quotas, verifier, fetchLimits),
+            new RecordsFeature(world, images, replicas, quotas, verifier, fetchLimits, schemas),
             new DiscoveryFeature(settings, images, replicas, client, SharePartitionKey::canonical),
             new TopicsFeature(world.randomness(), live, images, writer, quotas),
             new PartitionsFeature(
@@ -118,6 +125,7 @@ record NodeFeatures(
                 world, settings, controller, replicas, client, coordinators, offsets),
             tiering,
             mirror,
+            schemas,
             diagnostics,
             new HistoryFeature(controller::history),
             new ClientsFeature(world.clock(), nodeId, images, server.table()),
@@ -138,8 +146,20 @@ record NodeFeatures(
             quotas,
             security,
             mirror::report,
-            tiering.stats()));
+            tiering.stats(),
+            schemas.stats()));
     return new Started(features, queues);
+  }
+
+  private Optional<SchemaRegistry> registry(InternalClient client, Lifecycle lifecycle)
+      throws StartupException {
+    Optional<ListenerAddress> address = SchemaSettings.listener(live.atStart());
+    if (address.isEmpty()) {
+      return Optional.empty();
+    }
+    RegistryNode node =
+        new RegistryNode(world, live, controller, replicas, client, security.admission(), audit);
+    return Optional.of(RegistryStart.build(node, security, address.get(), lifecycle));
   }
 
   private InternalClient client(NodeSettings settings) {

@@ -10,6 +10,7 @@ import io.barnabas.net.server.ClientServer;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.reports.mirror.MirrorsReport;
 import io.barnabas.reports.queues.QueueStats;
+import io.barnabas.reports.schemas.SchemaStats;
 import io.barnabas.reports.tiering.TieringStats;
 import io.barnabas.security.NodeSecurity;
 import io.barnabas.server.membership.DiskHealth;
@@ -25,6 +26,7 @@ import java.util.function.Supplier;
  * @param quotas what clients have taken of theirs
  * @param overduePartitions how many partitions are overdue for a commit, by group
  * @param tiering empty while tiered storage is off
+ * @param schemas empty while the schema registry is off
  */
 public record NodeParts(
     Controller controller,
@@ -37,7 +39,8 @@ public record NodeParts(
     Quotas quotas,
     NodeSecurity security,
     Supplier<MirrorsReport> mirrors,
-    Optional<TieringStats> tiering) {
+    Optional<TieringStats> tiering,
+    Optional<Supplier<SchemaStats>> schemas) {
 
   /** Whether a data directory refuses records for lack of free space. Never waits. */
   public boolean isDiskFull() {

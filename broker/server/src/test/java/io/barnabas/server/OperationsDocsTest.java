@@ -33,9 +33,14 @@ class OperationsDocsTest {
     NodeSettings settings =
         NodeCatalog.SETTINGS.parse(
             Map.of(
-                "log.dirs", "/data",
-                "remote.log.storage.system.enable", "true",
-                "remote.storage.directory", "/store"));
+                "log.dirs",
+                "/data",
+                "schema.registry.listener",
+                "http://127.0.0.1:8081",
+                "remote.log.storage.system.enable",
+                "true",
+                "remote.storage.directory",
+                "/store"));
     operations =
         world.call(
             () -> {
@@ -110,7 +115,7 @@ class OperationsDocsTest {
     %s
     Handlers also check [the topics and groups](reports.md#on-the-node) in a request. \
     `CLUSTER_ACTION` admits only nodes. `SegmentsQuery` and `StoreProbeQuery` exist
-    only while tiered storage is on.
+    only while tiered storage is on, and `SchemaWrite` only while the schema registry is.
 
     ## Tagged fields
 

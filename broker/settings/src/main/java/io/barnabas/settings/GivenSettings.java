@@ -127,7 +127,7 @@ final class GivenSettings {
 
   /** With TLS, the HTTP listeners have settings of their own, under the name of their scheme. */
   private boolean hasHttps() {
-    return Stream.of("http.listener", "console.http.listener")
+    return Stream.of("http.listener", "console.http.listener", "schema.registry.listener")
         .flatMap(name -> ListenerAddress.parse(own.getOrDefault(name, "")).stream())
         .anyMatch(address -> address.name().equals(HTTPS));
   }

@@ -4,6 +4,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.kafka.common.config.ConfigException;
 
 /**
  * An address that a node listens at, or advertises.
@@ -30,6 +31,15 @@ public record ListenerAddress(String name, String host, int port) {
     }
     String host = matcher.group(2) == null ? matcher.group(3) : matcher.group(2);
     return Optional.of(new ListenerAddress(matcher.group(1).toUpperCase(Locale.ROOT), host, port));
+  }
+
+  /**
+   * Throws a {@link ConfigException} unless a setting is empty or the address of an HTTP listener.
+   */
+  public static void checkHttp(String name, String value) {
+    if (!value.isBlank() && parse(value).filter(each -> each.name().matches("HTTPS?")).isEmpty()) {
+      throw new ConfigException(name, value, "Value must be like http://127.0.0.1:9404, or empty");
+    }
   }
 
   /**

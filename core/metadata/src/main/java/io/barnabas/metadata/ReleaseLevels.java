@@ -31,6 +31,9 @@ public final class ReleaseLevels {
   /** The level from which on topics may use tiered storage. */
   public static final short TIERED_STORAGE = 2;
 
+  /** The level from which on topics may have the schema IDs of their records checked. */
+  public static final short SCHEMA_VALIDATION = 3;
+
   /** The level from which on a topic stores any compression level, and the like. */
   private static final short STORAGE_TUNING = 3;
 
@@ -44,7 +47,9 @@ public final class ReleaseLevels {
           "compression.lz4.level", Set.of("9"),
           "compression.zstd.level", Set.of("3"),
           "preallocate", Set.of("false"),
-          "internal.segment.bytes", Set.of());
+          "internal.segment.bytes", Set.of(),
+          "key.schema.validation", Set.of(),
+          "value.schema.validation", Set.of());
 
   /**
    * The level from which on the balancer remembers what an emergency has changed, and for how long

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * An error that a client gets for a request, or for a part of one.
  *
+ * @param error NONE for invalid records that were stored all the same
  * @param offset that a fetch asked for
  * @param message may name the resource, but no other one and no file
  */

@@ -3,6 +3,7 @@ package io.barnabas.replica;
 import io.barnabas.log.LogView;
 import io.barnabas.log.PartitionLog;
 import io.barnabas.log.batch.Origin;
+import io.barnabas.log.batch.RecordCheck;
 import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.partition.Appended;
 import io.barnabas.log.partition.OffsetAndTimestamp;
@@ -213,11 +214,16 @@ public final class Replica {
    *
    * @throws ApiException as above
    */
-  public AppendTicket appendPart(ByteBuffer batches, Acks acks, Optional<VerificationGuard> guard) {
+  public AppendTicket appendPart(
+      ByteBuffer batches,
+      Acks acks,
+      Optional<VerificationGuard> guard,
+      Optional<RecordCheck> check) {
     return write(
         roles.writableLeader(OptionalInt.empty()),
         acks,
-        epoch -> log.append(batches, AppendContext.unflushed(epoch, Origin.CLIENT, guard)));
+        epoch ->
+            log.append(batches, AppendContext.unflushed(epoch, Origin.CLIENT, guard).with(check)));
   }
 
   /**

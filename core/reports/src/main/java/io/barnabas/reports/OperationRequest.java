@@ -16,6 +16,9 @@ public interface OperationRequest<R> {
   /** The limit for a request's JSON. */
   int MAX_BYTES = 256 << 10;
 
+  /** The limit for an operation that only nodes send. One carries a schema. */
+  int MAX_BYTES_OF_NODES = 5 << 20;
+
   /**
    * Identifies a request on the wire. Without this, it has its record's simple name and version 0.
    * A request needs a new version if older nodes would misread it; they then refuse it.

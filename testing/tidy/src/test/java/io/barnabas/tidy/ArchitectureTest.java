@@ -51,6 +51,7 @@ class ArchitectureTest {
           "balancer",
           "queues",
           "mirror",
+          "schemas",
           "tiering");
 
   /** Each module that is not a feature, and the one exception, with the modules that it may use. */
@@ -200,6 +201,7 @@ class ArchitectureTest {
           "log.batch.Decompression",
           "log.batch.MirroredBatches",
           "log.batch.Origin",
+          "log.batch.RecordCheck",
           "log.batch.RefusedRecordsException",
           "log.directory.DamagedFolders",
           "log.directory.DataDirectory",

@@ -121,7 +121,7 @@ final class AotCache {
       List<String> rehearsal =
           new ArrayList<>(
               List.of("-XX:AOTMode=record", recording, "io.barnabas.testkit.node.Rehearsal"));
-      for (Layout.Member member : Layout.write(directory, nodes, ports, Map.of())) {
+      for (Layout.Member member : Layout.write(directory, nodes, ports, Map.of(), false)) {
         rehearsal.add(member.settings().toString());
       }
       step(workspace, rehearsal.toArray(String[]::new));

@@ -51,12 +51,15 @@ public @interface BarnabasTest {
   /** Whether clients connect with TLS. */
   boolean tls() default false;
 
+  /** Whether the nodes serve the schema registry. */
+  boolean schemaRegistry() default false;
+
   /** The limit of each wait of the cluster. */
   int timeoutSeconds() default 60;
 
   /**
    * Whether one cluster serves all classes of the test run that share it and have the same nodes,
-   * settings, users, TLS and timeout. They see each other's topics and groups.
+   * settings, users, TLS, registry and timeout. They see each other's topics and groups.
    */
   boolean shared() default false;
 }

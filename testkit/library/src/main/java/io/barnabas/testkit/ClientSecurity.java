@@ -8,8 +8,10 @@ import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 
@@ -26,7 +28,7 @@ final class ClientSecurity {
 
   /** Clients authenticate as the first of the users, if there are any. */
   ClientSecurity(int nodes, Map<String, String> passwords, boolean hasTls) {
-    this.passwords = Map.copyOf(passwords);
+    this.passwords = new LinkedHashMap<>(passwords);
     String protocol = (passwords.isEmpty() ? "" : "SASL_") + (hasTls ? "SSL" : "PLAINTEXT");
     ofNodes.put("listener.security.protocol.map", Layout.protocols(protocol, nodes));
     ofClients.put("security.protocol", protocol);
@@ -72,6 +74,19 @@ final class ClientSecurity {
       throw new IllegalArgumentException("The cluster has no user %s.".formatted(user));
     }
     return "%s username=%s password=%s;".formatted(PLAIN, quoted(user), quoted(password));
+  }
+
+  Optional<String> firstUser() {
+    return passwords.keySet().stream().findFirst();
+  }
+
+  /** How a user's serializers authenticate at the schema registry. */
+  Map<String, String> ofSerializers(String user) {
+    return Map.of(
+        "basic.auth.credentials.source",
+        "USER_INFO",
+        "basic.auth.user.info",
+        user + ":" + passwords.get(user));
   }
 
   Map<String, String> ofNodes() {

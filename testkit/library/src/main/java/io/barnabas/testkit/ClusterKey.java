@@ -15,6 +15,7 @@ record ClusterKey(
     List<String> settings,
     List<String> users,
     boolean hasTls,
+    boolean hasSchemaRegistry,
     Duration timeout,
     Optional<Class<?>> owner) {
 
@@ -24,6 +25,7 @@ record ClusterKey(
         List.of(test.settings()),
         List.of(test.users()),
         test.tls(),
+        test.schemaRegistry(),
         Duration.ofSeconds(test.timeoutSeconds()),
         test.shared() ? Optional.empty() : Optional.of(annotated));
   }
@@ -32,6 +34,9 @@ record ClusterKey(
     TestCluster.Builder builder = TestCluster.builder().nodes(nodes).timeout(timeout);
     assign(settings, builder::setting);
     assign(users, builder::user);
+    if (hasSchemaRegistry) {
+      builder.schemaRegistry();
+    }
     return (hasTls ? builder.tls() : builder).start();
   }
 

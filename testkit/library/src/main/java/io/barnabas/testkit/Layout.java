@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -17,6 +18,8 @@ import java.util.stream.IntStream;
 
 /** Writes the settings of a cluster's nodes. */
 final class Layout {
+  private static final String REGISTRY_LISTENER = "schema.registry.listener";
+
   /** The settings that the testkit depends on, or that its nodes would ignore. */
   static final Set<String> RESERVED =
       Set.of(
@@ -33,7 +36,8 @@ final class Layout {
           "controller.listener.names",
           "controller.quorum.voters",
           "controller.quorum.bootstrap.servers",
-          "http.listener");
+          "http.listener",
+          REGISTRY_LISTENER);
 
   private static final int LOG_TAIL_BYTES = 8 << 10;
 
@@ -42,8 +46,15 @@ final class Layout {
    *
    * @param address for the test's clients
    * @param internalAddress for nodes and the testkit, without TLS and SASL
+   * @param schemaRegistry its URL, if the node has one
    */
-  record Member(int id, Path settings, Path log, String address, String internalAddress) {
+  record Member(
+      int id,
+      Path settings,
+      Path log,
+      String address,
+      String internalAddress,
+      Optional<String> schemaRegistry) {
     String logTail() {
       try (InputStream in = Files.newInputStream(log)) {
         long skipped = in.skip(Math.max(0, Files.size(log) - LOG_TAIL_BYTES));
@@ -57,10 +68,13 @@ final class Layout {
 
   private Layout() {}
 
-  static List<Member> write(Path directory, int nodes, Ports ports, Map<String, String> given)
+  static List<Member> write(
+      Path directory, int nodes, Ports ports, Map<String, String> given, boolean hasSchemaRegistry)
       throws IOException {
     List<String> addresses =
-        ports.reserve(3 * nodes).stream().map(port -> Ports.HOST + ":" + port).toList();
+        ports.reserve((hasSchemaRegistry ? 4 : 3) * nodes).stream()
+            .map(port -> Ports.HOST + ":" + port)
+            .toList();
     Properties settings = defaults(nodes);
     settings.putAll(given);
     settings.merge(
@@ -76,9 +90,19 @@ final class Layout {
     for (int id = 1; id <= nodes; id++) {
       List<String> own = addresses.subList(3 * id - 3, 3 * id);
       Path data = directory.resolve("node-" + id);
+      Optional<String> registry =
+          hasSchemaRegistry
+              ? Optional.of("http://" + addresses.get(3 * nodes + id - 1))
+              : Optional.empty();
+      registry.ifPresent(url -> settings.setProperty(REGISTRY_LISTENER, url));
       Member member =
           new Member(
-              id, Path.of(data + ".properties"), Path.of(data + ".log"), own.get(0), own.get(1));
+              id,
+              Path.of(data + ".properties"),
+              Path.of(data + ".log"),
+              own.get(0),
+              own.get(1),
+              registry);
       String listeners =
           "CLIENTS://" + member.address() + ",INTERNAL://" + member.internalAddress();
       settings.setProperty(

@@ -70,7 +70,8 @@ public final class TestCluster implements AutoCloseable {
     AotCache cache = new AotCache(installation, builder.nodes);
     cache.prepare();
     for (Layout.Member member :
-        Layout.write(workspace.directory(), builder.nodes, ports, settings)) {
+        Layout.write(
+            workspace.directory(), builder.nodes, ports, settings, builder.hasSchemaRegistry)) {
       List<String> command =
           installation.java(
               workspace,
@@ -89,10 +90,37 @@ public final class TestCluster implements AutoCloseable {
     return nodes.stream().map(TestNode::address).collect(Collectors.joining(","));
   }
 
-  /** A new, mutable map with the settings that a client needs to connect, also for TLS and SASL. */
+  /** The value for {@code schema.registry.url}, with one URL for each node. It has no TLS. */
+  public String schemaRegistryUrl() {
+    return registryUrls()
+        .orElseThrow(() -> new IllegalStateException("Start the cluster with schemaRegistry."));
+  }
+
+  private Optional<String> registryUrls() {
+    return nodes.stream()
+        .flatMap(node -> node.member().schemaRegistry().stream())
+        .reduce((some, next) -> some + "," + next);
+  }
+
+  /** The settings of Confluent's serializers; none if the cluster has no registry. */
+  private Map<String, String> serializerConfig(Optional<String> user) {
+    Map<String, String> config = new HashMap<>();
+    Optional<String> urls = registryUrls();
+    if (urls.isPresent()) {
+      config.put("schema.registry.url", urls.get());
+      user.ifPresent(name -> config.putAll(security.ofSerializers(name)));
+    }
+    return config;
+  }
+
+  /**
+   * A new, mutable map with the settings that a client needs to connect, also for TLS, SASL and the
+   * schema registry.
+   */
   public Map<String, Object> clientConfig() {
     Map<String, Object> config = new HashMap<>(security.ofClients());
     config.put("bootstrap.servers", bootstrapServers());
+    config.putAll(serializerConfig(security.firstUser()));
     return config;
   }
 
@@ -100,6 +128,7 @@ public final class TestCluster implements AutoCloseable {
   public Map<String, Object> clientConfig(String user) {
     Map<String, Object> config = clientConfig();
     config.put("sasl.jaas.config", security.login(user));
+    config.putAll(serializerConfig(Optional.of(user)));
     return config;
   }
 
@@ -110,6 +139,8 @@ public final class TestCluster implements AutoCloseable {
     properties.put("spring.embedded.kafka.brokers", bootstrapServers());
     security
         .ofClients()
+        .forEach((name, value) -> properties.put("spring.kafka.properties." + name, value));
+    serializerConfig(security.firstUser())
         .forEach((name, value) -> properties.put("spring.kafka.properties." + name, value));
     properties.put(
         "spring.kafka.security.protocol",
@@ -309,6 +340,7 @@ public final class TestCluster implements AutoCloseable {
     private final Map<String, String> passwords = new LinkedHashMap<>();
     private int nodes = 1;
     private boolean hasTls;
+    private boolean hasSchemaRegistry;
     private Duration timeout = Duration.ofMinutes(1);
 
     private Builder() {}
@@ -346,6 +378,12 @@ public final class TestCluster implements AutoCloseable {
     /** Has clients connect with TLS. The nodes get a new, self-signed certificate. */
     public Builder tls() {
       hasTls = true;
+      return this;
+    }
+
+    /** Has each node serve the schema registry, for the same users as its clients. */
+    public Builder schemaRegistry() {
+      hasSchemaRegistry = true;
       return this;
     }
 

@@ -1,11 +1,17 @@
 package io.barnabas.testkit;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
@@ -22,6 +28,7 @@ import org.junit.jupiter.api.Test;
 @BarnabasTest(
     topics = {"errors", "order", "drops", "network", "lag"},
     tls = true,
+    schemaRegistry = true,
     users = {"alice=a \"quoted\" secret", "bob=b"},
     settings = {
       "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
@@ -143,6 +150,26 @@ class NodeFaultsTest {
     bob.put("enable.idempotence", false);
     assertThatThrownBy(() -> Clients.write(bob, "errors", "denied"))
         .hasCauseInstanceOf(TopicAuthorizationException.class);
+  }
+
+  @Test
+  void theSchemaRegistryHasTheSameUsers() throws Exception {
+    assertThat(statusOfSubject(cluster.clientConfig())).isEqualTo(404);
+    assertThat(statusOfSubject(cluster.clientConfig("bob"))).isEqualTo(403);
+    assertThat(cluster.springProperties())
+        .containsEntry("spring.kafka.properties.schema.registry.url", cluster.schemaRegistryUrl());
+  }
+
+  private static int statusOfSubject(Map<String, Object> config) throws Exception {
+    byte[] login = String.valueOf(config.get("basic.auth.user.info")).getBytes(UTF_8);
+    HttpRequest request =
+        HttpRequest.newBuilder(
+                URI.create(config.get("schema.registry.url") + "/subjects/lag-value/versions"))
+            .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login))
+            .build();
+    return HttpClient.newHttpClient()
+        .send(request, HttpResponse.BodyHandlers.discarding())
+        .statusCode();
   }
 
   @Test

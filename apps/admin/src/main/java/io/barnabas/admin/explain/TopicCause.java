@@ -66,6 +66,7 @@ public enum TopicCause implements Cause {
   TIERING_FAILS(WARNING),
 
   WRITES_REFUSED(WARNING),
+  WRONG_SCHEMA_STORED(WARNING),
   OPEN_TRANSACTION(WARNING);
 
   private final Severity severity;

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentNavigableMap;
@@ -54,7 +55,11 @@ final class DevCluster {
   private volatile String console = "";
 
   /** The output of {@code --json}. */
-  record Ready(String bootstrapServers, String console, List<ReadyNode> nodes) {}
+  record Ready(
+      String bootstrapServers,
+      String console,
+      @Json.OmitEmpty Optional<String> schemaRegistry,
+      List<ReadyNode> nodes) {}
 
   record ReadyNode(int id, String address, long pid, String log) {}
 
@@ -176,6 +181,11 @@ final class DevCluster {
 
   private void sayHowToUse() {
     String bootstrap = members.stream().map(DevMember::address).collect(Collectors.joining(","));
+    Optional<String> registry =
+        members.stream()
+            .flatMap(each -> each.schemaRegistry().stream())
+            .reduce((some, next) -> some + "," + next);
+    registry.ifPresent(urls -> say("The schema registry is at " + urls));
     if (isJson) {
       List<ReadyNode> all =
           members.stream()
@@ -184,7 +194,7 @@ final class DevCluster {
                       new ReadyNode(
                           it.id(), it.address(), node(it.id()).pid(), it.log().toString()))
               .toList();
-      System.out.println(Json.of(new Ready(bootstrap, console, all)));
+      System.out.println(Json.of(new Ready(bootstrap, console, registry, all)));
       System.out.flush();
     }
     say(

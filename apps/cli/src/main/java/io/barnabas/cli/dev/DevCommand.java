@@ -60,6 +60,13 @@ public final class DevCommand implements Callable<Integer> {
   @Option(names = "--tiered", description = "Turn on tiered storage, with a folder as the store.")
   private boolean isTiered;
 
+  @Option(
+      names = "--schema-registry",
+      description =
+          "Turn on the schema registry, on the ports from 8081 on if these are free and --port is"
+              + " not given.")
+  private boolean hasSchemaRegistry;
+
   /** Refuses a wrong number while arguments are read, before the launcher prepares anything. */
   @Option(
       names = {"-n", "--nodes"},
@@ -86,6 +93,9 @@ public final class DevCommand implements Callable<Integer> {
     List<DevMember> members = open(place.normalize(), nodes, first, isTemporary);
     if (isTiered) {
       DevLayout.addStore(place.normalize(), members);
+    }
+    if (hasSchemaRegistry) {
+      members = DevLayout.addSchemaRegistry(place.normalize(), members, first.isEmpty());
     }
     return new DevCluster(members, place, isTemporary, isJson).run(stopsOnEof);
   }

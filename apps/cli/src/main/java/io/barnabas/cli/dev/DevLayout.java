@@ -26,6 +26,7 @@ final class DevLayout {
 
   private static final String HOST = "127.0.0.1";
   private static final int USUAL_PORT = 9092;
+  private static final int USUAL_REGISTRY_PORT = 8081;
   private static final int ANY_PORT = 0;
   private static final int MAX_PORT = 65_535;
 
@@ -131,6 +132,37 @@ final class DevLayout {
         Files.write(member.settings(), lines, StandardOpenOption.APPEND);
       }
     }
+  }
+
+  /**
+   * Gives each node the registry's listener, unless its file has one. Returns the changed nodes.
+   */
+  static List<DevMember> addSchemaRegistry(
+      Path directory, List<DevMember> members, boolean prefersUsualPorts) throws IOException {
+    List<Integer> ports = following(members.size(), USUAL_REGISTRY_PORT);
+    if (!prefersUsualPorts || !areFree(ports)) {
+      ports = freeBeside(members);
+    }
+    for (DevMember member : members) {
+      if (member.schemaRegistry().isEmpty()) {
+        String line =
+            "%s=http://%s:%s"
+                .formatted(DevMember.REGISTRY_LISTENER, HOST, ports.get(member.id() - 1));
+        Files.write(member.settings(), List.of("", line), StandardOpenOption.APPEND);
+      }
+    }
+    return members(directory, members.size());
+  }
+
+  /** One port for each node. The nodes have not bound theirs yet, so those count as free too. */
+  private static List<Integer> freeBeside(List<DevMember> members) throws IOException {
+    StringBuilder files = new StringBuilder();
+    for (DevMember member : members) {
+      files.append(Files.readString(member.settings()));
+    }
+    return free((PORTS + 2) * members.size() + 1).stream()
+        .filter(port -> files.indexOf(":" + port) < 0 && port != consolePort(members))
+        .toList();
   }
 
   private static String escaped(Path path) {

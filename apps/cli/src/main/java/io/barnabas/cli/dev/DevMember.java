@@ -14,8 +14,17 @@ import java.util.Properties;
  * @param log where its log output goes
  * @param address where clients reach it, as host:port
  * @param http its listener for metrics and the console; empty if its file names none
+ * @param schemaRegistry the URL of its registry, likewise
  */
-record DevMember(int id, Path settings, Path log, String address, Optional<ListenerAddress> http) {
+record DevMember(
+    int id,
+    Path settings,
+    Path log,
+    String address,
+    Optional<ListenerAddress> http,
+    Optional<String> schemaRegistry) {
+  static final String REGISTRY_LISTENER = "schema.registry.listener";
+
   private static final String SCHEME = "://";
 
   /** The node whose settings are in a file. */
@@ -34,7 +43,8 @@ record DevMember(int id, Path settings, Path log, String address, Optional<Liste
         settings,
         directory.resolve("node-%s.log".formatted(id)),
         first.substring(scheme + SCHEME.length()),
-        ListenerAddress.parse(file.getProperty("http.listener", "")));
+        ListenerAddress.parse(file.getProperty("http.listener", "")),
+        Optional.of(file.getProperty(REGISTRY_LISTENER, "").strip()).filter(url -> !url.isEmpty()));
   }
 
   /** The address of the node's own console. */

@@ -105,6 +105,9 @@ public final class Metrics {
     if (parts.tiering().isPresent()) {
       TieringMetrics.write(parts.tiering().get(), text);
     }
+    if (parts.schemas().isPresent()) {
+      SchemaMetrics.write(parts.schemas().get().get(), world.counters(), text);
+    }
     partitions.write(text);
   }
 

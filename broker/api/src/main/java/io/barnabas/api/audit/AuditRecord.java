@@ -25,6 +25,20 @@ public record AuditRecord(
   /** Names and reasons may be as long as a request. */
   private static final int MAX_LENGTH = 500;
 
+  private static final String SCHEMA_REGISTRY = "SchemaRegistry";
+
+  /** The same client for a request to the schema registry, which is none of Kafka's APIs. */
+  public static Client atSchemaRegistry(Client client) {
+    return new Client(
+        client.connectionId(),
+        SCHEMA_REGISTRY,
+        client.localAddress(),
+        client.remoteAddress(),
+        client.principal(),
+        client.software(),
+        client.browser());
+  }
+
   /** The principal and its address, because all failed authentications have the same principal. */
   String source() {
     return Printable.shortened(client.principal().toString(), MAX_LENGTH) + " " + client.host();
@@ -36,7 +50,7 @@ public record AuditRecord(
     fields.put("principal", client.principal().toString());
     fields.put("address", client.host());
     client.browser().ifPresent(address -> fields.put("console", address));
-    fields.put("api", api.name);
+    fields.put("api", client.listenerName().equals(SCHEMA_REGISTRY) ? SCHEMA_REGISTRY : api.name);
     fields.put("operation", operation);
     fields.put("resource", resource);
     fields.put("outcome", outcome);

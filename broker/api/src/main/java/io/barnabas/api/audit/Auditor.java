@@ -15,6 +15,9 @@ public interface Auditor {
   /** Refused changes have a limit of their own, so that they cannot crowd out a completed one. */
   int MAX_REFUSED = 5_000;
 
+  /** For a handler that also serves another port, and so tells the {@link AuditLog} itself. */
+  Auditor BY_HANDLER = (_, _, _) -> Stream.empty();
+
   /** Whether a request is audited. One that only validates, or is routine work, is not. */
   default boolean covers(ApiMessage request, Call call) {
     return true;

@@ -7,7 +7,6 @@ import io.barnabas.api.quotas.QuotaKind;
 import io.barnabas.api.quotas.Quotas;
 import io.barnabas.control.FutureFailures;
 import io.barnabas.net.Call;
-import io.barnabas.reports.OperationRequest;
 import io.barnabas.reports.Query;
 import io.barnabas.reports.json.InvalidJsonException;
 import io.barnabas.reports.json.Json;
@@ -45,6 +44,7 @@ final class OperationService {
 
   private final World world;
   private final Quotas quotas;
+  private final int maxRequestBytes;
   private final AtomicInteger openRequests = new AtomicInteger();
   private final Monitor lock;
 
@@ -53,7 +53,8 @@ final class OperationService {
 
   private int threads;
 
-  OperationService(World world, Quotas quotas) {
+  OperationService(World world, Quotas quotas, int maxRequestBytes) {
+    this.maxRequestBytes = maxRequestBytes;
     this.world = world;
     this.quotas = quotas;
     lock = world.threads().newMonitor();
@@ -94,10 +95,9 @@ final class OperationService {
   private CompletableFuture<byte[]> admit(
       Operation operation, DescribeClusterRequestData request, Call call) {
     byte[] json = TaggedField.OPERATION_REQUEST.find(request).orElseGet(() -> new byte[0]);
-    if (json.length > OperationRequest.MAX_BYTES) {
+    if (json.length > maxRequestBytes) {
       return refusal(
-          Errors.INVALID_REQUEST,
-          "A query may have at most %s bytes.".formatted(OperationRequest.MAX_BYTES));
+          Errors.INVALID_REQUEST, "A query may have at most %s bytes.".formatted(maxRequestBytes));
     }
     if (openRequests.incrementAndGet() > MAX_OPEN_REQUESTS) {
       openRequests.decrementAndGet();

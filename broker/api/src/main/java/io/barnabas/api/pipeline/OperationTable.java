@@ -40,8 +40,8 @@ final class OperationTable {
             .collect(
                 Collectors.toUnmodifiableMap(
                     each -> OperationRequest.wireName(each.request()), each -> each));
-    shared = new OperationService(world, quotas);
-    ofNodes = new OperationService(world, quotas);
+    shared = new OperationService(world, quotas, OperationRequest.MAX_BYTES);
+    ofNodes = new OperationService(world, quotas, OperationRequest.MAX_BYTES_OF_NODES);
   }
 
   List<Operation> all() {

@@ -3,6 +3,7 @@ package io.barnabas.records.produce;
 import io.barnabas.api.AccessChecks;
 import io.barnabas.api.CurrentLeaders;
 import io.barnabas.api.Handler;
+import io.barnabas.api.ProduceChecks;
 import io.barnabas.api.verification.TransactionVerifier;
 import io.barnabas.log.batch.RefusedRecordsException;
 import io.barnabas.log.partition.Appended;
@@ -91,17 +92,23 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
   private final Replicas replicas;
   private final TransactionVerifier verifier;
   private final Supplier<ClusterImage> images;
+  private final ProduceChecks checks;
   private final CurrentLeaders leaders;
   private final LeadershipWait leadershipWait;
   private final RefusedBatches refused = new RefusedBatches();
 
   public ProduceHandler(
-      World world, Replicas replicas, Supplier<ClusterImage> images, TransactionVerifier verifier) {
+      World world,
+      Replicas replicas,
+      Supplier<ClusterImage> images,
+      TransactionVerifier verifier,
+      ProduceChecks checks) {
     super(ApiKeys.PRODUCE, 3, 13);
     this.world = world;
     this.replicas = replicas;
     this.verifier = verifier;
     this.images = images;
+    this.checks = checks;
     leaders = new CurrentLeaders(images, replicas::standsAside);
     leadershipWait = new LeadershipWait(world);
   }
@@ -264,7 +271,13 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
       leadershipWait.await(replica, conditions.waits().newsNanos());
       refused.check(topic, data, knownProducers(replica));
       int sizeBytes = batches.remaining();
-      AppendTicket ticket = replica.appendPart(batches, conditions.acks(), guard);
+      Optional<ProduceChecks.Batch> check =
+          checks.begin(replica.id().topicPartition(), pending.call());
+      AppendTicket ticket =
+          replica.appendPart(batches, conditions.acks(), guard, check.map(each -> each));
+      if (check.isPresent() && !ticket.appended().duplicate()) {
+        check.get().appended();
+      }
       count(replica, sizeBytes, ticket.appended());
       pending.call().activity().produced(replica.id().topic(), sizeBytes);
       response

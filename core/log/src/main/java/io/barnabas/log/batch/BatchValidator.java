@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
@@ -23,8 +24,19 @@ public final class BatchValidator {
   private final LogConfig config;
   private final Origin origin;
   private final long nowMs;
+  private final Optional<RecordCheck> check;
 
   public BatchValidator(TopicPartition partition, LogConfig config, Origin origin, long nowMs) {
+    this(partition, config, origin, nowMs, Optional.empty());
+  }
+
+  public BatchValidator(
+      TopicPartition partition,
+      LogConfig config,
+      Origin origin,
+      long nowMs,
+      Optional<RecordCheck> check) {
+    this.check = check;
     this.partition = partition;
     this.config = config;
     this.origin = origin;
@@ -143,6 +155,7 @@ public final class BatchValidator {
     long base = buffer.getLong(at + BatchFormat.BASE_TIMESTAMP);
     long max = -1;
     RecordErrors errors = new RecordErrors();
+    check.ifPresent(records::showTo);
     for (int i = 0; i < count; i++) {
       records.advance();
       long timestamp =
@@ -156,6 +169,8 @@ public final class BatchValidator {
         errors.add(Errors.INVALID_RECORD, i, keyOrOffset);
       } else if (time != null) {
         errors.add(Errors.INVALID_TIMESTAMP, i, time);
+      } else if (check.isPresent()) {
+        errors.addOfCheck(i, check.get().endRecord());
       }
     }
     if (!records.atEnd()) {
@@ -221,6 +236,15 @@ public final class BatchValidator {
   private static final class RecordErrors {
     private final List<RefusedRecordsException.RecordError> all = new ArrayList<>(0);
     private boolean onlyTimestamps = true;
+    private String summary = "One or more records have been rejected";
+
+    /** Some clients show only the batch's message, so the check's sentence becomes that. */
+    void addOfCheck(int index, Optional<String> problem) {
+      if (problem.isPresent()) {
+        add(Errors.INVALID_RECORD, index, problem.get());
+        summary = problem.get();
+      }
+    }
 
     void add(Errors error, int index, String message) {
       onlyTimestamps &= error == Errors.INVALID_TIMESTAMP;
@@ -237,7 +261,7 @@ public final class BatchValidator {
           onlyTimestamps ? Errors.INVALID_TIMESTAMP : Errors.INVALID_RECORD,
           onlyTimestamps
               ? "One or more records have been rejected due to invalid timestamp"
-              : "One or more records have been rejected",
+              : summary,
           all);
     }
   }

@@ -5,9 +5,11 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a batch's records one after the other without keeping them. For one thread. */
-abstract class RecordWalker {
+abstract class RecordWalker implements RecordCheck.Bytes {
+  private @Nullable RecordCheck check;
   private long consumed;
   private boolean hasKey;
   private long timestampDelta;
@@ -19,6 +21,16 @@ abstract class RecordWalker {
   protected abstract void skipBytes(int count) throws IOException;
 
   abstract boolean atEnd() throws IOException;
+
+  /** Shows the fields of all further records to a check. */
+  void showTo(RecordCheck reader) {
+    check = reader;
+  }
+
+  @Override
+  public int next() throws IOException {
+    return take();
+  }
 
   boolean hasKey() {
     return hasKey;
@@ -42,29 +54,33 @@ abstract class RecordWalker {
     take();
     timestampDelta = varlong();
     offsetDelta = varint();
-    hasKey = skipField(true, end);
-    skipField(true, end);
+    hasKey = skipField(RecordCheck.Field.KEY, end);
+    skipField(RecordCheck.Field.VALUE, end);
     int headers = varint();
     if (headers < 0 || headers > end - consumed) {
       throw malformed("it has " + headers + " headers");
     }
     for (int i = 0; i < headers; i++) {
-      skipField(false, end);
-      skipField(true, end);
+      skipField(RecordCheck.Field.HEADER_NAME, end);
+      skipField(RecordCheck.Field.HEADER_VALUE, end);
     }
     if (consumed != end) {
       throw malformed("its length field is wrong");
     }
   }
 
-  private boolean skipField(boolean nullable, long end) throws IOException {
+  private boolean skipField(RecordCheck.Field field, long end) throws IOException {
     int length = varint();
-    if (length > end - consumed || length < (nullable ? -1 : 0)) {
+    if (length > end - consumed || length < (field == RecordCheck.Field.HEADER_NAME ? 0 : -1)) {
       throw malformed("a field's length is " + length);
     }
-    if (length > 0) {
-      skipBytes(length);
-      consumed += length;
+    long fieldEnd = consumed + length;
+    if (check != null) {
+      check.field(field, length, this);
+    }
+    if (fieldEnd > consumed) {
+      skipBytes((int) (fieldEnd - consumed));
+      consumed = fieldEnd;
     }
     return length >= 0;
   }

@@ -1,6 +1,7 @@
 package io.barnabas.log.partition;
 
 import io.barnabas.log.batch.Origin;
+import io.barnabas.log.batch.RecordCheck;
 import io.barnabas.log.producer.VerificationGuard;
 import java.util.Optional;
 
@@ -14,13 +15,30 @@ import java.util.Optional;
  * @param fsynced whether another thread is to fsync them soon, if the topic asks for that
  * @param guard for a batch that begins a transaction here: from before its coordinator confirmed
  *     it. For a marker: if the transaction must have been silent since
+ * @param check of a client's records, beyond the log's own
  */
 public record AppendContext(
     int leaderEpoch,
     Origin origin,
     int transactionVersion,
     boolean fsynced,
-    Optional<VerificationGuard> guard) {
+    Optional<VerificationGuard> guard,
+    Optional<RecordCheck> check) {
+
+  /** Without a further check. */
+  public AppendContext(
+      int leaderEpoch,
+      Origin origin,
+      int transactionVersion,
+      boolean fsynced,
+      Optional<VerificationGuard> guard) {
+    this(leaderEpoch, origin, transactionVersion, fsynced, guard, Optional.empty());
+  }
+
+  public AppendContext with(Optional<RecordCheck> further) {
+    return new AppendContext(leaderEpoch, origin, transactionVersion, fsynced, guard, further);
+  }
+
   /** For batches without markers that are fsynced soon. */
   public AppendContext(int leaderEpoch, Origin origin) {
     this(leaderEpoch, origin, 0);

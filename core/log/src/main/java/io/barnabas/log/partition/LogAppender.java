@@ -61,7 +61,7 @@ public final class LogAppender {
   public Appended append(ByteBuffer batches, AppendContext context) throws IOException {
     LogConfig settings = log.config();
     long nowMs = log.nowMs();
-    new BatchValidator(log.id.topicPartition(), settings, context.origin(), nowMs)
+    new BatchValidator(log.id.topicPartition(), settings, context.origin(), nowMs, context.check())
         .validate(batches);
     if (context.origin() == Origin.FOLLOWER) {
       return appendFetched(batches, context, settings, nowMs);

@@ -235,6 +235,7 @@ public final class TopicSettings {
     StorageTuning.define(definitions);
     TieredTopicSettings.define(definitions);
     ShareGroupSettings.defineForTopics(definitions);
+    SchemaValidation.define(definitions);
     return definitions;
   }
 

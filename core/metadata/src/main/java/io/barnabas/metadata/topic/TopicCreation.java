@@ -10,6 +10,7 @@ import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.ShareStateTopic;
 import io.barnabas.metadata.TransactionTopic;
 import io.barnabas.metadata.partition.Elections;
+import io.barnabas.metadata.settings.SchemaValidation;
 import io.barnabas.metadata.settings.ShareGroupSettings;
 import io.barnabas.metadata.settings.TieredTopicSettings;
 import io.barnabas.metadata.settings.TopicSettings;
@@ -195,6 +196,7 @@ final class TopicCreation {
     ShareGroupSettings.checkLevel(image, values);
     TieredTopicSettings.checkChange(
         image, topic.name(), Map.of(), values, command.defaults().settings());
+    SchemaValidation.checkLevel(image, values);
     ReleaseLevels.removeNewer(image, values);
     return values;
   }

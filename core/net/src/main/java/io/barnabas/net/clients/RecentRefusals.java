@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.protocol.Errors;
 
 /** The last refusals and pauses of one client. For one thread at a time. */
 final class RecentRefusals {
@@ -100,7 +101,7 @@ final class RecentRefusals {
   private static Refusal report(RefusedRequest last, Occurrences times, ClockReading now) {
     return new Refusal(
         last.api().name,
-        last.error().name(),
+        last.error() == Errors.NONE ? Refusal.ONLY_COUNTED : last.error().name(),
         last.resource(),
         last.partition(),
         last.offset(),

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** The response to one request. It is sent once, whole or in parts. For one thread at a time. */
 public final class Reply {
@@ -61,6 +62,16 @@ public final class Reply {
   /** Gives the request this much time from now on, after which its connection is closed. */
   public void allowTime(long nanos) {
     slot.renew(nanos);
+  }
+
+  /** Waits for work that has a time limit. Meanwhile no new connection replaces this one. */
+  public <T> T whileAtWork(Supplier<T> work) {
+    slot.setAtWork(true);
+    try {
+      return work.get();
+    } finally {
+      slot.setAtWork(false);
+    }
   }
 
   /** Whether it is too late for another response. */
@@ -145,7 +156,6 @@ public final class Reply {
       case 403 -> "Forbidden";
       case 404 -> "Not Found";
       case 405 -> "Method Not Allowed";
-      case 406 -> "Not Acceptable";
       case 409 -> "Conflict";
       case 413 -> "Content Too Large";
       case 415 -> "Unsupported Media Type";

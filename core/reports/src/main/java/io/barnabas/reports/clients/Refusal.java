@@ -30,6 +30,12 @@ public record Refusal(
   /** The sentence of a write that was refused for lack of disk space. */
   public static final String DISK_FULL = "The disk is full";
 
+  /** Begins the sentence about a record whose schema ID was checked. */
+  public static final String SCHEMA_CHECK = "Schema validation: ";
+
+  /** In place of an error's name: the records were stored, because the topic only counts such. */
+  public static final String ONLY_COUNTED = "INVALID_RECORD_ACCEPTED";
+
   /**
    * A topic, a group or another subject of ACLs.
    *
@@ -61,6 +67,10 @@ public record Refusal(
   /** An ACL that denies. Its resource type is that of the refusal. */
   public record DenyingAcl(
       String principal, String host, String operation, String resourceName, boolean isPrefix) {}
+
+  public boolean isOfSchemaCheck() {
+    return message.filter(each -> each.startsWith(SCHEMA_CHECK)).isPresent();
+  }
 
   /** The topic, if the resource is one. */
   public Optional<String> topic() {

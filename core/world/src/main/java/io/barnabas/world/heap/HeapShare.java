@@ -189,6 +189,18 @@ public enum HeapShare {
       "Pushes are dropped, and the oldest client is evicted."),
   EVENT_LOG(
       1, 1, 0, "events that wait to be logged, up to 8 MiB", "A line says how many were skipped."),
+  SCHEMAS(
+      0.1,
+      20,
+      0,
+      "the schema registry's subjects and schemas",
+      "At 90 %, new schemas get HTTP status 422. At the limit, the node stops reading _schemas."),
+  SCHEMA_REQUESTS(
+      0.1,
+      4,
+      16,
+      "bodies over 2 KiB of the schema registry's requests and responses",
+      "Further such requests get HTTP status 503."),
   CONSOLE(
       6.5,
       10,
@@ -264,6 +276,8 @@ public enum HeapShare {
           QUEUED_WRITES,
           QUEUED_JOINS,
           WAITING_CLIENTS,
+          SCHEMAS,
+          SCHEMA_REQUESTS,
           CONSOLE ->
           true;
       case LAG_TRENDS,

@@ -154,6 +154,11 @@ public enum BackgroundTask {
       "deletes expired remote segments and old backups",
       "Deleted records stay in the object store.",
       Remedy.STORE),
+  SCHEMAS(
+      quickly(30),
+      "reads the schema registry's topic",
+      "The registry serves only the schemas that the node knows, and accepts no changes.",
+      "Run 'barnabas explain topic _schemas'."),
   ACCEPTING(
       whileDue(5, 10),
       "accepts connections",

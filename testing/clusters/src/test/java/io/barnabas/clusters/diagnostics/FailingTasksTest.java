@@ -23,6 +23,7 @@ import static io.barnabas.world.tasks.BackgroundTask.HOST_LOOKUPS;
 import static io.barnabas.world.tasks.BackgroundTask.MIRRORS;
 import static io.barnabas.world.tasks.BackgroundTask.PREFERRED_LEADERS;
 import static io.barnabas.world.tasks.BackgroundTask.REPLICA_CHANGES;
+import static io.barnabas.world.tasks.BackgroundTask.SCHEMAS;
 import static io.barnabas.world.tasks.BackgroundTask.SHARE_STATE_CHANGES;
 import static io.barnabas.world.tasks.BackgroundTask.TOKEN_EXPIRY;
 import static io.barnabas.world.tasks.BackgroundTask.TRANSACTION_MARKERS;
@@ -401,6 +402,20 @@ class FailingTasksTest {
             cluster.world().machine("later");
             recovers(cluster, 65);
           }
+        });
+  }
+
+  @Test
+  void theSchemasAreOffline() {
+    run(
+        3,
+        Map.of("schema.registry.listener", "http://:8081"),
+        cluster -> {
+          createOnFourthNode(cluster, "_schemas", Map.of());
+          cluster.crash(4);
+          fails(SCHEMAS, cluster, "_schemas");
+          cluster.begin(4).join();
+          recovers(cluster, 10);
         });
   }
 

@@ -103,7 +103,9 @@ final class RefusalFindings {
     }
     // A later write does not bring back a record that was dropped.
     boolean isDropped =
-        finding.is(ClientCause.RECORD_TOO_LARGE) || finding.is(ClientCause.INVALID_RECORD);
+        Stream.of(
+                ClientCause.RECORD_TOO_LARGE, ClientCause.INVALID_RECORD, ClientCause.WRONG_SCHEMA)
+            .anyMatch(finding::is);
     if (!isDropped && same.stream().limit(MAX_DETAILS).allMatch(each -> isOver(each, seen))) {
       return finding.as(Severity.NOTE).details(List.of("Later requests have succeeded."));
     }

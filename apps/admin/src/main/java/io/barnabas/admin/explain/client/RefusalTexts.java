@@ -1,6 +1,8 @@
 package io.barnabas.admin.explain.client;
 
+import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.Severity;
 import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.explain.Step;
 import io.barnabas.reports.clients.Refusal;
@@ -18,6 +20,9 @@ record RefusalTexts(ClientOnNode client, Refusal refusal, Errors error) {
   private Finding finding() {
     if (refusal.error().endsWith("_AUTHORIZATION_FAILED")) {
       return DenialTexts.describe(client.key(), refusal);
+    }
+    if (refusal.isOfSchemaCheck()) {
+      return schemaCheck();
     }
     return switch (error) {
       case NOT_ENOUGH_REPLICAS, NOT_ENOUGH_REPLICAS_AFTER_APPEND ->
@@ -76,6 +81,31 @@ record RefusalTexts(ClientOnNode client, Refusal refusal, Errors error) {
                       + " PLAINTEXT or SSL.");
       default -> of(ClientCause.REQUEST_REFUSED);
     };
+  }
+
+  private Finding schemaCheck() {
+    if (error == Errors.NOT_ENOUGH_REPLICAS) {
+      return of(ClientCause.NOT_ENOUGH_REPLICAS)
+          .step("See the registry's topic:", ShellCommand.of("explain topic", "_schemas"));
+    }
+    Finding finding =
+        refusal.error().equals(Refusal.ONLY_COUNTED)
+            ? Finding.of(
+                    ClientCause.WRONG_SCHEMA,
+                    "%s have records that fail the schema validation. They are stored."
+                        .formatted(requests()))
+                .because(ErrorMessages.sentence(refusal.message().orElseThrow()))
+                .as(Severity.WARNING)
+            : of(ClientCause.WRONG_SCHEMA);
+    return finding
+        .step(
+            "Give the producer a serializer that uses this cluster's registry, with the default"
+                + " subject names.")
+        .steps(
+            aboutTopic(
+                "Or change key.schema.validation or value.schema.validation. See the topic's"
+                    + " settings:",
+                "topics config get"));
   }
 
   private Finding storage() {

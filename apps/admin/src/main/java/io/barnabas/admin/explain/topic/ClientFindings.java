@@ -78,14 +78,17 @@ public final class ClientFindings {
   private static Finding refused(List<Refused> alike) {
     Refused latest = alike.getFirst();
     long others = alike.stream().map(Refused::clientId).distinct().count() - 1;
+    boolean isStored = latest.refusal().error().equals(Refusal.ONLY_COUNTED);
     Finding finding =
         Finding.of(
-                TopicCause.WRITES_REFUSED,
-                "Writes of the client '%s'%s were refused with %s%s, last %s ago."
+                isStored ? TopicCause.WRONG_SCHEMA_STORED : TopicCause.WRITES_REFUSED,
+                "Writes of the client '%s'%s were %s%s, last %s ago."
                     .formatted(
                         latest.clientId(),
                         latest.refusal().topic().map(topic -> " to " + topic).orElse(""),
-                        latest.refusal().error(),
+                        isStored
+                            ? "stored without a fitting schema ID"
+                            : "refused with " + latest.refusal().error(),
                         others == 0
                             ? ""
                             : ", as were those of " + Amounts.count(others, "other client"),

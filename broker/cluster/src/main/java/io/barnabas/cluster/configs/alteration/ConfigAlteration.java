@@ -10,6 +10,7 @@ import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.partition.Elections;
+import io.barnabas.metadata.settings.SchemaValidation;
 import io.barnabas.metadata.settings.ShareGroupSettings;
 import io.barnabas.metadata.settings.TieredTopicSettings;
 import java.util.ArrayList;
@@ -97,6 +98,7 @@ final class ConfigAlteration {
     if (change.resource().type() == ConfigResource.Type.TOPIC) {
       TieredTopicSettings.checkChange(
           image, change.resource().name(), before, after, targets.topicDefaults());
+      SchemaValidation.checkLevel(image, after);
       ReleaseLevels.removeNewer(image, after);
     }
     List<MetadataRecord> changes = new ArrayList<>();

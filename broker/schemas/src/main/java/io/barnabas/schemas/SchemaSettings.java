@@ -1,0 +1,36 @@
+package io.barnabas.schemas;
+
+import io.barnabas.settings.Declarations;
+import io.barnabas.settings.ListenerAddress;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.Setting;
+import java.util.Optional;
+
+/** The settings of the schema registry. */
+public final class SchemaSettings {
+  private static final Declarations.Builder DECLARE = new Declarations.Builder();
+
+  public static final Setting<String> LISTENER =
+      DECLARE
+          .ofString(
+              "schema.registry.listener",
+              "",
+              Declarations.like(
+                  "http://host:port or https://host:port", ListenerAddress::checkHttp))
+          .doc(
+              "The address of the schema registry's REST API, such as http://127.0.0.1:8081. Give"
+                  + " it to all brokers. Empty means no registry. https takes the same settings as"
+                  + " in http.listener.");
+
+  /** For the node's catalog. */
+  public static final Declarations ALL = DECLARE.build();
+
+  private SchemaSettings() {}
+
+  /** Empty if the node has no registry. A node that is only a controller never has one. */
+  public static Optional<ListenerAddress> listener(NodeSettings settings) {
+    return settings.cluster().isBroker()
+        ? ListenerAddress.parse(settings.get(LISTENER))
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,106 @@
+package io.barnabas.schemas;
+
+import io.barnabas.api.Feature;
+import io.barnabas.api.InternalTopic;
+import io.barnabas.api.Lifecycle;
+import io.barnabas.api.Operation;
+import io.barnabas.api.OperationAcl;
+import io.barnabas.api.ProduceChecks;
+import io.barnabas.api.audit.Auditor;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.settings.SchemaValidation;
+import io.barnabas.net.Call;
+import io.barnabas.reports.schemas.SchemaRequest;
+import io.barnabas.reports.schemas.SchemaResponse;
+import io.barnabas.reports.schemas.SchemaStats;
+import io.barnabas.schemas.topic.SchemasTopic;
+import io.barnabas.schemas.validation.KnownSchemas;
+import io.barnabas.schemas.validation.SchemaIdCheck;
+import io.barnabas.world.World;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+
+/** The schema registry, and the check of produced records. While it is off, it only says so. */
+public final class SchemasFeature implements Feature, ProduceChecks {
+  private static final SchemaResponse OFF =
+      new SchemaResponse(
+          501,
+          "{\"error_code\":501,\"message\":\"This node has no schema registry. Set"
+              + " schema.registry.listener on all brokers.\"}");
+
+  private final World world;
+  private final Supplier<ClusterImage> images;
+  private final Optional<SchemaRegistry> registry;
+
+  /**
+   * Starts nothing yet.
+   *
+   * @param registry empty while it is off
+   */
+  public SchemasFeature(
+      World world, Supplier<ClusterImage> images, Optional<SchemaRegistry> registry) {
+    this.world = world;
+    this.images = images;
+    this.registry = registry;
+  }
+
+  /** Empty while the registry is off. */
+  public Optional<Supplier<SchemaStats>> stats() {
+    return registry.isEmpty() ? Optional.empty() : Optional.of(registry.get().stats());
+  }
+
+  @Override
+  public List<InternalTopic> topics() {
+    return registry.isEmpty() ? List.of() : List.of(SchemasTopic.declaration());
+  }
+
+  @Override
+  public List<Operation> operations() {
+    List<Operation> all = new ArrayList<>();
+    all.add(
+        Operation.async(SchemaRequest.class, OperationAcl.BY_RESOURCE, this::serve)
+            .audited(Auditor.BY_HANDLER));
+    if (registry.isPresent()) {
+      all.add(registry.get().forwardedWrites());
+    }
+    return all;
+  }
+
+  private CompletableFuture<SchemaResponse> serve(SchemaRequest request, Call call) {
+    return registry.isEmpty()
+        ? CompletableFuture.completedFuture(OFF)
+        : registry.get().serve(request, call);
+  }
+
+  @Override
+  public Optional<ProduceChecks.Batch> begin(TopicPartition partition, Call call) {
+    Map<String, String> configs =
+        images.get().configsOf(new ConfigResource(ConfigResource.Type.TOPIC, partition.topic()));
+    if (!SchemaValidation.isAnyOn(configs)) {
+      return Optional.empty();
+    }
+    Optional<KnownSchemas> known =
+        registry.isEmpty() ? Optional.empty() : Optional.of(registry.get().known());
+    return Optional.of(new SchemaIdCheck(world, known, partition, configs, call));
+  }
+
+  @Override
+  public void start(Lifecycle lifecycle) {
+    if (registry.isPresent()) {
+      lifecycle.add("The schema registry", registry.get());
+    }
+  }
+
+  @Override
+  public void startTasks(Lifecycle lifecycle) {
+    if (registry.isPresent()) {
+      registry.get().start(lifecycle);
+    }
+  }
+}

@@ -1,0 +1,122 @@
+package io.barnabas.schemas.rest;
+
+import io.barnabas.api.audit.Change;
+import io.barnabas.schemas.state.Registry;
+import io.barnabas.schemas.state.SchemaRecord;
+import io.barnabas.schemas.state.SchemaVersion;
+import io.barnabas.schemas.state.VersionKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclOperation;
+
+/**
+ * Deletes versions and subjects. A soft delete keeps the IDs readable, and must precede a permanent
+ * one. A subject's config and mode go with its last version.
+ */
+final class Deletion {
+  private static final int MAX_NAMED_REFERRERS = 5;
+
+  private Deletion() {}
+
+  static Outcome ofVersion(RestCall call) {
+    String subject = call.subject(AclOperation.DELETE);
+    boolean isPermanent = call.flag("permanent");
+    SchemaVersion version =
+        call.version(subject, isPermanent || call.versionNumber() != RestCall.LATEST);
+    var _ = Modes.requireChangeable(call.registry(), subject);
+    if (version.isDeleted() && !isPermanent) {
+      throw ErrorCode.VERSION_SOFT_DELETED.because(
+          "Version %s of the subject '%s' is soft-deleted already. Add permanent=true to remove"
+              + " it.",
+          version.version(), subject);
+    }
+    if (!version.isDeleted() && isPermanent) {
+      throw ErrorCode.VERSION_NOT_SOFT_DELETED.because(
+          "Delete version %s of the subject '%s' without permanent=true first.",
+          version.version(), subject);
+    }
+    requireUnreferenced(call, List.of(version));
+    List<SchemaRecord> records = new ArrayList<>();
+    records.add(
+        isPermanent ? SchemaRecord.tombstone(version.key()) : SchemaRecord.of(version.asDeleted()));
+    if (!isPermanent && call.index().newestOf(subject, false).limit(2).count() == 1) {
+      records.addAll(withoutSettings(call.registry(), subject));
+    }
+    return Outcome.of(version.version())
+        .after(records, Change.Deed.DELETE, Registration.described(version), detail(isPermanent));
+  }
+
+  static Outcome ofSubject(RestCall call) {
+    String subject = call.subject(AclOperation.DELETE);
+    boolean isPermanent = call.flag("permanent");
+    SchemaVersion last = call.latest(subject, true);
+    var _ = Modes.requireChangeable(call.registry(), subject);
+    boolean isDeleted = call.index().newestOf(subject, false).findAny().isEmpty();
+    if (isDeleted && !isPermanent) {
+      throw ErrorCode.SUBJECT_SOFT_DELETED.because(
+          "Subject '%s' is soft-deleted already. Add permanent=true to remove it.", subject);
+    }
+    if (!isDeleted && isPermanent) {
+      throw ErrorCode.SUBJECT_NOT_SOFT_DELETED.because(
+          "Delete the subject '%s' without permanent=true first.", subject);
+    }
+    List<SchemaVersion> versions = call.index().newestOf(subject, isPermanent).toList().reversed();
+    requireUnreferenced(call, versions);
+    List<SchemaRecord> records = new ArrayList<>();
+    if (isPermanent) {
+      versions.forEach(each -> records.add(SchemaRecord.tombstone(each.key())));
+    } else {
+      // It replaces an earlier such record, so it must also cover the versions of that one.
+      records.add(SchemaRecord.subjectDeleted(last.key()));
+      records.addAll(withoutSettings(call.registry(), subject));
+    }
+    return Outcome.of(versions.stream().map(SchemaVersion::version).toList())
+        .after(records, Change.Deed.DELETE, Configs.described(subject), detail(isPermanent));
+  }
+
+  private static String detail(boolean isPermanent) {
+    return isPermanent ? " permanently" : "";
+  }
+
+  private static List<SchemaRecord> withoutSettings(Registry registry, String subject) {
+    return Stream.concat(
+            registry
+                .configs()
+                .get(subject)
+                .map(_ -> SchemaRecord.config(subject, Optional.empty()))
+                .stream(),
+            registry
+                .modes()
+                .get(subject)
+                .map(_ -> SchemaRecord.mode(subject, Optional.empty()))
+                .stream())
+        .toList();
+  }
+
+  private static void requireUnreferenced(RestCall call, List<SchemaVersion> deleted) {
+    Set<VersionKey> keys = deleted.stream().map(SchemaVersion::key).collect(Collectors.toSet());
+    for (SchemaVersion version : deleted) {
+      List<String> referrers =
+          call.index()
+              .referringTo(version.key())
+              .filter(each -> !keys.contains(each.key()))
+              .map(
+                  each ->
+                      call.acls().shows(each.subject())
+                          ? Registration.described(each)
+                          : "subjects that you may not describe")
+              .distinct()
+              .limit(MAX_NAMED_REFERRERS)
+              .toList();
+      if (!referrers.isEmpty()) {
+        throw ErrorCode.STILL_REFERENCED.because(
+            "Other schemas refer to %s. Delete them first: %s.",
+            Registration.described(version), String.join(", ", referrers));
+      }
+    }
+  }
+}

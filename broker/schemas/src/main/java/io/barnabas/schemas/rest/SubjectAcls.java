@@ -1,0 +1,59 @@
+package io.barnabas.schemas.rest;
+
+import io.barnabas.api.AccessChecks;
+import io.barnabas.net.Access;
+import io.barnabas.schemas.state.SchemaIndex.Identified;
+import io.barnabas.schemas.state.VersionKey;
+import java.util.List;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** Applies the ACLs of topics to subjects, for which Kafka has no resource type. */
+public record SubjectAcls(Access access) {
+  private static final List<String> SUFFIXES = List.of("-value", "-key");
+
+  /** The topic of T-key and T-value is T. Any other subject counts as a topic of its own name. */
+  public static String topicOf(String subject) {
+    for (String suffix : SUFFIXES) {
+      if (subject.endsWith(suffix) && subject.length() > suffix.length()) {
+        return subject.substring(0, subject.length() - suffix.length());
+      }
+    }
+    return subject;
+  }
+
+  void require(AclOperation operation, String subject) {
+    if (!access.allows(operation, ResourceType.TOPIC, topicOf(subject))) {
+      throw ErrorCode.DENIED.because(
+          "This request for the subject '%s' needs an ACL that allows %s on the topic '%s'.",
+          subject, operation, topicOf(subject));
+    }
+  }
+
+  void requireClusterConfigs() {
+    if (!access.allowsOnCluster(AclOperation.ALTER_CONFIGS)) {
+      throw ErrorCode.DENIED.because(
+          "This request needs an ACL that allows ALTER_CONFIGS on the cluster.");
+    }
+  }
+
+  boolean shows(String subject) {
+    return AccessChecks.showsTopic(access, topicOf(subject));
+  }
+
+  /** The first of these schemas that a subject has which the client may describe. */
+  Identified requireAny(List<Identified> schemas) {
+    for (Identified each : schemas) {
+      if (each.usedBy().stream().map(VersionKey::subject).anyMatch(this::shows)) {
+        return each;
+      }
+    }
+    // Only the node's log and the audit name the subject.
+    String subject = schemas.getFirst().usedBy().first().subject();
+    if (!access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topicOf(subject))) {
+      throw ErrorCode.DENIED.because(
+          "This schema needs an ACL that allows DESCRIBE on the topic of one of its subjects.");
+    }
+    return schemas.getFirst();
+  }
+}

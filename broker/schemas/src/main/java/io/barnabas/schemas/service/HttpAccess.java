@@ -1,0 +1,26 @@
+package io.barnabas.schemas.service;
+
+import io.barnabas.api.login.SaslLogins;
+import io.barnabas.settings.ListenerAddress;
+import io.barnabas.world.Listener;
+import java.util.Locale;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The registry's bound listener, and how its clients authenticate.
+ *
+ * @param needsAuthentication whether any listener of the cluster has authentication
+ */
+public record HttpAccess(
+    ListenerAddress address,
+    Listener listener,
+    SaslLogins logins,
+    BooleanSupplier needsAuthentication) {
+  /** With the real port. */
+  public String url() {
+    String host = address.isAnyAddress() ? "localhost" : address.host();
+    return new ListenerAddress(
+            address.name().toLowerCase(Locale.ROOT), host, listener.localAddress().getPort())
+        .toString();
+  }
+}

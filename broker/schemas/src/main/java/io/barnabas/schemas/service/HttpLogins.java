@@ -1,0 +1,117 @@
+package io.barnabas.schemas.service;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.barnabas.api.login.Credentials;
+import io.barnabas.api.login.Login;
+import io.barnabas.api.login.SignInException;
+import io.barnabas.api.login.SignInLimit;
+import io.barnabas.net.http.Reply;
+import io.barnabas.net.http.Request;
+import io.barnabas.net.http.Workers;
+import io.barnabas.schemas.rest.ErrorCode;
+import io.barnabas.world.World;
+import io.barnabas.world.concurrent.Mutex;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+
+/**
+ * Finds the principal of an HTTP request. Clients send their password with each request, and
+ * checking it takes milliseconds, so accepted ones are remembered until they change. Thread-safe.
+ */
+final class HttpLogins {
+  private static final int MAX_REMEMBERED = 256;
+
+  private final HttpAccess http;
+  private final SignInLimit attempts;
+  private final Workers checks;
+  private final Mutex lock = new Mutex();
+
+  /** By the header's SHA-256, so that no comparison's time tells of a secret. Under the lock. */
+  private final LinkedHashMap<ByteBuffer, Login> accepted = new LinkedHashMap<>();
+
+  HttpLogins(World world, HttpAccess http) {
+    this.http = http;
+    attempts = new SignInLimit(world.clock());
+    checks = new Workers(world, "barnabas-schemas-sign-in", 2, 128, Workers.Stalled.STAYS);
+  }
+
+  /** Throws a {@link RestException} unless the client has authenticated, or need not. */
+  KafkaPrincipal principal(Request request, Reply reply) throws IOException {
+    Optional<String> header = request.head().header("authorization");
+    boolean takesLogins = !http.logins().listeners().isEmpty();
+    if (header.isPresent() && takesLogins) {
+      try {
+        return new KafkaPrincipal(
+            KafkaPrincipal.USER_TYPE, login(header.get(), request.peer(), reply).user());
+      } catch (SignInException e) {
+        throw (e.isLimited() ? ErrorCode.TOO_MANY_REQUESTS : ErrorCode.UNAUTHENTICATED)
+            .because("%s", String.valueOf(e.getMessage()));
+      }
+    }
+    KafkaPrincipal ofCertificate = request.principal();
+    if (ofCertificate.equals(KafkaPrincipal.ANONYMOUS)
+        && http.needsAuthentication().getAsBoolean()) {
+      throw takesLogins
+          ? ErrorCode.UNAUTHENTICATED.because(
+              "Authenticate as a user of the cluster, with a password or a bearer token.")
+          : ErrorCode.UNAUTHENTICATED.because(
+              "Present a client certificate. For that the node needs https in"
+                  + " schema.registry.listener, and listener.name.https.ssl.client.auth.");
+    }
+    return ofCertificate;
+  }
+
+  private Login login(String header, InetAddress peer, Reply reply) throws IOException {
+    Credentials credentials = Credentials.ofHeader(header);
+    ByteBuffer key = digest(header);
+    // Paid first, or a remembered password could be guessed without a limit.
+    attempts.pay(peer, credentials);
+    attempts.refund(peer, credentials);
+    Optional<Login> known =
+        lock.locked(() -> Optional.ofNullable(accepted.get(key))).filter(http.logins()::isCurrent);
+    if (known.isPresent()) {
+      return known.get();
+    }
+    List<Login> checked = new ArrayList<>();
+    if (!checks.run(peer.getHostAddress(), reply, () -> checked.add(check(credentials, peer)))) {
+      throw ErrorCode.UNAVAILABLE.because("Too many sign-ins are running. Try again.");
+    }
+    lock.runLocked(
+        () -> {
+          accepted.putLast(key, checked.getFirst());
+          if (accepted.size() > MAX_REMEMBERED) {
+            accepted.pollFirstEntry();
+          }
+        });
+    return checked.getFirst();
+  }
+
+  private Login check(Credentials credentials, InetAddress peer) {
+    attempts.pay(peer, credentials);
+    Login login =
+        http.logins()
+            .authenticate(credentials, peer)
+            .orElseThrow(
+                () ->
+                    SignInException.invalid("The password or the token is wrong, or has expired."));
+    attempts.refund(peer, credentials);
+    return login;
+  }
+
+  private static ByteBuffer digest(String header) {
+    try {
+      return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(header.getBytes(UTF_8)));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("Each JDK has SHA-256", e);
+    }
+  }
+}

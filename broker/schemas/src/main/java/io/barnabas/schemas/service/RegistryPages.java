@@ -1,0 +1,188 @@
+package io.barnabas.schemas.service;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.barnabas.net.Client;
+import io.barnabas.net.http.BadBodyException;
+import io.barnabas.net.http.HttpServer;
+import io.barnabas.net.http.Reply;
+import io.barnabas.net.http.Request;
+import io.barnabas.net.http.RequestHead;
+import io.barnabas.reports.schemas.SchemaRequest;
+import io.barnabas.reports.schemas.SchemaResponse;
+import io.barnabas.reports.schemas.SchemaStats;
+import io.barnabas.schemas.rest.ErrorCode;
+import io.barnabas.schemas.rest.RestException;
+import io.barnabas.schemas.rest.RestRequest;
+import io.barnabas.schemas.topic.RegistryNode;
+import io.barnabas.world.Counters;
+import io.barnabas.world.heap.HeapAllowance;
+import io.barnabas.world.heap.HeapShare;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Serves the REST API on the registry's listener. Thread-safe. */
+public final class RegistryPages implements HttpServer.Pages {
+  private static final String V1 = "application/vnd.schemaregistry.v1+json";
+  private static final List<String> TYPES =
+      List.of(V1, "application/vnd.schemaregistry+json", "application/json");
+
+  /** Confluent's newer clients send it. */
+  private static final String TAKES_NEW_FIELDS = "confluent-accept-unknown-properties";
+
+  private static final int MAX_BODY_BYTES = 2 << 20;
+
+  /** Shorter bodies are not counted. The limit of connections bounds them. */
+  private static final int SHORT_BYTES = 2 << 10;
+
+  /** A body is in the heap as bytes, as text, as fields and as a record. */
+  private static final int COPIES = 4;
+
+  /** Outlasts a failover, because older clients do not try again. */
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final Counters counters;
+  private final HttpAccess http;
+  private final RestService service;
+  private final HttpLogins logins;
+  private final HeapAllowance heap;
+
+  public RegistryPages(RegistryNode node, HttpAccess http, RestService service) {
+    this.http = http;
+    this.service = service;
+    counters = node.world().counters();
+    logins = new HttpLogins(node.world(), http);
+    heap = node.world().heap().of(HeapShare.SCHEMA_REQUESTS);
+  }
+
+  @Override
+  public void respond(Request request, Reply reply) throws IOException {
+    reply.keepAlive();
+    try {
+      refuseBrowsers(request.head());
+      InetSocketAddress local = http.listener().localAddress();
+      Client client =
+          new Client(
+              -1,
+              "",
+              local,
+              new InetSocketAddress(request.peer(), 0),
+              logins.principal(request, reply));
+      SchemaResponse response =
+          counting(COPIES * bodyBytes(request.head()), () -> serve(request, reply, client));
+      var _ = counting(2L * response.body().length(), () -> send(response, request, reply));
+    } catch (RestException e) {
+      var _ = send(e.response(), request, reply);
+    }
+  }
+
+  private interface Step {
+    SchemaResponse run() throws IOException;
+  }
+
+  private SchemaResponse counting(long bytes, Step step) throws IOException {
+    long counted = bytes > (long) COPIES * SHORT_BYTES ? bytes : 0;
+    if (!heap.tryTake(counted)) {
+      heap.refused();
+      throw ErrorCode.UNAVAILABLE.because("Too many large requests are running. Try again.");
+    }
+    try {
+      return step.run();
+    } finally {
+      heap.add(-counted);
+    }
+  }
+
+  /** At most the limit. A body in chunks may have any length. */
+  private static long bodyBytes(RequestHead head) {
+    String length =
+        head.header("content-length")
+            .orElse(head.header("transfer-encoding").isPresent() ? "" : "0");
+    return length.matches("[0-9]{1,9}")
+        ? Math.min(Long.parseLong(length), MAX_BODY_BYTES)
+        : MAX_BODY_BYTES;
+  }
+
+  /**
+   * Without authentication, any web page could otherwise use the registry on a developer's machine.
+   */
+  private void refuseBrowsers(RequestHead head) {
+    if (head.header("origin").isPresent() && !head.isReading()) {
+      throw ErrorCode.DENIED.because("The registry takes no changes from web pages.");
+    }
+    InetAddress bound = http.listener().localAddress().getAddress();
+    if (bound != null
+        && bound.isLoopbackAddress()
+        && head.hasPublicHostName()
+        && !head.hostName().equalsIgnoreCase(http.address().host())) {
+      throw ErrorCode.MISDIRECTED.because(
+          "This listener is on a loopback address. Use localhost or the address as the host.");
+    }
+  }
+
+  private SchemaResponse serve(Request request, Reply reply, Client client) throws IOException {
+    RequestHead head = request.head();
+    String body = body(request);
+    Optional<String> type = head.header("content-type").map(RegistryPages::mediaType);
+    if (!body.isEmpty()
+        && type.filter(each -> !TYPES.contains(each) && !each.equals("application/octet-stream"))
+            .isPresent()) {
+      throw ErrorCode.UNSUPPORTED_MEDIA_TYPE.because("Send the body with Content-Type: %s.", V1);
+    }
+    String path = head.query().isEmpty() ? head.path() : head.path() + "?" + head.query();
+    // The head was read as Latin-1, and curl does not escape other letters.
+    SchemaRequest sent =
+        new SchemaRequest(
+            head.isReading() ? "GET" : head.method(),
+            new String(path.getBytes(StandardCharsets.ISO_8859_1), UTF_8),
+            body);
+    return reply.whileAtWork(
+        () ->
+            service.serve(
+                new RestRequest(sent, head.mentions(TAKES_NEW_FIELDS, "true")),
+                client,
+                PATIENCE_NANOS));
+  }
+
+  private static String body(Request request) throws IOException {
+    try {
+      return UTF_8.newDecoder().decode(ByteBuffer.wrap(request.body(MAX_BODY_BYTES))).toString();
+    } catch (CharacterCodingException _) {
+      throw ErrorCode.BAD_REQUEST.because("The body must be UTF-8.");
+    } catch (BadBodyException e) {
+      throw (e.isTooLong() ? ErrorCode.BODY_TOO_LARGE : ErrorCode.BAD_REQUEST)
+          .because("%s", String.valueOf(e.getMessage()));
+    }
+  }
+
+  private SchemaResponse send(SchemaResponse response, Request request, Reply reply)
+      throws IOException {
+    counters.count(SchemaStats.RESPONSES, Integer.toString(response.status())).increment();
+    if (response.status() == ErrorCode.UNAUTHENTICATED.status()) {
+      reply.header("WWW-Authenticate", "Basic realm=\"Barnabas\"");
+    }
+    reply.header("X-Content-Type-Options", "nosniff");
+    List<String> accepted =
+        Stream.of(request.head().header("accept").orElse("").split(",", -1))
+            .map(RegistryPages::mediaType)
+            .toList();
+    reply.whole(
+        response.status(),
+        TYPES.stream().filter(accepted::contains).findFirst().orElse(V1),
+        response.body().getBytes(UTF_8));
+    return response;
+  }
+
+  private static String mediaType(String header) {
+    return header.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
+  }
+}

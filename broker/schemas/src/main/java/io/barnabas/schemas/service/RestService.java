@@ -1,0 +1,165 @@
+package io.barnabas.schemas.service;
+
+import io.barnabas.api.audit.AuditRecord;
+import io.barnabas.api.audit.Change;
+import io.barnabas.net.Access;
+import io.barnabas.net.Client;
+import io.barnabas.reports.schemas.SchemaResponse;
+import io.barnabas.schemas.rest.ErrorCode;
+import io.barnabas.schemas.rest.Outcome;
+import io.barnabas.schemas.rest.RestException;
+import io.barnabas.schemas.rest.RestRequest;
+import io.barnabas.schemas.rest.Routes;
+import io.barnabas.schemas.rest.Target;
+import io.barnabas.schemas.topic.Decider;
+import io.barnabas.schemas.topic.Lane;
+import io.barnabas.schemas.topic.RegistryNode;
+import io.barnabas.schemas.topic.Snapshot;
+import io.barnabas.schemas.topic.TopicFollower;
+import io.barnabas.schemas.topic.WriteForwarder;
+import io.barnabas.world.RareLog;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves a request on any node. It is first decided on this node's copy, so a read, a refusal and a
+ * schema that exists already need no write. Thread-safe; waits on the caller's thread.
+ */
+public final class RestService {
+  private static final Logger LOG = LoggerFactory.getLogger(RestService.class);
+
+  private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(640);
+
+  /** The ACLs and the audit want one of Kafka's APIs. This one carries the registry's operation. */
+  private static final ApiKeys API = ApiKeys.DESCRIBE_CLUSTER;
+
+  private final RegistryNode node;
+  private final TopicFollower follower;
+  private final Decider decider;
+  private final WriteForwarder forwarder;
+  private final Lane lane;
+  private final RareLog defects;
+
+  public RestService(
+      RegistryNode node, TopicFollower follower, Decider decider, WriteForwarder forwarder) {
+    this.node = node;
+    this.follower = follower;
+    this.decider = decider;
+    this.forwarder = forwarder;
+    lane = new Lane(node.world(), "barnabas-schemas-decide", 2);
+    defects = new RareLog(node.world().clock(), TimeUnit.MINUTES.toNanos(1), 16);
+  }
+
+  /**
+   * Never throws.
+   *
+   * @param patienceNanos for how long it tries again, as during a failover
+   */
+  public SchemaResponse serve(RestRequest request, Client sender, long patienceNanos) {
+    Client client = AuditRecord.atSchemaRegistry(sender);
+    try {
+      return withRetries(Routes.find(request), client, nanoTime() + patienceNanos).response();
+    } catch (RestException e) {
+      return e.response();
+    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+      if (defects.isDue(e.getClass().getName())) {
+        LOG.error("A defect: a request to the schema registry has failed", e);
+      }
+      return ErrorCode.DEFECT
+          .because("The schema registry has failed. See the node's log.")
+          .response();
+    }
+  }
+
+  private Outcome withRetries(Target target, Client client, long deadlineNanos) {
+    // A repeated deletion would find nothing, or delete the version before the latest.
+    boolean isIdempotent = !target.request().http().method().equals("DELETE");
+    Optional<RestException> inDoubt = Optional.empty();
+    for (long pauseNanos = MIN_PAUSE_NANOS;
+        ;
+        pauseNanos = Math.min(2 * pauseNanos, MAX_PAUSE_NANOS)) {
+      try {
+        return attempt(target, client);
+      } catch (RestException e) {
+        if (e.code() == ErrorCode.OUTCOME_UNKNOWN && isIdempotent) {
+          inDoubt = Optional.of(e);
+        } else if (e.code() != ErrorCode.UNAVAILABLE) {
+          throw e;
+        }
+        if (nanoTime() + pauseNanos - deadlineNanos > 0 || follower.isStopped()) {
+          throw inDoubt.orElse(e);
+        }
+      }
+      node.world().threads().sleep(pauseNanos);
+    }
+  }
+
+  private Outcome attempt(Target target, Client client) {
+    Access access = node.admission().access(client, API);
+    Outcome local = ofFixedText(target, access).orElseGet(() -> decide(target, access));
+    if (local.change().isEmpty()) {
+      return local;
+    }
+    try {
+      Outcome written = forwarder.write(target.request());
+      written.change().ifPresent(change -> audit(client, change, Errors.NONE));
+      // So that this node's next response has the change, even if the leader fails now.
+      var _ = follower.recent();
+      return written;
+    } catch (RestException e) {
+      if (e.code() == ErrorCode.OUTCOME_UNKNOWN) {
+        audit(client, local.change().get(), Errors.REQUEST_TIMED_OUT);
+      }
+      throw e;
+    }
+  }
+
+  /** Consumers' look-ups wait neither for the leader nor behind other requests. */
+  private Optional<Outcome> ofFixedText(Target target, Access access) {
+    try {
+      return follower
+          .loaded()
+          .filter(_ -> target.readsFixedText())
+          .map(state -> decider.decide(target, state, access));
+    } catch (RestException _) {
+      return Optional.empty();
+    }
+  }
+
+  /** A refusal, above all a 404, is never given from a state that may be stale. */
+  private Outcome decide(Target target, Access access) {
+    Snapshot recent = follower.recent();
+    try {
+      return lane.call(() -> decider.decide(target, recent, access));
+    } catch (RestException e) {
+      if (!e.code().dependsOnState()) {
+        throw e;
+      }
+      Snapshot confirmed = follower.confirmed();
+      if (confirmed.topicId().equals(recent.topicId())
+          && confirmed.leaderEpoch() == recent.leaderEpoch()
+          && confirmed.offset() == recent.offset()) {
+        throw e;
+      }
+      return lane.call(() -> decider.decide(target, confirmed, access));
+    }
+  }
+
+  private void audit(Client client, Change change, Errors outcome) {
+    node.audit()
+        .responded(
+            client,
+            API,
+            List.of(new Change(change.deed(), change.what(), change.detail(), outcome)));
+  }
+
+  private long nanoTime() {
+    return node.world().clock().nanoTime();
+  }
+}

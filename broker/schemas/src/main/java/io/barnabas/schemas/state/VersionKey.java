@@ -1,0 +1,10 @@
+package io.barnabas.schemas.state;
+
+/** Names one version of a subject. */
+public record VersionKey(String subject, int version) implements Comparable<VersionKey> {
+  @Override
+  public int compareTo(VersionKey other) {
+    int bySubject = subject.compareTo(other.subject);
+    return bySubject != 0 ? bySubject : Integer.compare(version, other.version);
+  }
+}

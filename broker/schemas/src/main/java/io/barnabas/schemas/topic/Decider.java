@@ -1,0 +1,23 @@
+package io.barnabas.schemas.topic;
+
+import io.barnabas.net.Access;
+import io.barnabas.schemas.rest.NormalForms;
+import io.barnabas.schemas.rest.Outcome;
+import io.barnabas.schemas.rest.RestCall;
+import io.barnabas.schemas.rest.SchemaParser;
+import io.barnabas.schemas.rest.SubjectAcls;
+import io.barnabas.schemas.rest.Target;
+import io.barnabas.schemas.state.Registry;
+
+/** Runs a request's endpoint on a snapshot. Thread-safe. */
+public record Decider(WriteGuard guard, NormalForms normalForms) {
+  /** Throws a {@link RestException} if the request is refused. May compute for seconds. */
+  public Outcome decide(Target target, Snapshot state, Access access) {
+    Registry registry = state.registry();
+    boolean isWritable = guard.whyReadOnly(state).isEmpty();
+    SchemaParser parser = new SchemaParser(registry.index(), normalForms);
+    return target
+        .endpoint()
+        .apply(new RestCall(target, registry, isWritable, new SubjectAcls(access), parser));
+  }
+}

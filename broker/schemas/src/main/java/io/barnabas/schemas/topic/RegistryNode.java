@@ -1,0 +1,38 @@
+package io.barnabas.schemas.topic;
+
+import io.barnabas.api.audit.AuditLog;
+import io.barnabas.api.pipeline.InternalClient;
+import io.barnabas.control.Controller;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.settings.TopicSettings;
+import io.barnabas.net.Admission;
+import io.barnabas.replica.manager.Replicas;
+import io.barnabas.settings.LiveSettings;
+import io.barnabas.world.World;
+import org.apache.kafka.common.config.ConfigResource;
+
+/** The parts of a node that the registry works with. */
+public record RegistryNode(
+    World world,
+    LiveSettings live,
+    Controller controller,
+    Replicas replicas,
+    InternalClient client,
+    Admission admission,
+    AuditLog audit) {
+
+  public ClusterImage image() {
+    return controller.image();
+  }
+
+  long nanoTime() {
+    return world.clock().nanoTime();
+  }
+
+  /** A setting of {@code _schemas} as it is in effect. */
+  String topicSetting(String name) {
+    ClusterImage image = image();
+    ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, SchemasTopic.NAME);
+    return TopicSettings.valueOf(name, image.configsOf(topic), live.topicDefaults(image)).trim();
+  }
+}

@@ -1,0 +1,152 @@
+package io.barnabas.schemas.topic;
+
+import io.barnabas.schemas.state.Registry;
+import io.barnabas.schemas.state.SchemaRecord;
+import io.barnabas.world.Printable;
+import io.barnabas.world.RareLog;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.apache.kafka.common.utils.internals.CloseableIterator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads {@code _schemas} into snapshots. For one platform thread. */
+final class TopicReplay {
+  private static final Logger LOG = LoggerFactory.getLogger(TopicReplay.class);
+
+  /** More than any registry's record. A small compressed batch could hold a far larger one. */
+  private static final int MAX_RECORD_BYTES = 16 << 20;
+
+  private final RegistryNode node;
+  private final TopicClient client;
+  private final long maxHeapBytes;
+  private final RareLog skipped;
+
+  /** Keeps its progress after a failure. */
+  private Snapshot state = Snapshot.NO_TOPIC;
+
+  private long fetchedNanos;
+
+  TopicReplay(RegistryNode node, TopicClient client, long maxHeapBytes) {
+    this.node = node;
+    this.client = client;
+    this.maxHeapBytes = maxHeapBytes;
+    skipped = new RareLog(node.world().clock(), TimeUnit.MINUTES.toNanos(1), 1);
+  }
+
+  /** What has been read so far. It may lack records that an earlier snapshot had. */
+  Snapshot state() {
+    return state;
+  }
+
+  /** Reads the next records. Returns whether the state has reached the high watermark. */
+  boolean advance() {
+    Optional<SchemasTopic> found = SchemasTopic.in(node.image());
+    if (found.isEmpty()) {
+      state = Snapshot.NO_TOPIC;
+      return true;
+    }
+    SchemasTopic topic = found.get();
+    if (!topic.id().equals(state.topicId())) {
+      begin(topic, Registry.EMPTY);
+    }
+    TopicClient.Fetched fetched = client.fetch(topic, state);
+    if (fetched.hasDiverged()
+        || (fetched.highWatermark() > state.offset() && mayHaveMissedTombstones())) {
+      LOG.info(
+          "The schema registry reads {} again, because records that it knew are gone",
+          SchemasTopic.NAME);
+      begin(topic, state.registry().forReload());
+      return false;
+    }
+    long before = state.offset();
+    for (RecordBatch batch : fetched.records().batches()) {
+      replay(batch);
+    }
+    fetchedNanos = node.nanoTime();
+    state =
+        new Snapshot(
+            topic.id(),
+            topic.leaderEpoch(),
+            state.offset(),
+            state.batchEpoch(),
+            state.registry(),
+            state.skippedRecords());
+    if (state.offset() == before && before < fetched.highWatermark()) {
+      throw TopicClient.unavailable("its leader sends no records at offset " + before);
+    }
+    return state.offset() >= fetched.highWatermark();
+  }
+
+  private void begin(SchemasTopic topic, Registry empty) {
+    state = new Snapshot(topic.id(), topic.leaderEpoch(), client.startOffset(topic), -1, empty, 0);
+    fetchedNanos = node.nanoTime();
+  }
+
+  /** A node that fetches in time reads each tombstone before compaction can remove it. */
+  private boolean mayHaveMissedTombstones() {
+    long silentNanos = node.nanoTime() - fetchedNanos;
+    return silentNanos > 2 * TopicFollower.POLL_NANOS
+        && TimeUnit.NANOSECONDS.toMillis(silentNanos)
+            > Long.parseLong(node.topicSetting("delete.retention.ms"));
+  }
+
+  private void replay(RecordBatch batch) {
+    batch.ensureValid();
+    if (!batch.isControlBatch()) {
+      try (CloseableIterator<Record> records = batch.streamingIterator(BufferSupplier.NO_CACHING)) {
+        while (records.hasNext()) {
+          Record record = records.next();
+          if (record.offset() >= state.offset()) {
+            replay(record);
+          }
+        }
+      }
+    }
+    long next = Math.max(state.offset(), batch.nextOffset());
+    state =
+        new Snapshot(
+            state.topicId(),
+            state.leaderEpoch(),
+            next,
+            batch.partitionLeaderEpoch(),
+            state.registry(),
+            state.skippedRecords());
+  }
+
+  private void replay(Record record) {
+    if (state.registry().heapBytes() > maxHeapBytes) {
+      throw TopicClient.unavailable(
+          "its schemas need more than %s MiB, so give this node a larger heap"
+              .formatted(maxHeapBytes >> 20));
+    }
+    SchemaRecord read =
+        record.hasKey() && record.sizeInBytes() <= MAX_RECORD_BYTES
+            ? new SchemaRecord(
+                Utils.utf8(record.key()), Optional.ofNullable(record.value()).map(Utils::utf8))
+            : new SchemaRecord("", Optional.empty());
+    Registry after;
+    long skippedRecords = state.skippedRecords();
+    try {
+      after = state.registry().replay(read, record.offset());
+    } catch (IllegalArgumentException e) {
+      after = state.registry().skipping(read);
+      skippedRecords++;
+      if (skipped.isDue("")) {
+        LOG.warn(
+            "The schema registry skips the record at offset {} of {}. {}",
+            record.offset(),
+            SchemasTopic.NAME,
+            Printable.line(String.valueOf(e.getMessage()), 200));
+      }
+    }
+    // Its batch's epoch is noted at the end of the batch. Until then no leader is asked about one.
+    state =
+        new Snapshot(
+            state.topicId(), state.leaderEpoch(), record.offset() + 1, -1, after, skippedRecords);
+  }
+}

@@ -1,0 +1,160 @@
+package io.barnabas.schemas.validation;
+
+import io.barnabas.api.ProduceChecks;
+import io.barnabas.metadata.settings.SchemaValidation;
+import io.barnabas.net.Call;
+import io.barnabas.net.RefusedRequest;
+import io.barnabas.reports.clients.Refusal;
+import io.barnabas.reports.schemas.SchemaStats;
+import io.barnabas.schemas.rest.RestException;
+import io.barnabas.world.World;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.NotEnoughReplicasException;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks one produced batch, while the log validates it. Only the schema's name is checked: the
+ * record is not decoded. For one thread.
+ */
+public final class SchemaIdCheck implements ProduceChecks.Batch {
+  private static final String KEY_HEADER = "__key_schema_id";
+  private static final String VALUE_HEADER = "__value_schema_id";
+
+  private final World world;
+  private final Optional<KnownSchemas> known;
+  private final TopicPartition partition;
+  private final Call call;
+  private final @Nullable FieldCheck keys;
+  private final @Nullable FieldCheck values;
+
+  /** That of the header whose value comes next. */
+  private @Nullable FieldCheck ofHeader;
+
+  /** Whether this node's copy of the registry is known to be new enough for this batch. */
+  private boolean isConfirmed;
+
+  private long countedRecords;
+  private Optional<String> counted = Optional.empty();
+
+  /**
+   * Has read no record yet.
+   *
+   * @param known empty if this node has no registry
+   * @param configs the topic's own
+   */
+  public SchemaIdCheck(
+      World world,
+      Optional<KnownSchemas> known,
+      TopicPartition partition,
+      Map<String, String> configs,
+      Call call) {
+    this.world = world;
+    this.known = known;
+    this.partition = partition;
+    this.call = call;
+    keys = check("key", SchemaValidation.of(SchemaValidation.OF_KEYS, configs));
+    values = check("value", SchemaValidation.of(SchemaValidation.OF_VALUES, configs));
+  }
+
+  private @Nullable FieldCheck check(String part, SchemaValidation mode) {
+    String topic = partition.topic();
+    return mode == SchemaValidation.OFF
+        ? null
+        : new FieldCheck(part, mode, topic, name -> isOf(topic + "-" + part, name, mode));
+  }
+
+  @Override
+  public void field(Field field, int length, Bytes bytes) throws IOException {
+    if (field == Field.HEADER_NAME) {
+      ofHeader =
+          is(KEY_HEADER, length, bytes) ? keys : is(VALUE_HEADER, length, bytes) ? values : null;
+    } else if (field == Field.HEADER_VALUE) {
+      if (ofHeader != null) {
+        ofHeader.readHeader(length, bytes);
+      }
+    } else {
+      FieldCheck check = field == Field.KEY ? keys : values;
+      if (check != null) {
+        check.readField(length, bytes);
+      }
+    }
+  }
+
+  /** Reads nothing if the lengths differ. */
+  private static boolean is(String name, int length, Bytes bytes) throws IOException {
+    boolean isEqual = length == name.length();
+    for (int i = 0; isEqual && i < length; i++) {
+      isEqual = bytes.next() == name.charAt(i);
+    }
+    return isEqual;
+  }
+
+  @Override
+  public Optional<String> endRecord() {
+    Optional<String> ofKey = keys == null ? Optional.empty() : keys.problem();
+    Optional<String> ofValue = values == null ? Optional.empty() : values.problem();
+    if (ofKey.isEmpty() && ofValue.isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<String> refusal =
+        ofKey.filter(_ -> refuses(keys)).or(() -> ofValue.filter(_ -> refuses(values)));
+    if (refusal.isPresent()) {
+      world.counters().count(SchemaStats.INVALID_RECORDS, "refused").increment();
+    } else {
+      countedRecords++;
+      counted = ofValue.or(() -> ofKey);
+    }
+    return refusal;
+  }
+
+  private static boolean refuses(@Nullable FieldCheck check) {
+    return check != null && check.mode() == SchemaValidation.REFUSE;
+  }
+
+  private boolean isOf(String subject, SchemaName name, SchemaValidation mode) {
+    if (known.isEmpty()) {
+      String sentence =
+          Refusal.SCHEMA_CHECK
+              + "this broker has no registry. Set schema.registry.listener on all brokers";
+      if (mode == SchemaValidation.REFUSE) {
+        throw new InvalidRecordException(sentence);
+      }
+      counted = Optional.of(sentence);
+      return true;
+    }
+    boolean isKnown = known.get().has(subject, name);
+    // A node's own writes must not wait.
+    if (isKnown || isConfirmed || !call.client().hasConnection()) {
+      return isKnown;
+    }
+    long beganNanos = world.clock().nanoTime();
+    try {
+      isConfirmed = mode == SchemaValidation.REFUSE;
+      return isConfirmed ? known.get().confirms(subject, name) : known.get().mayHave(subject, name);
+    } catch (RestException e) {
+      // Producers try again after this error, as when no transaction coordinator responds.
+      throw new NotEnoughReplicasException(
+          Refusal.SCHEMA_CHECK + "the registry cannot tell now. " + e.getMessage());
+    } finally {
+      call.waited(world.clock().nanoTime() - beganNanos);
+    }
+  }
+
+  @Override
+  public void appended() {
+    if (counted.isPresent()) {
+      world.counters().count(SchemaStats.INVALID_RECORDS, "counted").add(countedRecords);
+      call.activity()
+          .refused(
+              RefusedRequest.of(ApiKeys.PRODUCE, Errors.NONE)
+                  .on(Optional.of(partition.topic()), partition.partition())
+                  .saying(counted.get()));
+    }
+  }
+}

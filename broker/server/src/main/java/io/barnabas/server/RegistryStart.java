@@ -1,0 +1,59 @@
+package io.barnabas.server;
+
+import io.barnabas.api.Lifecycle;
+import io.barnabas.api.StartupException;
+import io.barnabas.api.login.SaslLogins;
+import io.barnabas.schemas.SchemaRegistry;
+import io.barnabas.schemas.SchemaSettings;
+import io.barnabas.schemas.service.HttpAccess;
+import io.barnabas.schemas.topic.RegistryNode;
+import io.barnabas.security.NodeSecurity;
+import io.barnabas.security.settings.SecuritySettings;
+import io.barnabas.settings.ListenerAddress;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.world.Listener;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Gives the schema registry its listener, and the node's users. */
+final class RegistryStart {
+  private static final Logger LOG = LoggerFactory.getLogger(RegistryStart.class);
+
+  private RegistryStart() {}
+
+  static SchemaRegistry build(
+      RegistryNode node, NodeSecurity security, ListenerAddress address, Lifecycle lifecycle)
+      throws StartupException {
+    NodeSettings settings = node.live().atStart();
+    Listener listener;
+    try {
+      listener =
+          new HttpListeners(node.world(), settings, lifecycle)
+              .bind(SchemaSettings.LISTENER, address);
+    } catch (IOException e) {
+      throw HttpListeners.unusable(SchemaSettings.LISTENER, address, e);
+    }
+    lifecycle.add("The schema registry's listener", listener);
+    SecuritySettings rules = SecuritySettings.of(settings);
+    List<String> withLogins =
+        settings.listeners().stream()
+            .map(ListenerAddress::name)
+            .filter(rules::takesLogins)
+            .toList();
+    InetAddress bound = listener.localAddress().getAddress();
+    if (!withLogins.isEmpty()
+        && address.name().equals("HTTP")
+        && (bound == null || !bound.isLoopbackAddress())) {
+      LOG.warn(
+          "The schema registry takes passwords without TLS. Use https in {}",
+          SchemaSettings.LISTENER);
+    }
+    SaslLogins logins = security.logins(withLogins, "the schema registry", node::image);
+    return new SchemaRegistry(
+        node,
+        new HttpAccess(address, listener, logins, () -> rules.hasAuthentication(node.image())));
+  }
+}

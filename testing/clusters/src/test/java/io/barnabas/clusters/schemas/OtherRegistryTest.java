@@ -1,0 +1,170 @@
+package io.barnabas.clusters.schemas;
+
+import static io.barnabas.clusters.schemas.Rest.schema;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.barnabas.api.simulated.Requests;
+import io.barnabas.api.simulated.TestClient;
+import io.barnabas.clusters.fixtures.MirroredPair;
+import io.barnabas.clusters.fixtures.SimulatedCluster;
+import io.barnabas.metadata.Mirror;
+import io.barnabas.metadata.MirrorTopic;
+import io.barnabas.mirror.commands.MirrorRequest;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.junit.jupiter.api.Test;
+
+/** A {@code _schemas} that another registry writes, directly or through a mirror. */
+class OtherRegistryTest {
+  private static final String REGISTER = "POST /subjects/new/versions";
+  private static final String TAKE_OVER = "PUT /mode?force=true";
+  private static final String READWRITE = "{'mode':'READWRITE'}";
+
+  @Test
+  void itFollowsTheOtherUntilAnOperatorTakesOverAndYieldsAgain() {
+    Rest.run(
+        rest -> {
+          rest.produceVersion("a", 1, 7, "{ 'type' : 'int' }", false);
+          assertThat(rest.register("a", "'int'")).isEqualTo(7);
+          assertThat(rest.refused(42205, REGISTER, schema("'long'"))).contains("force=true");
+          rest.refused(42205, "PUT /mode", READWRITE);
+          assertThat(rest.ok("GET /mode")).isEqualTo("{'mode':'READONLY'}");
+          assertThat(rest.records()).hasSize(1);
+
+          rest.ok(TAKE_OVER, READWRITE);
+          assertThat(rest.register("b", "'long'")).isEqualTo(8);
+
+          // What Confluent's registry writes when it starts.
+          rest.produce("{'keytype':'NOOP','magic':0}", "");
+          rest.refused(42205, REGISTER, schema("'bytes'"));
+        });
+  }
+
+  @Test
+  void aCopyOfItsOwnLastRecordIsAnotherWritersToo() {
+    Rest.run(
+        rest -> {
+          rest.register("a", "'int'");
+          String[] last = rest.records().getLast().split(" ", 2);
+          rest.produce(last[0], last[1]);
+          rest.refused(42205, REGISTER, schema("'long'"));
+        });
+  }
+
+  @Test
+  void aRunningRegistryIsNotTakenOverEvenBeforeItHasWritten() {
+    Rest.run(
+        rest -> {
+          SimulatedCluster cluster = rest.cluster();
+          var join =
+              new JoinGroupRequestData()
+                  .setGroupId("schema-registry")
+                  .setProtocolType("sr")
+                  .setSessionTimeoutMs(10_000)
+                  .setRebalanceTimeoutMs(10_000);
+          join.protocols().add(new JoinGroupRequestData.JoinGroupRequestProtocol().setName("v0"));
+          int coordinator = new MirroredPair(cluster, cluster).coordinator(cluster);
+          assertThat(
+                  MirroredPair.call(cluster, coordinator, 3, join, JoinGroupResponseData.class)
+                      .errorCode())
+              .isZero();
+
+          assertThat(rest.refused(42205, REGISTER, schema("'int'"))).contains("schema-registry");
+          rest.refused(42205, TAKE_OVER, READWRITE);
+          assertThat(rest.records()).isEmpty();
+
+          cluster.world().threads().sleep(TimeUnit.SECONDS.toNanos(25));
+          assertThat(rest.register("a", "'int'")).isEqualTo(1);
+        });
+  }
+
+  @Test
+  void whatItDoesNotUnderstandIsKept() {
+    String otherOrder = "{'subject':'a','version':1,'magic':1,'keytype':'SCHEMA'}";
+    Rest.run(
+        rest -> {
+          rest.produce(otherOrder, schema("'int'", "'subject':'a','version':1,'id':3,'later':[1]"));
+          rest.produce(
+              "{'keytype':'CONFIG','subject':null,'magic':0}",
+              "{'compatibilityLevel':'FULL','later':2}");
+          rest.produce("{'keytype':'ASSOC','magic':0}", "{}");
+          rest.produce("no JSON", "at all");
+          rest.produce(
+              "{'keytype':'SCHEMA','subject':'x','version':1,'magic':1}",
+              schema("<a/>", "'schemaType':'XML','id':20"));
+          rest.produceVersion(":.team:a", 1, 3, "'string'", false);
+          rest.produceVersion("b", 1, 3, "'bytes'", false);
+          rest.ok(TAKE_OVER, READWRITE);
+
+          assertThat(rest.ok("GET /subjects")).isEqualTo("['a','b']");
+          assertThat(rest.ok("GET /schemas/ids/3")).isEqualTo("{'schema':''int''}");
+          assertThat(rest.register("c", "'long'")).isEqualTo(21);
+          rest.ok("PUT /config", "{'compatibility':'NONE'}");
+          rest.ok("DELETE /subjects/a/versions/1");
+          rest.ok("DELETE /subjects/a/versions/1?permanent=true");
+          assertThat(rest.records())
+              .contains(otherOrder + " null")
+              .anyMatch(each -> each.endsWith("{'compatibilityLevel':'NONE','later':2}"))
+              .anyMatch(each -> each.endsWith("'deleted':true,'later':[1]}"));
+          assertThat(rest.cluster().parts(1).schemas().orElseThrow().get().skippedRecords())
+              .isEqualTo(2);
+        });
+  }
+
+  @Test
+  void aTopicThatWouldLoseSchemasIsNotWrittenAndADeletedOneIsForgotten() {
+    Rest.run(
+        rest -> {
+          SimulatedCluster cluster = rest.cluster();
+          cluster.createTopic(Rest.TOPIC, 2, 1);
+          assertThat(rest.refused(42205, REGISTER, schema("'int'"))).contains("cleanup.policy");
+          Rest.configure(cluster, Rest.TOPIC, "cleanup.policy", "compact");
+          assertThat(rest.refused(42205, REGISTER, schema("'int'"))).contains("2 partitions");
+          for (String subject : List.of("a", "b")) {
+            try (TestClient client = cluster.client(1)) {
+              Requests.deleteTopic(client, Rest.TOPIC);
+            }
+            rest.register(subject, "'int'");
+            assertThat(rest.ok("GET /subjects")).isEqualTo("['" + subject + "']");
+          }
+        });
+  }
+
+  @Test
+  void aMirroredTopicIsServedAndBecomesWritableByItsPromotion() {
+    SimulatedCluster.run(
+        1,
+        1,
+        Rest.ON,
+        target -> {
+          MirroredPair pair = new MirroredPair(target.startOther(1, Rest.ON), target);
+          Rest source = new Rest(pair.source(), 11);
+          Rest copy = new Rest(target, 1);
+          source.register("a", "'int'");
+          pair.direct(
+              MirroredPair.creation(pair.source().bootstrapServers(), Map.of(), Mirror.ALL_TOPICS));
+          pair.await("the first schema arrives", () -> schemas(target) == 1);
+          source.register("b", "'long'");
+          pair.await("the second one arrives", () -> schemas(target) == 2);
+
+          assertThat(copy.register("b", "'long'")).isEqualTo(2);
+          assertThat(copy.refused(42205, REGISTER, schema("'bytes'"))).contains("mirror move");
+          copy.refused(42205, TAKE_OVER, READWRITE);
+
+          pair.direct(new MirrorRequest.Promote(MirroredPair.MIRROR, List.of(Rest.TOPIC), false));
+          pair.await(
+              "it is promoted",
+              () ->
+                  target.newest().mirrors().topics().values().stream()
+                      .noneMatch(MirrorTopic::isReadOnly));
+          assertThat(copy.register("c", "'bytes'")).isEqualTo(3);
+        });
+  }
+
+  private static int schemas(SimulatedCluster cluster) {
+    return cluster.parts(1).schemas().orElseThrow().get().schemas();
+  }
+}

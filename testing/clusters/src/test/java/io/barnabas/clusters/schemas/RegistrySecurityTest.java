@@ -1,0 +1,227 @@
+package io.barnabas.clusters.schemas;
+
+import static io.barnabas.clusters.schemas.Rest.record;
+import static io.barnabas.clusters.schemas.Rest.schema;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.barnabas.api.simulated.Requests;
+import io.barnabas.api.simulated.TestClient;
+import io.barnabas.clusters.fixtures.SimulatedCluster;
+import io.barnabas.reports.OperationRequest;
+import io.barnabas.reports.schemas.SchemaRequest;
+import io.barnabas.reports.tags.OperationFields;
+import io.barnabas.schemas.rest.RestRequest;
+import io.barnabas.schemas.topic.SchemaWrite;
+import java.io.IOException;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
+import org.apache.kafka.common.message.CreateAclsRequestData;
+import org.apache.kafka.common.message.CreateAclsResponseData;
+import org.apache.kafka.common.message.DescribeClusterResponseData;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslAuthenticateResponseData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.message.SaslHandshakeResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Test;
+
+/** The cluster's users, ACLs and audit at the registry. */
+class RegistrySecurityTest {
+  private static final Map<String, String> SECURED =
+      Rest.on(
+          Map.of(
+              "barnabas.audit.topic", "audit",
+              "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+              "super.users", "User:ANONYMOUS;User:ann",
+              "listener.security.protocol.map",
+                  "PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT,NODES:PLAINTEXT",
+              "sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256",
+              "initial.scram.users", "ann=a",
+              "listener.name.plaintext.scram-sha-256.sasl.jaas.config",
+                  "org.apache.kafka.common.security.scram.ScramLoginModule required;",
+              "listener.name.plaintext.plain.sasl.jaas.config",
+                  "org.apache.kafka.common.security.plain.PlainLoginModule required"
+                      + " user_bob=\"b\";"));
+
+  private static Rest as(Rest rest, String pair) {
+    return rest.with(
+        "Authorization: Basic " + Base64.getEncoder().encodeToString(pair.getBytes(UTF_8)));
+  }
+
+  private static void allowBob(SimulatedCluster cluster, AclOperation operation) throws Exception {
+    CreateAclsRequestData request = Requests.allowing("User:bob", operation);
+    request
+        .creations()
+        .getFirst()
+        .setResourceType(ResourceType.TOPIC.code())
+        .setResourceName("orders");
+    try (TestClient admin = cluster.peer(1)) {
+      assertThat(
+              admin
+                  .call(ApiKeys.CREATE_ACLS, 3, request, CreateAclsResponseData.class)
+                  .results()
+                  .getFirst()
+                  .errorCode())
+          .isZero();
+    }
+  }
+
+  @Test
+  void subjectsHaveTheAclsOfTheirTopicsAndChangesAreAudited() {
+    SimulatedCluster.run(
+        1,
+        1,
+        true,
+        SECURED,
+        cluster -> {
+          Rest ann = as(new Rest(cluster, 1), "ann:a");
+          Rest bob = as(new Rest(cluster, 1), "bob:b");
+          int secret = ann.register("salaries-value", record("x"));
+          int shared = ann.register("orders-key", "'int'");
+          assertThat(bob.ok("GET /subjects")).isEqualTo("[]");
+          bob.refused(40301, "GET /schemas/ids/" + shared);
+
+          allowBob(cluster, AclOperation.READ);
+          assertThat(bob.ok("GET /schemas")).contains("orders-key").doesNotContain("salaries");
+          bob.ok("GET /schemas/ids/" + shared);
+          assertThat(bob.refused(40301, "GET /schemas/ids/" + secret)).doesNotContain("salaries");
+          assertThat(bob.refused(40301, "POST /subjects/orders-value/versions", schema("'long'")))
+              .contains("WRITE", "'orders'");
+
+          allowBob(cluster, AclOperation.WRITE);
+          bob.register("orders-value", "'long'");
+          bob.register("orders-value", "'long'");
+          bob.refused(
+              40301,
+              "POST /subjects/orders/versions",
+              schema(
+                  "['R']", "'references':[{'name':'R','subject':'salaries-value','version':1}]"));
+          bob.refused(40301, "DELETE /subjects/orders-value");
+          bob.refused(40301, "PUT /config/orders-value", "{'compatibility':'NONE'}");
+          bob.refused(40301, "PUT /config", "{'compatibility':'NONE'}");
+          bob.refused(40301, "PUT /mode/orders-value", "{'mode':'READONLY'}");
+
+          cluster.world().threads().sleep(TimeUnit.SECONDS.toNanos(5));
+          assertThat(audit(cluster))
+              .filteredOn(
+                  each -> each.contains("User:bob") && each.contains("\"api\":\"SchemaRegistry\""))
+              .anyMatch(
+                  each ->
+                      each.contains(
+                          "\"DELETE\",\"resource\":\"topic orders\",\"outcome\":\"DENIED\""))
+              .filteredOn(each -> each.contains("DONE"))
+              .singleElement()
+              .asString()
+              .contains(
+                  "\"CREATE\",\"resource\":\"version 1 of the subject orders-value\"",
+                  "with the ID 3");
+        });
+  }
+
+  private static List<String> audit(SimulatedCluster cluster) throws Exception {
+    try (TestClient client = cluster.peer(1)) {
+      Uuid topic = cluster.newest().topicByName("audit").orElseThrow().id();
+      return Requests.fetchAll(client, topic, 0).stream().map(Requests.Fetched::value).toList();
+    }
+  }
+
+  @Test
+  void aPasswordIsNeededCannotBeGuessedAndEndsWithItsUser() {
+    SimulatedCluster.run(
+        1,
+        1,
+        true,
+        SECURED,
+        cluster -> {
+          Rest anonymous = new Rest(cluster, 1);
+          anonymous.refused(40101, "GET /subjects");
+          anonymous.with("Authorization: Basic !").refused(40101, "GET /subjects");
+          as(anonymous, "bob:b").ok("GET /subjects");
+          for (int guess = 0; guess < 10; guess++) {
+            as(anonymous, "bob:" + guess).refused(40101, "GET /subjects");
+          }
+          as(anonymous, "bob:b").refused(429, "GET /subjects");
+
+          as(anonymous, "ann:a").ok("GET /subjects");
+          var deletion =
+              new AlterUserScramCredentialsRequestData.ScramCredentialDeletion()
+                  .setName("ann")
+                  .setMechanism(ScramMechanism.SCRAM_SHA_256.type());
+          try (TestClient admin = cluster.peer(1)) {
+            var request =
+                new AlterUserScramCredentialsRequestData().setDeletions(List.of(deletion));
+            var response =
+                admin.call(
+                    ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
+                    0,
+                    request,
+                    AlterUserScramCredentialsResponseData.class);
+            assertThat(response.results().getFirst().errorCode()).isZero();
+          }
+          as(anonymous, "ann:a").refused(40101, "GET /subjects");
+        });
+  }
+
+  @Test
+  void theKafkaPortServesTheSameApiWithTheCallersAcls() {
+    SimulatedCluster.run(
+        1,
+        1,
+        true,
+        SECURED,
+        cluster -> {
+          var register =
+              new SchemaRequest("POST", "/subjects/a/versions", Rest.json(schema("'int'")));
+          try (TestClient admin = cluster.peer(1);
+              TestClient bob = cluster.client(1)) {
+            var _ =
+                bob.call(
+                    ApiKeys.SASL_HANDSHAKE,
+                    1,
+                    new SaslHandshakeRequestData().setMechanism("PLAIN"),
+                    SaslHandshakeResponseData.class);
+            var _ =
+                bob.call(
+                    ApiKeys.SASL_AUTHENTICATE,
+                    2,
+                    new SaslAuthenticateRequestData().setAuthBytes("\0bob\0b".getBytes(UTF_8)),
+                    SaslAuthenticateResponseData.class);
+            assertThat(ask(bob, register).orElseThrow().status()).isEqualTo(403);
+            assertThat(ask(bob, new SchemaWrite(new RestRequest(register, true)))).isEmpty();
+            assertThat(ask(admin, register).orElseThrow().body())
+                .startsWith("{\"id\":1,\"version\":1,");
+          }
+        });
+    SimulatedCluster.run(
+        1,
+        1,
+        cluster -> {
+          try (TestClient client = cluster.client(1)) {
+            assertThat(
+                    ask(client, new SchemaRequest("GET", "/subjects", "")).orElseThrow().status())
+                .isEqualTo(501);
+          }
+        });
+  }
+
+  private static <R> Optional<R> ask(TestClient client, OperationRequest<R> request)
+      throws IOException {
+    return OperationFields.response(
+        client.call(
+            ApiKeys.DESCRIBE_CLUSTER,
+            2,
+            OperationFields.carrying(request),
+            DescribeClusterResponseData.class),
+        request);
+  }
+}
