@@ -83,6 +83,11 @@ final class PendingProduce {
     ticket.whenAcknowledged(wait);
   }
 
+  /** Whether an append with acks=all has followers in its ISR. */
+  boolean waitsForFollowers() {
+    return waitsForFollowers;
+  }
+
   /** Starts to fsync and to replicate all appends. */
   void makeSafe() {
     for (int i = 0; i < awaited.size(); i++) {

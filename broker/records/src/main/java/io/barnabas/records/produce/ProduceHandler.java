@@ -119,17 +119,13 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
         new Waits(
             replicas.lookup(call.client().hasConnection(), call::waited),
             world.clock().nanoTime() + NEWS_NANOS);
-    if (acks(request.acks()) == Acks.ALL && images.get().brokers().size() > 1) {
-      call.awaitsFollowers();
-    }
     if (!isTransactional(request)) {
-      append(request, call, call::afterBurst, waits, _ -> Optional.empty());
+      appendInBurst(request, call, waits, _ -> Optional.empty());
     } else if (!mayWriteAs(request.transactionalId(), call)) {
       ApiException reason = new TransactionalIdAuthorizationException("Not for this client");
-      append(
+      appendInBurst(
           request,
           call,
-          call::afterBurst,
           waits,
           _ -> {
             throw reason;
@@ -159,7 +155,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
   private void appendVerified(ProduceRequestData request, Call call, Waits waits) {
     CompletableFuture<VerifiedBatches> verified = verify(request, call, waits);
     if (verified.isDone()) {
-      append(request, call, call::afterBurst, waits, verified.join()::guard);
+      appendInBurst(request, call, waits, verified.join()::guard);
       return;
     }
     CompletableFuture<Void> appended = new CompletableFuture<>();
@@ -174,7 +170,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
                         "produce-verified",
                         () -> {
                           try {
-                            append(request, call, Runnable::run, waits, batches::guard);
+                            var _ = append(request, call, Runnable::run, waits, batches::guard);
                           } catch (RuntimeException | LinkageError | StackOverflowError e) {
                             LOG.error("A defect: transactional records were not appended", e);
                             call.close("The request could not be carried out");
@@ -220,12 +216,19 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
   /** The arguments of an append beside the records. */
   private record Conditions(Acks acks, Waits waits, Guards guards) {}
 
+  /** Only for the handler's own thread. */
+  private void appendInBurst(ProduceRequestData request, Call call, Waits waits, Guards guards) {
+    if (append(request, call, call::afterBurst, waits, guards).waitsForFollowers()) {
+      call.awaitsFollowers();
+    }
+  }
+
   /**
    * Appends all batches of a request.
    *
    * @param starter decides when their fsync and replication begin
    */
-  private void append(
+  private PendingProduce append(
       ProduceRequestData request, Call call, Executor starter, Waits waits, Guards guards) {
     Acks acks = acks(request.acks());
     PendingProduce pending = new PendingProduce(call, leaders, acks, request.topicData().size());
@@ -245,6 +248,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
       starter.execute(pending::makeSafe);
     }
     pending.start(world.clock(), request.timeoutMs());
+    return pending;
   }
 
   private static @Nullable Acks acks(short acks) {

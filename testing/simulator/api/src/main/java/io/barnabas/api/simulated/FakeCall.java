@@ -39,6 +39,7 @@ public final class FakeCall implements Call {
   private long heldNanos;
   private ClientActivity activity = ClientActivity.NONE;
   private boolean disconnected;
+  private boolean awaitsFollowers;
   private @Nullable Runnable onDisconnect;
   private @Nullable Runnable onDrain;
 
@@ -190,6 +191,16 @@ public final class FakeCall implements Call {
     }
     assertThat(bytes.position()).isEqualTo(stored.sizeInBytes());
     return MemoryRecords.readableRecords(bytes.flip());
+  }
+
+  @Override
+  public void awaitsFollowers() {
+    awaitsFollowers = true;
+  }
+
+  /** Whether the handler has called {@link #awaitsFollowers}. */
+  public boolean isAwaitingFollowers() {
+    return awaitsFollowers;
   }
 
   @Override
