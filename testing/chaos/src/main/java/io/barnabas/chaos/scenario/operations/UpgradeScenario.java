@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -68,8 +69,8 @@ public final class UpgradeScenario extends Scenario {
       report.tell("%n## From %s", release);
       Testbed old =
           bed.in("from-" + (releases.indexOf(release) + 1))
-              .with(SeaweedFs.withCredentials(launcherOf(release)));
-      List<String> current = SeaweedFs.withCredentials(bed.launcher());
+              .with(forOneMachine(launcherOf(release)));
+      List<String> current = forOneMachine(bed.launcher());
       // The mirror's source also tells which features the release has.
       try (BrokerProcess source = old.in("source").startNode()) {
         if (UpgradeRun.finalizedLevel(source.clients()) < FeatureLoad.LEVEL) {
@@ -87,6 +88,15 @@ public final class UpgradeScenario extends Scenario {
         + " for more than "
         + longestWaitMs
         + " ms, and no node logged an error, except the first release's at a stop.";
+  }
+
+  /**
+   * Every node is always newly started here. Their optimizing compilers would fill the processors
+   * that they share, and clients would wait for those instead of for the hand-over.
+   */
+  private static List<String> forOneMachine(List<String> launcher) {
+    Stream<String> options = Stream.of("env", "BARNABAS_JVM_OPTIONS=-XX:TieredStopAtLevel=1");
+    return SeaweedFs.withCredentials(Stream.concat(options, launcher.stream()).toList());
   }
 
   private void upgrade(
