@@ -1,6 +1,7 @@
 package io.barnabas.chaos;
 
 import io.barnabas.chaos.clients.QueueRun;
+import io.barnabas.chaos.everything.Surroundings;
 import io.barnabas.chaos.plan.Fault;
 import io.barnabas.chaos.run.FaultRun;
 import io.barnabas.chaos.run.Outcome;
@@ -66,8 +67,8 @@ public final class Chaos implements Callable<Integer> {
       description = "Whose nodes: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
   private Broker broker = Broker.BARNABAS;
 
-  @Option(names = "--nodes", defaultValue = "3", description = "Three to five. Default: 3.")
-  private int nodes;
+  @Option(names = "--nodes", description = "Three to five. Default: 3, or 4 with --everything.")
+  private Optional<Integer> givenNodes = Optional.empty();
 
   @Option(
       names = "--seconds",
@@ -88,8 +89,10 @@ public final class Chaos implements Callable<Integer> {
   @Option(names = "--list", description = "Show the faults, and end.")
   private boolean list;
 
-  @Option(names = "--rate", defaultValue = "900", description = "Records a second. Default: 900.")
-  private int rate;
+  @Option(
+      names = "--rate",
+      description = "Records a second. Default: 900, or 100 with --everything.")
+  private Optional<Integer> givenRate = Optional.empty();
 
   @Option(
       names = "--secured",
@@ -105,6 +108,13 @@ public final class Chaos implements Callable<Integer> {
       names = "--queues",
       description = "A share group with a dead letter topic also consumes all records.")
   private boolean queues;
+
+  @Option(
+      names = "--everything",
+      description =
+          "Transactions, queues, tiered storage, mirrors, compaction, two log directories and an"
+              + " operator. Needs weed.")
+  private boolean everything;
 
   @Option(
       names = {"-o", "--setting"},
@@ -128,15 +138,15 @@ public final class Chaos implements Callable<Integer> {
       }
       return 0;
     }
-    if (nodes < REPLICAS || nodes > 5 || seconds < 1 || rate < 1) {
+
+    transactions |= everything;
+    queues |= everything;
+    if (nodes() < REPLICAS || nodes() > 5 || seconds < 1 || rate() < 1) {
       throw new IllegalArgumentException("Three to five nodes, some seconds, some records");
     }
     if ((secured || queues) && broker != Broker.BARNABAS) {
-      System.err.println("--secured and --queues work with Barnabas only. Leave out --broker.");
-      return CommandLine.ExitCode.USAGE;
-    }
-    if (Stream.of(secured, transactions, queues).filter(chosen -> chosen).count() > 1) {
-      System.err.println("--secured, --transactions and --queues exclude each other. Choose one.");
+      System.err.println(
+          "--secured, --queues and --everything work with Barnabas only. Leave out --broker.");
       return CommandLine.ExitCode.USAGE;
     }
     try {
@@ -155,38 +165,68 @@ public final class Chaos implements Callable<Integer> {
     Directories.delete(directory);
     Files.createDirectories(directory);
     long recordBytes = transactions || queues ? BYTES_PER_COORDINATED_RECORD : BYTES_PER_RECORD;
-    int diskMiB = (int) (LEAST_DISK_MIB + ((rate * (long) seconds * recordBytes) >> 20));
-    RunPlan plan =
-        new RunPlan(
-            broker.toString(),
-            nodes,
-            seconds,
-            1,
-            seed,
-            chosen,
-            3,
-            4,
-            3,
-            3,
-            rate,
-            transactions,
-            queues);
+    int diskMiB = (int) (LEAST_DISK_MIB + ((rate() * (long) seconds * recordBytes) >> 20));
     Optional<Disks.Kind> disks =
         needs.contains(Fault.Needs.DISK) ? Optional.of(Disks.Kind.lazy(diskMiB)) : Optional.empty();
-    try (Site site = Site.create(directory, nodes, needs.contains(Fault.Needs.NETWORK), disks)) {
-      Optional<SecuredSetup> setup =
-          secured
-              ? Optional.of(SecuredSetup.create(directory.resolve("keys"), site, nodes))
-              : Optional.empty();
-      List<String> launcher = List.of(locations.launcher().toString());
-      // A node cannot end while its disk hangs, so the disks are released first.
-      try (ClusterProcess cluster =
-              broker.startCluster(
-                  launcher, directory, nodes, id -> settings(id, setup), site::host);
-          Closeable _ = site::release) {
-        return report(new FaultRun(cluster, site, plan, setup).run(), directory);
+    try (Site site = Site.create(directory, nodes(), needs.contains(Fault.Needs.NETWORK), disks)) {
+      if (!everything) {
+        return run(site, directory, plan(chosen), Optional.empty());
+      }
+      try (Surroundings around = Surroundings.start(launcher(), directory, site.clientsAddress())) {
+        return run(site, directory, plan(chosen), Optional.of(around));
       }
     }
+  }
+
+  private int run(Site site, Path directory, RunPlan plan, Optional<Surroundings> around)
+      throws IOException, InterruptedException, ExecutionException {
+    Optional<SecuredSetup> setup =
+        secured
+            ? Optional.of(SecuredSetup.create(directory.resolve("keys"), site, nodes()))
+            : Optional.empty();
+    List<String> launcher = around.map(Surroundings::launcher).orElse(launcher());
+    // A node cannot end while its disk hangs, so the disks are released first.
+    try (ClusterProcess cluster =
+            broker.startCluster(
+                launcher, directory, nodes(), id -> settings(id, setup, around), site::host);
+        Closeable _ = site::release) {
+      FaultRun run = new FaultRun(cluster, site, plan, setup);
+      return report(
+          around.isPresent() ? run.runWithEverything(around.get()) : run.run(), directory);
+    }
+  }
+
+  private int nodes() {
+    return givenNodes.orElse(everything ? REPLICAS + 1 : REPLICAS);
+  }
+
+  private int rate() {
+    return givenRate.orElse(everything ? 100 : 900);
+  }
+
+  private List<String> launcher() {
+    return List.of(locations.launcher().toString());
+  }
+
+  /** With everything there are many more clients, so each workload is smaller. */
+  private RunPlan plan(List<Fault> chosen) {
+    int partitions = everything ? 2 : 4;
+    int writers = everything ? 2 : 3;
+    int readers = everything ? 1 : 3;
+    return new RunPlan(
+        broker.toString(),
+        nodes(),
+        seconds,
+        1,
+        seed,
+        chosen,
+        3,
+        partitions,
+        writers,
+        readers,
+        rate(),
+        transactions,
+        queues);
   }
 
   private List<Fault> chosen() {
@@ -210,15 +250,17 @@ public final class Chaos implements Callable<Integer> {
   private boolean isPossible(Fault fault) {
     return switch (fault.needs()) {
       case NOTHING -> true;
-      case OWN_QUORUM -> broker == Broker.BARNABAS;
+      case OWN_QUORUM, SELF_REPAIR -> broker == Broker.BARNABAS;
       case NETWORK -> Site.missingForNetwork().isEmpty();
       case DISK -> Site.missingForDisks().isEmpty();
     };
   }
 
-  private Map<String, String> settings(int node, Optional<SecuredSetup> setup) {
+  private Map<String, String> settings(
+      int node, Optional<SecuredSetup> setup, Optional<Surroundings> around) {
     Map<String, String> all = new LinkedHashMap<>();
     setup.ifPresent(each -> all.putAll(each.nodeSettings(node)));
+    around.ifPresent(each -> all.putAll(each.nodeSettings(node)));
     if (queues) {
       all.putAll(QueueRun.NODE_SETTINGS);
     }

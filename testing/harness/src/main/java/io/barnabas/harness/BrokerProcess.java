@@ -50,7 +50,7 @@ public final class BrokerProcess implements Closeable {
   private List<String> command;
   private final String readyMark;
   private final Thread atExit;
-  private Process process;
+  private volatile Process process;
   private long launchedNanos;
   private int launches;
 

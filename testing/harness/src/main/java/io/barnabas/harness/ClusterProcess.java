@@ -148,6 +148,15 @@ public final class ClusterProcess implements Closeable {
     return node;
   }
 
+  /** Changes a setting in a node's file, for its next start. */
+  public void changeSetting(int id, String name, String value) throws IOException {
+    Path file = directory.resolve("node-" + id).resolve(Place.PROPERTIES);
+    List<String> lines = new ArrayList<>(Files.readAllLines(file));
+    lines.removeIf(line -> line.startsWith(name + "="));
+    lines.add(name + "=" + value);
+    Files.write(file, lines);
+  }
+
   /** Ends a node for good. */
   public void forget(int id) {
     BrokerProcess gone = nodes.remove(id);

@@ -18,8 +18,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * An S3 server with one bucket: SeaweedFS as a child process on 127.0.0.1, without its telemetry.
- * Writes need a signature. Reads need none, so that tests can look into the bucket with plain HTTP.
+ * An S3 server with one bucket: SeaweedFS as a child process on this machine, without its
+ * telemetry. Writes need a signature. Reads need none, so that tests can look into the bucket with
+ * plain HTTP.
  */
 public final class SeaweedFs implements AutoCloseable {
   public static final String BUCKET = "barnabas";
@@ -42,10 +43,12 @@ public final class SeaweedFs implements AutoCloseable {
   private final int s3Port = FreePorts.one();
   private final int filerPort = FreePorts.one();
   private final List<String> command = new ArrayList<>();
+  private final String address;
   private final Path output;
   private ChildProcess process;
 
-  private SeaweedFs(Path directory) throws IOException {
+  private SeaweedFs(Path directory, String address) throws IOException {
+    this.address = address;
     command.addAll(
         List.of(
             PROGRAM,
@@ -60,6 +63,7 @@ public final class SeaweedFs implements AutoCloseable {
             "-volume.max=64",
             "-filer.port=" + filerPort,
             "-s3",
+            "-s3.ip.bind=" + address,
             "-s3.port=" + s3Port,
             "-s3.port.iceberg=0",
             "-s3.config=" + Files.writeString(directory.resolve("s3.json"), IDENTITIES)));
@@ -82,10 +86,16 @@ public final class SeaweedFs implements AutoCloseable {
    * Starts the server in an empty or absent directory, and waits until its bucket takes objects.
    */
   public static SeaweedFs start(Path directory) throws IOException, InterruptedException {
+    return start(directory, NodeHost.LOCAL.address());
+  }
+
+  /** The same at the address of a bridge to the nodes' network namespaces. */
+  public static SeaweedFs start(Path directory, String address)
+      throws IOException, InterruptedException {
     if (!isInstalled()) {
       throw new IOException("Install seaweedfs from conda-forge, and put its weed on the PATH.");
     }
-    SeaweedFs store = new SeaweedFs(Files.createDirectories(directory).toAbsolutePath());
+    SeaweedFs store = new SeaweedFs(Files.createDirectories(directory).toAbsolutePath(), address);
     try {
       store.awaitReady();
       return store;
@@ -114,7 +124,7 @@ public final class SeaweedFs implements AutoCloseable {
   }
 
   public String endpoint() {
-    return "http://127.0.0.1:" + s3Port;
+    return "http://" + address + ":" + s3Port;
   }
 
   /** The settings of a node that tiers into the bucket. It needs {@link #withCredentials}. */

@@ -38,14 +38,24 @@ public final class QueueRun {
 
   private static final Map<String, String> GROUP_SETTINGS =
       Map.of(
-          "share.auto.offset.reset", "earliest",
-          "share.record.lock.duration.ms", Integer.toString(LOCK_MS),
-          "share.heartbeat.interval.ms", "1000",
-          "share.session.timeout.ms", "6000",
-          "share.release.backoff.mode", "fixed",
-          "share.release.backoff.ms", "100",
-          "errors.deadletterqueue.topic.name", DEAD_LETTERS,
-          "errors.deadletterqueue.copy.record.enable", "true");
+          "share.auto.offset.reset",
+          "earliest",
+          "share.isolation.level",
+          "read_committed",
+          "share.record.lock.duration.ms",
+          Integer.toString(LOCK_MS),
+          "share.heartbeat.interval.ms",
+          "1000",
+          "share.session.timeout.ms",
+          "6000",
+          "share.release.backoff.mode",
+          "fixed",
+          "share.release.backoff.ms",
+          "100",
+          "errors.deadletterqueue.topic.name",
+          DEAD_LETTERS,
+          "errors.deadletterqueue.copy.record.enable",
+          "true");
 
   private final Workload work;
   private final AtomicBoolean stopped = new AtomicBoolean();

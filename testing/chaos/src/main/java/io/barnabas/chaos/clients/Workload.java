@@ -7,11 +7,16 @@ import io.barnabas.harness.Reads;
 import io.barnabas.harness.Until;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
@@ -42,6 +47,8 @@ public record Workload(
     AtomicInteger producers,
     AtomicBoolean stopped) {
 
+  private static final int UNCHECKED_TIMEOUT_MS = 5_000;
+
   /** Before any client has started. */
   public Workload(
       Clients clients, Parts parts, AckTimes acks, Findings findings, long seed, int lifeMs) {
@@ -55,6 +62,20 @@ public record Workload(
         lifeMs,
         new AtomicInteger(),
         new AtomicBoolean());
+  }
+
+  /** The work on one more topic, which ends with this one and shares its findings. */
+  public Workload beside(String topic) {
+    Parts more = new Parts(List.of(topic), parts.all().size() / parts.topics().size(), findings);
+    AckTimes clock = new AckTimes(more.all().size(), 0);
+    return new Workload(
+        clients, more, clock, trouble, findings, seed + 1, lifeMs, new AtomicInteger(), stopped);
+  }
+
+  /** The same work at another cluster, which asks for no authentication. */
+  public Workload at(String bootstrapServers) {
+    Clients others = new Clients(bootstrapServers, Optional.empty());
+    return new Workload(others, parts, acks, trouble, findings, seed, lifeMs, producers, stopped);
   }
 
   /** One client from its beginning to its end, which should come at the given time. */
@@ -85,6 +106,41 @@ public record Workload(
           consumer, ends, Duration.ofMillis(Until.LIMIT_MS), parts.finalReader(ends.keySet()));
     } catch (IOException | TimeoutException e) {
       findings.add(AnomalyKind.NOT_WELL, "the final reading: " + e.getMessage());
+    }
+  }
+
+  /**
+   * Reads the committed records of a copy of these topics, which must be those of the final
+   * reading.
+   *
+   * @return their number
+   */
+  public long readCopy(String copy, List<String> topics) throws IOException {
+    AtomicLong count = new AtomicLong();
+    var reader = parts.reader(copy).andThen(_ -> count.incrementAndGet());
+    try (var consumer = clients.consumer(IsolationLevel.READ_COMMITTED, Map.of())) {
+      for (String topic : topics) {
+        Reads.topic(consumer, topic, reader);
+      }
+    }
+    long expected =
+        parts.all().stream()
+            .filter(part -> topics.contains(part.id().topic()))
+            .mapToLong(part -> part.history().finalCount())
+            .sum();
+    if (count.get() != expected) {
+      findings.add(
+          AnomalyKind.REPLICAS_DIFFER, "%s has %s of %s records".formatted(copy, count, expected));
+    }
+    return count.get();
+  }
+
+  /** Writes a record that no check looks for, to a topic that may be gone. */
+  public void writeUnchecked(String topic) throws InterruptedException, ExecutionException {
+    try (var producer = clients.producer(topic, UNCHECKED_TIMEOUT_MS, Map.of())) {
+      producer.send(new ProducerRecord<>(topic, new byte[Long.BYTES])).get();
+    } catch (KafkaException e) {
+      throw new ExecutionException(e);
     }
   }
 

@@ -36,6 +36,7 @@ public final class Nemesis {
   private final Parts parts;
   private final ProcessFaults processes;
   private final ClusterFaults operator;
+  private final FileFaults files;
 
   /** The changes of this round that could not be undone while its other faults lasted. */
   private final Queue<ActiveFault> unhealed = new ConcurrentLinkedQueue<>();
@@ -63,6 +64,7 @@ public final class Nemesis {
     this.parts = work.parts();
     this.processes = new ProcessFaults(cluster, admin);
     this.operator = new ClusterFaults(cluster, admin, topics);
+    this.files = new FileFaults(cluster, admin, topics);
   }
 
   /** The faults so far. */
@@ -156,7 +158,7 @@ public final class Nemesis {
     return switch (step.fault().needs()) {
       case NETWORK -> strikeNetwork(step, new NetworkFaults(site.network().orElseThrow()));
       case DISK -> strikeDisk(step, new DiskFaults(cluster, processes, site.disks().orElseThrow()));
-      case NOTHING, OWN_QUORUM -> strikeAnywhere(step);
+      case NOTHING, OWN_QUORUM, SELF_REPAIR -> strikeAnywhere(step);
     };
   }
 
@@ -172,6 +174,8 @@ public final class Nemesis {
       case ELECT -> operator.elect(step);
       case REASSIGN -> operator.reassign(step);
       case VOTERS -> operator.voters(step);
+      case ROLL -> files.roll(step);
+      case DAMAGE -> files.damage(step);
       default -> throw new IllegalStateException(step.toString());
     };
   }

@@ -26,6 +26,10 @@ public enum Fault {
   REASSIGN(Needs.NOTHING, false, 500, 4_000, "a replica of each partition taken away, given back"),
   /** A voter leaves the quorum and comes back. */
   VOTERS(Needs.OWN_QUORUM, true, 500, 4_000, "a voter removed from the quorum and added again"),
+  /** A rolling restart. */
+  ROLL(Needs.NOTHING, true, 0, 1_000, "all nodes restarted in turn, with a changed file"),
+  /** A stopped node loses a part of a replica. */
+  DAMAGE(Needs.SELF_REPAIR, true, 500, 6_000, "a replica's files deleted or truncated at a stop"),
   /** No packet between a node and all others. */
   CUT(Needs.NETWORK, false, 500, 12_000, "no packets between a node and the others, clients too"),
   /** No packet between two nodes. */
@@ -53,6 +57,8 @@ public enum Fault {
     NOTHING,
     /** A quorum that voters can be removed from and added to. */
     OWN_QUORUM,
+    /** Nodes that notice a damaged replica, and copy it again. */
+    SELF_REPAIR,
     /** Each node in a network namespace of its own. */
     NETWORK,
     /** Each node's data on a file system of its own. */

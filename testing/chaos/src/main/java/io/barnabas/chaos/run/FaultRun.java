@@ -9,12 +9,15 @@ import io.barnabas.chaos.clients.AckTimes;
 import io.barnabas.chaos.clients.ClientThreads;
 import io.barnabas.chaos.clients.Clients;
 import io.barnabas.chaos.clients.EndReader;
+import io.barnabas.chaos.clients.Part;
 import io.barnabas.chaos.clients.Parts;
 import io.barnabas.chaos.clients.QueueRun;
 import io.barnabas.chaos.clients.Reader;
 import io.barnabas.chaos.clients.TransactionRun;
 import io.barnabas.chaos.clients.Workload;
 import io.barnabas.chaos.clients.Writer;
+import io.barnabas.chaos.everything.Everything;
+import io.barnabas.chaos.everything.Surroundings;
 import io.barnabas.chaos.nemesis.Nemesis;
 import io.barnabas.chaos.plan.Plan;
 import io.barnabas.chaos.secured.SecuredRun;
@@ -28,12 +31,13 @@ import io.barnabas.harness.Until;
 import io.barnabas.harness.faults.Site;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -61,6 +65,7 @@ public final class FaultRun {
   private final Workload work;
   private final Optional<TransactionRun> transactions;
   private final Optional<QueueRun> queues;
+  private final Optional<SecuredSetup> setup;
 
   /**
    * A run that has not begun.
@@ -72,6 +77,7 @@ public final class FaultRun {
     this.cluster = cluster;
     this.site = site;
     this.plan = plan;
+    this.setup = setup;
     List<String> topics = IntStream.range(0, plan.topics()).mapToObj(i -> "chaos-" + i).toList();
     Parts parts = new Parts(topics, plan.partitions(), findings);
     AckTimes acks = new AckTimes(parts.all().size(), (plan.seconds() + 1_800) * 1_000L);
@@ -95,37 +101,47 @@ public final class FaultRun {
   /** Does it all; the nodes have ended at its end. */
   public Outcome run() throws IOException, InterruptedException, ExecutionException {
     try (Admin admin = work.clients().admin(User.OPERATOR)) {
-      createTopics(admin);
-      if (secured.isPresent()) {
-        secured.get().begin(admin, work.parts().topics());
+      return run(admin, Optional.empty());
+    }
+  }
+
+  /** The same with all other features. The run must have transactions. */
+  public Outcome runWithEverything(Surroundings around)
+      throws IOException, InterruptedException, ExecutionException {
+    Path clientConfig = around.directory().resolve("operator.properties");
+    Files.write(
+        clientConfig,
+        setup.map(SecuredSetup::operatorConfig).orElse(List.of("security.protocol=PLAINTEXT")));
+    try (Admin admin = work.clients().admin(User.OPERATOR)) {
+      Everything everything =
+          new Everything(cluster, around, work, new Everything.Access(admin, clientConfig));
+      try {
+        return run(admin, Optional.of(everything));
+      } finally {
+        everything.stopGroup();
       }
-      if (queues.isPresent()) {
-        queues.get().start(admin);
-      }
+    }
+  }
+
+  private Outcome run(Admin admin, Optional<Everything> everything)
+      throws IOException, InterruptedException, ExecutionException {
+    try {
+      prepare(admin, everything);
       Nemesis nemesis = new Nemesis(cluster, site, admin, work, topics());
       ClientThreads clients = startClients();
       long beginMs;
       try {
+        everything.ifPresent(each -> each.start(clients));
         beginMs = strikeAndHeal(nemesis);
       } finally {
         clients.stop();
       }
       long endMs = work.acks().nowMs();
       work.acks().finish();
-      pauseBalancer(admin);
-      awaitWhole(admin);
-      tell("final reading");
-      Map<TopicPartition, Long> ends =
-          transactions.isPresent() ? transactions.get().finish(admin) : readAll(admin);
-      if (queues.isPresent()) {
-        queues.get().finish(admin, ends);
-      }
-      secured.ifPresent(SecuredRun::checkReauthentications);
-      cluster.close();
-      tell("comparing replicas");
-      checkParts(ends);
+      judge(admin, everything);
       List<Transaction> ended = transactions.map(TransactionRun::transactions).orElse(List.of());
-      return new Outcome(plan, work, ended, nemesis.bars(), beginMs, endMs);
+      Map<String, Long> figures = everything.map(Everything::figures).orElse(Map.of());
+      return new Outcome(plan, work, ended, figures, nemesis.bars(), beginMs, endMs);
     } finally {
       if (transactions.isPresent()) {
         transactions.get().stopTransformers();
@@ -134,6 +150,50 @@ public final class FaultRun {
         queues.get().stopWorkers();
       }
     }
+  }
+
+  private void prepare(Admin admin, Optional<Everything> everything)
+      throws IOException, InterruptedException, ExecutionException {
+    List<String> topics = new ArrayList<>(topics());
+    topics.removeIf(name -> name.startsWith("__"));
+    topics.addAll(everything.isPresent() ? Everything.TOPICS : List.of());
+    createTopics(admin, topics);
+    topics.addAll(everything.isPresent() ? Everything.LATER_TOPICS : List.of());
+    if (secured.isPresent()) {
+      secured.get().begin(admin, topics);
+    }
+    if (everything.isPresent()) {
+      everything.get().prepare();
+    }
+    if (queues.isPresent()) {
+      queues.get().start(admin);
+    }
+  }
+
+  private void judge(Admin admin, Optional<Everything> everything)
+      throws IOException, InterruptedException, ExecutionException {
+    awaitWhole(admin);
+    tell("final reading");
+    Map<TopicPartition, Long> ends =
+        transactions.isPresent() ? transactions.get().finish(admin) : readAll(admin);
+    if (queues.isPresent()) {
+      queues.get().finish(admin, ends);
+    }
+    if (everything.isPresent()) {
+      tell("the other features");
+      everything.get().finish(ends);
+    }
+    pauseBalancer(admin);
+    awaitWhole(admin);
+    secured.ifPresent(SecuredRun::checkReauthentications);
+    cluster.close();
+    if (everything.isPresent()) {
+      tell("restoring from the bucket");
+      everything.get().restore();
+      checkPlain(everything.get().plain());
+    }
+    tell("comparing replicas");
+    checkParts(ends, topic -> everything.isPresent() && everything.get().isTiered(topic));
   }
 
   /** Returns the time from which faults could strike. */
@@ -166,17 +226,17 @@ public final class FaultRun {
     if (queues.isPresent()) {
       topics.addAll(QueueRun.TOPICS);
     }
-    return topics;
+    return topics.stream().distinct().toList();
   }
 
   private static void tell(String what) {
     System.err.println("          " + what);
   }
 
-  private void createTopics(Admin admin) throws IOException, InterruptedException {
+  private void createTopics(Admin admin, List<String> names)
+      throws IOException, InterruptedException {
     List<NewTopic> topics =
-        topics().stream()
-            .filter(name -> !name.startsWith("__"))
+        names.stream()
             .map(
                 name ->
                     new NewTopic(name, plan.partitions(), (short) REPLICAS).configs(TOPIC_SETTINGS))
@@ -220,9 +280,7 @@ public final class FaultRun {
 
   /** The replicas' files are compared in the end, so none may be on its way then. */
   private void pauseBalancer(Admin admin) throws InterruptedException {
-    if (cluster.size() > REPLICAS
-        && plan.broker().equals(Broker.BARNABAS.toString())
-        && secured.isEmpty()) {
+    if (cluster.size() > REPLICAS && plan.broker().equals(Broker.BARNABAS.toString())) {
       try {
         Until.holds(
             "the balancer is off, and all reassignments have ended",
@@ -274,29 +332,31 @@ public final class FaultRun {
     return ends;
   }
 
-  private void checkParts(Map<TopicPartition, Long> ends) throws IOException {
+  /** The replicas of a tiered partition begin at different offsets, so they are only counted. */
+  private void checkParts(Map<TopicPartition, Long> ends, Predicate<String> isTiered)
+      throws IOException {
+    ReplicaCheck replicas = new ReplicaCheck(cluster, findings, REPLICAS);
     for (Map.Entry<TopicPartition, Long> end : ends.entrySet()) {
-      Map<Integer, List<ReplicaFiles.Batch>> replicas = new TreeMap<>();
-      String name = end.getKey().toString();
-      for (int id : cluster.ids()) {
-        if (Files.isDirectory(cluster.node(id).dataDirectory().resolve(name))) {
-          replicas.put(
-              id,
-              ReplicaFiles.read(cluster.node(id).dataDirectory().resolve(name), end.getValue()));
-        }
+      List<ReplicaFiles.Batch> batches = List.of();
+      if (isTiered.test(end.getKey().topic())) {
+        var _ = replicas.folders(end.getKey());
+      } else {
+        batches = replicas.compare(end.getKey(), end.getValue());
       }
-      List<ReplicaFiles.Batch> any = replicas.values().stream().findFirst().orElse(List.of());
       PartitionHistory history = work.parts().of(end.getKey()).history();
       if (transactions.isPresent()) {
         history.checkTransactional();
       } else {
-        history.check(ReplicaFiles.producerEpochs(any));
+        history.check(ReplicaFiles.producerEpochs(batches));
       }
-      if (replicas.size() != REPLICAS) {
-        findings.add(AnomalyKind.REPLICAS_DIFFER, name + " is at nodes " + replicas.keySet());
-      } else {
-        ReplicaFiles.compare(name, replicas, findings);
-      }
+    }
+  }
+
+  private void checkPlain(Workload plain) throws IOException {
+    ReplicaCheck replicas = new ReplicaCheck(cluster, findings, REPLICAS);
+    for (Part part : plain.parts().all()) {
+      long end = part.history().finalReading().offsets().max().orElse(-1) + 1;
+      part.history().check(ReplicaFiles.producerEpochs(replicas.compare(part.id(), end)));
     }
   }
 }

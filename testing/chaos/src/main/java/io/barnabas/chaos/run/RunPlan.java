@@ -18,7 +18,7 @@ import java.util.List;
  * @param readers threads with a consumer
  * @param perSecond records of all writers together, at most
  * @param transactions whether the writers use transactions; needs at least two topics
- * @param queues whether a share group consumes all topics; not together with transactions
+ * @param queues whether a share group consumes all topics
  */
 public record RunPlan(
     String broker,

@@ -43,7 +43,10 @@ public final class Summary {
         secured().isPresent() ? " secured" : "",
         plan.seed(),
         plan.seconds(),
-        plan.transactions() ? ", with transactions" : plan.queues() ? ", with queues" : "");
+        outcome.features().isEmpty()
+            ? (plan.transactions() ? ", with transactions" : "")
+                + (plan.queues() ? ", with queues" : "")
+            : ", with everything");
   }
 
   private Optional<SecuredRun> secured() {
@@ -71,6 +74,7 @@ public final class Summary {
         rows.add(ofQueues("dead letters, " + cause, queue -> queue.deadLetters(cause)));
       }
     }
+    outcome.features().forEach((name, value) -> rows.add(List.of(name, number(value))));
     return rows;
   }
 
@@ -119,7 +123,8 @@ public final class Summary {
   private boolean isLookedFor(AnomalyKind kind) {
     return (!kind.needsSecurity() || secured().isPresent())
         && (!kind.needsTransactions() || outcome.plan().transactions())
-        && (!kind.needsQueues() || outcome.plan().queues());
+        && (!kind.needsQueues() || outcome.plan().queues())
+        && (kind != AnomalyKind.FALSE_VERDICT || !outcome.features().isEmpty());
   }
 
   /** For each way in which transactions ended: how many did, and with how many records. */

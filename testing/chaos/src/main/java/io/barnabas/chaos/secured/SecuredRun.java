@@ -18,6 +18,7 @@ import java.util.function.ToLongFunction;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
@@ -71,7 +72,7 @@ public final class SecuredRun {
    * Creates the ordinary users with their ACLs, and begins the renewals and changes.
    *
    * @param admin of a super user; must stay open until {@link #finish}
-   * @param topics that exist
+   * @param topics that the clients use
    */
   public void begin(Admin admin, List<String> topics)
       throws IOException, InterruptedException, ExecutionException {
@@ -89,15 +90,19 @@ public final class SecuredRun {
   private static List<AclBinding> rules(List<String> topics) {
     List<AclBinding> rules = new ArrayList<>();
     for (User user : User.ORDINARY) {
-      AccessControlEntry entry =
-          new AccessControlEntry(user.principal(), "*", user.right(), AclPermissionType.ALLOW);
-      for (String topic : topics) {
-        rules.add(
-            new AclBinding(
-                new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL), entry));
-      }
+      topics.forEach(topic -> rules.add(rule(user, user.right(), ResourceType.TOPIC, topic)));
     }
+    rules.add(rule(User.READER, AclOperation.READ, ResourceType.GROUP, "*"));
+    // A transformer's producer commits its group's offsets.
+    rules.add(rule(User.WRITER, AclOperation.READ, ResourceType.GROUP, "*"));
+    rules.add(rule(User.WRITER, AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, "*"));
     return rules;
+  }
+
+  private static AclBinding rule(User user, AclOperation right, ResourceType type, String name) {
+    return new AclBinding(
+        new ResourcePattern(type, name, PatternType.LITERAL),
+        new AccessControlEntry(user.principal(), "*", right, AclPermissionType.ALLOW));
   }
 
   private void start(String name, Task task) {

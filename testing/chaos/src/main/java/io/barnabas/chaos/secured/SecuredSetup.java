@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -55,16 +56,27 @@ public final class SecuredSetup {
     settings.put("inter.broker.listener.name", "CLIENTS");
     settings.put("sasl.enabled.mechanisms", MECHANISM);
     settings.put("sasl.mechanism.inter.broker.protocol", MECHANISM);
-    settings.put(
-        "listener.name.clients.scram-sha-512.sasl.jaas.config",
-        "%s required username=\"%s\" password=\"%s\";"
-            .formatted(MODULE, User.NODE.label(), password(User.NODE).value()));
+    settings.put("listener.name.clients.scram-sha-512.sasl.jaas.config", jaas(User.NODE));
     settings.put("connections.max.reauth.ms", Integer.toString(LOGIN_LIFETIME_MS));
     settings.put("initial.scram.users", first(User.NODE) + ";" + first(User.OPERATOR));
     settings.put(
         "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
     settings.put("super.users", User.NODE.principal() + ";" + User.OPERATOR.principal());
     return settings;
+  }
+
+  private String jaas(User user) {
+    return "%s required username=\"%s\" password=\"%s\";"
+        .formatted(MODULE, user.label(), password(user).value());
+  }
+
+  /** The lines of the operator's client configuration file, for commands. */
+  public List<String> operatorConfig() {
+    Map<String, String> settings = new TreeMap<>(authority.trusting());
+    settings.put("security.protocol", "SASL_SSL");
+    settings.put("sasl.mechanism", MECHANISM);
+    settings.put("sasl.jaas.config", jaas(User.OPERATOR));
+    return settings.entrySet().stream().map(Object::toString).toList();
   }
 
   private String first(User user) {

@@ -76,7 +76,7 @@ public final class Network implements Closeable {
     return name + "n" + node;
   }
 
-  private String address(int node) {
+  String address(int node) {
     return prefix + (node == 0 ? CLIENTS_ADDRESS : node);
   }
 

@@ -58,6 +58,11 @@ public final class Site implements Closeable {
     return network == null ? NodeHost.LOCAL : network.host(node);
   }
 
+  /** The address at which the nodes reach this process and its other children. */
+  public String clientsAddress() {
+    return network == null ? NodeHost.LOCAL.address() : network.address(0);
+  }
+
   /** The nodes' network, if it is one of their own. */
   public Optional<Network> network() {
     return Optional.ofNullable(network);

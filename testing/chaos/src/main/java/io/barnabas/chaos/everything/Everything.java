@@ -1,0 +1,164 @@
+package io.barnabas.chaos.everything;
+
+import io.barnabas.chaos.check.AnomalyKind;
+import io.barnabas.chaos.check.PartitionHistory;
+import io.barnabas.chaos.clients.ClientThreads;
+import io.barnabas.chaos.clients.ConsumerGroup;
+import io.barnabas.chaos.clients.ShrinkingTopic;
+import io.barnabas.chaos.clients.Workload;
+import io.barnabas.chaos.clients.Writer;
+import io.barnabas.harness.ClusterProcess;
+import io.barnabas.harness.Configs;
+import io.barnabas.harness.Offsets;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+
+/**
+ * The features beside a run with transactions and queues. The first and the last of the run's
+ * topics are tiered, and all are mirrored. Further topics, which only the balancer moves, have an
+ * idempotent producer and a consumer group, compaction, and retention. For one thread.
+ */
+public final class Everything {
+  private static final String PLAIN = "plain";
+  private static final String COMPACTED = "compacted";
+  private static final String TRIMMED = "trimmed";
+
+  /** The further topics that the run must create. */
+  public static final List<String> TOPICS = List.of(PLAIN, COMPACTED, TRIMMED);
+
+  /** The topics that come later, for which the clients need rights too. */
+  public static final List<String> LATER_TOPICS = List.of(Mirrors.INBOUND, Errands.SCRATCH);
+
+  private static final int PER_SECOND = 30;
+
+  private final Workload work;
+  private final Admin admin;
+  private final Path clientConfig;
+  private final Tally tally = new Tally();
+  private final Workload plain;
+  private final ConsumerGroup group;
+  private final ShrinkingTopic compacted;
+  private final ShrinkingTopic trimmed;
+  private final Bucket bucket;
+  private final Mirrors mirrors;
+  private final Errands errands;
+  private final VerdictWatch verdicts;
+
+  /** How the operator reaches the cluster, by Kafka's client and by commands. */
+  public record Access(Admin admin, Path clientConfig) {}
+
+  public Everything(ClusterProcess cluster, Surroundings around, Workload work, Access operator) {
+    this.work = work;
+    admin = operator.admin();
+    clientConfig = operator.clientConfig();
+    Shell shell =
+        new Shell(
+            around,
+            cluster.bootstrapServers(),
+            List.of("--client-config", clientConfig.toString()));
+    plain = work.beside(PLAIN);
+    group = new ConsumerGroup(plain);
+    compacted = new ShrinkingTopic(work, COMPACTED, ShrinkingTopic.Policy.COMPACT);
+    trimmed = new ShrinkingTopic(work, TRIMMED, ShrinkingTopic.Policy.DELETE);
+    List<String> topics = work.parts().topics();
+    bucket = new Bucket(around, work, List.of(topics.getFirst(), topics.getLast()));
+    mirrors = new Mirrors(around, work, shell);
+    errands = new Errands(admin, work, new Errands.Subjects(bucket, mirrors, trimmed), tally);
+    verdicts = new VerdictWatch(cluster, shell, work, tally);
+  }
+
+  /** Before the load. The topics exist. */
+  public void prepare() throws IOException, InterruptedException, ExecutionException {
+    for (String topic : bucket.tiered()) {
+      Configs.set(admin, ConfigResource.Type.TOPIC, topic, Bucket.TIERED_SETTINGS);
+    }
+    Configs.set(admin, ConfigResource.Type.TOPIC, TRIMMED, Bucket.TIERED_SETTINGS);
+    compacted.configure(admin);
+    trimmed.configure(admin);
+    mirrors.create(clientConfig);
+  }
+
+  /** Starts the clients, the operator and the watch. */
+  public void start(ClientThreads clients) {
+    clients.start(compacted);
+    clients.start(trimmed);
+    clients.start(new Writer(mirrors.atSource(), 0, PER_SECOND));
+    clients.start(new Writer(plain, 0, PER_SECOND));
+    group.start();
+    clients.start(errands);
+    clients.start(verdicts);
+  }
+
+  /** A check that waits for the cluster, and fails by an exception. */
+  private interface Check {
+    void run() throws IOException, InterruptedException, ExecutionException;
+  }
+
+  /**
+   * After the run's final reading, while the cluster runs.
+   *
+   * @param ends the high watermarks of the run's topics
+   */
+  public void finish(Map<TopicPartition, Long> ends) throws InterruptedException {
+    check(this::finishPlain);
+    check(() -> tally.add("records removed by compaction", compacted.check()));
+    check(() -> tally.add("records removed by retention or trims", trimmed.check()));
+    check(() -> mirrors.promoteInbound(admin, tally));
+    check(() -> mirrors.promoteStandby(ends, tally));
+    check(
+        () -> {
+          Set<String> deletedIds = errands.tidyUp();
+          tally.add("objects of deleted topics that were swept", bucket.objectsOf(deletedIds));
+          bucket.awaitRest(admin, deletedIds);
+        });
+    verdicts.awaitWell();
+  }
+
+  private void finishPlain() throws IOException, InterruptedException, ExecutionException {
+    Map<TopicPartition, Long> ends = Offsets.of(admin, List.of(PLAIN), OffsetSpec.latest());
+    plain.readFinally(ends, IsolationLevel.READ_UNCOMMITTED);
+    tally.add("records of the consumer group", plain.parts().sum(PartitionHistory::finalCount));
+    group.finish(admin, ends);
+  }
+
+  /** After the cluster has stopped. */
+  public void restore() throws InterruptedException {
+    check(() -> tally.add("records restored from the bucket", bucket.restore()));
+  }
+
+  private void check(Check check) throws InterruptedException {
+    try {
+      check.run();
+    } catch (IOException | ExecutionException e) {
+      work.findings().add(AnomalyKind.NOT_WELL, e.getMessage() + ": " + e.getCause());
+    }
+  }
+
+  /** The topic of the idempotent producer, whose replicas' files are still to be checked. */
+  public Workload plain() {
+    return plain;
+  }
+
+  public boolean isTiered(String topic) {
+    return bucket.tiered().contains(topic);
+  }
+
+  /** Ends the clients that outlive the others. */
+  public void stopGroup() throws InterruptedException {
+    group.stop();
+  }
+
+  /** The numbers for the report, by name. */
+  public Map<String, Long> figures() {
+    return tally.counts();
+  }
+}

@@ -1,0 +1,17 @@
+package io.barnabas.chaos.everything;
+
+import java.util.Map;
+import java.util.TreeMap;
+
+/** What has really happened in a run, for its report. Any thread. */
+final class Tally {
+  private final Map<String, Long> counts = new TreeMap<>();
+
+  synchronized void add(String what, long count) {
+    counts.merge(what, count, Long::sum);
+  }
+
+  synchronized Map<String, Long> counts() {
+    return new TreeMap<>(counts);
+  }
+}
