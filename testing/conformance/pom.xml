@@ -165,6 +165,17 @@
                 </configuration>
               </execution>
               <execution>
+                <id>chaos-everything</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${project.basedir}/../chaos/run</executable>
+                  <commandlineArgs>--everything --seconds 1800</commandlineArgs>
+                </configuration>
+              </execution>
+              <execution>
                 <id>scenarios</id>
                 <phase>verify</phase>
                 <goals>
