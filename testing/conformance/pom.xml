@@ -111,6 +111,13 @@
                   <version>2.8.2</version>
                   <outputDirectory>${project.build.directory}/old-clients/2.8</outputDirectory>
                 </artifactItem>
+                <!-- Has Confluent's Java client, which is not on Maven Central by itself. -->
+                <artifactItem>
+                  <groupId>org.apache.flink</groupId>
+                  <artifactId>flink-sql-avro-confluent-registry</artifactId>
+                  <version>2.2.0</version>
+                  <outputDirectory>${project.build.directory}/flink</outputDirectory>
+                </artifactItem>
               </artifactItems>
             </configuration>
           </execution>

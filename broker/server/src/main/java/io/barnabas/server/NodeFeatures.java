@@ -26,7 +26,6 @@ import io.barnabas.diagnostics.clients.ClientsFeature;
 import io.barnabas.diagnostics.history.HistoryFeature;
 import io.barnabas.groups.Groups;
 import io.barnabas.groups.GroupsFeature;
-import io.barnabas.groups.machine.GroupExtension;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.mirror.MirrorFeature;
@@ -45,6 +44,7 @@ import io.barnabas.schemas.SchemasFeature;
 import io.barnabas.schemas.topic.RegistryNode;
 import io.barnabas.security.NodeSecurity;
 import io.barnabas.server.audit.AuditFeature;
+import io.barnabas.server.http.RegistryStart;
 import io.barnabas.server.membership.DiskHealth;
 import io.barnabas.settings.ListenerAddress;
 import io.barnabas.settings.LiveSettings;
@@ -87,18 +87,17 @@ record NodeFeatures(
     replicas.useReadBarrier(controller::readBarrier);
     MetadataWriter writer =
         new MetadataWriter(world, controller, () -> replicas.reconciled(DiskHealth.HUNG_NANOS));
-    TransactionCoordinators coordinators =
-        lifecycle.add(
-            "The connections to coordinators", new TransactionCoordinators(images, client));
+    TransactionCoordinators coordinators = new TransactionCoordinators(images, client);
+    lifecycle.add("The connections to coordinators", coordinators);
     TransactionVerifier verifier = new TransactionVerifier(world, coordinators);
     FetchLimits fetchLimits = FetchLimits.of(settings, security.listenersForNodes());
     QueuesFeature queues =
         new QueuesFeature(
             world, live, images, replicas, client, quotas, fetchLimits.fetchMaxBytes());
-    Optional<GroupExtension> shareGroups =
-        Optional.of(new ShareGroupExtension(world, settings, queues.store()));
+    var shareGroups = new ShareGroupExtension(world, settings, queues.store());
     GroupsFeature groups =
-        new GroupsFeature(world, settings, controller, replicas, client, verifier, shareGroups);
+        new GroupsFeature(
+            world, settings, controller, replicas, client, verifier, Optional.of(shareGroups));
     OffsetMarkers offsets = groups.coordinator()::endTransaction;
     TieringFeature tiering =
         new TieringFeature(

@@ -45,7 +45,16 @@ class DevTest {
   void withJsonTheOnlyOutputIsOneLineAndTheEndOfInputStopsTheCluster() throws Exception {
     Process cluster =
         CommandLine.begin(
-            directory, List.of("dev", "--nodes", "1", "--json", "--port", "0", "--stop-on-eof"));
+            directory,
+            List.of(
+                "dev",
+                "--nodes",
+                "1",
+                "--json",
+                "--port",
+                "0",
+                "--stop-on-eof",
+                "--schema-registry"));
     Path output = directory.resolve("out");
     try {
       Await.until(
@@ -68,7 +77,10 @@ class DevTest {
         .hasLineCount(1)
         .doesNotContain(":9092")
         .startsWith("{\"bootstrapServers\":\"127.0.0.1:")
-        .contains("\"console\":\"http://", "\"nodes\":[{\"id\":1,");
+        .contains(
+            "\"console\":\"http://",
+            "\"schemaRegistry\":\"http://127.0.0.1:",
+            "\"nodes\":[{\"id\":1,");
   }
 
   /** Leaves the node paused. */

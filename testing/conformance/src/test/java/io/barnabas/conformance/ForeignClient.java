@@ -19,6 +19,9 @@ enum ForeignClient {
   KCAT("Debian's kcat"),
   CONFLUENT_PYTHON("Debian's python3-confluent-kafka"),
   KAFKA_PYTHON("Debian's python3-kafka"),
+  PYTHON_SERIALIZERS("conda-forge's python-confluent-kafka, as .ci/install does"),
+  JAVASCRIPT_SERIALIZERS(
+      "Node.js, and run 'npm install' in testing/conformance/src/test/javascript"),
   KAFKAJS("Node.js, and run 'npm install' in testing/conformance/src/test/javascript"),
   BROWSER("Debian's chromium and chromium-driver"),
 
@@ -27,6 +30,9 @@ enum ForeignClient {
 
   /** Debian's packages are for the system's own Python. */
   static final String PYTHON = "/usr/bin/python3";
+
+  /** Debian's release of Confluent's client is too old for GUIDs, references and associations. */
+  static final String NEW_PYTHON = "../../target/confluent-python/bin/python";
 
   private static final String NO_OLD_JAVA = "java-17";
   private static final int LIMIT_SECONDS = 300;
@@ -64,6 +70,9 @@ enum ForeignClient {
       case KCAT -> List.of("kcat", "-V");
       case CONFLUENT_PYTHON -> List.of(PYTHON, "-c", "import confluent_kafka");
       case KAFKA_PYTHON -> List.of(PYTHON, "-c", "import kafka");
+      case PYTHON_SERIALIZERS -> List.of(NEW_PYTHON, "--version");
+      case JAVASCRIPT_SERIALIZERS ->
+          List.of("test", "-d", "src/test/javascript/node_modules/@confluentinc/schemaregistry");
       case KAFKAJS ->
           List.of("node", "-e", "require('./src/test/javascript/node_modules/kafkajs')");
       case BROWSER -> List.of("sh", "-c", "command -v chromium && command -v chromedriver");

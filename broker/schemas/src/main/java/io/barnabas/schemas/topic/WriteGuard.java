@@ -26,7 +26,8 @@ public record WriteGuard(RegistryNode node, TopicClient client) {
         .topic(state.topicId())
         .map(
             topic ->
-                "The registry is read-only while the mirror %s copies %s. Change schemas at its source, or promote the topic."
+                ("The registry is read-only while the mirror %s copies %s. Change schemas at its"
+                        + " source, or promote the topic.")
                     .formatted(topic.mirror(), SchemasTopic.NAME));
   }
 
@@ -39,7 +40,7 @@ public record WriteGuard(RegistryNode node, TopicClient client) {
         ? Optional.empty()
         : Optional.of(
             ("The registry is read-only, because another one has written %s last. Stop that one,"
-                 + " and then take over: PUT /mode?force=true with the mode READWRITE.")
+                    + " and then take over: PUT /mode?force=true with the mode READWRITE.")
                 .formatted(SchemasTopic.NAME));
   }
 

@@ -71,7 +71,8 @@ class KnownBugsTest {
   @Test
   void avroIsStoredInItsShortestForm() {
     String nested =
-        "{'type':'record','name':'A','namespace':'n','fields':[{'name':'b','type':{'type':'fixed','name':'B',%s'size':1}}]}";
+        "{'type':'record','name':'A','namespace':'n','fields':["
+            + "{'name':'b','type':{'type':'fixed','name':'B',%s'size':1}}]}";
     Rest.run(
         rest -> {
           rest.register("a", "{'type': 'string'}");

@@ -1,4 +1,4 @@
-package io.barnabas.server;
+package io.barnabas.server.http;
 
 import io.barnabas.api.Lifecycle;
 import io.barnabas.api.StartupException;
@@ -19,12 +19,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Gives the schema registry its listener, and the node's users. */
-final class RegistryStart {
+public final class RegistryStart {
   private static final Logger LOG = LoggerFactory.getLogger(RegistryStart.class);
 
   private RegistryStart() {}
 
-  static SchemaRegistry build(
+  public static SchemaRegistry build(
       RegistryNode node, NodeSecurity security, ListenerAddress address, Lifecycle lifecycle)
       throws StartupException {
     NodeSettings settings = node.live().atStart();

@@ -1,4 +1,4 @@
-package io.barnabas.server;
+package io.barnabas.server.http;
 
 import io.barnabas.api.Lifecycle;
 import io.barnabas.api.StartupException;
