@@ -28,6 +28,10 @@
     </dependency>
     <dependency>
       <groupId>io.barnabas</groupId>
+      <artifactId>barnabas-formats</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.barnabas</groupId>
       <artifactId>barnabas-balancer</artifactId>
     </dependency>
     <dependency>

@@ -1,5 +1,6 @@
 package io.barnabas.cli;
 
+import io.barnabas.cli.schemas.SchemasCommand;
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.cli.cluster.ClusterCommand;
@@ -80,7 +81,8 @@ public final class Commands implements Callable<Integer> {
     all.put("produce", ProduceCommand::new);
     all.put("consume", ConsumeCommand::new);
     all.put("groups", GroupsCommand::new);
-    all.put("users", UsersCommand::new);
+    all.put("schemas", SchemasCommand::new);
+ all.put("users", UsersCommand::new);
     all.put("acls", AclsCommand::new);
     all.put("quotas", QuotasCommand::new);
     all.put("tokens", TokensCommand::new);

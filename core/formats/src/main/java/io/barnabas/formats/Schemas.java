@@ -1,5 +1,6 @@
 package io.barnabas.formats;
 
+import io.barnabas.formats.json.JsonTrees;
 import io.barnabas.formats.avro.AvroSchema;
 import io.barnabas.formats.jsonschema.JsonSchema;
 import io.barnabas.formats.protobuf.ProtobufSchema;
@@ -28,6 +29,11 @@ public final class Schemas {
   /** As {@link #parse}, but takes the flaws that another registry may have let pass. */
   public static Schema parseStored(SchemaType type, String text, List<Referenced> references) {
     return parse(type, text, references, false);
+  }
+
+  /** A schema's text on many lines, for people. Text that is malformed stays as it is. */
+  public static String indented(SchemaType type, String text) {
+    return type == SchemaType.PROTOBUF ? text : JsonTrees.indented(text);
   }
 
   private static Schema parse(

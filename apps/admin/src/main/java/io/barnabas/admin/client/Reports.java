@@ -1,5 +1,6 @@
 package io.barnabas.admin.client;
 
+import io.barnabas.reports.OperationRequest;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.client.MissingNode.Reason;
@@ -170,7 +171,8 @@ public final class Reports implements AutoCloseable {
     }
   }
 
-  private <R> Responses<R> askOne(int id, Query<R> query) {
+  /** Sends a query, or a change that may arrive twice, to one of {@link #brokers}. */
+ public <R> Responses<R> askOne(int id, OperationRequest<R> query) {
     Optional<Node> node = find(id);
     if (node.isEmpty()) {
       String message = "Node %s is not a broker of this cluster.".formatted(id);
@@ -272,7 +274,7 @@ public final class Reports implements AutoCloseable {
   }
 
   private Optional<DescribeClusterResponseData> send(
-      NodeLink link, Optional<Query<?>> query, int silenceLimitMs) {
+      NodeLink link, Optional<OperationRequest<?>> query, int silenceLimitMs) {
     Optional<DescribeClusterResponseData> response =
         link.send(new Request(query), silenceLimitMs)
             .map(each -> ((DescribeClusterResponse) each).data());
@@ -320,9 +322,9 @@ public final class Reports implements AutoCloseable {
   private static final class Request extends AbstractRequest.Builder<DescribeClusterRequest> {
     private static final int FIRST_VERSION_WITH_FENCED = 2;
 
-    private final Optional<Query<?>> query;
+    private final Optional<OperationRequest<?>> query;
 
-    Request(Optional<Query<?>> query) {
+    Request(Optional<OperationRequest<?>> query) {
       super(ApiKeys.DESCRIBE_CLUSTER);
       this.query = query;
     }

@@ -1,5 +1,8 @@
 package io.barnabas.admin.records;
 
+import io.barnabas.admin.schemas.FieldEncoding;
+import io.barnabas.admin.schemas.RecordPart;
+import io.barnabas.admin.schemas.Subjects;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.barnabas.admin.Blocking;
@@ -26,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param partition empty to choose it by the key, as Kafka's Java producer does
  * @param isTombstone must be set for a null value: a forgotten value must not delete a key
+ * @param valueEncoding how the value becomes the bytes that are written; empty to write it as it is
  */
 public record NewRecord(
     Optional<Integer> partition,
@@ -34,7 +38,7 @@ public record NewRecord(
     Optional<String> value,
     Optional<String> valueBase64,
     boolean isTombstone,
-    List<NewHeader> headers) {
+    List<NewHeader> headers, Optional<FieldEncoding> keyEncoding, Optional<FieldEncoding> valueEncoding) {
   private static final String MAX_BYTES = "" + (2 << 20);
   private static final String LIMIT_MS = "10000";
 
@@ -48,8 +52,8 @@ public record NewRecord(
    *
    * @param properties as for a producer; this method adds to them
    */
-  public Produced produce(Admin admin, Properties properties, String topic) {
-    ProducerRecord<byte[], byte[]> record = toProducerRecord(topic);
+  public Produced produce(Admin admin, Properties properties, Subjects registry, String topic) {
+ ProducerRecord<byte[], byte[]> record = toProducerRecord(topic, registry);
     var _ =
         new PartitionChoice(topic, partition.stream().toList()).of(Topics.describe(admin, topic));
     properties.put("acks", "all");
@@ -73,15 +77,21 @@ public record NewRecord(
     }
   }
 
-  private ProducerRecord<byte[], byte[]> toProducerRecord(String topic) {
+  private ProducerRecord<byte[], byte[]> toProducerRecord(String topic, Subjects registry) {
     byte[] valueBytes = bytes("value", value, valueBase64);
     if (isTombstone != (valueBytes == null)) {
       throw new InvalidArgumentException("A record needs either a value, or to be a tombstone.");
     }
     RecordHeaders all = new RecordHeaders();
     headers.forEach(it -> all.add(it.name(), bytes("header", it.value(), it.valueBase64())));
-    return new ProducerRecord<>(
-        topic, partition.orElse(null), bytes("key", key, keyBase64), valueBytes, all);
+    byte[] keyBytes = bytes("key", key, keyBase64);
+    if (keyBytes != null && keyEncoding.isPresent()) {
+      keyBytes = keyEncoding.get().encoder(topic, RecordPart.KEY, registry).encode(keyBytes);
+    }
+    if (valueBytes != null && valueEncoding.isPresent()) {
+      valueBytes = valueEncoding.get().encoder(topic, RecordPart.VALUE, registry).encode(valueBytes);
+    }
+    return new ProducerRecord<>(topic, partition.orElse(null), keyBytes, valueBytes, all);
   }
 
   private static byte @Nullable [] bytes(

@@ -20,7 +20,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 final class RangeReader {
   /** What the readers of one call share. */
   record Context(
-      TopicFetcher fetcher, RecordFilter filter, ScanBudget budget, int maxRecordBytes) {}
+      TopicFetcher fetcher, RecordFilter filter, RecordDecoder decoder, ScanBudget budget, int maxRecordBytes) {}
 
   /** A record that the filter takes, with this reader's counts before and after it. */
   record Match(ScannedRecord record, Scanned before, Scanned after) {
@@ -41,6 +41,7 @@ final class RangeReader {
   private long deleted;
   private long tooLarge;
   private long partlySearched;
+ private long undecoded;
 
   RangeReader(Context context, TopicPartition partition, long from, long to) {
     this.context = context;
@@ -61,7 +62,7 @@ final class RangeReader {
 
   Scanned scanned() {
     return new Scanned(
-        next - from, records, bytes, markers, aborted, deleted, tooLarge, partlySearched);
+        next - from, records, bytes, markers, aborted, deleted, tooLarge, partlySearched, undecoded);
   }
 
   /**
@@ -166,14 +167,24 @@ final class RangeReader {
   }
 
   private boolean offer(ScannedRecord record, int recordBytes, Predicate<Match> matches) {
-    if (!context.filter().matches(record.kept())) {
+    ReadableRecord readable = context.decoder().read(record.kept());
+    Optional<ScannedRecord> match =
+        context.filter().matches(readable)
+            ? Optional.of(new ScannedRecord(record.kept(), record.omittedHeaders(), readable.key(), readable.value()))
+            : Optional.empty();
+    if (readable.wasDecoded()) {
+      // A few bytes can take long to decode.
+      context.budget().checkTime();
+    }
+    if (match.isEmpty()) {
       partlySearched += record.isWhole() ? 0 : 1;
+      undecoded += record.isWhole() && readable.problem().isPresent() ? 1 : 0;
       count(recordBytes);
       return true;
     }
     Scanned before = scanned();
     count(recordBytes);
-    return matches.test(new Match(record, before, scanned()));
+    return matches.test(new Match(match.get(), before, scanned()));
   }
 
   private void count(int recordBytes) {

@@ -1,5 +1,7 @@
 package io.barnabas.admin.records;
 
+import io.barnabas.admin.schemas.Decoded;
+import io.barnabas.reports.json.Json;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -14,7 +16,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
-/** Conditions that a record must all meet. Texts are compared as UTF-8, and case matters. */
+/** Conditions that a record must all meet, with its bytes or with the JSON that they are decoded to. Texts are compared as UTF-8, and case matters. */
 public final class RecordFilter {
   public static final RecordFilter ALL = new RecordFilter(List.of());
 
@@ -23,9 +25,9 @@ public final class RecordFilter {
 
   private static final int MAX_CONDITIONS = 16;
 
-  private final List<Predicate<ConsumerRecord<byte[], byte[]>>> conditions;
+  private final List<Predicate<ReadableRecord>> conditions;
 
-  private RecordFilter(List<Predicate<ConsumerRecord<byte[], byte[]>>> conditions) {
+  private RecordFilter(List<Predicate<ReadableRecord>> conditions) {
     this.conditions = conditions;
   }
 
@@ -43,15 +45,11 @@ public final class RecordFilter {
     checkSize(
         Stream.of(key.stream().toList(), headers, texts, fields).flatMap(List::stream).toList());
     // The cheapest come first.
-    List<Predicate<ConsumerRecord<byte[], byte[]>>> conditions = new ArrayList<>();
-    key.map(text -> text.getBytes(UTF_8))
-        .ifPresent(bytes -> conditions.add(record -> Arrays.equals(record.key(), bytes)));
+    List<Predicate<ReadableRecord>> conditions = new ArrayList<>();
     headers.forEach(header -> conditions.add(hasHeader(header)));
+ key.ifPresent(text -> conditions.add(hasKey(text)));
     texts.forEach(text -> conditions.add(hasText(text)));
-    for (String text : fields) {
-      JsonField field = JsonField.parse(text);
-      conditions.add(record -> record.value() != null && field.isIn(record.value()));
-    }
+    fields.forEach(text -> conditions.add(hasField(JsonField.parse(text))));
     return new RecordFilter(conditions);
   }
 
@@ -65,11 +63,31 @@ public final class RecordFilter {
     }
   }
 
-  private static Predicate<ConsumerRecord<byte[], byte[]>> hasHeader(String condition) {
+  /** A key that is decoded to a string also matches without its quotes. */
+  private static Predicate<ReadableRecord> hasKey(String text) {
+    byte[] bytes = text.getBytes(UTF_8);
+    List<String> forms = List.of(text, Json.of(text));
+    return record ->
+        Arrays.equals(record.raw().key(), bytes)
+            || record.key().flatMap(Decoded::json).filter(forms::contains).isPresent();
+  }
+
+  private static Predicate<ReadableRecord> hasField(JsonField field) {
+    return record ->
+        record
+            .value()
+            .flatMap(Decoded::json)
+            .map(json -> json.getBytes(UTF_8))
+            .or(() -> Optional.ofNullable(record.raw().value()))
+            .filter(field::isIn)
+            .isPresent();
+  }
+
+  private static Predicate<ReadableRecord> hasHeader(String condition) {
     String[] parts = condition.split("=", 2);
     byte @Nullable [] value = parts.length == 2 ? parts[1].getBytes(UTF_8) : null;
     return record -> {
-      for (Header header : record.headers()) {
+      for (Header header : record.raw().headers()) {
         if (header.key().equals(parts[0])
             && (value == null || Arrays.equals(header.value(), value))) {
           return true;
@@ -79,15 +97,19 @@ public final class RecordFilter {
     };
   }
 
-  private static Predicate<ConsumerRecord<byte[], byte[]>> hasText(String text) {
+  private static Predicate<ReadableRecord> hasText(String text) {
     String wanted = new String(text.getBytes(UTF_8), ISO_8859_1);
     return record -> {
-      boolean found = contains(record.value(), wanted) || contains(record.key(), wanted);
-      for (Header header : record.headers()) {
+      boolean found = contains(record.raw().value(), wanted) || contains(record.raw().key(), wanted);
+      for (Header header : record.raw().headers()) {
         found = found || contains(header.value(), wanted);
       }
-      return found;
+      return found || contains(record.value(), text) || contains(record.key(), text);
     };
+  }
+
+  private static boolean contains(Optional<Decoded> decoded, String text) {
+    return decoded.flatMap(Decoded::json).filter(json -> json.contains(text)).isPresent();
   }
 
   /** Latin-1 makes one character of each byte, and the JDK searches strings with vectors. */
@@ -100,8 +122,8 @@ public final class RecordFilter {
     return conditions.isEmpty();
   }
 
-  public boolean matches(ConsumerRecord<byte[], byte[]> record) {
-    for (Predicate<ConsumerRecord<byte[], byte[]>> condition : conditions) {
+  public boolean matches(ReadableRecord record) {
+    for (Predicate<ReadableRecord> condition : conditions) {
       if (!condition.test(record)) {
         return false;
       }

@@ -49,6 +49,7 @@ public final class RecordScanner implements Closeable {
   private final Admin admin;
   private final NodeClient client;
   private final int bufferBytes;
+ private final RecordDecoder decoder;
 
   /**
    * A scanner without connections.
@@ -57,8 +58,9 @@ public final class RecordScanner implements Closeable {
    * @param properties as for an admin client
    * @param memoryBytes the most heap for records. It decides how large a batch may be
    */
-  public RecordScanner(Admin admin, Properties properties, long memoryBytes) {
-    this.admin = admin;
+  public RecordScanner(Admin admin, Properties properties, long memoryBytes, RecordDecoder decoder) {
+ this.admin = admin;
+ this.decoder = decoder;
     bufferBytes = Math.clamp(memoryBytes / BUFFERS, MIN_BUFFER_BYTES, MAX_BUFFER_BYTES);
     client = new NodeClient(properties, true, bufferBytes);
   }
@@ -98,6 +100,7 @@ public final class RecordScanner implements Closeable {
     Stop stop = stop(scans, page, !unavailable.isEmpty());
     List<String> warnings = new ArrayList<>(unavailable);
     warnings.addAll(scanned.warnings());
+ undecoded(scanned).ifPresent(warnings::add);
     long unvisited = scans.stream().filter(PartitionScan::isUnvisited).count();
     if (unvisited > 0 && page.hasOverflowed()) {
       warnings.add(
@@ -120,6 +123,16 @@ public final class RecordScanner implements Closeable {
         warnings);
   }
 
+  private Optional<String> undecoded(Scanned scanned) {
+    return scanned.undecoded() == 0
+        ? Optional.empty()
+        : Optional.of(
+            "Only the bytes of %s were searched, because decoding failed.%s"
+                .formatted(
+                    Amounts.count(scanned.undecoded(), "record"),
+                    decoder.outage().map(it -> " " + it).orElse("")));
+  }
+
   private static Set<TopicPartition> choose(TopicDescription topic, ScanRequest request) {
     Set<TopicPartition> chosen = new PartitionChoice(topic.name(), request.partitions()).of(topic);
     if (chosen.size() > ScanCursor.MAX_PARTITIONS) {
@@ -137,7 +150,7 @@ public final class RecordScanner implements Closeable {
   private RangeReader.Context context(
       TopicDescription topic, ScanRequest request, ScanBudget budget) {
     TopicFetcher fetcher = new TopicFetcher(admin, client, topic, request.isolation());
-    return new RangeReader.Context(fetcher, request.filter(), budget, bufferBytes);
+    return new RangeReader.Context(fetcher, request.filter(), decoder, budget, bufferBytes);
   }
 
   /** Returns the partition whose turn is next. */
@@ -230,6 +243,10 @@ public final class RecordScanner implements Closeable {
       if (!missed.isEmpty()) {
         throw new AdminException("The export stops in %s. %s".formatted(id, missed.getFirst()));
       }
+      Optional<String> outage = context.decoder().outage();
+      if (outage.isPresent() && reader.scanned().undecoded() > 0) {
+        throw new AdminException("The export stops in %s. %s".formatted(id, outage.get()));
+      }
       pauses = unavailable.isEmpty() ? 0 : pauses + 1;
       if (pauses > EXPORT_PAUSES) {
         throw new AdminException("The export stops in %s: %s.".formatted(id, unavailable.get()));
@@ -246,7 +263,7 @@ public final class RecordScanner implements Closeable {
           "The record at offset %s of %s is too large for a node's heap: export it with %s."
               .formatted(match.offset(), id, "'barnabas consume --json'"));
     }
-    return RecordLine.of(match.record().kept());
+    return RecordLine.of(match.record().kept(), match.record().key(), match.record().value());
   }
 
   @Override

@@ -23,7 +23,7 @@ record ScanCursor(
   static final int MAX_PARTITIONS = 20_000;
 
   private static final int MAX_NUMBER_BYTES = 10;
-  private static final int HEAD_NUMBERS = 11;
+  private static final int HEAD_NUMBERS = 12;
   private static final int RANGE_NUMBERS = 4;
 
   /**
@@ -43,7 +43,7 @@ record ScanCursor(
     out.putLong(topicId.getMostSignificantBits()).putLong(topicId.getLeastSignificantBits());
     put(out, scanned.offsets(), scanned.records(), scanned.bytes(), scanned.markers());
     put(out, scanned.aborted(), scanned.deleted(), scanned.tooLarge(), scanned.partlySearched());
-    put(out, nextPartition);
+    put(out, scanned.undecoded(), nextPartition);
     ranges.forEach((number, it) -> put(out, number, it.from(), it.offsets(), it.window()));
     return Base64.getUrlEncoder()
         .withoutPadding()
@@ -64,7 +64,7 @@ record ScanCursor(
       ByteBuffer in = ByteBuffer.wrap(Base64.getUrlDecoder().decode(text));
       Uuid topicId = new Uuid(in.getLong(), in.getLong());
       Scanned scanned =
-          new Scanned(get(in), get(in), get(in), get(in), get(in), get(in), get(in), get(in));
+          new Scanned(get(in), get(in), get(in), get(in), get(in), get(in), get(in), get(in), get(in));
       int nextPartition = Math.toIntExact(get(in));
       SortedMap<Integer, Range> ranges = new TreeMap<>();
       while (in.hasRemaining() && ranges.size() < MAX_PARTITIONS) {

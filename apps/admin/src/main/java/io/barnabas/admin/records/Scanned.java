@@ -14,6 +14,7 @@ import java.util.List;
  * @param deleted the offsets that were deleted before the scan reached them
  * @param tooLarge the offsets in batches that are too large to read
  * @param partlySearched the records that did not match, but were too large to search whole
+ * @param undecoded the records that did not match, but could not be decoded
  */
 public record Scanned(
     long offsets,
@@ -23,8 +24,8 @@ public record Scanned(
     long aborted,
     long deleted,
     long tooLarge,
-    long partlySearched) {
-  static final Scanned NOTHING = new Scanned(0, 0, 0, 0, 0, 0, 0, 0);
+    long partlySearched, long undecoded) {
+  static final Scanned NOTHING = new Scanned(0, 0, 0, 0, 0, 0, 0, 0, 0);
 
   Scanned plus(Scanned other) {
     return add(other, 1);
@@ -43,7 +44,7 @@ public record Scanned(
         aborted + sign * other.aborted,
         deleted + sign * other.deleted,
         tooLarge + sign * other.tooLarge,
-        partlySearched + sign * other.partlySearched);
+        partlySearched + sign * other.partlySearched, undecoded + sign * other.undecoded);
   }
 
   /** Sentences on the offsets that have no record to show. */

@@ -1,5 +1,7 @@
 package io.barnabas.admin.records;
 
+import io.barnabas.admin.schemas.Decoded;
+import java.util.Optional;
 import java.util.Arrays;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
@@ -11,10 +13,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param kept the start of the key and of the value, with their true serialized sizes, and the
  *     headers that fitted
+ * @param key as it was decoded before any truncation
  */
-record ScannedRecord(ConsumerRecord<byte[], byte[]> kept, int omittedHeaders) {
+record ScannedRecord(ConsumerRecord<byte[], byte[]> kept, int omittedHeaders, Optional<Decoded> key, Optional<Decoded> value) {
   /** The objects of a record or a header, without their bytes. */
   static final int OVERHEAD_BYTES = 128;
+
+  ScannedRecord(ConsumerRecord<byte[], byte[]> kept, int omittedHeaders) {
+    this(kept, omittedHeaders, Optional.empty(), Optional.empty());
+  }
 
   boolean isWhole() {
     return omittedHeaders == 0
@@ -23,7 +30,7 @@ record ScannedRecord(ConsumerRecord<byte[], byte[]> kept, int omittedHeaders) {
   }
 
   long heapBytes() {
-    long bytes = (long) OVERHEAD_BYTES + length(kept.key()) + length(kept.value());
+    long bytes = (long) OVERHEAD_BYTES + length(kept.key()) + length(kept.value()) + length(key) + length(value);
     for (Header header : kept.headers()) {
       bytes += heapBytes(header);
     }
@@ -55,8 +62,7 @@ record ScannedRecord(ConsumerRecord<byte[], byte[]> kept, int omittedHeaders) {
             start(kept.key(), maxBytes),
             start(kept.value(), maxBytes),
             headers,
-            kept.leaderEpoch()),
-        omitted);
+            kept.leaderEpoch()), omitted, key.map(it -> it.truncatedTo(maxBytes)), value.map(it -> it.truncatedTo(maxBytes)));
   }
 
   private static byte @Nullable [] start(byte @Nullable [] bytes, int maxBytes) {
@@ -65,6 +71,10 @@ record ScannedRecord(ConsumerRecord<byte[], byte[]> kept, int omittedHeaders) {
 
   private static long heapBytes(Header header) {
     return (long) OVERHEAD_BYTES + header.key().length() + length(header.value());
+  }
+
+  private static int length(Optional<Decoded> decoded) {
+    return decoded.flatMap(it -> it.json().or(it::problem)).map(String::length).orElse(0);
   }
 
   static int length(byte @Nullable [] bytes) {

@@ -1,5 +1,7 @@
 package io.barnabas.admin.records;
 
+import io.barnabas.admin.schemas.Decoded;
+import io.barnabas.reports.json.Json;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -31,9 +33,10 @@ public record ShownRecord(
    *
    * @param bytes the size in the log
    * @param isTruncated whether only the start is here
+ * @param decoded empty unless the search asks for a format that applies to these bytes
    */
   public record ShownBytes(
-      Optional<String> text, Optional<String> base64, int bytes, boolean isTruncated) {}
+      Optional<String> text, Optional<String> base64, int bytes, boolean isTruncated, @Json.OmitEmpty Optional<Decoded> decoded) {}
 
   static ShownRecord of(ScannedRecord scanned) {
     ConsumerRecord<byte[], byte[]> record = scanned.kept();
@@ -42,17 +45,17 @@ public record ShownRecord(
         record.offset(),
         record.timestamp(),
         record.timestampType(),
-        shown(record.key(), record.serializedKeySize()),
-        shown(record.value(), record.serializedValueSize()),
+        shown(record.key(), record.serializedKeySize(), scanned.key()),
+        shown(record.value(), record.serializedValueSize(), scanned.value()),
         Arrays.stream(record.headers().toArray())
             .map(
                 it ->
-                    new ShownHeader(it.key(), shown(it.value(), ScannedRecord.length(it.value()))))
+                    new ShownHeader(it.key(), shown(it.value(), ScannedRecord.length(it.value()), Optional.empty())))
             .toList(),
         scanned.omittedHeaders());
   }
 
-  private static Optional<ShownBytes> shown(byte @Nullable [] start, int size) {
+  private static Optional<ShownBytes> shown(byte @Nullable [] start, int size, Optional<Decoded> decoded) {
     if (start == null) {
       return Optional.empty();
     }
@@ -65,6 +68,6 @@ public record ShownRecord(
     }
     Optional<String> base64 =
         text.isEmpty() ? Optional.of(Base64.getEncoder().encodeToString(start)) : Optional.empty();
-    return Optional.of(new ShownBytes(text, base64, size, isTruncated));
+    return Optional.of(new ShownBytes(text, base64, size, isTruncated, decoded));
   }
 }

@@ -26,7 +26,7 @@ class ScanCursorTest {
       long to = random.nextLong(Long.MAX_VALUE);
       ranges.put(random.nextInt(1 << 20), new Range(random.nextLong(to + 1), to, to % 1_000));
     }
-    Scanned scanned = new Scanned(Long.MAX_VALUE, 1, 2, 3, 4, 5, 6, 7);
+    Scanned scanned = new Scanned(Long.MAX_VALUE, 1, 2, 3, 4, 5, 6, 7, 8);
     ScanCursor cursor = new ScanCursor(new Uuid(random.nextLong(), seed), scanned, 3, ranges);
     String text = cursor.encode();
     assertThat(ScanCursor.decode(text)).isEqualTo(cursor);

@@ -174,6 +174,11 @@ public final class ClientFactory {
     return new Reports(adminConfig());
   }
 
+  /** Does not wait for a broker, because it may never be used. */
+  public Reports uncheckedReports() {
+    return new Reports(unchecked());
+  }
+
   /** A suggested command with the options by which this command has named the cluster. */
   public ShellCommand withOptions(ShellCommand command) {
     ShellCommand addressed = bootstrap == null ? command : command.option("-b", bootstrap);

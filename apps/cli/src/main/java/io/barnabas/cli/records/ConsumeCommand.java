@@ -1,5 +1,6 @@
 package io.barnabas.cli.records;
 
+import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.records.RecordFilter;
@@ -106,6 +107,8 @@ public final class ConsumeCommand extends ClientCommand {
 
   @Mixin private FilterOptions filters = new FilterOptions();
 
+ @Mixin private DecodeOptions formats = new DecodeOptions();
+
   @Option(
       names = {"-n", "--max"},
       paramLabel = "N",
@@ -138,11 +141,19 @@ public final class ConsumeCommand extends ClientCommand {
 
   @Override
   protected void run(ClientFactory cluster, Output out) {
-    RecordPrinter printer = new RecordPrinter(offsets, timestamps, headers, keys, out);
-    if (share || ack != null) {
-      queueWorker().run(cluster, printer);
-      return;
+    DecodeWarnings warnings = new DecodeWarnings(out, formats.choosesValueFormat());
+    try (Reports reports = cluster.uncheckedReports()) {
+      RecordPrinter printer = new RecordPrinter(offsets, timestamps, headers, keys, formats.decoder(reports), warnings, out);
+      if (share || ack != null) {
+        queueWorker().run(cluster, printer);
+      } else {
+        consume(cluster, printer, out);
+      }
     }
+    warnings.end();
+  }
+
+  private void consume(ClientFactory cluster, RecordPrinter printer, Output out) {
     LogPosition start = from == null ? new LogPosition.Beginning() : LogPosition.parse(from);
     if (fromBeginning && !(start instanceof LogPosition.Beginning)) {
       throw new InvalidArgumentException(
@@ -329,12 +340,9 @@ public final class ConsumeCommand extends ClientCommand {
         boolean isWanted = follow || record.offset() < end(ends, topicPartition(record));
         if (!isWanted) {
           consumer.pause(List.of(topicPartition(record)));
-        } else if (search.matches() < max && search.takes(record)) {
-          printer.print(record);
-          if (group != null) {
-            printed.put(topicPartition(record), new OffsetAndMetadata(record.offset() + 1));
-          }
-        }
+        } else if (search.matches() < max && printer.printIf(record, search::takes) && group != null) {
+ printed.put(topicPartition(record), new OffsetAndMetadata(record.offset() + 1));
+ }
       }
       if (!printer.out().flush()) {
         return;

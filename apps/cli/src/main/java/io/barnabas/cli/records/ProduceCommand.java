@@ -1,5 +1,6 @@
 package io.barnabas.cli.records;
 
+import picocli.CommandLine.Mixin;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.InvalidArgumentException;
@@ -141,13 +142,16 @@ public final class ProduceCommand extends ClientCommand {
       description = "Do not print the summary.")
   private boolean quiet;
 
+ @Mixin private EncodeOptions encodings = new EncodeOptions();
+
   @Override
   protected void run(ClientFactory cluster, Output out) {
     if (format == Format.json && keySeparator != null) {
       throw new InvalidArgumentException(
           "With --format json the lines name their keys: leave out -k.");
     }
-    Acknowledgements done = new Acknowledgements(acks == Acks.none ? "sent" : "written");
+    EncodeOptions.Encoders encoders = encodings.encoders(cluster, topic, keySeparator != null || format == Format.json);
+ Acknowledgements done = new Acknowledgements(acks == Acks.none ? "sent" : "written");
     WritableTopic target = new WritableTopic(cluster, topic);
     Progress progress;
     Optional<AdminException> found;
@@ -155,7 +159,7 @@ public final class ProduceCommand extends ClientCommand {
       Producer<byte[], byte[]> producer = cluster.producer(settings());
       progress = Progress.onTerminal();
       ProducerShutdown end = new ProducerShutdown(producer, progress, done);
-      Input input = input(in);
+      Input input = input(in, encoders);
       found = write(producer, input, () -> check(target, producer, out), progress, done);
       end.now();
       input.format().warnings().forEach(out::warn);
@@ -219,14 +223,14 @@ public final class ProduceCommand extends ClientCommand {
    *
    * @param format turns its lines into records
    */
-  private record Input(LineReader lines, LineFormat format) {}
+  private record Input(LineReader lines, LineFormat format, EncodeOptions.Encoders encoders) {}
 
-  private Input input(InputStream in) {
+  private Input input(InputStream in, EncodeOptions.Encoders encoders) {
     if (format == Format.json) {
-      return new Input(new LineReader(in, JsonLines.MAX_LINE_BYTES), new JsonLines(topic));
+      return new Input(new LineReader(in, JsonLines.MAX_LINE_BYTES), new JsonLines(topic), encoders);
     }
     String separator = keySeparator == null ? null : keySeparator.replace("\\t", "\t");
-    return new Input(new LineReader(in, MAX_RECORD_BYTES), new PlainLines(topic, separator));
+    return new Input(new LineReader(in, MAX_RECORD_BYTES), new PlainLines(topic, separator), encoders);
   }
 
   /** Writes the lines. Returns the reason if a line or the topic cannot be used. */
@@ -280,7 +284,7 @@ public final class ProduceCommand extends ClientCommand {
       Optional<ProducerRecord<byte[], byte[]>> read = input.format().record(line, number);
       recordBytes += line.length;
       if (read.isPresent()) {
-        ProducerRecord<byte[], byte[]> record = placed(read.get(), number, partitions);
+        ProducerRecord<byte[], byte[]> record = placed(input.encoders().encode(read.get(), number), number, partitions);
         common.forEach(record.headers()::add);
         producer.send(
             record,

@@ -109,7 +109,7 @@ record QueueWorker(String group, String topic, Ack ack, long maxRecords, boolean
       ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL_LIMIT);
       List<ConsumerRecord<byte[], byte[]>> wanted =
           StreamSupport.stream(records.spliterator(), false).limit(maxRecords - printed).toList();
-      wanted.forEach(printer::print);
+      wanted.forEach(record -> printer.printIf(record, _ -> true));
       printed += wanted.size();
       if (!printer.out().flush()) {
         break;

@@ -1,5 +1,10 @@
 package io.barnabas.cli.records;
 
+import io.barnabas.admin.schemas.Decoded;
+import java.util.Optional;
+import java.util.function.Predicate;
+import io.barnabas.admin.records.ReadableRecord;
+import io.barnabas.admin.records.RecordDecoder;
 import io.barnabas.admin.records.RecordLine;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.text.Output;
@@ -9,20 +14,32 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prints records. For people, it prints the wanted parts and the unchanged bytes of the value,
+ * Prints records. For people, it prints the wanted parts and the value, as its JSON or its unchanged bytes,
  * separated by tabs. For programs, it prints one JSON object in each line.
  *
  * @param withPlace whether to print partition and offset
  */
 record RecordPrinter(
-    boolean withPlace, boolean withTimestamp, boolean withHeaders, boolean withKey, Output out) {
+    boolean withPlace, boolean withTimestamp, boolean withHeaders, boolean withKey, RecordDecoder decoder, DecodeWarnings warnings, Output out) {
   private static final byte[] TAB = {'\t'};
   private static final byte[] NEW_LINE = {'\n'};
   private static final byte[] NULL = "null".getBytes(StandardCharsets.UTF_8);
 
-  void print(ConsumerRecord<byte[], byte[]> record) {
+  /** Prints a record if it is wanted, and says whether it was. */
+  boolean printIf(ConsumerRecord<byte[], byte[]> record, Predicate<ReadableRecord> wanted) {
+    ReadableRecord readable = decoder.read(record);
+    boolean isWanted = wanted.test(readable);
+    if (isWanted) {
+      print(readable);
+    }
+    warnings.note(readable);
+    return isWanted;
+  }
+
+  private void print(ReadableRecord readable) {
+    ConsumerRecord<byte[], byte[]> record = readable.raw();
     if (out.isJson()) {
-      out.json(RecordLine.of(record));
+      out.json(RecordLine.of(record, readable.key(), readable.value()));
       return;
     }
     if (withPlace) {
@@ -35,10 +52,10 @@ record RecordPrinter(
       text(headers(record));
     }
     if (withKey) {
-      bytes(record.key());
+      field(readable.key(), record.key());
       out.bytes(TAB);
     }
-    bytes(record.value());
+    field(readable.value(), record.value());
     out.bytes(NEW_LINE);
   }
 
@@ -47,8 +64,8 @@ record RecordPrinter(
     out.bytes(TAB);
   }
 
-  private void bytes(byte @Nullable [] bytes) {
-    out.bytes(bytes == null ? NULL : bytes);
+  private void field(Optional<Decoded> decoded, byte @Nullable [] bytes) {
+ out.bytes(decoded.flatMap(Decoded::text).map(it -> it.getBytes(StandardCharsets.UTF_8)).orElse(bytes == null ? NULL : bytes));
   }
 
   private static String headers(ConsumerRecord<byte[], byte[]> record) {

@@ -1,5 +1,6 @@
 package io.barnabas.cli.records;
 
+import io.barnabas.admin.records.ReadableRecord;
 import io.barnabas.admin.records.RecordFilter;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.text.Output;
@@ -21,10 +22,11 @@ final class Search {
     this.scanned = scanned;
   }
 
-  boolean takes(ConsumerRecord<byte[], byte[]> record) {
+  boolean takes(ReadableRecord readable) {
+ ConsumerRecord<byte[], byte[]> record = readable.raw();
     scanned.add(
         Math.max(record.serializedKeySize(), 0) + Math.max(record.serializedValueSize(), 0));
-    boolean isMatch = filter.matches(record);
+    boolean isMatch = filter.matches(readable);
     matches += isMatch ? 1 : 0;
     return isMatch;
   }

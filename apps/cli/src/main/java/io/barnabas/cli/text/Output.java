@@ -32,7 +32,10 @@ public final class Output {
     this.target = stream;
   }
 
-  public boolean isJson() {
+  /** Whether a person watches the output. */
+ public boolean isTerminal() { return isTerminal; }
+
+ public boolean isJson() {
     return isJson;
   }
 

@@ -1,5 +1,8 @@
 package io.barnabas.console.api;
 
+import io.barnabas.admin.schemas.FieldFormat;
+import io.barnabas.admin.records.RecordDecoder;
+import io.barnabas.admin.schemas.Subjects;
 import io.barnabas.admin.records.NewRecord;
 import io.barnabas.admin.records.PageLimits;
 import io.barnabas.admin.records.RecordFilter;
@@ -35,8 +38,7 @@ final class RecordEndpoints {
       Optional<String> key,
       List<String> header,
       List<String> contains,
-      List<String> field,
-      Optional<Order> order,
+      List<String> field, Optional<FieldFormat> keyFormat, Optional<FieldFormat> valueFormat, Optional<Order> order,
       @Endpoint.LongText Optional<String> cursor,
       OptionalInt max,
       OptionalInt maxFieldBytes,
@@ -51,7 +53,7 @@ final class RecordEndpoints {
       Optional<String> key,
       List<String> header,
       List<String> contains,
-      List<String> field) {
+      List<String> field, Optional<FieldFormat> keyFormat, Optional<FieldFormat> valueFormat) {
     private ScanRequest request(Order order) {
       return new ScanRequest(
           topic,
@@ -88,12 +90,11 @@ final class RecordEndpoints {
             Produce.class,
             NewRecord.Produced.class,
             (caller, input) ->
-                input.record().produce(caller.admin(), caller.clientProperties(), input.topic())));
+                input.record().produce(caller.admin(), caller.clientProperties(), new Subjects(caller.reports()), input.topic())));
   }
 
   private static ScanPage search(Caller caller, Search in) {
-    ScanRequest request =
-        new Export(
+    Export chosen = new Export(
                 in.topic(),
                 in.partition(),
                 in.from(),
@@ -102,22 +103,22 @@ final class RecordEndpoints {
                 in.key(),
                 in.header(),
                 in.contains(),
-                in.field())
-            .request(in.order().orElse(Order.OLDEST_FIRST));
+                in.field(), in.keyFormat(), in.valueFormat());
+ ScanRequest request = chosen.request(in.order().orElse(Order.OLDEST_FIRST));
     PageLimits limits =
         new PageLimits(
             in.max().orElse(DEFAULT_RECORDS),
             in.maxFieldBytes().orElse(DEFAULT_FIELD_BYTES),
             in.maxScanBytes().orElse(DEFAULT_SCAN_BYTES));
-    try (RecordScanner scanner = scanner(caller)) {
-      return scanner.page(request, in.cursor(), limits);
+    try (RecordScanner scanner = scanner(caller, chosen)) {
+ return scanner.page(request, in.cursor(), limits);
     }
   }
 
   private static void export(Caller caller, Export input, Endpoint.Lines<RecordLine> lines)
       throws IOException {
-    try (RecordScanner scanner = scanner(caller)) {
-      scanner.export(
+    try (RecordScanner scanner = scanner(caller, input)) {
+ scanner.export(
           input.request(Order.OLDEST_FIRST),
           line -> {
             try {
@@ -131,7 +132,8 @@ final class RecordEndpoints {
     }
   }
 
-  private static RecordScanner scanner(Caller caller) {
-    return new RecordScanner(caller.admin(), caller.clientProperties(), caller.memoryBytes());
+  private static RecordScanner scanner(Caller caller, Export chosen) {
+    RecordDecoder decoder = RecordDecoder.of(chosen.keyFormat().orElse(FieldFormat.BYTES), chosen.valueFormat().orElse(FieldFormat.BYTES), caller.reports(), caller.memoryBytes());
+    return new RecordScanner(caller.admin(), caller.clientProperties(), caller.memoryBytes(), decoder);
   }
 }

@@ -16,6 +16,8 @@ final class MissingAcls {
     String request = endpoint.method() + " " + endpoint.path().replaceAll("/\\{\\w+}", "");
     return Stream.<Throwable>iterate(failure, each -> each != null, Throwable::getCause)
         .filter(AuthorizationException.class::isInstance)
+        // The schema registry names the operation itself, and uses no subclass.
+        .filter(denial -> denial.getClass() != AuthorizationException.class)
         .findFirst()
         .<RuntimeException>map(
             denial ->

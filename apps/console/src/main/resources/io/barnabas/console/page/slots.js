@@ -12,6 +12,8 @@ import { EventsPage } from './pages/events/events.js';
 import { GroupPage } from './pages/groups/group.js';
 import { GroupsPage, TopicGroups } from './pages/groups/groups.js';
 import { TopicRecords } from './pages/records/records.js';
+import { SubjectPage } from './pages/schemas/subject.js';
+import { SubjectsPage } from './pages/schemas/subjects.js';
 import { AclsPage } from './pages/security/acls.js';
 import { QuotasPage } from './pages/security/quotas.js';
 import { UsersPage } from './pages/security/users.js';
@@ -53,6 +55,9 @@ export const routes = {
   'groups/:group': groupPage,
   clients: ClientsPage,
   'clients/:client': ClientPage,
+  schemas: SubjectsPage,
+  'schemas/:subject': SubjectPage,
+  'schemas/:subject/:tab': SubjectPage,
   events: EventsPage,
   users: ofCluster(UsersPage),
   acls: ofCluster(AclsPage),
@@ -65,6 +70,7 @@ export const navigation = [
   { path: 'topics', label: 'Topics', icon: 'topics' },
   { path: 'groups', label: 'Groups', icon: 'groups' },
   { path: 'clients', label: 'Clients', icon: 'clients' },
+  { path: 'schemas', label: 'Schemas', icon: 'code' },
   { path: 'events', label: 'Events', icon: 'events' },
   { path: 'users', label: 'Users', icon: 'user' },
   { path: 'acls', label: 'ACLs', icon: 'lock' },

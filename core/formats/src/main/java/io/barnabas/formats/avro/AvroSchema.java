@@ -125,10 +125,7 @@ public final class AvroSchema implements Schema {
     }
   }
 
-  @Override
-  public String indented() {
-    return JsonTrees.indented(canonical);
-  }
+  
 
   @Override
   public List<Incompatibility> problemsReading(Schema writer, Direction direction) {

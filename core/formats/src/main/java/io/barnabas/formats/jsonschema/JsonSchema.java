@@ -59,10 +59,7 @@ public final class JsonSchema implements Schema {
     return JsonTrees.sorted(JsonTrees.schema(canonical, false), String::compareTo).toString();
   }
 
-  @Override
-  public String indented() {
-    return JsonTrees.indented(canonical);
-  }
+  
 
   @Override
   public List<Incompatibility> problemsReading(Schema writer, Direction direction) {

@@ -69,10 +69,7 @@ public final class ProtobufSchema implements Schema {
     return Base64.getEncoder().encodeToString(ProtoOptions.declared(file.toProto()).toByteArray());
   }
 
-  @Override
-  public String indented() {
-    return canonical;
-  }
+  
 
   @Override
   public List<Incompatibility> problemsReading(Schema writer, Direction direction) {

@@ -23,8 +23,7 @@ public interface Schema {
     return canonical();
   }
 
-  /** The canonical form on many lines, for people. */
-  String indented();
+  
 
   /**
    * Why a consumer with this schema could not read all that a producer with the other one writes.

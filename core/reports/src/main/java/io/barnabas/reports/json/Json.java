@@ -53,6 +53,9 @@ public final class Json {
   @Target(ElementType.RECORD_COMPONENT)
   public @interface Ignore {}
 
+  /** Valid JSON on one line, which is written as it is. */
+  public record Raw(String text) {}
+
   /** The longest text that is read. */
   public static final int MAX_BYTES = 8 << 20;
 
@@ -158,7 +161,8 @@ public final class Json {
     switch (unwrapped(value)) {
       case null -> out.writeNull();
       case String text -> out.writeString(text);
-      case Boolean bool -> out.writeBoolean(bool);
+      case Raw raw -> out.writeRawValue(raw.text());
+ case Boolean bool -> out.writeBoolean(bool);
       case Short number -> out.writeNumber(number.shortValue());
       case Integer number -> out.writeNumber(number.intValue());
       case Long number when quotesLongs -> out.writeString(number.toString());

@@ -15,10 +15,26 @@ function bytesOf({ text, base64 }) {
   return text === null ? Uint8Array.from(atob(base64), (letter) => letter.charCodeAt(0)) : new TextEncoder().encode(text);
 }
 
+/** Whether bytes are better shown in hex. Numbers and framed records are often valid UTF-8 by chance. */
+export const isBinary = ({ text }) => text === null || /[\0-\x08]/.test(text);
+
 export const toBase64 = (content) => content.base64 ?? btoa(Array.from(bytesOf(content), (byte) => String.fromCharCode(byte)).join(''));
 
 /** The first bytes on one line. */
 export const toHex = (content, count) => Array.from(bytesOf(content).subarray(0, count), (byte) => hexOf(byte, 2)).join(' ');
+
+/** The number or the UUID that bytes of this length could be, by its name. Integers of 64 bits stay exact. */
+export function fixedSizeViews(content) {
+  if (content.truncated || content.bytes > 16 || !isBinary(content)) return {};
+  const view = new DataView(bytesOf(content).buffer);
+  const views = {
+    2: { Short: () => String(view.getInt16(0)) },
+    4: { Int: () => String(view.getInt32(0)), Float: () => String(view.getFloat32(0)) },
+    8: { Long: () => String(view.getBigInt64(0)), Double: () => String(view.getFloat64(0)) },
+    16: { UUID: () => toHex(content, 16).replaceAll(' ', '').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-') },
+  };
+  return views[content.bytes] ?? {};
+}
 
 export function toHexDump(content) {
   const bytes = bytesOf(content);

@@ -1,15 +1,18 @@
 // The tab "Records" of a topic. Its address holds the order, the range and the filters.
 import {
-  Button, CheckField, Empty, FormRow, Meter, Notice, Segments, Table, TextField, Toolbar,
+  Button, CheckField, Empty, FormRow, Meter, Notice, Segments, SelectField, Table, TextField, Toolbar,
   big, download, format, html, useAction, useEffect, useOffers, useQuery, useSession, useState,
 } from '../../kit.js';
 import { Excerpt, RecordDetail, absentValue } from './detail.js';
 import { ProduceDialog } from './produce.js';
-import { MAX_ROWS, recordsPath, useScan } from './scan.js';
+import { FIXED_FORMATS, MAX_ROWS, recordsPath, useScan } from './scan.js';
 
 const ORDERS = { newest: 'NEWEST_FIRST', oldest: 'OLDEST_FIRST', live: 'FOLLOW' };
 const FILTERS = ['contains', 'key', 'header', 'field'];
 const FIELDS = [...FILTERS, 'partition', 'from', 'until', 'committed'];
+
+const FORMATS = [['schema', 'By schema, if any'], ['bytes', 'Bytes'], ...FIXED_FORMATS];
+const formatOf = (name) => (FORMATS.find(([each]) => each === name) ?? FORMATS[0])[0];
 
 const COLUMNS = [
   { key: 'timestamp', title: `Time (${format.zone})`, cell: (record) => html`<time>${format.columnTime(record.timestamp)}</time>` },
@@ -51,7 +54,9 @@ function Records({ topic }) {
   const [isProducing, setProducing] = useState(false);
   const mayProduce = useOffers('WRITE');
   const order = Object.hasOwn(ORDERS, query.order) ? query.order : 'newest';
-  const chosen = selection(query, order);
+  const formats = { keyFormat: formatOf(query.keyFormat), valueFormat: formatOf(query.valueFormat) };
+  const formatField = (name) => ({ value: formats[name], options: FORMATS, onChange: (next) => setQuery({ [name]: next === 'schema' ? '' : next }) });
+  const chosen = { ...selection(query, order), ...formats };
   const scan = useScan(topic, { ...chosen, order: ORDERS[order] }, restarts);
   const restart = () => setRestarts((count) => count + 1);
   const exporting = useAction(() => download(`${recordsPath(topic)}/export`, chosen, `${topic}.jsonl`));
@@ -64,6 +69,8 @@ function Records({ topic }) {
       <${Segments} label="Order" value=${order} onChange=${setOrder} options=${[['newest', 'Newest'], ['oldest', 'Oldest'], ['live', 'Live']]} />
       <${Progress} scan=${scan} isLive=${order === 'live'} isSearch=${isSearch} />
       <div class="actions">
+        <${SelectField} label="Keys" ...${formatField('keyFormat')} />
+        <${SelectField} label="Values" ...${formatField('valueFormat')} />
         <${Button} icon="restart" label="Start again" onClick=${restart} />
         <${Button} icon="download" title="All records that match, as JSON lines" disabled=${exporting.busy} onClick=${() => exporting.run()}>
           ${exporting.busy ? 'Exporting…' : 'Export'}
@@ -72,7 +79,7 @@ function Records({ topic }) {
       </div>
     <//>
     ${exporting.error && html`<${Notice} tone="bad">${exportFailure(exporting.error)}<//>`}
-    <${Results} topic=${topic} scan=${scan} isLive=${order === 'live'} isSearch=${isSearch} />
+    <${Results} topic=${topic} formats=${formats} scan=${scan} isLive=${order === 'live'} isSearch=${isSearch} />
     ${isProducing && html`<${ProduceDialog} topic=${topic} onClose=${() => setProducing(false)} onDone=${() => order === 'live' || restart()} />`}
   </div>`;
 }
@@ -133,7 +140,7 @@ function emptyText({ page, isRunning }, isLive, isSearch) {
   return isRunning ? 'Searching…' : 'Nothing was found so far. The scan is not complete.';
 }
 
-function Results({ topic, scan, isLive, isSearch }) {
+function Results({ topic, formats, scan, isLive, isSearch }) {
   const { page, rows, dropped, isRunning, error, resume } = scan;
   if (!page && error?.status === 403) return html`<div class="card"><${Empty} icon="lock" title="Not authorized">${error.message}<//></div>`;
   const failure = error && html`<${Notice} tone="bad">${error.message}<//>`;
@@ -153,7 +160,7 @@ function Results({ topic, scan, isLive, isSearch }) {
       columns=${COLUMNS}
       pageSize=${MAX_ROWS}
       empty=${emptyText(scan, isLive, isSearch)}
-      detail=${(record) => html`<${RecordDetail} topic=${topic} listed=${record} />`}
+      detail=${(record) => html`<${RecordDetail} topic=${topic} listed=${record} formats=${formats} />`}
       footer=${footer}
     />`;
 }

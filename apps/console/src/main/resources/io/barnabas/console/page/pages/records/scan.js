@@ -9,6 +9,9 @@ const RUN_MS = 30_000;
 const LIVE_PAUSE_MS = 1000;
 const BEHIND_PAUSE_MS = 200;
 
+/** What keys and values can be besides text and schemas. */
+export const FIXED_FORMATS = [['short', 'Short'], ['int', 'Int'], ['long', 'Long'], ['float', 'Float'], ['double', 'Double'], ['uuid', 'UUID']];
+
 export const recordsPath = (topic) => `topics/${encodeURIComponent(topic)}/records`;
 
 export async function search(topic, body, signal) {

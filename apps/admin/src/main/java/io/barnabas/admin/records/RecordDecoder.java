@@ -1,0 +1,35 @@
+package io.barnabas.admin.records;
+
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import io.barnabas.admin.schemas.FieldDecoder;
+import io.barnabas.admin.schemas.FieldFormat;
+import java.util.Optional;
+import io.barnabas.admin.schemas.RecordPart;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.schemas.Subjects;
+/** Decodes the keys and values that one reader meets. Not thread-safe. */
+public record RecordDecoder(Optional<FieldDecoder> keys, Optional<FieldDecoder> values) {
+ static final RecordDecoder NONE = new RecordDecoder(Optional.empty(), Optional.empty());
+
+  /**
+   * Asks the registry only for the schemas that records name.
+   *
+   * @param memoryBytes decides how long a record's JSON may be
+   */
+  public static RecordDecoder of(
+      FieldFormat keyFormat, FieldFormat valueFormat, Reports reports, long memoryBytes) {
+    Subjects registry = new Subjects(reports);
+    return new RecordDecoder(
+        FieldDecoder.of(RecordPart.KEY, keyFormat, registry, memoryBytes),
+        FieldDecoder.of(RecordPart.VALUE, valueFormat, registry, memoryBytes));
+  }
+
+  public ReadableRecord read(ConsumerRecord<byte[], byte[]> record) {
+    return new ReadableRecord(record, this);
+  }
+
+  /** Why the registry could not be asked at the last attempt; empty if it could. */
+  Optional<String> outage() {
+    return values.flatMap(FieldDecoder::outage).or(() -> keys.flatMap(FieldDecoder::outage));
+  }
+}

@@ -1,0 +1,116 @@
+package io.barnabas.admin.schemas;
+
+import java.nio.ByteBuffer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import io.barnabas.formats.schema.MismatchException;
+import java.util.Optional;
+import io.barnabas.formats.schema.Schema;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.Headers;
+
+/** Decodes the keys or the values of records. Not thread-safe. */
+public final class FieldDecoder {
+  /** A text takes two bytes for each character, and is copied. */
+  private static final int BYTES_PER_JSON_CHARACTER = 8;
+
+  /** A parsed schema takes some ten times its text, and keys and values have a cache each. */
+  private static final int BYTES_PER_SCHEMA_CHARACTER = 64;
+
+  private final RecordPart part;
+  private final FieldFormat format;
+  private final SchemaCache schemas;
+  private final int maxCharacters;
+
+  private FieldDecoder(RecordPart part, FieldFormat format, Subjects registry, long memoryBytes) {
+    this.part = part;
+    this.format = format;
+    schemas = new SchemaCache(registry, memoryBytes / BYTES_PER_SCHEMA_CHARACTER);
+    maxCharacters = Math.toIntExact(memoryBytes / BYTES_PER_JSON_CHARACTER);
+  }
+
+  /**
+   * Empty for bytes. A decoder asks the registry only for the schemas that records name.
+   *
+   * @param memoryBytes decides how long a record's JSON may be, and how many schemas are kept
+   */
+  public static Optional<FieldDecoder> of(RecordPart part, FieldFormat format, Subjects registry, long memoryBytes) {
+    return format == FieldFormat.BYTES ? Optional.empty() : Optional.of(new FieldDecoder(part, format, registry, memoryBytes));
+  }
+
+  /** Why the registry could not be asked at the last attempt; empty if it could. */
+  public Optional<String> outage() {
+    return schemas.outage();
+  }
+
+  /** Whether a record's value begins as the serializers of a registry write it. */
+  public static boolean hasSchemaId(ConsumerRecord<byte[], byte[]> record) {
+    return record.value() != null && frame(RecordPart.VALUE, record.value(), record.headers()).isPresent();
+  }
+
+  /** Empty if the field is null, or names no schema. */
+  public Optional<Decoded> decode(ConsumerRecord<byte[], byte[]> record) {
+    byte[] field = part == RecordPart.KEY ? record.key() : record.value();
+    if (field == null) {
+      return Optional.empty();
+    }
+    int size = part == RecordPart.KEY ? record.serializedKeySize() : record.serializedValueSize();
+    return format == FieldFormat.SCHEMA
+        ? frame(part, field, record.headers()).map(it -> bySchema(it, field.length >= size))
+        : Optional.of(number(field));
+  }
+
+  private record Frame(SchemaId id, ByteBuffer afterId, ByteBuffer payload) {}
+
+  /** As in the deserializers, a header goes before the first bytes. */
+  private static Optional<Frame> frame(RecordPart part, byte[] field, Headers headers) {
+    ByteBuffer payload = ByteBuffer.wrap(field);
+    Header header = headers.lastHeader(part.header());
+    boolean isInHeader = header != null && header.value() != null;
+    ByteBuffer named = header != null && isInHeader ? ByteBuffer.wrap(header.value()) : payload;
+    return SchemaId.read(named)
+        .filter(id -> isInHeader || id instanceof SchemaId.Numeric)
+        .map(id -> new Frame(id, named, payload));
+  }
+
+  private Decoded number(byte[] field) {
+    try {
+      Optional<String> json = Optional.of(format.decode(field));
+      return new Decoded(json, false, Optional.empty(), Optional.empty(), Optional.empty());
+    } catch (MismatchException e) {
+      String problem = "The %s is no %s: %s.".formatted(part, format, e.getMessage());
+      return new Decoded(Optional.empty(), false, Optional.empty(), Optional.empty(), Optional.of(problem));
+    }
+  }
+
+  private Decoded bySchema(Frame frame, boolean isWhole) {
+    if (!isWhole) {
+      return failed(frame, ", but is too large for a node's heap: 'barnabas consume --decode' reads it.");
+    }
+    return switch (schemas.get(frame.id())) {
+      case SchemaCache.Failed(String sentence) -> failed(frame, ". " + sentence);
+      case SchemaCache.Found found -> decode(found.schema(), frame);
+    };
+  }
+
+  private Decoded decode(Schema schema, Frame frame) {
+    try {
+      return new Decoded(
+          Optional.of(schema.decode(frame.afterId(), frame.payload(), maxCharacters)),
+          false,
+          Optional.of(frame.id().toString()),
+          Optional.of(schema.type()),
+          Optional.empty());
+    } catch (MismatchException e) {
+      return failed(frame, ", but " + e.getMessage() + ".");
+    }
+  }
+
+  private Decoded failed(Frame frame, String rest) {
+    return new Decoded(
+        Optional.empty(),
+        false,
+        Optional.of(frame.id().toString()),
+        Optional.empty(),
+        Optional.of("The " + part + " names the schema " + frame.id() + rest));
+  }
+}

@@ -1,0 +1,81 @@
+package io.barnabas.admin.schemas;
+
+import io.barnabas.admin.AdminException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.util.function.Function;
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.formats.schema.InvalidSchemaException;
+import io.barnabas.formats.schema.MismatchException;
+import java.util.Optional;
+import java.util.OptionalInt;
+import io.barnabas.formats.schema.Schema;
+import io.barnabas.formats.Schemas;
+import static java.nio.charset.StandardCharsets.UTF_8;
+/**
+ * How the text of a key or a value becomes its bytes.
+ *
+ * @param subject for a schema; by default the topic's name with -key or -value
+ * @param version by default the latest
+ * @param message a Protobuf message type; by default the first
+ */
+public record FieldEncoding(
+    FieldFormat format, Optional<String> subject, OptionalInt version, Optional<String> message) {
+
+  /** Encodes texts. */
+  @FunctionalInterface
+  public interface Encoder {
+    /**
+     * Encodes UTF-8.
+     *
+     * @throws InvalidArgumentException if it does not fit
+     */
+    byte[] encode(byte[] text);
+  }
+
+  public FieldEncoding {
+    if (format != FieldFormat.SCHEMA && (subject.isPresent() || version.isPresent() || message.isPresent())) {
+      throw new InvalidArgumentException(
+          "A subject, a version and a message type need the format schema.");
+    }
+  }
+
+  /**
+   * Reads the schema, if there is one.
+   *
+   * @throws AdminException if it cannot be had
+   */
+  public Encoder encoder(String topic, RecordPart part, Subjects registry) {
+    return switch (format) {
+      case BYTES -> text -> text;
+      case SCHEMA -> bySchema(registry.version(subject.orElse(topic + "-" + part), version), part, registry);
+      default -> checked(format::encode, "The %s cannot be encoded".formatted(part));
+    };
+  }
+
+  private Encoder bySchema(SubjectVersion chosen, RecordPart part, Subjects registry) {
+    String name = "version %s of %s".formatted(chosen.version(), chosen.subject());
+    try {
+      Schema schema =
+          Schemas.parseStored(chosen.type(), chosen.schema(), registry.referencesOf(chosen.text()));
+      SchemaId.Numeric id = new SchemaId.Numeric(chosen.id());
+      return checked(
+          json -> id.before(schema.encode(json, message)), "The %s does not fit %s".formatted(part, name));
+    } catch (InvalidSchemaException e) {
+      throw new AdminException("Barnabas cannot read %s. %s".formatted(name, e.getMessage()), e);
+    }
+  }
+
+  private static Encoder checked(Function<String, byte[]> encode, String refusal) {
+    return bytes -> {
+      try {
+        String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+        return encode.apply(text.startsWith("\uFEFF") ? text.substring(1) : text);
+      } catch (CharacterCodingException e) {
+        throw new InvalidArgumentException(refusal + ": it is not UTF-8.");
+      } catch (MismatchException e) {
+        throw new InvalidArgumentException(refusal + ": " + e.getMessage() + ".");
+      }
+    };
+  }
+}

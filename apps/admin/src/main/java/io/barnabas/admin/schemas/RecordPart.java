@@ -1,0 +1,18 @@
+package io.barnabas.admin.schemas;
+
+import java.util.Locale;
+/** The parts of a record that can have a schema. */
+public enum RecordPart {
+  KEY,
+  VALUE;
+
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /** Newer serializers can name the schema here, instead of in the first bytes. */
+  String header() {
+    return "__" + this + "_schema_id";
+  }
+}

@@ -1,0 +1,110 @@
+package io.barnabas.admin.schemas;
+
+import io.barnabas.admin.AdminException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import io.barnabas.admin.ErrorMessages;
+import java.util.HashMap;
+import io.barnabas.formats.schema.InvalidSchemaException;
+import org.apache.kafka.common.KafkaException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import io.barnabas.formats.schema.Referenced;
+import org.apache.kafka.common.errors.ResourceNotFoundException;
+import io.barnabas.formats.schema.Schema;
+import io.barnabas.formats.Schemas;
+import java.util.concurrent.TimeUnit;
+/**
+ * The schemas that one reader has needed, and why it could not get others. Binary data may look
+ * like any ID, so failed look-ups are limited. Not thread-safe.
+ */
+final class SchemaCache {
+  private static final int MAX_FAILURES = 20;
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** What an entry weighs besides its texts. */
+  private static final int ENTRY_CHARACTERS = 200;
+
+  /** The outcome of a look-up. */
+  sealed interface Lookup {}
+
+  record Found(Schema schema, long characters) implements Lookup {}
+
+  record Failed(String sentence) implements Lookup {}
+
+  private final Subjects registry;
+  private final long maxCharacters;
+  private final LinkedHashMap<SchemaId, Found> found = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<SchemaId, Failed> failures = new HashMap<>();
+  private long characters;
+  private long failedNanos;
+
+  /** Why no schema can be had at present. */
+  private Optional<AdminException> general = Optional.empty();
+
+  /** Keeps schemas up to this length of their texts, and always the last one. */
+  SchemaCache(Subjects registry, long maxCharacters) {
+    this.registry = registry;
+    this.maxCharacters = maxCharacters;
+  }
+
+  /** Why the registry could not be asked, if there is one. */
+  Optional<String> outage() {
+    return general.filter(it -> !RegistryClient.isOff(it)).map(ErrorMessages::of);
+  }
+
+  Lookup get(SchemaId id) {
+    Found known = found.get(id);
+    if (known != null) {
+      return known;
+    }
+    if (System.nanoTime() - failedNanos > RETRY_NANOS) {
+      failures.clear();
+      general = Optional.empty();
+    }
+    if (general.isPresent()) {
+      return new Failed(ErrorMessages.of(general.get()));
+    } else if (failures.containsKey(id)) {
+      return failures.get(id);
+    } else if (failures.size() >= MAX_FAILURES) {
+      return new Failed("Many other IDs were unknown, so this one was not looked up.");
+    }
+    return load(id);
+  }
+
+  private Lookup load(SchemaId id) {
+    try {
+      SchemaText text = registry.byId(id);
+      List<Referenced> references = registry.referencesOf(text);
+      long size = text.schema().length() + references.stream().mapToLong(it -> it.text().length()).sum();
+      return keep(
+          id, new Found(Schemas.parseStored(text.type(), text.schema(), references), ENTRY_CHARACTERS + size));
+    } catch (InvalidSchemaException e) {
+      return fail(id, e.getMessage());
+    } catch (AdminException | KafkaException e) {
+      if (!(e.getCause() instanceof ResourceNotFoundException
+          || e.getCause() instanceof AuthorizationException)) {
+        general = Optional.of(e instanceof AdminException own ? own : new AdminException(ErrorMessages.of(e), e));
+      }
+      return fail(id, ErrorMessages.of(e));
+    }
+  }
+
+  private Found keep(SchemaId id, Found schema) {
+    characters += schema.characters();
+    while (characters > maxCharacters && !found.isEmpty()) {
+      characters -= found.pollFirstEntry().getValue().characters();
+    }
+    found.put(id, schema);
+    return schema;
+  }
+
+  private Failed fail(SchemaId id, @Nullable String sentence) {
+    Failed failed = new Failed(String.valueOf(sentence));
+    failures.put(id, failed);
+    failedNanos = System.nanoTime();
+    return failed;
+  }
+}

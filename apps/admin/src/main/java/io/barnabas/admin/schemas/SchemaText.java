@@ -1,0 +1,31 @@
+package io.barnabas.admin.schemas;
+
+import io.barnabas.reports.json.Json;
+import java.util.List;
+import java.util.Optional;
+import io.barnabas.formats.schema.SchemaType;
+import io.barnabas.formats.Schemas;
+/**
+ * A schema as the registry's API takes and gives it.
+ *
+ * @param schemaType older registries leave it out for Avro
+ */
+public record SchemaText(
+    String schema, @Json.OmitEmpty Optional<SchemaType> schemaType, List<Reference> references) {
+
+  /**
+   * A version that a schema uses.
+   *
+   * @param name by which the schema knows it
+   */
+  public record Reference(String name, String subject, int version) {}
+
+  public SchemaType type() {
+    return schemaType.orElse(SchemaType.AVRO);
+  }
+
+  /** On many lines, for people. */
+  public String indented() {
+    return Schemas.indented(type(), schema);
+  }
+}

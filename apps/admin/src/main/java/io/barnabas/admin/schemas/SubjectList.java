@@ -1,0 +1,55 @@
+package io.barnabas.admin.schemas;
+
+import io.barnabas.admin.AdminException;
+import java.util.ArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.List;
+import java.util.Locale;
+import io.barnabas.formats.schema.SchemaType;
+/**
+ * A page of the subjects that the user may see.
+ *
+ * @param total how many match
+ * @param hasRegistry false if no broker has a registry, or names one
+ */
+public record SubjectList(List<Row> subjects, int total, boolean hasRegistry) {
+  /** A subject with its latest version. */
+  public record Row(String subject, SchemaType type, int version, int id) {}
+
+  /** As {@link #read}, but a cluster without a registry has an empty list. */
+  public static SubjectList readIfAny(Subjects registry, String contains, int from, int limit) {
+    try {
+      return read(registry, contains, from, limit);
+    } catch (AdminException e) {
+      if (RegistryClient.isOff(e)) {
+        return new SubjectList(List.of(), 0, false);
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Reads a page.
+   *
+   * @param contains a part of the name, in any case
+   */
+  public static SubjectList read(Subjects registry, String contains, int from, int limit) {
+    String part = contains.toLowerCase(Locale.ROOT);
+    List<String> names = new ArrayList<>();
+    AtomicInteger total = new AtomicInteger();
+    registry.forEachName(
+        name -> {
+          if (name.toLowerCase(Locale.ROOT).contains(part)
+              && total.getAndIncrement() >= from
+              && names.size() < limit) {
+            names.add(name);
+          }
+        });
+    List<Row> rows =
+        names.stream()
+            .flatMap(name -> registry.latest(name).stream())
+            .map(it -> new Row(it.subject(), it.type(), it.version(), it.id()))
+            .toList();
+    return new SubjectList(rows, total.get(), true);
+  }
+}

@@ -1,0 +1,219 @@
+package io.barnabas.admin.schemas;
+
+import io.barnabas.admin.AdminException;
+import java.util.ArrayList;
+import java.util.function.Consumer;
+import java.util.HashSet;
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.reports.json.Json;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import io.barnabas.formats.schema.Referenced;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.formats.schema.SchemaLimits;
+import io.barnabas.formats.schema.SchemaType;
+import java.util.Set;
+import java.util.UUID;
+/**
+ * Reads and changes subjects. Not thread-safe. Each method throws an {@link AdminException} with
+ * the registry's own sentence if it is refused.
+ */
+public final class Subjects {
+  /** So many of the longest names fit into a response. */
+  private static final int NAMES_PER_REQUEST = 2_000;
+
+  /**
+   * The outcome of a trial.
+   *
+   * @param problems each names the rule, the field and the remedy
+   */
+  public record Verdict(boolean isCompatible, String level, List<String> problems) {}
+
+  private record Names(List<String> body) {}
+
+  private record Numbers(List<Integer> body) {}
+
+  private record Text(SchemaText body) {}
+
+  private record Version(Fields body) {
+    record Fields(
+        int version,
+        int id,
+        String schema,
+        Optional<SchemaType> schemaType,
+        List<SchemaText.Reference> references) {}
+  }
+
+  private record Config(Fields body) {
+    record Fields(String compatibilityLevel) {}
+  }
+
+  private record Check(Fields body) {
+    record Fields(boolean is_compatible, List<String> messages) {}
+  }
+
+  private record Ignored() {}
+
+  private final RegistryClient client;
+
+  /** Asks with the user's credentials. The reports stay the caller's. */
+  public Subjects(Reports reports) {
+    client = new RegistryClient(reports);
+  }
+
+  private static String path(String subject) {
+    if (subject.isEmpty()) {
+      throw new InvalidArgumentException("The subject must not be empty.");
+    }
+    return "/subjects/" + RegistryClient.escaped(subject);
+  }
+
+  /** Passes the subjects that the user may see, in the order of their names. */
+  void forEachName(Consumer<String> action) {
+    List<String> names;
+    int offset = 0;
+    do {
+      String page = "/subjects?offset=%s&limit=%s".formatted(offset, NAMES_PER_REQUEST);
+      names = client.get(page, Names.class).body();
+      names.forEach(action);
+      offset += names.size();
+    } while (names.size() == NAMES_PER_REQUEST);
+  }
+
+  /** In ascending order, without the deleted ones. */
+  public List<Integer> versions(String subject) {
+    return client.get(path(subject) + "/versions", Numbers.class).body().stream().sorted().toList();
+  }
+
+  /** A version; the latest if no number is given. */
+  public SubjectVersion version(String subject, OptionalInt number) {
+    return read(subject, number.isPresent() ? Integer.toString(number.getAsInt()) : "latest");
+  }
+
+  /** Empty if the subject has no version. */
+  public Optional<SubjectVersion> latest(String subject) {
+    try {
+      return Optional.of(version(subject, OptionalInt.empty()));
+    } catch (AdminException e) {
+      if (RegistryClient.isMissing(e)) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  private SubjectVersion read(String subject, String which) {
+    return versionOf(subject, client.get(path(subject) + "/versions/" + which, Version.class));
+  }
+
+  private static SubjectVersion versionOf(String subject, Version response) {
+    Version.Fields fields = response.body();
+    return new SubjectVersion(
+        subject,
+        fields.version(),
+        fields.id(),
+        fields.schemaType().orElse(SchemaType.AVRO),
+        fields.references(),
+        fields.schema());
+  }
+
+  public SchemaText byId(SchemaId id) {
+    String path =
+        switch (id) {
+          case SchemaId.Numeric(int number) -> "/schemas/ids/" + number;
+          case SchemaId.Guid(UUID guid) -> "/schemas/guids/" + guid;
+        };
+    return client.get(path, Text.class).body();
+  }
+
+  /**
+   * The texts of a schema's references and of theirs, each after those that it uses.
+   *
+   * @throws InvalidSchemaException if they are too many or too large
+   */
+  List<Referenced> referencesOf(SchemaText schema) {
+    List<Referenced> found = new ArrayList<>();
+    collect(schema, new HashSet<>(), found);
+    return found;
+  }
+
+  private void collect(SchemaText schema, Set<String> names, List<Referenced> found) {
+    for (SchemaText.Reference each : schema.references()) {
+      if (names.add(each.name())) {
+        SchemaText used = read(each.subject(), each.version() + "?deleted=true").text();
+        // It counts before its own references are read, so that a long chain ends early.
+        Referenced referenced = new Referenced(each.name(), used.schema());
+        int place = found.size();
+        found.add(referenced);
+        SchemaLimits.check("", found);
+        collect(used, names, found);
+        found.add(found.remove(place));
+      }
+    }
+  }
+
+  /** The compatibility level in effect for a subject, or the default of all. */
+  public String level(Optional<String> subject) {
+    try {
+      String query = subject.isPresent() ? "?defaultToGlobal=true" : "";
+      return client.get(config(subject) + query, Config.class).body().compatibilityLevel();
+    } catch (AdminException e) {
+      // Older registries ignore the parameter.
+      if (subject.isPresent() && RegistryClient.isMissing(e)) {
+        return level(Optional.empty());
+      }
+      throw e;
+    }
+  }
+
+  public void setLevel(Optional<String> subject, String level) {
+    var _ =
+        client.send("PUT", config(subject), Json.of(Map.of("compatibility", level)), Ignored.class);
+  }
+
+  private static String config(Optional<String> subject) {
+    return subject.map(it -> path(it).replaceFirst("/subjects", "/config")).orElse("/config");
+  }
+
+  /** Whether the subject's level would let this schema be registered. Changes nothing. */
+  public Verdict check(String subject, SchemaText schema) {
+    String path = "/compatibility" + path(subject) + "/versions";
+    Check check;
+    try {
+      check = client.send("POST", path + "?verbose=true", Json.of(schema), Check.class);
+    } catch (AdminException e) {
+      if (!RegistryClient.isMissing(e)) {
+        throw e;
+      }
+      // Older registries need a version.
+      check = client.send("POST", path + "/latest?verbose=true", Json.of(schema), Check.class);
+    }
+    return new Verdict(
+        check.body().is_compatible(), level(Optional.of(subject)), check.body().messages());
+  }
+
+  /** Returns the new version, or the one that has this schema already. */
+  public SubjectVersion register(String subject, SchemaText schema, boolean normalizes) {
+    String query = "?normalize=" + normalizes;
+    String body = Json.of(schema);
+    var _ = client.send("POST", path(subject) + "/versions" + query, body, Ignored.class);
+    return versionOf(subject, client.send("POST", path(subject) + query, body, Version.class));
+  }
+
+  /**
+   * Deletes a version, or all of a subject. Returns their numbers.
+   *
+   * @param isPermanent whether to remove versions that are deleted already, with their schemas
+   */
+  public List<Integer> delete(String subject, OptionalInt version, boolean isPermanent) {
+    String query = "?permanent=" + isPermanent;
+    if (version.isEmpty()) {
+      return client.send("DELETE", path(subject) + query, "", Numbers.class).body();
+    }
+    String path = path(subject) + "/versions/" + version.getAsInt() + query;
+    var _ = client.send("DELETE", path, "", Ignored.class);
+    return List.of(version.getAsInt());
+  }
+}

@@ -1,0 +1,43 @@
+package io.barnabas.cli.records;
+
+import picocli.CommandLine.Option;
+import io.barnabas.admin.schemas.FieldFormat;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import io.barnabas.admin.records.RecordDecoder;
+import io.barnabas.admin.client.Reports;
+/** The options that make keys and values readable. */
+final class DecodeOptions {
+  /** Lets the JSON of one record have 32 million characters. */
+  private static final long MEMORY_BYTES = 256 << 20;
+
+  @Option(
+      names = {"-d", "--decode"},
+      description =
+          "Print and search Avro, Protobuf and JSON Schema keys and values as JSON, by the cluster's"
+              + " schema registry.")
+  private boolean decodes;
+
+  @Option(
+      names = "--key-format",
+      paramLabel = "FORMAT",
+      description =
+          "How to read keys: ${COMPLETION-CANDIDATES}. Default: schema with --decode, else bytes.")
+  private @Nullable FieldFormat keyFormat;
+
+  @Option(names = "--value-format", paramLabel = "FORMAT", description = "The same for values.")
+  private @Nullable FieldFormat valueFormat;
+
+  boolean choosesValueFormat() {
+    return decodes || valueFormat != null;
+  }
+
+  RecordDecoder decoder(Reports reports) {
+    FieldFormat byDefault = decodes ? FieldFormat.SCHEMA : FieldFormat.BYTES;
+    return RecordDecoder.of(
+        Objects.requireNonNullElse(keyFormat, byDefault),
+        Objects.requireNonNullElse(valueFormat, byDefault),
+        reports,
+        MEMORY_BYTES);
+  }
+}

@@ -1,0 +1,47 @@
+package io.barnabas.cli.records;
+
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.admin.schemas.FieldDecoder;
+import java.util.HashSet;
+import java.util.Optional;
+import io.barnabas.cli.text.Output;
+import io.barnabas.admin.records.ReadableRecord;
+import java.util.Set;
+/** Says on standard error why records stay bytes, once for each reason. Not thread-safe. */
+final class DecodeWarnings {
+  private static final int MAX_REASONS = 20;
+
+  private final Output out;
+  private final Set<String> reasons = new HashSet<>();
+  private boolean mayHint;
+  private long records;
+
+  /** The hint is for a person at a terminal that has not asked for a format. */
+  DecodeWarnings(Output out, boolean hasFormat) {
+    this.out = out;
+    mayHint = !hasFormat && out.isTerminal();
+  }
+
+  /** Is called when a record has been searched, and printed if it matches. */
+  void note(ReadableRecord record) {
+    if (mayHint && FieldDecoder.hasSchemaId(record.raw())) {
+      mayHint = false;
+      out.warn("The values seem to have a schema: --decode prints and searches them as JSON.");
+    }
+    Optional<String> problem = record.problem();
+    if (problem.isPresent()) {
+      records++;
+      if (reasons.size() < MAX_REASONS && reasons.add(problem.get())) {
+        out.warn(
+            "Offset %s of partition %s stays bytes. %s"
+                .formatted(record.raw().offset(), record.raw().partition(), problem.get()));
+      }
+    }
+  }
+
+  void end() {
+    if (records > reasons.size()) {
+      out.warn("In all, %s could not be decoded.".formatted(Amounts.count(records, "record")));
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package io.barnabas.cli.records;
+
+import picocli.CommandLine.Option;
+import io.barnabas.admin.AdminException;
+import io.barnabas.cli.client.ClientFactory;
+import io.barnabas.admin.schemas.FieldEncoding;
+import io.barnabas.admin.schemas.FieldFormat;
+import io.barnabas.admin.InvalidArgumentException;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import io.barnabas.admin.schemas.RecordPart;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.schemas.Subjects;
+/** The options that turn text into the bytes of keys and values. */
+final class EncodeOptions {
+  @Option(
+      names = {"-e", "--encode"},
+      description =
+          "Encode each value from JSON, by the latest schema of the subject TOPIC-value. The same as"
+              + " --value-format schema.")
+  private boolean encodes;
+
+  @Option(
+      names = "--value-format",
+      paramLabel = "FORMAT",
+      description = "How to write values: ${COMPLETION-CANDIDATES}. Default: bytes.")
+  private @Nullable FieldFormat valueFormat;
+
+  @Option(
+      names = "--value-subject",
+      paramLabel = "SUBJECT",
+      description = "Encode values by this subject's schema.")
+  private @Nullable String valueSubject;
+
+  @Option(
+      names = "--value-version",
+      paramLabel = "N",
+      description = "Encode values by this version. Default: the latest.")
+  private @Nullable Integer valueVersion;
+
+  @Option(
+      names = "--value-message",
+      paramLabel = "TYPE",
+      description = "Encode values as this Protobuf message. Default: the schema's first.")
+  private @Nullable String valueMessage;
+
+  @Option(
+      names = "--key-format",
+      paramLabel = "FORMAT",
+      description = "How to write keys. For schema, the default subject is TOPIC-key.")
+  private @Nullable FieldFormat keyFormat;
+
+  @Option(names = "--key-subject", paramLabel = "SUBJECT", description = "As for values.")
+  private @Nullable String keySubject;
+
+  @Option(names = "--key-version", paramLabel = "N", description = "As for values.")
+  private @Nullable Integer keyVersion;
+
+  @Option(names = "--key-message", paramLabel = "TYPE", description = "As for values.")
+  private @Nullable String keyMessage;
+
+  /** Encodes the keys and values of lines. Null stays null. */
+  record Encoders(FieldEncoding.Encoder keys, FieldEncoding.Encoder values) {
+    ProducerRecord<byte[], byte[]> encode(ProducerRecord<byte[], byte[]> record, long line) {
+      try {
+        return new ProducerRecord<>(
+            record.topic(),
+            record.partition(),
+            record.timestamp(),
+            record.key() == null ? null : keys.encode(record.key()),
+            record.value() == null ? null : values.encode(record.value()),
+            record.headers());
+      } catch (InvalidArgumentException e) {
+        throw new AdminException("Line %s is refused. %s".formatted(line, e.getMessage()), e);
+      }
+    }
+  }
+
+  /** Reads the schemas, so that a missing one fails before a line is written. */
+  Encoders encoders(ClientFactory cluster, String topic, boolean hasKeys) {
+    if (encodes && valueFormat != null && valueFormat != FieldFormat.SCHEMA) {
+      throw new InvalidArgumentException("Give either --encode or --value-format.");
+    }
+    FieldEncoding keys = encoding(keyFormat, keySubject, keyVersion, keyMessage);
+    FieldEncoding values =
+        encoding(encodes ? FieldFormat.SCHEMA : valueFormat, valueSubject, valueVersion, valueMessage);
+    if (!hasKeys && keys.format() != FieldFormat.BYTES) {
+      throw new InvalidArgumentException("The lines have no keys: give -k, or --format json.");
+    }
+    if (keys.format() == FieldFormat.BYTES && values.format() == FieldFormat.BYTES) {
+      return new Encoders(key -> key, value -> value);
+    }
+    try (Reports reports = cluster.reports()) {
+      Subjects registry = new Subjects(reports);
+      return new Encoders(
+          keys.encoder(topic, RecordPart.KEY, registry), values.encoder(topic, RecordPart.VALUE, registry));
+    }
+  }
+
+  private static FieldEncoding encoding(
+      @Nullable FieldFormat format, @Nullable String subject, @Nullable Integer version, @Nullable String message) {
+    boolean namesSchema = subject != null || version != null || message != null;
+    return new FieldEncoding(
+        Objects.requireNonNullElse(format, namesSchema ? FieldFormat.SCHEMA : FieldFormat.BYTES),
+        Optional.ofNullable(subject),
+        version == null ? OptionalInt.empty() : OptionalInt.of(version),
+        Optional.ofNullable(message));
+  }
+}

@@ -1,0 +1,96 @@
+package io.barnabas.cli.schemas;
+
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import io.barnabas.admin.AdminException;
+import java.util.ArrayList;
+import java.io.IOException;
+import java.io.InputStream;
+import io.barnabas.admin.InvalidArgumentException;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import io.barnabas.cli.options.PropertiesFile;
+import io.barnabas.formats.schema.SchemaLimits;
+import io.barnabas.admin.schemas.SchemaText;
+import io.barnabas.formats.schema.SchemaType;
+import io.barnabas.admin.schemas.Subjects;
+import java.io.FileInputStream;
+
+/** The arguments that name a subject, and a file with a new schema for it. */
+final class SchemaFile {
+  private static final Pattern REFERENCE = Pattern.compile("([^=]+)=(.+):([0-9]{1,9})");
+
+  @Parameters(index = "0", paramLabel = "SUBJECT", description = "Such as orders-value.")
+  private String subject = "";
+
+  @Parameters(
+      index = "1",
+      paramLabel = "FILE",
+      description = "The file with the schema, or - for standard input.")
+  private String file = "";
+
+  @Option(
+      names = "--type",
+      paramLabel = "TYPE",
+      description =
+          "avro, protobuf or json. Default: by the endings .avsc and .proto, else that of the"
+              + " subject's latest version.")
+  private @Nullable SchemaType type;
+
+  @Option(
+      names = "--reference",
+      paramLabel = "NAME=SUBJECT:VERSION",
+      description =
+          "A schema that this one uses, by its Avro type, its Protobuf import or its $ref. May be"
+              + " repeated.")
+  private List<String> references = new ArrayList<>();
+
+  String subject() {
+    return subject;
+  }
+
+  SchemaText read(Subjects registry) {
+    List<SchemaText.Reference> used = references.stream().map(SchemaFile::reference).toList();
+    return new SchemaText(text(), Optional.of(type(registry)), used);
+  }
+
+  private static SchemaText.Reference reference(String text) {
+    Matcher parts = REFERENCE.matcher(text);
+    if (!parts.matches()) {
+      throw new InvalidArgumentException(
+          "Write a reference as in --reference money.proto=money:1, not as '%s'.".formatted(text));
+    }
+    return new SchemaText.Reference(parts.group(1), parts.group(2), Integer.parseInt(parts.group(3)));
+  }
+
+  private SchemaType type(Subjects registry) {
+    String name = file.toLowerCase(Locale.ROOT);
+    if (type != null) {
+      return type;
+    } else if (name.endsWith(".avsc")) {
+      return SchemaType.AVRO;
+    } else if (name.endsWith(".proto")) {
+      return SchemaType.PROTOBUF;
+    }
+    return registry
+        .latest(subject)
+        .orElseThrow(() -> new InvalidArgumentException("Say with --type avro, protobuf or json what the schema is."))
+        .type();
+  }
+
+  private String text() {
+    try (InputStream in = file.equals("-") ? System.in : new FileInputStream(file)) {
+      byte[] bytes = in.readNBytes(SchemaLimits.MAX_SCHEMA_BYTES + 1);
+      if (bytes.length > SchemaLimits.MAX_SCHEMA_BYTES) {
+        throw new AdminException(String.valueOf(SchemaLimits.tooLarge().getMessage()));
+      }
+      return PropertiesFile.text(bytes);
+    } catch (IOException e) {
+      throw new AdminException("The file cannot be read: " + e.getMessage() + ".", e);
+    }
+  }
+}
