@@ -1,6 +1,5 @@
 package io.barnabas.cli;
 
-import io.barnabas.cli.schemas.SchemasCommand;
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.cli.cluster.ClusterCommand;
@@ -15,6 +14,7 @@ import io.barnabas.cli.records.ConsumeCommand;
 import io.barnabas.cli.records.ProduceCommand;
 import io.barnabas.cli.restore.RestoreCommand;
 import io.barnabas.cli.restore.StraysCommand;
+import io.barnabas.cli.schemas.SchemasCommand;
 import io.barnabas.cli.security.AclsCommand;
 import io.barnabas.cli.security.QuotasCommand;
 import io.barnabas.cli.security.TokensCommand;
@@ -82,7 +82,7 @@ public final class Commands implements Callable<Integer> {
     all.put("consume", ConsumeCommand::new);
     all.put("groups", GroupsCommand::new);
     all.put("schemas", SchemasCommand::new);
- all.put("users", UsersCommand::new);
+    all.put("users", UsersCommand::new);
     all.put("acls", AclsCommand::new);
     all.put("quotas", QuotasCommand::new);
     all.put("tokens", TokensCommand::new);

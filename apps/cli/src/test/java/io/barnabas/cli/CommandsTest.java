@@ -97,7 +97,7 @@ class CommandsTest {
         "doctor, 'barnabas cluster status' or 'barnabas mirror status'",
         "reset, 'barnabas groups reset'",
         "delete, 'barnabas topics delete' or 'barnabas groups delete'"
-            + " or 'barnabas users delete' or 'barnabas acls delete'"
+            + " or 'barnabas schemas delete' or 'barnabas users delete' or 'barnabas acls delete'"
             + " or 'barnabas mirror delete'",
         "strat, 'barnabas start'",
         "--verison, '--version'",

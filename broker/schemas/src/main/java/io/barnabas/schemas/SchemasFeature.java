@@ -13,9 +13,11 @@ import io.barnabas.net.Call;
 import io.barnabas.reports.schemas.SchemaRequest;
 import io.barnabas.reports.schemas.SchemaResponse;
 import io.barnabas.reports.schemas.SchemaStats;
+import io.barnabas.schemas.outside.OutsideRegistry;
 import io.barnabas.schemas.topic.SchemasTopic;
 import io.barnabas.schemas.validation.KnownSchemas;
 import io.barnabas.schemas.validation.SchemaIdCheck;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +39,7 @@ public final class SchemasFeature implements Feature, ProduceChecks {
   private final World world;
   private final Supplier<ClusterImage> images;
   private final Optional<SchemaRegistry> registry;
+  private final Optional<OutsideRegistry> outside;
 
   /**
    * Starts nothing yet.
@@ -44,10 +47,14 @@ public final class SchemasFeature implements Feature, ProduceChecks {
    * @param registry empty while it is off
    */
   public SchemasFeature(
-      World world, Supplier<ClusterImage> images, Optional<SchemaRegistry> registry) {
+      World world,
+      NodeSettings settings,
+      Supplier<ClusterImage> images,
+      Optional<SchemaRegistry> registry) {
     this.world = world;
     this.images = images;
     this.registry = registry;
+    outside = OutsideSettings.address(settings).map(address -> new OutsideRegistry(world, address));
   }
 
   /** Empty while the registry is off. */
@@ -73,6 +80,9 @@ public final class SchemasFeature implements Feature, ProduceChecks {
   }
 
   private CompletableFuture<SchemaResponse> serve(SchemaRequest request, Call call) {
+    if (outside.isPresent()) {
+      return outside.get().serve(request, call.access());
+    }
     return registry.isEmpty()
         ? CompletableFuture.completedFuture(OFF)
         : registry.get().serve(request, call);
@@ -92,6 +102,9 @@ public final class SchemasFeature implements Feature, ProduceChecks {
 
   @Override
   public void start(Lifecycle lifecycle) {
+    if (outside.isPresent()) {
+      lifecycle.add("The outside schema registry's client", outside.get());
+    }
     if (registry.isPresent()) {
       lifecycle.add("The schema registry", registry.get());
     }

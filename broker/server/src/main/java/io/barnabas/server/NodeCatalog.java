@@ -11,6 +11,7 @@ import io.barnabas.mirror.source.MirrorSettings;
 import io.barnabas.queues.settings.ShareSettings;
 import io.barnabas.records.fetch.FetchSettings;
 import io.barnabas.records.replication.ReplicationSettings;
+import io.barnabas.schemas.OutsideSettings;
 import io.barnabas.schemas.SchemaSettings;
 import io.barnabas.security.settings.SecuritySettings;
 import io.barnabas.server.audit.AuditFeature;
@@ -44,6 +45,7 @@ public final class NodeCatalog {
           SegmentSettings.ALL,
           MirrorSettings.ALL,
           SchemaSettings.ALL,
+          OutsideSettings.ALL,
           AuditFeature.SETTINGS);
 
   private NodeCatalog() {}

@@ -103,7 +103,8 @@ record NodeFeatures(
         new TieringFeature(
             world, live, controller, replicas, client, groups::loadedOffsets, pipeline::topic);
     MirrorFeature mirror = new MirrorFeature(world, live, controller, replicas, client);
-    SchemasFeature schemas = new SchemasFeature(world, images, registry(client, lifecycle));
+    SchemasFeature schemas =
+        new SchemasFeature(world, live.atStart(), images, registry(client, lifecycle));
     List<Feature> features =
         List.of(
             new RecordsFeature(world, images, replicas, quotas, verifier, fetchLimits, schemas),

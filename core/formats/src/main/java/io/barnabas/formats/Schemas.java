@@ -1,7 +1,7 @@
 package io.barnabas.formats;
 
-import io.barnabas.formats.json.JsonTrees;
 import io.barnabas.formats.avro.AvroSchema;
+import io.barnabas.formats.json.JsonTrees;
 import io.barnabas.formats.jsonschema.JsonSchema;
 import io.barnabas.formats.protobuf.ProtobufSchema;
 import io.barnabas.formats.schema.InvalidSchemaException;

@@ -34,7 +34,9 @@ class ConsoleApiTest {
           "user",
           "alice",
           "program",
-          "console");
+          "console",
+          "subject",
+          "orders-value");
 
   private static final String NEEDS_NO_MEMBERS = "/group/deletion";
 
@@ -44,7 +46,13 @@ class ConsoleApiTest {
   void everyGetRespondsAsDescribed() throws Exception {
     String address = "127.0.0.1:" + FreePorts.one();
     Map<String, String> settings =
-        Map.of("listeners", "PLAINTEXT://" + address, "group.initial.rebalance.delay.ms", "0");
+        Map.of(
+            "listeners",
+            "PLAINTEXT://" + address,
+            "group.initial.rebalance.delay.ms",
+            "0",
+            "schema.registry.listener",
+            "http://127.0.0.1:" + FreePorts.one());
     try (ConsoleNode node = ConsoleNode.begin(directory, settings)) {
       ConsoleClient client = ConsoleClient.of(node.awaitUrl());
       client.post("/topics", "{'topic':'orders'}").ok();
@@ -54,6 +62,7 @@ class ConsoleApiTest {
               "{'record':{'key':'k','valueBase64':'/w==','headers':[{'name':'h','value':'v'}]}}")
           .ok();
       client.post("/topics/orders/records/search", "{}").ok();
+      schemasAndDecodedRecords(client, address);
       try (KafkaConsumer<String, String> consumer = consumer(address)) {
         consumer.subscribe(List.of("orders"));
         Await.until(
@@ -76,6 +85,27 @@ class ConsoleApiTest {
           .as("the check can fail")
           .hasSize(3);
     }
+  }
+
+  private static void schemasAndDecodedRecords(ConsoleClient client, String address)
+      throws Exception {
+    SchemaPagesTest.register(address, "orders-value", "\"long\"");
+    assertThat(
+            client
+                .post("/subject/trial", "{'subject':'orders-value','type':'avro','schema':'[]'}")
+                .ok())
+        .contains("\"compatible\":false", "MISSING_UNION_BRANCH", "\"REMOVED\"");
+    client
+        .post(
+            "/topics/orders/records",
+            "{'record':{'value':'9007199254740993','valueEncoding':{'format':'schema'}}}")
+        .ok();
+    String search = "{'valueFormat':'schema','keyFormat':'long'}";
+    assertThat(client.post("/topics/orders/records/search", search).ok())
+        .contains("\"json\":\"9007199254740993\"", "The key is no long: it has 1 byte, not 8.");
+    assertThat(client.get("/topics/orders/records/export?valueFormat=schema&contains=4740993").ok())
+        .endsWith("\"valueJson\":9007199254740993}\n")
+        .hasLineCount(1);
   }
 
   private static KafkaConsumer<String, String> consumer(String address) {

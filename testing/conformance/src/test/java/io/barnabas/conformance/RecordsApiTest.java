@@ -320,7 +320,11 @@ class RecordsApiTest {
     assertThat(found.records().getFirst().value())
         .contains(
             new ShownBytes(
-                Optional.of("€" + "ü".repeat(1_022)), Optional.empty(), 70 * MIB + 9, true));
+                Optional.of("€" + "ü".repeat(1_022)),
+                Optional.empty(),
+                70 * MIB + 9,
+                true,
+                Optional.empty()));
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Callable<List<ScanPage>>> searches = new ArrayList<>();
       for (String order : List.of("OLDEST_FIRST", "NEWEST_FIRST", "OLDEST_FIRST")) {

@@ -1,9 +1,9 @@
 package io.barnabas.admin.client;
 
-import io.barnabas.reports.OperationRequest;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.client.MissingNode.Reason;
+import io.barnabas.reports.OperationRequest;
 import io.barnabas.reports.Query;
 import io.barnabas.reports.json.InvalidJsonException;
 import io.barnabas.reports.tags.OperationFields;
@@ -172,7 +172,7 @@ public final class Reports implements AutoCloseable {
   }
 
   /** Sends a query, or a change that may arrive twice, to one of {@link #brokers}. */
- public <R> Responses<R> askOne(int id, OperationRequest<R> query) {
+  public <R> Responses<R> askOne(int id, OperationRequest<R> query) {
     Optional<Node> node = find(id);
     if (node.isEmpty()) {
       String message = "Node %s is not a broker of this cluster.".formatted(id);

@@ -89,7 +89,8 @@ public final class BoundedLookup implements RecordLookup {
     ScanBudget endless = new ScanBudget(Long.MAX_VALUE, Long.MAX_VALUE);
     RangeReader reader =
         new RangeReader(
-            new RangeReader.Context(fetcher, RecordFilter.ALL, RecordDecoder.NONE, endless, maxRecordBytes),
+            new RangeReader.Context(
+                fetcher, RecordFilter.ALL, RecordDecoder.NONE, endless, maxRecordBytes),
             id,
             nextOffset,
             end);

@@ -1,12 +1,12 @@
 package io.barnabas.admin.records;
 
-import io.barnabas.admin.schemas.FieldEncoding;
-import io.barnabas.admin.schemas.RecordPart;
-import io.barnabas.admin.schemas.Subjects;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.schemas.FieldEncoding;
+import io.barnabas.admin.schemas.RecordPart;
+import io.barnabas.admin.schemas.Subjects;
 import io.barnabas.admin.topics.PartitionChoice;
 import io.barnabas.admin.topics.Topics;
 import java.time.Duration;
@@ -38,7 +38,9 @@ public record NewRecord(
     Optional<String> value,
     Optional<String> valueBase64,
     boolean isTombstone,
-    List<NewHeader> headers, Optional<FieldEncoding> keyEncoding, Optional<FieldEncoding> valueEncoding) {
+    List<NewHeader> headers,
+    Optional<FieldEncoding> keyEncoding,
+    Optional<FieldEncoding> valueEncoding) {
   private static final String MAX_BYTES = "" + (2 << 20);
   private static final String LIMIT_MS = "10000";
 
@@ -53,7 +55,7 @@ public record NewRecord(
    * @param properties as for a producer; this method adds to them
    */
   public Produced produce(Admin admin, Properties properties, Subjects registry, String topic) {
- ProducerRecord<byte[], byte[]> record = toProducerRecord(topic, registry);
+    ProducerRecord<byte[], byte[]> record = toProducerRecord(topic, registry);
     var _ =
         new PartitionChoice(topic, partition.stream().toList()).of(Topics.describe(admin, topic));
     properties.put("acks", "all");
@@ -89,7 +91,8 @@ public record NewRecord(
       keyBytes = keyEncoding.get().encoder(topic, RecordPart.KEY, registry).encode(keyBytes);
     }
     if (valueBytes != null && valueEncoding.isPresent()) {
-      valueBytes = valueEncoding.get().encoder(topic, RecordPart.VALUE, registry).encode(valueBytes);
+      valueBytes =
+          valueEncoding.get().encoder(topic, RecordPart.VALUE, registry).encode(valueBytes);
     }
     return new ProducerRecord<>(topic, partition.orElse(null), keyBytes, valueBytes, all);
   }

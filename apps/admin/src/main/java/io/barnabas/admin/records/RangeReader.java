@@ -18,9 +18,16 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 
 /** Reads a range of one partition forward, and accounts for every offset. Not thread-safe. */
 final class RangeReader {
+  /** Each call asks the registry again. If that took its time, a slow one would stall the scan. */
+  private static final int EXCUSED_LOOKUPS = 10;
+
   /** What the readers of one call share. */
   record Context(
-      TopicFetcher fetcher, RecordFilter filter, RecordDecoder decoder, ScanBudget budget, int maxRecordBytes) {}
+      TopicFetcher fetcher,
+      RecordFilter filter,
+      RecordDecoder decoder,
+      ScanBudget budget,
+      int maxRecordBytes) {}
 
   /** A record that the filter takes, with this reader's counts before and after it. */
   record Match(ScannedRecord record, Scanned before, Scanned after) {
@@ -41,7 +48,7 @@ final class RangeReader {
   private long deleted;
   private long tooLarge;
   private long partlySearched;
- private long undecoded;
+  private long undecoded;
 
   RangeReader(Context context, TopicPartition partition, long from, long to) {
     this.context = context;
@@ -62,7 +69,15 @@ final class RangeReader {
 
   Scanned scanned() {
     return new Scanned(
-        next - from, records, bytes, markers, aborted, deleted, tooLarge, partlySearched, undecoded);
+        next - from,
+        records,
+        bytes,
+        markers,
+        aborted,
+        deleted,
+        tooLarge,
+        partlySearched,
+        undecoded);
   }
 
   /**
@@ -167,12 +182,19 @@ final class RangeReader {
   }
 
   private boolean offer(ScannedRecord record, int recordBytes, Predicate<Match> matches) {
+    long lookups = context.decoder().lookups();
     ReadableRecord readable = context.decoder().read(record.kept());
     Optional<ScannedRecord> match =
         context.filter().matches(readable)
-            ? Optional.of(new ScannedRecord(record.kept(), record.omittedHeaders(), readable.key(), readable.value()))
+            ? Optional.of(
+                new ScannedRecord(
+                    record.kept(), record.omittedHeaders(), readable.key(), readable.value()))
             : Optional.empty();
-    if (readable.wasDecoded()) {
+    if (readable.wasDecoded()
+        && context.decoder().lookups() > lookups
+        && lookups < EXCUSED_LOOKUPS) {
+      context.budget().excuseWait();
+    } else if (readable.wasDecoded()) {
       // A few bytes can take long to decode.
       context.budget().checkTime();
     }

@@ -1,8 +1,9 @@
 package io.barnabas.admin.records;
 
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import io.barnabas.admin.schemas.Decoded;
 import java.util.Optional;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+
 /** A record whose key and value are decoded when they are first needed. Not thread-safe. */
 public final class ReadableRecord {
   private final ConsumerRecord<byte[], byte[]> raw;

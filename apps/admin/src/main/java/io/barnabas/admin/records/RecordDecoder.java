@@ -1,15 +1,16 @@
 package io.barnabas.admin.records;
 
-import org.apache.kafka.clients.consumer.ConsumerRecord;
+import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.schemas.FieldDecoder;
 import io.barnabas.admin.schemas.FieldFormat;
-import java.util.Optional;
 import io.barnabas.admin.schemas.RecordPart;
-import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.schemas.Subjects;
+import java.util.Optional;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+
 /** Decodes the keys and values that one reader meets. Not thread-safe. */
 public record RecordDecoder(Optional<FieldDecoder> keys, Optional<FieldDecoder> values) {
- static final RecordDecoder NONE = new RecordDecoder(Optional.empty(), Optional.empty());
+  static final RecordDecoder NONE = new RecordDecoder(Optional.empty(), Optional.empty());
 
   /**
    * Asks the registry only for the schemas that records name.
@@ -26,6 +27,12 @@ public record RecordDecoder(Optional<FieldDecoder> keys, Optional<FieldDecoder> 
 
   public ReadableRecord read(ConsumerRecord<byte[], byte[]> record) {
     return new ReadableRecord(record, this);
+  }
+
+  /** How often the registry was asked for a schema. */
+  long lookups() {
+    return keys.map(FieldDecoder::lookups).orElse(0L)
+        + values.map(FieldDecoder::lookups).orElse(0L);
   }
 
   /** Why the registry could not be asked at the last attempt; empty if it could. */

@@ -1,22 +1,24 @@
 package io.barnabas.admin.records;
 
-import io.barnabas.admin.schemas.Decoded;
-import io.barnabas.reports.json.Json;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.schemas.Decoded;
+import io.barnabas.reports.json.Json;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
-/** Conditions that a record must all meet, with its bytes or with the JSON that they are decoded to. Texts are compared as UTF-8, and case matters. */
+/**
+ * Conditions that a record must all meet, with its bytes or with the JSON that they are decoded to.
+ * Texts are compared as UTF-8, and case matters.
+ */
 public final class RecordFilter {
   public static final RecordFilter ALL = new RecordFilter(List.of());
 
@@ -47,7 +49,7 @@ public final class RecordFilter {
     // The cheapest come first.
     List<Predicate<ReadableRecord>> conditions = new ArrayList<>();
     headers.forEach(header -> conditions.add(hasHeader(header)));
- key.ifPresent(text -> conditions.add(hasKey(text)));
+    key.ifPresent(text -> conditions.add(hasKey(text)));
     texts.forEach(text -> conditions.add(hasText(text)));
     fields.forEach(text -> conditions.add(hasField(JsonField.parse(text))));
     return new RecordFilter(conditions);
@@ -100,7 +102,8 @@ public final class RecordFilter {
   private static Predicate<ReadableRecord> hasText(String text) {
     String wanted = new String(text.getBytes(UTF_8), ISO_8859_1);
     return record -> {
-      boolean found = contains(record.raw().value(), wanted) || contains(record.raw().key(), wanted);
+      boolean found =
+          contains(record.raw().value(), wanted) || contains(record.raw().key(), wanted);
       for (Header header : record.raw().headers()) {
         found = found || contains(header.value(), wanted);
       }

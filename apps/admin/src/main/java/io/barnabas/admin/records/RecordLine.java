@@ -1,10 +1,11 @@
 package io.barnabas.admin.records;
 
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import io.barnabas.admin.schemas.Decoded;
 import io.barnabas.reports.json.Json;
 import java.util.Optional;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.record.TimestampType;
+
 /**
  * A whole record as one line of an export, which {@code produce --format json} reads back. What is
  * decoded stands beside the bytes.
@@ -21,7 +22,8 @@ public record RecordLine(
     @Json.OmitEmpty Optional<Json.Raw> valueJson,
     @Json.OmitEmpty Optional<String> valueProblem) {
 
-  public static RecordLine of(ConsumerRecord<byte[], byte[]> record, Optional<Decoded> key, Optional<Decoded> value) {
+  public static RecordLine of(
+      ConsumerRecord<byte[], byte[]> record, Optional<Decoded> key, Optional<Decoded> value) {
     return new RecordLine(
         record.topic(),
         record.partition(),

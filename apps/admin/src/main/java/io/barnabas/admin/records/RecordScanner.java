@@ -49,7 +49,7 @@ public final class RecordScanner implements Closeable {
   private final Admin admin;
   private final NodeClient client;
   private final int bufferBytes;
- private final RecordDecoder decoder;
+  private final RecordDecoder decoder;
 
   /**
    * A scanner without connections.
@@ -58,9 +58,10 @@ public final class RecordScanner implements Closeable {
    * @param properties as for an admin client
    * @param memoryBytes the most heap for records. It decides how large a batch may be
    */
-  public RecordScanner(Admin admin, Properties properties, long memoryBytes, RecordDecoder decoder) {
- this.admin = admin;
- this.decoder = decoder;
+  public RecordScanner(
+      Admin admin, Properties properties, long memoryBytes, RecordDecoder decoder) {
+    this.admin = admin;
+    this.decoder = decoder;
     bufferBytes = Math.clamp(memoryBytes / BUFFERS, MIN_BUFFER_BYTES, MAX_BUFFER_BYTES);
     client = new NodeClient(properties, true, bufferBytes);
   }
@@ -100,7 +101,7 @@ public final class RecordScanner implements Closeable {
     Stop stop = stop(scans, page, !unavailable.isEmpty());
     List<String> warnings = new ArrayList<>(unavailable);
     warnings.addAll(scanned.warnings());
- undecoded(scanned).ifPresent(warnings::add);
+    undecoded(scanned).ifPresent(warnings::add);
     long unvisited = scans.stream().filter(PartitionScan::isUnvisited).count();
     if (unvisited > 0 && page.hasOverflowed()) {
       warnings.add(

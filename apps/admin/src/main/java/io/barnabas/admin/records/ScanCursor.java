@@ -64,7 +64,8 @@ record ScanCursor(
       ByteBuffer in = ByteBuffer.wrap(Base64.getUrlDecoder().decode(text));
       Uuid topicId = new Uuid(in.getLong(), in.getLong());
       Scanned scanned =
-          new Scanned(get(in), get(in), get(in), get(in), get(in), get(in), get(in), get(in), get(in));
+          new Scanned(
+              get(in), get(in), get(in), get(in), get(in), get(in), get(in), get(in), get(in));
       int nextPartition = Math.toIntExact(get(in));
       SortedMap<Integer, Range> ranges = new TreeMap<>();
       while (in.hasRemaining() && ranges.size() < MAX_PARTITIONS) {

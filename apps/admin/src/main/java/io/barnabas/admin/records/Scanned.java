@@ -24,7 +24,8 @@ public record Scanned(
     long aborted,
     long deleted,
     long tooLarge,
-    long partlySearched, long undecoded) {
+    long partlySearched,
+    long undecoded) {
   static final Scanned NOTHING = new Scanned(0, 0, 0, 0, 0, 0, 0, 0, 0);
 
   Scanned plus(Scanned other) {
@@ -44,7 +45,8 @@ public record Scanned(
         aborted + sign * other.aborted,
         deleted + sign * other.deleted,
         tooLarge + sign * other.tooLarge,
-        partlySearched + sign * other.partlySearched, undecoded + sign * other.undecoded);
+        partlySearched + sign * other.partlySearched,
+        undecoded + sign * other.undecoded);
   }
 
   /** Sentences on the offsets that have no record to show. */

@@ -1,8 +1,8 @@
 package io.barnabas.admin.records;
 
 import io.barnabas.admin.schemas.Decoded;
-import java.util.Optional;
 import java.util.Arrays;
+import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -15,7 +15,11 @@ import org.jspecify.annotations.Nullable;
  *     headers that fitted
  * @param key as it was decoded before any truncation
  */
-record ScannedRecord(ConsumerRecord<byte[], byte[]> kept, int omittedHeaders, Optional<Decoded> key, Optional<Decoded> value) {
+record ScannedRecord(
+    ConsumerRecord<byte[], byte[]> kept,
+    int omittedHeaders,
+    Optional<Decoded> key,
+    Optional<Decoded> value) {
   /** The objects of a record or a header, without their bytes. */
   static final int OVERHEAD_BYTES = 128;
 
@@ -30,7 +34,12 @@ record ScannedRecord(ConsumerRecord<byte[], byte[]> kept, int omittedHeaders, Op
   }
 
   long heapBytes() {
-    long bytes = (long) OVERHEAD_BYTES + length(kept.key()) + length(kept.value()) + length(key) + length(value);
+    long bytes =
+        (long) OVERHEAD_BYTES
+            + length(kept.key())
+            + length(kept.value())
+            + length(key)
+            + length(value);
     for (Header header : kept.headers()) {
       bytes += heapBytes(header);
     }
@@ -62,7 +71,10 @@ record ScannedRecord(ConsumerRecord<byte[], byte[]> kept, int omittedHeaders, Op
             start(kept.key(), maxBytes),
             start(kept.value(), maxBytes),
             headers,
-            kept.leaderEpoch()), omitted, key.map(it -> it.truncatedTo(maxBytes)), value.map(it -> it.truncatedTo(maxBytes)));
+            kept.leaderEpoch()),
+        omitted,
+        key.map(it -> it.truncatedTo(maxBytes)),
+        value.map(it -> it.truncatedTo(maxBytes)));
   }
 
   private static byte @Nullable [] start(byte @Nullable [] bytes, int maxBytes) {

@@ -33,10 +33,14 @@ public record ShownRecord(
    *
    * @param bytes the size in the log
    * @param isTruncated whether only the start is here
- * @param decoded empty unless the search asks for a format that applies to these bytes
+   * @param decoded empty unless the search asks for a format that applies to these bytes
    */
   public record ShownBytes(
-      Optional<String> text, Optional<String> base64, int bytes, boolean isTruncated, @Json.OmitEmpty Optional<Decoded> decoded) {}
+      Optional<String> text,
+      Optional<String> base64,
+      int bytes,
+      boolean isTruncated,
+      @Json.OmitEmpty Optional<Decoded> decoded) {}
 
   static ShownRecord of(ScannedRecord scanned) {
     ConsumerRecord<byte[], byte[]> record = scanned.kept();
@@ -50,12 +54,15 @@ public record ShownRecord(
         Arrays.stream(record.headers().toArray())
             .map(
                 it ->
-                    new ShownHeader(it.key(), shown(it.value(), ScannedRecord.length(it.value()), Optional.empty())))
+                    new ShownHeader(
+                        it.key(),
+                        shown(it.value(), ScannedRecord.length(it.value()), Optional.empty())))
             .toList(),
         scanned.omittedHeaders());
   }
 
-  private static Optional<ShownBytes> shown(byte @Nullable [] start, int size, Optional<Decoded> decoded) {
+  private static Optional<ShownBytes> shown(
+      byte @Nullable [] start, int size, Optional<Decoded> decoded) {
     if (start == null) {
       return Optional.empty();
     }

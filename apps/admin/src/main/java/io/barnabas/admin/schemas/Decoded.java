@@ -1,7 +1,8 @@
 package io.barnabas.admin.schemas;
 
-import java.util.Optional;
 import io.barnabas.formats.schema.SchemaType;
+import java.util.Optional;
+
 /**
  * A key or a value as JSON, or the reason why it stays bytes.
  *

@@ -1,10 +1,10 @@
 package io.barnabas.admin.schemas;
 
-import java.nio.ByteBuffer;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import io.barnabas.formats.schema.MismatchException;
-import java.util.Optional;
 import io.barnabas.formats.schema.Schema;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 
@@ -33,8 +33,11 @@ public final class FieldDecoder {
    *
    * @param memoryBytes decides how long a record's JSON may be, and how many schemas are kept
    */
-  public static Optional<FieldDecoder> of(RecordPart part, FieldFormat format, Subjects registry, long memoryBytes) {
-    return format == FieldFormat.BYTES ? Optional.empty() : Optional.of(new FieldDecoder(part, format, registry, memoryBytes));
+  public static Optional<FieldDecoder> of(
+      RecordPart part, FieldFormat format, Subjects registry, long memoryBytes) {
+    return format == FieldFormat.BYTES
+        ? Optional.empty()
+        : Optional.of(new FieldDecoder(part, format, registry, memoryBytes));
   }
 
   /** Why the registry could not be asked at the last attempt; empty if it could. */
@@ -42,9 +45,15 @@ public final class FieldDecoder {
     return schemas.outage();
   }
 
+  /** How often the registry was asked for a schema. */
+  public long lookups() {
+    return schemas.lookups();
+  }
+
   /** Whether a record's value begins as the serializers of a registry write it. */
   public static boolean hasSchemaId(ConsumerRecord<byte[], byte[]> record) {
-    return record.value() != null && frame(RecordPart.VALUE, record.value(), record.headers()).isPresent();
+    return record.value() != null
+        && frame(RecordPart.VALUE, record.value(), record.headers()).isPresent();
   }
 
   /** Empty if the field is null, or names no schema. */
@@ -78,13 +87,15 @@ public final class FieldDecoder {
       return new Decoded(json, false, Optional.empty(), Optional.empty(), Optional.empty());
     } catch (MismatchException e) {
       String problem = "The %s is no %s: %s.".formatted(part, format, e.getMessage());
-      return new Decoded(Optional.empty(), false, Optional.empty(), Optional.empty(), Optional.of(problem));
+      return new Decoded(
+          Optional.empty(), false, Optional.empty(), Optional.empty(), Optional.of(problem));
     }
   }
 
   private Decoded bySchema(Frame frame, boolean isWhole) {
     if (!isWhole) {
-      return failed(frame, ", but is too large for a node's heap: 'barnabas consume --decode' reads it.");
+      return failed(
+          frame, ", but is too large for a node's heap: 'barnabas consume --decode' reads it.");
     }
     return switch (schemas.get(frame.id())) {
       case SchemaCache.Failed(String sentence) -> failed(frame, ". " + sentence);

@@ -1,17 +1,19 @@
 package io.barnabas.admin.schemas;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.barnabas.admin.AdminException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.util.function.Function;
 import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.formats.Schemas;
 import io.barnabas.formats.schema.InvalidSchemaException;
 import io.barnabas.formats.schema.MismatchException;
+import io.barnabas.formats.schema.Schema;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.util.Optional;
 import java.util.OptionalInt;
-import io.barnabas.formats.schema.Schema;
-import io.barnabas.formats.Schemas;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.function.Function;
+
 /**
  * How the text of a key or a value becomes its bytes.
  *
@@ -34,7 +36,8 @@ public record FieldEncoding(
   }
 
   public FieldEncoding {
-    if (format != FieldFormat.SCHEMA && (subject.isPresent() || version.isPresent() || message.isPresent())) {
+    if (format != FieldFormat.SCHEMA
+        && (subject.isPresent() || version.isPresent() || message.isPresent())) {
       throw new InvalidArgumentException(
           "A subject, a version and a message type need the format schema.");
     }
@@ -48,7 +51,8 @@ public record FieldEncoding(
   public Encoder encoder(String topic, RecordPart part, Subjects registry) {
     return switch (format) {
       case BYTES -> text -> text;
-      case SCHEMA -> bySchema(registry.version(subject.orElse(topic + "-" + part), version), part, registry);
+      case SCHEMA ->
+          bySchema(registry.version(subject.orElse(topic + "-" + part), version), part, registry);
       default -> checked(format::encode, "The %s cannot be encoded".formatted(part));
     };
   }
@@ -60,7 +64,8 @@ public record FieldEncoding(
           Schemas.parseStored(chosen.type(), chosen.schema(), registry.referencesOf(chosen.text()));
       SchemaId.Numeric id = new SchemaId.Numeric(chosen.id());
       return checked(
-          json -> id.before(schema.encode(json, message)), "The %s does not fit %s".formatted(part, name));
+          json -> id.before(schema.encode(json, message)),
+          "The %s does not fit %s".formatted(part, name));
     } catch (InvalidSchemaException e) {
       throw new AdminException("Barnabas cannot read %s. %s".formatted(name, e.getMessage()), e);
     }

@@ -1,13 +1,14 @@
 package io.barnabas.admin.schemas;
 
 import io.barnabas.admin.units.Amounts;
+import io.barnabas.formats.schema.MismatchException;
+import io.barnabas.reports.json.Json;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
-import io.barnabas.reports.json.Json;
 import java.util.Locale;
-import io.barnabas.formats.schema.MismatchException;
 import java.util.UUID;
+
 /** How a key or a value is read or written; named as on the command line. */
 public enum FieldFormat {
   /** Unchanged. */
@@ -41,7 +42,8 @@ public enum FieldFormat {
    */
   String decode(byte[] field) {
     if (field.length != bytes) {
-      throw new MismatchException("it has %s, not %s".formatted(Amounts.count(field.length, "byte"), bytes));
+      throw new MismatchException(
+          "it has %s, not %s".formatted(Amounts.count(field.length, "byte"), bytes));
     }
     ByteBuffer in = ByteBuffer.wrap(field);
     String text =
@@ -52,7 +54,9 @@ public enum FieldFormat {
           case UUID -> new java.util.UUID(in.getLong(), in.getLong()).toString();
           case BYTES, SCHEMA -> throw new IllegalStateException(this + " has no size");
         };
-    return this == UUID || !Character.isDigit(text.charAt(text.length() - 1)) ? Json.of(text) : text;
+    return this == UUID || !Character.isDigit(text.charAt(text.length() - 1))
+        ? Json.of(text)
+        : text;
   }
 
   /**

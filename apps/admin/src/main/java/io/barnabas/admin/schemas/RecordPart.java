@@ -1,6 +1,7 @@
 package io.barnabas.admin.schemas;
 
 import java.util.Locale;
+
 /** The parts of a record that can have a schema. */
 public enum RecordPart {
   KEY,

@@ -1,36 +1,41 @@
 package io.barnabas.admin.schemas;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.barnabas.admin.AdminException;
-import io.barnabas.admin.units.Amounts;
-import org.apache.kafka.common.errors.AuthorizationException;
 import io.barnabas.admin.Blocking;
-import java.util.Comparator;
 import io.barnabas.admin.ErrorMessages;
-import io.barnabas.reports.json.InvalidJsonException;
-import io.barnabas.reports.json.Json;
-import java.util.List;
 import io.barnabas.admin.client.MissingNode;
-import io.barnabas.reports.OperationRequest;
-import java.util.Optional;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.client.Responses;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.reports.OperationRequest;
+import io.barnabas.reports.json.InvalidJsonException;
+import io.barnabas.reports.json.Json;
 import io.barnabas.reports.schemas.SchemaRequest;
 import io.barnabas.reports.schemas.SchemaResponse;
 import java.net.URLEncoder;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.Comparator;
+import java.util.Optional;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
+import org.apache.kafka.common.protocol.Errors;
 
 /** Sends requests of the registry's REST API through the brokers. Not thread-safe. */
 final class RegistryClient {
   private static final int OK = 200;
+  private static final int REFUSED = 400;
   private static final int DENIED = 403;
   private static final int NOT_FOUND = 404;
   private static final int NO_REGISTRY = 501;
   private static final int UNAVAILABLE = 503;
 
-  /** A registry that is loading, or whose writer is changing, holds each for two seconds. */
-  private static final int ATTEMPTS = 3;
+  /** A registry that is loading holds each attempt for two seconds. */
+  private static final int READ_ATTEMPTS = 3;
+
+  /** Long enough for a failover. */
+  private static final int OTHER_ATTEMPTS = 10;
 
   private static final long PAUSE_MS = 200;
 
@@ -68,8 +73,9 @@ final class RegistryClient {
           "The schema is too large for the Kafka port, which takes %s: use the registry's REST API."
               .formatted(Amounts.bytes(OperationRequest.MAX_BYTES)));
     }
+    int attempts = method.equals("GET") ? READ_ATTEMPTS : OTHER_ATTEMPTS;
     SchemaResponse response = ask(request);
-    for (int attempt = 1; attempt < ATTEMPTS && response.status() == UNAVAILABLE; attempt++) {
+    for (int attempt = 1; attempt < attempts && response.status() == UNAVAILABLE; attempt++) {
       Blocking.sleep(PAUSE_MS);
       response = ask(request);
     }
@@ -83,35 +89,43 @@ final class RegistryClient {
     }
   }
 
-  /** An operator may have named the registry on some brokers only. */
+  /**
+   * Asks one broker after the other, because an operator may have named the registry on some only.
+   * A broker that is silent, or has run out of time, makes the registry count as unavailable.
+   */
   private SchemaResponse ask(SchemaRequest request) {
-    List<Node> brokers =
-        reports.brokers().stream()
-            .sorted(
-                Comparator.comparing((Node it) -> it.id() != preferred).thenComparing(Node::isFenced))
-            .toList();
-    Optional<Responses<SchemaResponse>> failed = Optional.empty();
+    Comparator<Node> likeliestFirst =
+        Comparator.comparing((Node it) -> it.id() != preferred).thenComparing(Node::isFenced);
+    Optional<MissingNode> failed = Optional.empty();
     boolean isOff = false;
-    for (Node broker : brokers) {
+    for (Node broker : reports.brokers().stream().sorted(likeliestFirst).toList()) {
       Responses<SchemaResponse> responses = reports.askOne(broker.id(), request);
-      Optional<SchemaResponse> response = responses.first().filter(it -> it.status() != NO_REGISTRY);
+      Optional<SchemaResponse> response =
+          responses.first().filter(it -> it.status() != NO_REGISTRY);
+      Optional<MissingNode> missing =
+          responses.missing().stream()
+              .filter(it -> it.reason() != MissingNode.Reason.TOO_OLD)
+              .findFirst();
       if (response.isPresent()) {
         preferred = broker.id();
         return response.get();
-      } else if (responses.missing().stream().allMatch(it -> it.reason() == MissingNode.Reason.TOO_OLD)) {
+      } else if (missing.isEmpty()) {
         isOff = true;
-      } else if (failed.isEmpty() && !(isOff && broker.isFenced())) {
-        failed = Optional.of(responses);
+      } else if (!(isOff && broker.isFenced())) {
+        failed = failed.or(() -> missing);
       }
     }
-    return failed
-        .orElseThrow(
-            () ->
-                new AdminException(
-                    "This cluster has no schema registry. Set schema.registry.listener on its"
-                        + " brokers, or schema.registry.url for an outside one.",
-                    new NoRegistryException()))
-        .orThrow();
+    MissingNode node = failed.orElseThrow(RegistryClient::off);
+    boolean mayPass = node.isSilent() || node.error().equals(Errors.REQUEST_TIMED_OUT.name());
+    return new SchemaResponse(
+        mayPass ? UNAVAILABLE : REFUSED, Json.of(new Failure(Optional.of(node.message()))));
+  }
+
+  private static AdminException off() {
+    return new AdminException(
+        "This cluster has no schema registry. Set schema.registry.listener on its brokers, or"
+            + " schema.registry.url for an outside one.",
+        new NoRegistryException());
   }
 
   private static RuntimeException failure(SchemaResponse response) {

@@ -1,21 +1,22 @@
 package io.barnabas.admin.schemas;
 
 import io.barnabas.admin.AdminException;
-import org.apache.kafka.common.errors.AuthorizationException;
 import io.barnabas.admin.ErrorMessages;
-import java.util.HashMap;
+import io.barnabas.formats.Schemas;
 import io.barnabas.formats.schema.InvalidSchemaException;
-import org.apache.kafka.common.KafkaException;
+import io.barnabas.formats.schema.Referenced;
+import io.barnabas.formats.schema.Schema;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
-import io.barnabas.formats.schema.Referenced;
-import org.apache.kafka.common.errors.ResourceNotFoundException;
-import io.barnabas.formats.schema.Schema;
-import io.barnabas.formats.Schemas;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.ResourceNotFoundException;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The schemas that one reader has needed, and why it could not get others. Binary data may look
  * like any ID, so failed look-ups are limited. Not thread-safe.
@@ -40,6 +41,7 @@ final class SchemaCache {
   private final Map<SchemaId, Failed> failures = new HashMap<>();
   private long characters;
   private long failedNanos;
+  private long lookups;
 
   /** Why no schema can be had at present. */
   private Optional<AdminException> general = Optional.empty();
@@ -53,6 +55,11 @@ final class SchemaCache {
   /** Why the registry could not be asked, if there is one. */
   Optional<String> outage() {
     return general.filter(it -> !RegistryClient.isOff(it)).map(ErrorMessages::of);
+  }
+
+  /** How often the registry was asked. */
+  long lookups() {
+    return lookups;
   }
 
   Lookup get(SchemaId id) {
@@ -75,18 +82,25 @@ final class SchemaCache {
   }
 
   private Lookup load(SchemaId id) {
+    lookups++;
     try {
       SchemaText text = registry.byId(id);
       List<Referenced> references = registry.referencesOf(text);
-      long size = text.schema().length() + references.stream().mapToLong(it -> it.text().length()).sum();
+      long size =
+          text.schema().length() + references.stream().mapToLong(it -> it.text().length()).sum();
       return keep(
-          id, new Found(Schemas.parseStored(text.type(), text.schema(), references), ENTRY_CHARACTERS + size));
+          id,
+          new Found(
+              Schemas.parseStored(text.type(), text.schema(), references),
+              ENTRY_CHARACTERS + size));
     } catch (InvalidSchemaException e) {
       return fail(id, e.getMessage());
     } catch (AdminException | KafkaException e) {
       if (!(e.getCause() instanceof ResourceNotFoundException
           || e.getCause() instanceof AuthorizationException)) {
-        general = Optional.of(e instanceof AdminException own ? own : new AdminException(ErrorMessages.of(e), e));
+        general =
+            Optional.of(
+                e instanceof AdminException own ? own : new AdminException(ErrorMessages.of(e), e));
       }
       return fail(id, ErrorMessages.of(e));
     }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.Stream;
+
 /** The lines in which two schemas differ, with a few lines around them. */
 public final class SchemaDiff {
   private static final int CONTEXT_LINES = 3;
@@ -34,7 +35,8 @@ public final class SchemaDiff {
   private static List<String> linesOf(SchemaText schema) {
     Stream<String> references =
         schema.references().stream()
-            .map(it -> "// %s is version %s of %s".formatted(it.name(), it.version(), it.subject()));
+            .map(
+                it -> "// %s is version %s of %s".formatted(it.name(), it.version(), it.subject()));
     return Stream.concat(references, schema.indented().lines()).toList();
   }
 
@@ -46,12 +48,14 @@ public final class SchemaDiff {
       head++;
     }
     int tail = 0;
-    while (head + tail < shorter && before.reversed().get(tail).equals(after.reversed().get(tail))) {
+    while (head + tail < shorter
+        && before.reversed().get(tail).equals(after.reversed().get(tail))) {
       tail++;
     }
     List<Line> lines = new ArrayList<>(all(Kind.SAME, before.subList(0, head)));
     lines.addAll(
-        shortest(before.subList(head, before.size() - tail), after.subList(head, after.size() - tail)));
+        shortest(
+            before.subList(head, before.size() - tail), after.subList(head, after.size() - tail)));
     lines.addAll(all(Kind.SAME, before.subList(before.size() - tail, before.size())));
     return lines;
   }
@@ -82,7 +86,8 @@ public final class SchemaDiff {
       }
       rows.add(row);
     }
-    return Stream.concat(all(Kind.REMOVED, before).stream(), all(Kind.ADDED, after).stream()).toList();
+    return Stream.concat(all(Kind.REMOVED, before).stream(), all(Kind.ADDED, after).stream())
+        .toList();
   }
 
   private static boolean isRemoval(int[] previous, int removals) {

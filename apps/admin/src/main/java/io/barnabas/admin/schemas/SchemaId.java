@@ -3,6 +3,7 @@ package io.barnabas.admin.schemas;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.UUID;
+
 /** How a record names its schema: a magic byte, and then an ID or a GUID. */
 public sealed interface SchemaId {
   record Numeric(int id) implements SchemaId {

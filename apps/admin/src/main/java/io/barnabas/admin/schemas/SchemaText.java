@@ -1,10 +1,11 @@
 package io.barnabas.admin.schemas;
 
+import io.barnabas.formats.Schemas;
+import io.barnabas.formats.schema.SchemaType;
 import io.barnabas.reports.json.Json;
 import java.util.List;
 import java.util.Optional;
-import io.barnabas.formats.schema.SchemaType;
-import io.barnabas.formats.Schemas;
+
 /**
  * A schema as the registry's API takes and gives it.
  *

@@ -1,11 +1,12 @@
 package io.barnabas.admin.schemas;
 
 import io.barnabas.admin.AdminException;
+import io.barnabas.formats.schema.SchemaType;
 import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.List;
 import java.util.Locale;
-import io.barnabas.formats.schema.SchemaType;
+import java.util.concurrent.atomic.AtomicInteger;
+
 /**
  * A page of the subjects that the user may see.
  *

@@ -1,8 +1,9 @@
 package io.barnabas.admin.schemas;
 
+import io.barnabas.formats.schema.SchemaType;
 import java.util.List;
 import java.util.Optional;
-import io.barnabas.formats.schema.SchemaType;
+
 /**
  * One version of a subject.
  *

@@ -3,6 +3,7 @@ package io.barnabas.admin.schemas;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+
 /**
  * A subject, with one of its versions.
  *

@@ -1,21 +1,22 @@
 package io.barnabas.admin.schemas;
 
 import io.barnabas.admin.AdminException;
-import java.util.ArrayList;
-import java.util.function.Consumer;
-import java.util.HashSet;
 import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.formats.schema.Referenced;
+import io.barnabas.formats.schema.SchemaLimits;
+import io.barnabas.formats.schema.SchemaType;
 import io.barnabas.reports.json.Json;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import io.barnabas.formats.schema.Referenced;
-import io.barnabas.admin.client.Reports;
-import io.barnabas.formats.schema.SchemaLimits;
-import io.barnabas.formats.schema.SchemaType;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
+
 /**
  * Reads and changes subjects. Not thread-safe. Each method throws an {@link AdminException} with
  * the registry's own sentence if it is refused.

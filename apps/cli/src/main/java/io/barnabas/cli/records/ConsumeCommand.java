@@ -1,8 +1,8 @@
 package io.barnabas.cli.records;
 
-import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.records.RecordFilter;
 import io.barnabas.admin.topics.LedPartitions;
 import io.barnabas.admin.topics.LogPosition;
@@ -107,7 +107,7 @@ public final class ConsumeCommand extends ClientCommand {
 
   @Mixin private FilterOptions filters = new FilterOptions();
 
- @Mixin private DecodeOptions formats = new DecodeOptions();
+  @Mixin private DecodeOptions formats = new DecodeOptions();
 
   @Option(
       names = {"-n", "--max"},
@@ -143,7 +143,9 @@ public final class ConsumeCommand extends ClientCommand {
   protected void run(ClientFactory cluster, Output out) {
     DecodeWarnings warnings = new DecodeWarnings(out, formats.choosesValueFormat());
     try (Reports reports = cluster.uncheckedReports()) {
-      RecordPrinter printer = new RecordPrinter(offsets, timestamps, headers, keys, formats.decoder(reports), warnings, out);
+      RecordPrinter printer =
+          new RecordPrinter(
+              offsets, timestamps, headers, keys, formats.decoder(reports), warnings, out);
       if (share || ack != null) {
         queueWorker().run(cluster, printer);
       } else {
@@ -340,9 +342,11 @@ public final class ConsumeCommand extends ClientCommand {
         boolean isWanted = follow || record.offset() < end(ends, topicPartition(record));
         if (!isWanted) {
           consumer.pause(List.of(topicPartition(record)));
-        } else if (search.matches() < max && printer.printIf(record, search::takes) && group != null) {
- printed.put(topicPartition(record), new OffsetAndMetadata(record.offset() + 1));
- }
+        } else if (search.matches() < max
+            && printer.printIf(record, search::takes)
+            && group != null) {
+          printed.put(topicPartition(record), new OffsetAndMetadata(record.offset() + 1));
+        }
       }
       if (!printer.out().flush()) {
         return;

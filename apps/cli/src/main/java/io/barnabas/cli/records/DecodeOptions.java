@@ -1,11 +1,12 @@
 package io.barnabas.cli.records;
 
-import picocli.CommandLine.Option;
-import io.barnabas.admin.schemas.FieldFormat;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import io.barnabas.admin.records.RecordDecoder;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.records.RecordDecoder;
+import io.barnabas.admin.schemas.FieldFormat;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
 /** The options that make keys and values readable. */
 final class DecodeOptions {
   /** Lets the JSON of one record have 32 million characters. */
@@ -14,8 +15,8 @@ final class DecodeOptions {
   @Option(
       names = {"-d", "--decode"},
       description =
-          "Print and search Avro, Protobuf and JSON Schema keys and values as JSON, by the cluster's"
-              + " schema registry.")
+          "Print and search Avro, Protobuf and JSON Schema keys and values as JSON, by the"
+              + " cluster's schema registry.")
   private boolean decodes;
 
   @Option(

@@ -1,12 +1,13 @@
 package io.barnabas.cli.records;
 
-import io.barnabas.admin.units.Amounts;
+import io.barnabas.admin.records.ReadableRecord;
 import io.barnabas.admin.schemas.FieldDecoder;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.cli.text.Output;
 import java.util.HashSet;
 import java.util.Optional;
-import io.barnabas.cli.text.Output;
-import io.barnabas.admin.records.ReadableRecord;
 import java.util.Set;
+
 /** Says on standard error why records stay bytes, once for each reason. Not thread-safe. */
 final class DecodeWarnings {
   private static final int MAX_REASONS = 20;

@@ -1,26 +1,27 @@
 package io.barnabas.cli.records;
 
-import picocli.CommandLine.Option;
 import io.barnabas.admin.AdminException;
-import io.barnabas.cli.client.ClientFactory;
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.schemas.FieldEncoding;
 import io.barnabas.admin.schemas.FieldFormat;
-import io.barnabas.admin.InvalidArgumentException;
-import org.jspecify.annotations.Nullable;
+import io.barnabas.admin.schemas.RecordPart;
+import io.barnabas.admin.schemas.Subjects;
+import io.barnabas.cli.client.ClientFactory;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import io.barnabas.admin.schemas.RecordPart;
-import io.barnabas.admin.client.Reports;
-import io.barnabas.admin.schemas.Subjects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
 /** The options that turn text into the bytes of keys and values. */
 final class EncodeOptions {
   @Option(
       names = {"-e", "--encode"},
       description =
-          "Encode each value from JSON, by the latest schema of the subject TOPIC-value. The same as"
-              + " --value-format schema.")
+          "Encode each value from JSON, by the latest schema of the subject TOPIC-value. The same"
+              + " as --value-format schema.")
   private boolean encodes;
 
   @Option(
@@ -86,7 +87,8 @@ final class EncodeOptions {
     }
     FieldEncoding keys = encoding(keyFormat, keySubject, keyVersion, keyMessage);
     FieldEncoding values =
-        encoding(encodes ? FieldFormat.SCHEMA : valueFormat, valueSubject, valueVersion, valueMessage);
+        encoding(
+            encodes ? FieldFormat.SCHEMA : valueFormat, valueSubject, valueVersion, valueMessage);
     if (!hasKeys && keys.format() != FieldFormat.BYTES) {
       throw new InvalidArgumentException("The lines have no keys: give -k, or --format json.");
     }
@@ -96,12 +98,16 @@ final class EncodeOptions {
     try (Reports reports = cluster.reports()) {
       Subjects registry = new Subjects(reports);
       return new Encoders(
-          keys.encoder(topic, RecordPart.KEY, registry), values.encoder(topic, RecordPart.VALUE, registry));
+          keys.encoder(topic, RecordPart.KEY, registry),
+          values.encoder(topic, RecordPart.VALUE, registry));
     }
   }
 
   private static FieldEncoding encoding(
-      @Nullable FieldFormat format, @Nullable String subject, @Nullable Integer version, @Nullable String message) {
+      @Nullable FieldFormat format,
+      @Nullable String subject,
+      @Nullable Integer version,
+      @Nullable String message) {
     boolean namesSchema = subject != null || version != null || message != null;
     return new FieldEncoding(
         Objects.requireNonNullElse(format, namesSchema ? FieldFormat.SCHEMA : FieldFormat.BYTES),

@@ -38,9 +38,13 @@ final class JsonRecord {
           "key",
           "keyBase64",
           "value",
-          "valueBase64", "keyJson", "keyProblem", "valueJson", "valueProblem");
+          "valueBase64",
+          "keyJson",
+          "keyProblem",
+          "valueJson",
+          "valueProblem");
 
- private static final Set<String> OF_KCAT =
+  private static final Set<String> OF_KCAT =
       Set.of("topic", "partition", "offset", "tstype", "ts", "broker", "headers", "key", "payload");
 
   private static final List<String> LAST_OF_RPK = List.of("timestamp", "partition", "offset");
@@ -111,8 +115,8 @@ final class JsonRecord {
         isTimeUnknown = json.getText().equals("unknown");
       }
       case "topic", "offset", "timestampType", "broker" -> json.skipChildren();
- // The bytes beside these are what is imported.
- case "keyJson", "keyProblem", "valueJson", "valueProblem" -> json.skipChildren();
+      // The bytes beside these are what is imported.
+      case "keyJson", "keyProblem", "valueJson", "valueProblem" -> json.skipChildren();
       default -> {
         require(
             !OF_KAFKACTL.contains(field),

@@ -1,6 +1,5 @@
 package io.barnabas.cli.records;
 
-import picocli.CommandLine.Mixin;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.InvalidArgumentException;
@@ -27,6 +26,7 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -142,7 +142,7 @@ public final class ProduceCommand extends ClientCommand {
       description = "Do not print the summary.")
   private boolean quiet;
 
- @Mixin private EncodeOptions encodings = new EncodeOptions();
+  @Mixin private EncodeOptions encodings = new EncodeOptions();
 
   @Override
   protected void run(ClientFactory cluster, Output out) {
@@ -150,8 +150,9 @@ public final class ProduceCommand extends ClientCommand {
       throw new InvalidArgumentException(
           "With --format json the lines name their keys: leave out -k.");
     }
-    EncodeOptions.Encoders encoders = encodings.encoders(cluster, topic, keySeparator != null || format == Format.json);
- Acknowledgements done = new Acknowledgements(acks == Acks.none ? "sent" : "written");
+    EncodeOptions.Encoders encoders =
+        encodings.encoders(cluster, topic, keySeparator != null || format == Format.json);
+    Acknowledgements done = new Acknowledgements(acks == Acks.none ? "sent" : "written");
     WritableTopic target = new WritableTopic(cluster, topic);
     Progress progress;
     Optional<AdminException> found;
@@ -227,10 +228,12 @@ public final class ProduceCommand extends ClientCommand {
 
   private Input input(InputStream in, EncodeOptions.Encoders encoders) {
     if (format == Format.json) {
-      return new Input(new LineReader(in, JsonLines.MAX_LINE_BYTES), new JsonLines(topic), encoders);
+      return new Input(
+          new LineReader(in, JsonLines.MAX_LINE_BYTES), new JsonLines(topic), encoders);
     }
     String separator = keySeparator == null ? null : keySeparator.replace("\\t", "\t");
-    return new Input(new LineReader(in, MAX_RECORD_BYTES), new PlainLines(topic, separator), encoders);
+    return new Input(
+        new LineReader(in, MAX_RECORD_BYTES), new PlainLines(topic, separator), encoders);
   }
 
   /** Writes the lines. Returns the reason if a line or the topic cannot be used. */
@@ -284,7 +287,8 @@ public final class ProduceCommand extends ClientCommand {
       Optional<ProducerRecord<byte[], byte[]>> read = input.format().record(line, number);
       recordBytes += line.length;
       if (read.isPresent()) {
-        ProducerRecord<byte[], byte[]> record = placed(input.encoders().encode(read.get(), number), number, partitions);
+        ProducerRecord<byte[], byte[]> record =
+            placed(input.encoders().encode(read.get(), number), number, partitions);
         common.forEach(record.headers()::add);
         producer.send(
             record,

@@ -1,26 +1,32 @@
 package io.barnabas.cli.records;
 
-import io.barnabas.admin.schemas.Decoded;
-import java.util.Optional;
-import java.util.function.Predicate;
 import io.barnabas.admin.records.ReadableRecord;
 import io.barnabas.admin.records.RecordDecoder;
 import io.barnabas.admin.records.RecordLine;
+import io.barnabas.admin.schemas.Decoded;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.text.Output;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prints records. For people, it prints the wanted parts and the value, as its JSON or its unchanged bytes,
- * separated by tabs. For programs, it prints one JSON object in each line.
+ * Prints records. For people, it prints the wanted parts and the value, as its JSON or its
+ * unchanged bytes, separated by tabs. For programs, it prints one JSON object in each line.
  *
  * @param withPlace whether to print partition and offset
  */
 record RecordPrinter(
-    boolean withPlace, boolean withTimestamp, boolean withHeaders, boolean withKey, RecordDecoder decoder, DecodeWarnings warnings, Output out) {
+    boolean withPlace,
+    boolean withTimestamp,
+    boolean withHeaders,
+    boolean withKey,
+    RecordDecoder decoder,
+    DecodeWarnings warnings,
+    Output out) {
   private static final byte[] TAB = {'\t'};
   private static final byte[] NEW_LINE = {'\n'};
   private static final byte[] NULL = "null".getBytes(StandardCharsets.UTF_8);
@@ -65,7 +71,11 @@ record RecordPrinter(
   }
 
   private void field(Optional<Decoded> decoded, byte @Nullable [] bytes) {
- out.bytes(decoded.flatMap(Decoded::text).map(it -> it.getBytes(StandardCharsets.UTF_8)).orElse(bytes == null ? NULL : bytes));
+    out.bytes(
+        decoded
+            .flatMap(Decoded::text)
+            .map(it -> it.getBytes(StandardCharsets.UTF_8))
+            .orElse(bytes == null ? NULL : bytes));
   }
 
   private static String headers(ConsumerRecord<byte[], byte[]> record) {

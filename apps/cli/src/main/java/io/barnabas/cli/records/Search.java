@@ -23,7 +23,7 @@ final class Search {
   }
 
   boolean takes(ReadableRecord readable) {
- ConsumerRecord<byte[], byte[]> record = readable.raw();
+    ConsumerRecord<byte[], byte[]> record = readable.raw();
     scanned.add(
         Math.max(record.serializedKeySize(), 0) + Math.max(record.serializedValueSize(), 0));
     boolean isMatch = filter.matches(readable);

@@ -1,24 +1,24 @@
 package io.barnabas.cli.schemas;
 
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import io.barnabas.admin.AdminException;
-import java.util.ArrayList;
-import java.io.IOException;
-import java.io.InputStream;
 import io.barnabas.admin.InvalidArgumentException;
-import java.util.List;
-import java.util.Locale;
-import java.util.regex.Matcher;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import java.util.regex.Pattern;
+import io.barnabas.admin.schemas.SchemaText;
+import io.barnabas.admin.schemas.Subjects;
 import io.barnabas.cli.options.PropertiesFile;
 import io.barnabas.formats.schema.SchemaLimits;
-import io.barnabas.admin.schemas.SchemaText;
 import io.barnabas.formats.schema.SchemaType;
-import io.barnabas.admin.schemas.Subjects;
 import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** The arguments that name a subject, and a file with a new schema for it. */
 final class SchemaFile {
@@ -64,7 +64,8 @@ final class SchemaFile {
       throw new InvalidArgumentException(
           "Write a reference as in --reference money.proto=money:1, not as '%s'.".formatted(text));
     }
-    return new SchemaText.Reference(parts.group(1), parts.group(2), Integer.parseInt(parts.group(3)));
+    return new SchemaText.Reference(
+        parts.group(1), parts.group(2), Integer.parseInt(parts.group(3)));
   }
 
   private SchemaType type(Subjects registry) {
@@ -78,7 +79,10 @@ final class SchemaFile {
     }
     return registry
         .latest(subject)
-        .orElseThrow(() -> new InvalidArgumentException("Say with --type avro, protobuf or json what the schema is."))
+        .orElseThrow(
+            () ->
+                new InvalidArgumentException(
+                    "Say with --type avro, protobuf or json what the schema is."))
         .type();
   }
 

@@ -1,32 +1,34 @@
 package io.barnabas.cli.schemas;
 
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.barnabas.admin.AdminException;
-import io.barnabas.admin.units.Amounts;
-import io.barnabas.cli.client.ClientCommand;
-import io.barnabas.cli.client.ClientFactory;
-import io.barnabas.cli.options.CommandGroup;
 import io.barnabas.admin.InvalidArgumentException;
-import java.util.List;
-import java.util.Locale;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import java.util.OptionalInt;
-import io.barnabas.cli.text.Output;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.schemas.SchemaDiff;
 import io.barnabas.admin.schemas.SchemaId;
 import io.barnabas.admin.schemas.SchemaText;
-import io.barnabas.formats.schema.SchemaType;
 import io.barnabas.admin.schemas.SubjectList;
 import io.barnabas.admin.schemas.SubjectVersion;
 import io.barnabas.admin.schemas.SubjectView;
 import io.barnabas.admin.schemas.Subjects;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.cli.client.ClientCommand;
+import io.barnabas.cli.client.ClientFactory;
+import io.barnabas.cli.options.CommandGroup;
+import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import io.barnabas.formats.schema.SchemaType;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
 /** {@code barnabas schemas}. */
 @Command(
     name = "schemas",
@@ -67,14 +69,20 @@ public final class SchemasCommand extends CommandGroup {
 
     @Override
     void run(Subjects registry, Output out) {
-      List<SubjectList.Row> rows = SubjectList.read(registry, contains, 0, Integer.MAX_VALUE).subjects();
+      List<SubjectList.Row> rows =
+          SubjectList.read(registry, contains, 0, Integer.MAX_VALUE).subjects();
       Table table = new Table("SUBJECT", "TYPE", ">VERSION", ">ID");
       rows.forEach(row -> table.add(row.subject(), row.type(), row.version(), row.id()));
-      out.show(rows, table, contains.isEmpty() ? "There are no subjects that you may see." : "No subject matches.");
+      out.show(
+          rows,
+          table,
+          contains.isEmpty() ? "There are no subjects that you may see." : "No subject matches.");
     }
   }
 
-  @Command(name = "describe", description = "Show a subject's versions and its compatibility level.")
+  @Command(
+      name = "describe",
+      description = "Show a subject's versions and its compatibility level.")
   static final class Describe extends WithRegistry {
     private record View(String subject, String level, List<SubjectVersion> versions) {}
 
@@ -91,7 +99,9 @@ public final class SchemasCommand extends CommandGroup {
       Table table = new Table(">VERSION", ">ID", "TYPE", "REFERENCES");
       for (SubjectVersion each : versions) {
         List<String> references =
-            each.references().stream().map(it -> it.name() + "=" + it.subject() + ":" + it.version()).toList();
+            each.references().stream()
+                .map(it -> it.name() + "=" + it.subject() + ":" + it.version())
+                .toList();
         table.add(each.version(), each.id(), each.type(), references);
       }
       out.show(
@@ -105,7 +115,8 @@ public final class SchemasCommand extends CommandGroup {
 
   @Command(name = "get", description = "Print a version's schema, or the schema with an ID.")
   static final class Get extends WithRegistry {
-    private record OfId(int id, SchemaType type, List<SchemaText.Reference> references, String schema) {}
+    private record OfId(
+        int id, SchemaType type, List<SchemaText.Reference> references, String schema) {}
 
     @Parameters(arity = "0..1", paramLabel = "SUBJECT", description = "The subject.")
     private @Nullable String subject;
@@ -123,7 +134,9 @@ public final class SchemasCommand extends CommandGroup {
         out.show(found, () -> print(found.text(), out));
       } else if (subject == null && id != null && version == null) {
         SchemaText found = registry.byId(new SchemaId.Numeric(id));
-        out.show(new OfId(id, found.type(), found.references(), found.schema()), () -> print(found, out));
+        out.show(
+            new OfId(id, found.type(), found.references(), found.schema()),
+            () -> print(found, out));
       } else {
         throw new InvalidArgumentException("Name either a subject, or an ID with --id.");
       }
@@ -154,7 +167,9 @@ public final class SchemasCommand extends CommandGroup {
       int earlier =
           found
               .against()
-              .orElseThrow(() -> new AdminException("%s has no version before %s.".formatted(subject, later)));
+              .orElseThrow(
+                  () ->
+                      new AdminException("%s has no version before %s.".formatted(subject, later)));
       View view = new View(subject, earlier, later, found.changes());
       out.show(view, () -> print(view, out));
     }
@@ -193,7 +208,10 @@ public final class SchemasCommand extends CommandGroup {
           () -> {
             out.line(
                 "The schema is %s with %s, whose level is %s."
-                    .formatted(isCompatible ? "compatible" : "not compatible", file.subject(), verdict.level()));
+                    .formatted(
+                        isCompatible ? "compatible" : "not compatible",
+                        file.subject(),
+                        verdict.level()));
             verdict.problems().forEach(problem -> out.line("- " + problem));
           });
     }
@@ -216,7 +234,8 @@ public final class SchemasCommand extends CommandGroup {
       SubjectVersion added = registry.register(file.subject(), file.read(registry), normalizes);
       out.show(
           added,
-          "The schema is version %s of %s, with the ID %s.".formatted(added.version(), added.subject(), added.id()));
+          "The schema is version %s of %s, with the ID %s."
+              .formatted(added.version(), added.subject(), added.id()));
     }
   }
 
@@ -244,7 +263,8 @@ public final class SchemasCommand extends CommandGroup {
       View view = new View(chosen, registry.level(chosen));
       out.show(
           view,
-          "The %s is %s.".formatted(chosen.map(it -> "level of " + it).orElse("default level"), view.level()));
+          "The %s is %s."
+              .formatted(chosen.map(it -> "level of " + it).orElse("default level"), view.level()));
     }
   }
 

@@ -33,9 +33,11 @@ public final class Output {
   }
 
   /** Whether a person watches the output. */
- public boolean isTerminal() { return isTerminal; }
+  public boolean isTerminal() {
+    return isTerminal;
+  }
 
- public boolean isJson() {
+  public boolean isJson() {
     return isJson;
   }
 

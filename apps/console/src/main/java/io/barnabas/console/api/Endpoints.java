@@ -14,7 +14,7 @@ public final class Endpoints {
     all.addAll(TopicEndpoints.all());
     all.addAll(GroupEndpoints.all());
     all.addAll(RecordEndpoints.all());
- all.addAll(SchemaEndpoints.all());
+    all.addAll(SchemaEndpoints.all());
     all.addAll(ChangeEndpoints.all());
     all.addAll(GroupChangeEndpoints.all());
     all.addAll(ClientEndpoints.all());

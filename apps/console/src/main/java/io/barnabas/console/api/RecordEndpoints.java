@@ -1,16 +1,16 @@
 package io.barnabas.console.api;
 
-import io.barnabas.admin.schemas.FieldFormat;
-import io.barnabas.admin.records.RecordDecoder;
-import io.barnabas.admin.schemas.Subjects;
 import io.barnabas.admin.records.NewRecord;
 import io.barnabas.admin.records.PageLimits;
+import io.barnabas.admin.records.RecordDecoder;
 import io.barnabas.admin.records.RecordFilter;
 import io.barnabas.admin.records.RecordLine;
 import io.barnabas.admin.records.RecordScanner;
 import io.barnabas.admin.records.ScanPage;
 import io.barnabas.admin.records.ScanRequest;
 import io.barnabas.admin.records.ScanRequest.Order;
+import io.barnabas.admin.schemas.FieldFormat;
+import io.barnabas.admin.schemas.Subjects;
 import io.barnabas.admin.topics.LogPosition;
 import io.barnabas.console.endpoint.Caller;
 import io.barnabas.console.endpoint.Endpoint;
@@ -38,7 +38,10 @@ final class RecordEndpoints {
       Optional<String> key,
       List<String> header,
       List<String> contains,
-      List<String> field, Optional<FieldFormat> keyFormat, Optional<FieldFormat> valueFormat, Optional<Order> order,
+      List<String> field,
+      Optional<FieldFormat> keyFormat,
+      Optional<FieldFormat> valueFormat,
+      Optional<Order> order,
       @Endpoint.LongText Optional<String> cursor,
       OptionalInt max,
       OptionalInt maxFieldBytes,
@@ -53,7 +56,9 @@ final class RecordEndpoints {
       Optional<String> key,
       List<String> header,
       List<String> contains,
-      List<String> field, Optional<FieldFormat> keyFormat, Optional<FieldFormat> valueFormat) {
+      List<String> field,
+      Optional<FieldFormat> keyFormat,
+      Optional<FieldFormat> valueFormat) {
     private ScanRequest request(Order order) {
       return new ScanRequest(
           topic,
@@ -90,35 +95,44 @@ final class RecordEndpoints {
             Produce.class,
             NewRecord.Produced.class,
             (caller, input) ->
-                input.record().produce(caller.admin(), caller.clientProperties(), new Subjects(caller.reports()), input.topic())));
+                input
+                    .record()
+                    .produce(
+                        caller.admin(),
+                        caller.clientProperties(),
+                        new Subjects(caller.reports()),
+                        input.topic())));
   }
 
   private static ScanPage search(Caller caller, Search in) {
-    Export chosen = new Export(
-                in.topic(),
-                in.partition(),
-                in.from(),
-                in.until(),
-                in.isCommitted(),
-                in.key(),
-                in.header(),
-                in.contains(),
-                in.field(), in.keyFormat(), in.valueFormat());
- ScanRequest request = chosen.request(in.order().orElse(Order.OLDEST_FIRST));
+    Export chosen =
+        new Export(
+            in.topic(),
+            in.partition(),
+            in.from(),
+            in.until(),
+            in.isCommitted(),
+            in.key(),
+            in.header(),
+            in.contains(),
+            in.field(),
+            in.keyFormat(),
+            in.valueFormat());
+    ScanRequest request = chosen.request(in.order().orElse(Order.OLDEST_FIRST));
     PageLimits limits =
         new PageLimits(
             in.max().orElse(DEFAULT_RECORDS),
             in.maxFieldBytes().orElse(DEFAULT_FIELD_BYTES),
             in.maxScanBytes().orElse(DEFAULT_SCAN_BYTES));
     try (RecordScanner scanner = scanner(caller, chosen)) {
- return scanner.page(request, in.cursor(), limits);
+      return scanner.page(request, in.cursor(), limits);
     }
   }
 
   private static void export(Caller caller, Export input, Endpoint.Lines<RecordLine> lines)
       throws IOException {
     try (RecordScanner scanner = scanner(caller, input)) {
- scanner.export(
+      scanner.export(
           input.request(Order.OLDEST_FIRST),
           line -> {
             try {
@@ -133,7 +147,13 @@ final class RecordEndpoints {
   }
 
   private static RecordScanner scanner(Caller caller, Export chosen) {
-    RecordDecoder decoder = RecordDecoder.of(chosen.keyFormat().orElse(FieldFormat.BYTES), chosen.valueFormat().orElse(FieldFormat.BYTES), caller.reports(), caller.memoryBytes());
-    return new RecordScanner(caller.admin(), caller.clientProperties(), caller.memoryBytes(), decoder);
+    RecordDecoder decoder =
+        RecordDecoder.of(
+            chosen.keyFormat().orElse(FieldFormat.BYTES),
+            chosen.valueFormat().orElse(FieldFormat.BYTES),
+            caller.reports(),
+            caller.memoryBytes());
+    return new RecordScanner(
+        caller.admin(), caller.clientProperties(), caller.memoryBytes(), decoder);
   }
 }

@@ -1,19 +1,22 @@
 package io.barnabas.console.api;
 
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.schemas.SchemaDiff;
+import io.barnabas.admin.schemas.SchemaText;
+import io.barnabas.admin.schemas.SubjectList;
+import io.barnabas.admin.schemas.SubjectView;
+import io.barnabas.admin.schemas.Subjects;
 import io.barnabas.console.endpoint.Caller;
 import io.barnabas.console.endpoint.Endpoint;
-import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.formats.schema.SchemaType;
 import io.barnabas.reports.json.Json;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import io.barnabas.admin.schemas.SchemaDiff;
-import io.barnabas.admin.schemas.SchemaText;
-import io.barnabas.formats.schema.SchemaType;
-import io.barnabas.admin.schemas.SubjectList;
-import io.barnabas.admin.schemas.SubjectView;
-import io.barnabas.admin.schemas.Subjects;
-/** Shows subjects, and tries out new versions. A subject's name may be any text, so no path has it. */
+
+/**
+ * Shows subjects, and tries out new versions. A subject's name may be any text, so no path has it.
+ */
 final class SchemaEndpoints {
   private static final int DEFAULT_SUBJECTS = 50;
   private static final int MAX_SUBJECTS = 200;
@@ -70,7 +73,8 @@ final class SchemaEndpoints {
       throw new InvalidArgumentException(
           "A page begins at 0 or later, and has 1 to %s subjects.".formatted(MAX_SUBJECTS));
     }
-    return SubjectList.readIfAny(new Subjects(caller.reports()), in.contains().orElse(""), from, limit);
+    return SubjectList.readIfAny(
+        new Subjects(caller.reports()), in.contains().orElse(""), from, limit);
   }
 
   private static TrialResult trial(Caller caller, Trial in) {

@@ -93,9 +93,9 @@ final class Schemas {
       List<String> constants = Arrays.stream(raw.getEnumConstants()).map(Object::toString).toList();
       return object("type", "string", "enum", constants);
     } else if (raw == Json.Raw.class) {
- return Map.of();
- } else if (raw.isRecord()) {
- return Map.of("$ref", "#/components/schemas/" + name(raw));
+      return Map.of();
+    } else if (raw.isRecord()) {
+      return Map.of("$ref", "#/components/schemas/" + name(raw));
     } else if (raw.isSealed()) {
       return Map.of("anyOf", Arrays.stream(raw.getPermittedSubclasses()).map(this::of).toList());
     }

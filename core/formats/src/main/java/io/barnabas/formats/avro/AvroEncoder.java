@@ -6,9 +6,9 @@ import io.barnabas.formats.json.JsonTrees;
 import io.barnabas.formats.schema.MismatchException;
 import io.barnabas.formats.schema.SchemaLimits;
 import io.barnabas.formats.schema.Steps;
-import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,9 +36,28 @@ final class AvroEncoder {
     }
   }
 
-  private static final class Bytes extends ByteArrayOutputStream {
-    void truncate(int size) {
-      count = size;
+  /** Bytes whose end can be taken back. */
+  private static final class Bytes {
+    private byte[] bytes = new byte[64];
+    private int size;
+
+    void write(int value) {
+      reserve(1);
+      bytes[size++] = (byte) value;
+    }
+
+    void writeBytes(byte[] more) {
+      reserve(more.length);
+      System.arraycopy(more, 0, bytes, size, more.length);
+      size += more.length;
+    }
+
+    private void reserve(int more) {
+      if (more > SchemaLimits.MAX_ENCODED_BYTES - size) {
+        throw new MismatchException("it would exceed " + SchemaLimits.MAX_ENCODED_BYTES + " bytes");
+      } else if (more > bytes.length - size) {
+        bytes = Arrays.copyOf(bytes, Math.max(size + more, 2 * bytes.length));
+      }
     }
   }
 
@@ -60,7 +79,7 @@ final class AvroEncoder {
     } catch (Steps.ExhaustedException e) {
       throw new MismatchException("it takes too many steps: name the branches of its unions");
     }
-    return encoder.out.toByteArray();
+    return Arrays.copyOf(encoder.out.bytes, encoder.out.size);
   }
 
   private void value(Schema type, JsonNode json, Place place) {
@@ -86,9 +105,6 @@ final class AvroEncoder {
       case ARRAY -> elements(type.getElementType(), json, place);
       case MAP -> entries(type.getValueType(), json, place);
       case UNION -> union(type, json, place);
-    }
-    if (out.size() > SchemaLimits.MAX_ENCODED_BYTES) {
-      throw new MismatchException("it would exceed " + SchemaLimits.MAX_ENCODED_BYTES + " bytes");
     }
   }
 
@@ -169,7 +185,7 @@ final class AvroEncoder {
   private record Reading(int branch, JsonNode json) {}
 
   private void union(Schema type, JsonNode json, Place place) {
-    int start = out.size();
+    int start = out.size;
     List<MismatchException> failures = new ArrayList<>();
     for (Reading reading : readings(type, json)) {
       try {
@@ -178,7 +194,7 @@ final class AvroEncoder {
         return;
       } catch (MismatchException e) {
         failures.add(e);
-        out.truncate(start);
+        out.size = start;
       }
     }
     throw failures.size() == 1 || (!failures.isEmpty() && !AvroDecoder.namesBranches(type))

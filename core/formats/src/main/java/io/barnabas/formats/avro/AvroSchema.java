@@ -125,8 +125,6 @@ public final class AvroSchema implements Schema {
     }
   }
 
-  
-
   @Override
   public List<Incompatibility> problemsReading(Schema writer, Direction direction) {
     return writer instanceof AvroSchema other

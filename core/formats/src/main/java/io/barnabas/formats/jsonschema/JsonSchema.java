@@ -59,8 +59,6 @@ public final class JsonSchema implements Schema {
     return JsonTrees.sorted(JsonTrees.schema(canonical, false), String::compareTo).toString();
   }
 
-  
-
   @Override
   public List<Incompatibility> problemsReading(Schema writer, Direction direction) {
     return writer instanceof JsonSchema other

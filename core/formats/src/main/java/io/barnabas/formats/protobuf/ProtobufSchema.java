@@ -69,8 +69,6 @@ public final class ProtobufSchema implements Schema {
     return Base64.getEncoder().encodeToString(ProtoOptions.declared(file.toProto()).toByteArray());
   }
 
-  
-
   @Override
   public List<Incompatibility> problemsReading(Schema writer, Direction direction) {
     return writer instanceof ProtobufSchema other

@@ -23,8 +23,6 @@ public interface Schema {
     return canonical();
   }
 
-  
-
   /**
    * Why a consumer with this schema could not read all that a producer with the other one writes.
    *

@@ -162,7 +162,7 @@ public final class Json {
       case null -> out.writeNull();
       case String text -> out.writeString(text);
       case Raw raw -> out.writeRawValue(raw.text());
- case Boolean bool -> out.writeBoolean(bool);
+      case Boolean bool -> out.writeBoolean(bool);
       case Short number -> out.writeNumber(number.shortValue());
       case Integer number -> out.writeNumber(number.intValue());
       case Long number when quotesLongs -> out.writeString(number.toString());

@@ -1,0 +1,180 @@
+package io.barnabas.schemas.outside;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.barnabas.api.AccessChecks;
+import io.barnabas.net.Access;
+import io.barnabas.reports.json.InvalidJsonException;
+import io.barnabas.reports.json.Json;
+import io.barnabas.reports.schemas.SchemaRequest;
+import io.barnabas.schemas.rest.SubjectAcls;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * One user's request for the outside registry. Its path and its body are built anew from what was
+ * checked, so the registry cannot read them in another way.
+ */
+record OutsideCall(OutsideClient client, Access access, long deadlineNanos) {
+  private static final int DENIED = 403;
+  private static final int NOT_ALLOWED = 405;
+  private static final int INVALID = 422;
+
+  private static final String VERSIONS = "(/versions(?:/latest|/[0-9]{1,10})?)";
+  private static final String FLAG = "(\\?(?:deleted|verbose|defaultToGlobal)=true)?";
+  private static final Pattern OF_SUBJECT =
+      Pattern.compile(
+          "(GET /subjects|GET /config|POST /compatibility/subjects)/([^/?]+)"
+              + VERSIONS
+              + "?"
+              + FLAG);
+  private static final Pattern SUBJECTS =
+      Pattern.compile("GET /subjects\\?offset=([0-9]{1,9})&limit=([0-9]{1,9})");
+  private static final Pattern OF_ID = Pattern.compile("GET /schemas/ids/([0-9]{1,10})");
+  private static final Pattern OF_GUID = Pattern.compile("GET /schemas/guids/([0-9a-f-]{36})");
+
+  private record Names(List<String> body) {}
+
+  private record Use(String subject) {}
+
+  private record Uses(List<Use> body) {}
+
+  private record Id(int id) {}
+
+  private record Ids(List<Id> body) {}
+
+  private record Reference(String name, String subject, int version) {}
+
+  private record Trial(
+      String schema, @Json.OmitEmpty Optional<String> schemaType, List<Reference> references) {}
+
+  /**
+   * The body of the response.
+   *
+   * @throws Refusal if there is none
+   */
+  String respond(SchemaRequest request) {
+    String line = request.method() + " " + request.path();
+    if (line.equals("GET /config")) {
+      return get("/config");
+    }
+    return match(SUBJECTS, line)
+        .map(it -> subjects(Integer.parseInt(it.group(1)), Integer.parseInt(it.group(2))))
+        .or(() -> match(OF_SUBJECT, line).map(it -> ofSubject(it, request.body())))
+        .or(() -> match(OF_ID, line).map(it -> schema(request.path(), () -> List.of(it.group(1)))))
+        .or(() -> match(OF_GUID, line).map(_ -> schema(request.path(), () -> ids(request.path()))))
+        .orElseThrow(
+            () ->
+                new Refusal(
+                    NOT_ALLOWED,
+                    "The node only reads the registry of schema.registry.url. Use that registry's"
+                        + " own API."));
+  }
+
+  private static Optional<Matcher> match(Pattern pattern, String line) {
+    return Optional.of(pattern.matcher(line)).filter(Matcher::matches);
+  }
+
+  /** Not all registries take an offset, and one would count the hidden subjects, too. */
+  private String subjects(int offset, int limit) {
+    return Json.of(
+        read("/subjects", Names.class).body().stream()
+            .filter(this::shows)
+            .sorted()
+            .skip(offset)
+            .limit(limit)
+            .toList());
+  }
+
+  private String ofSubject(Matcher parts, String body) {
+    String[] start = parts.group(1).split(" ", 2);
+    String subject = decoded(parts.group(2));
+    require(subject);
+    String path =
+        start[1]
+            + "/"
+            + URLEncoder.encode(subject, UTF_8).replace("+", "%20")
+            + Objects.requireNonNullElse(parts.group(3), "")
+            + Objects.requireNonNullElse(parts.group(4), "");
+    return start[0].equals("GET") ? get(path) : client.send(path, trial(body), deadlineNanos);
+  }
+
+  /** A proxy in front of the registry may resolve dots between slashes, even escaped ones. */
+  private static String decoded(String segment) {
+    try {
+      String subject = URLDecoder.decode(segment.replace("+", "%2B"), UTF_8);
+      if (Arrays.stream(subject.split("[/\\\\;]", -1)).noneMatch(it -> it.matches("\\.\\.?"))) {
+        return subject;
+      }
+    } catch (IllegalArgumentException e) {
+      throw new Refusal(INVALID, "In an address, write a percent sign as %25.");
+    }
+    throw new Refusal(INVALID, "This subject cannot be part of an address.");
+  }
+
+  /** The problems of a trial quote its references. */
+  private String trial(String body) {
+    try {
+      Trial trial = Json.read(body, Trial.class);
+      trial.references().forEach(each -> require(each.subject()));
+      return Json.of(trial);
+    } catch (InvalidJsonException e) {
+      throw new Refusal(INVALID, "The body is invalid. " + e.getMessage());
+    }
+  }
+
+  private List<String> ids(String guidPath) {
+    return read(guidPath + "/ids", Ids.class).body().stream().map(it -> "" + it.id()).toList();
+  }
+
+  private String schema(String path, Supplier<List<String>> ids) {
+    boolean isAllowed =
+        access.equals(Access.UNLIMITED)
+            || ids.get().stream()
+                .map(id -> read("/schemas/ids/" + id + "/versions?deleted=true", Uses.class))
+                .anyMatch(uses -> uses.body().stream().map(Use::subject).anyMatch(this::shows));
+    if (!isAllowed) {
+      throw new Refusal(
+          DENIED,
+          "This schema needs an ACL that allows DESCRIBE on the topic of one of its subjects.");
+    }
+    return get(path);
+  }
+
+  private boolean shows(String subject) {
+    return AccessChecks.showsTopic(access, SubjectAcls.topicOf(subject));
+  }
+
+  private void require(String subject) {
+    String topic = SubjectAcls.topicOf(subject);
+    if (!access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic)) {
+      throw new Refusal(
+          DENIED,
+          "This request for the subject '%s' needs an ACL that allows DESCRIBE on the topic '%s'."
+              .formatted(subject, topic));
+    }
+  }
+
+  private String get(String path) {
+    return client.send(path, "", deadlineNanos);
+  }
+
+  /** The type is a record whose component {@code body} takes the response. */
+  private <T> T read(String path, Class<T> type) {
+    try {
+      return Json.read("{\"body\":" + get(path) + "}", type);
+    } catch (InvalidJsonException e) {
+      throw new Refusal(
+          502, "The server of schema.registry.url does not respond as a schema registry.");
+    }
+  }
+}
