@@ -154,7 +154,8 @@ class SchemaCommandsTest {
         .containsPattern("a/b\\+c +AVRO +2 ");
     assertThat(root.output("schemas compatibility a/b+c --set full"))
         .isEqualTo("The level of a/b+c is FULL.\n");
-    assertThat(root.errors(1, "schemas delete a/b+c --version 1 --permanent")).contains("delete");
+    assertThat(root.errors(1, "schemas delete a/b+c --version 1 --permanent"))
+        .contains("without --permanent first");
     assertThat(root.output("schemas delete a/b+c --version 1"))
         .isEqualTo("Deleted version 1 of a/b+c.\n");
     assertThat(root.output("schemas describe a/b+c")).contains("level FULL").hasLineCount(3);

@@ -3,6 +3,7 @@ package io.barnabas.cli.schemas;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.barnabas.admin.AdminException;
+import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.schemas.SchemaDiff;
@@ -289,7 +290,13 @@ public final class SchemasCommand extends CommandGroup {
 
     @Override
     void run(Subjects registry, Output out) {
-      List<Integer> deleted = registry.delete(subject, number(version), isPermanent);
+      List<Integer> deleted;
+      try {
+        deleted = registry.delete(subject, number(version), isPermanent);
+      } catch (AdminException e) {
+        // The registry names its own parameter.
+        throw new AdminException(ErrorMessages.of(e).replace("permanent=true", "--permanent"), e);
+      }
       out.show(
           new View(subject, deleted, isPermanent),
           "Deleted %s of %s%s."
