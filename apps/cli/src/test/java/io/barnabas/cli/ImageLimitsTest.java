@@ -1,0 +1,116 @@
+package io.barnabas.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.barnabas.cli.options.PropertiesFile;
+import io.barnabas.console.ConsoleSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** How the image's scripts fit a node into its container, in a folder instead of {@code /}. */
+@Tag("slow")
+class ImageLimitsTest {
+  private static final String VERSION_2 = "sys/fs/cgroup/memory.max";
+
+  @TempDir private Path root = Path.of("none");
+
+  @BeforeEach
+  void installed() throws IOException {
+    try (Stream<Path> scripts = Files.list(Path.of("../../packaging/image/docker"))) {
+      for (Path script : scripts.toList()) {
+        write("etc/kafka/docker/" + script.getFileName(), Files.readString(script));
+      }
+    }
+    write("opt/barnabas/barnabas", "#!/bin/sh\necho $BARNABAS_JVM_OPTIONS\n");
+    write("proc/self/cgroup", "0::/pod/own\n");
+    // There is no /opt/kafka/config, as good as a read-only one.
+    Files.createDirectories(root.resolve("tmp"));
+  }
+
+  private void write(String name, String text) throws IOException {
+    Path file = root.resolve(name);
+    Files.createDirectories(file.getParent());
+    assertThat(Files.writeString(file, text).toFile().setExecutable(true)).isTrue();
+  }
+
+  /** The JVM options that the launcher gets. */
+  private String run(String... variables) throws Exception {
+    ProcessBuilder script = new ProcessBuilder(root.resolve("etc/kafka/docker/run").toString());
+    script.command().addAll(List.of(variables));
+    script.environment().keySet().retainAll(List.of("PATH"));
+    Process process = script.redirectErrorStream(true).start();
+    String output = process.inputReader().readAllAsString().strip();
+    assertThat(process.waitFor()).as(output).isZero();
+    return output;
+  }
+
+  private Map<String, String> settings() throws Exception {
+    Map<String, String> settings = new HashMap<>();
+    PropertiesFile.read(root.resolve("tmp/server.properties"))
+        .forEach((name, value) -> settings.put(String.valueOf(name), String.valueOf(value)));
+    ConsoleSettings.CATALOG.parse(settings);
+    return settings;
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "sys/fs/cgroup/memory/memory.limit_in_bytes, 256, 128, 32, 32",
+    "sys/fs/cgroup/memory.max, 512, 256, 48, 96",
+    "sys/fs/cgroup/pod/memory.max, 1536, 512, 48, 352"
+  })
+  void aSmallLimitSizesHeapDirectMemoryAndBuffers(
+      String file, long limitMiB, int heapMiB, int youngMiB, long directMiB) throws Exception {
+    write("sys/fs/cgroup/pod/own/memory.max", "max\n");
+    write(file, (limitMiB << 20) + "\n");
+    assertThat(run())
+        .isEqualTo(
+            "-Xmx%sm -XX:NewSize=%sm -XX:MaxDirectMemorySize=%sm", heapMiB, youngMiB, directMiB);
+    assertThat(settings())
+        .containsEntry("queued.max.request.bytes", String.valueOf((directMiB << 20) / 2));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"max", "2147483648", "9223372036854771712"})
+  void aLargeLimitLeavesTheDefaults(String limit) throws Exception {
+    write(VERSION_2, limit + "\n");
+    assertThat(run()).isEmpty();
+    assertThat(settings()).doesNotContainKey("queued.max.request.bytes");
+  }
+
+  @Test
+  void theOperatorsSizesComeFirst() throws Exception {
+    write(VERSION_2, (256 << 20) + "\n");
+    assertThat(run("KAFKA_HEAP_OPTS=-Xms150m", "KAFKA_SOCKET_REQUEST_MAX_BYTES=104857600"))
+        .isEqualTo("-XX:MaxDirectMemorySize=32m -Xms150m");
+    assertThat(settings())
+        .containsEntry("socket.request.max.bytes", "104857600")
+        .containsEntry("queued.max.request.bytes", String.valueOf(108 << 20));
+    assertThat(run("KAFKA_OPTS=-XX:MaxDirectMemorySize=64m")).containsOnlyOnce("Direct");
+    assertThat(settings()).doesNotContainKey("queued.max.request.bytes");
+  }
+
+  @Test
+  void aLimitThatIsTooSmallIsNamed() throws Exception {
+    write(VERSION_2, (200 << 20) + "\n");
+    assertThat(run()).startsWith("The container has 200 MiB of memory");
+  }
+
+  @Test
+  void theLabelHasTheVersion() throws IOException {
+    String version =
+        Files.readString(Path.of("../../pom.xml")).replaceFirst("(?s).*?<version>(.*?)<.*", "$1");
+    assertThat(Files.readString(Path.of("../../Dockerfile")))
+        .contains("image.version=\"" + version + "\"");
+  }
+}
