@@ -47,7 +47,8 @@ final class Sources {
 
   /** The same with the projects that are no modules, because they use installed artifacts. */
   static List<Path> javaFilesWithExamples() throws IOException {
-    Stream<Path> projects = Stream.of("examples", "testkit/trials").map(root()::resolve);
+    Stream<Path> projects =
+        Stream.of("examples", "testkit/trials", "packaging/clients").map(root()::resolve);
     return Stream.concat(javaFiles().stream(), projects.flatMap(Sources::javaFilesIn)).toList();
   }
 
