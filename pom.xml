@@ -41,6 +41,7 @@
     <module>testing/clusters</module>
     <module>apps/admin</module>
     <module>apps/console</module>
+    <module>apps/takeover</module>
     <module>apps/cli</module>
   </modules>
 
@@ -53,6 +54,8 @@
     <!-- Kafka's command line tools are published up to this version. -->
     <kafka.tools.version>4.3.1</kafka.tools.version>
     <ratis.version>3.3.0</ratis.version>
+    <zookeeper.version>3.9.6</zookeeper.version>
+    <dropwizard.version>4.1.12.1</dropwizard.version>
     <jackson.version>2.21.7</jackson.version>
     <aws.version>2.59.7</aws.version>
     <jose4j.version>0.9.6</jose4j.version>
@@ -248,6 +251,11 @@
       <dependency>
         <groupId>io.barnabas</groupId>
         <artifactId>barnabas-console</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.barnabas</groupId>
+        <artifactId>barnabas-takeover</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -67,6 +67,14 @@
       <artifactId>barnabas-security</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.barnabas</groupId>
+      <artifactId>barnabas-control</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.barnabas</groupId>
+      <artifactId>barnabas-takeover</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
     </dependency>

@@ -29,6 +29,11 @@
         <include>LICENSE</include>
       </includes>
     </fileSet>
+    <!-- Not in the manifest: the launcher adds these for a takeover. -->
+    <fileSet>
+      <directory>${project.basedir}/../takeover/target/libraries</directory>
+      <outputDirectory>lib/takeover</outputDirectory>
+    </fileSet>
   </fileSets>
   <dependencySets>
     <dependencySet>

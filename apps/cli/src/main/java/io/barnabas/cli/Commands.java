@@ -1,5 +1,6 @@
 package io.barnabas.cli;
 
+import io.barnabas.cli.takeover.TakeoverCommand;
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.cli.cluster.ClusterCommand;
@@ -89,6 +90,7 @@ public final class Commands implements Callable<Integer> {
     all.put("transactions", TransactionsCommand::new);
     all.put("cluster", ClusterCommand::new);
     all.put("mirror", MirrorCommand::new);
+    all.put("takeover", TakeoverCommand::new);
     all.put("explain", ExplainCommand::new);
     all.put("events", EventsCommand::new);
     all.put("log", LogCommand::new);

@@ -1,5 +1,10 @@
 package io.barnabas.cli;
 
+import java.util.stream.Stream;
+import java.nio.file.Path;
+import io.barnabas.world.Disk;
+import io.barnabas.control.identity.TakeoverStage;
+import io.barnabas.cli.takeover.TakeoverAtStart;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.api.StartupException;
@@ -38,8 +43,12 @@ final class ForegroundNode {
    * @throws AdminException if the node cannot start
    */
   static int run(StartArguments arguments) {
-    NodeSettings all = settings(arguments);
+    StartSettings given = StartSettings.of(arguments.file(), arguments.settings());
+    NodeSettings all = given.read();
     World world = RealWorld.create();
+    if (arguments.takesOver() && hasKafkasDirectory(world.disk(), all)) {
+      TakeoverAtStart.run(world, given, arguments.zooKeeperData());
+    }
     NodeWatch watch = new NodeWatch();
     Node node = start(world, all, watch).node();
     stopWithTheProcess(node);
@@ -60,6 +69,21 @@ final class ForegroundNode {
     node.close();
     Runtime.getRuntime().halt(FAILED);
     return FAILED;
+  }
+
+  private static boolean hasKafkasDirectory(Disk disk, NodeSettings settings) {
+    for (Path path : Stream.concat(Stream.of(settings.metadataLogDir()), settings.logDirs().stream()).toList()) {
+      try {
+        TakeoverStage stage = TakeoverStage.of(disk, path);
+        if (stage == TakeoverStage.KAFKAS || stage.isHalfDone()) {
+          return true;
+        }
+      } catch (IOException e) {
+        // The node can start without a failed disk, and refuses Kafka's directories by itself.
+        LOG.warn("It is unknown whether {} is Kafka's: {}", path, e.toString());
+      }
+    }
+    return false;
   }
 
   /** The settings of the file and of the command line together. */

@@ -12,14 +12,26 @@ import java.util.Optional;
  * The arguments of {@code barnabas start}.
  *
  * @param settings by name; they override the settings of the file
+ * @param takesOver whether directories of Kafka become the node's
+ * @param zooKeeperData where such a broker has its metadata, if not in KRaft
  */
-record StartArguments(Optional<Path> file, Map<String, String> settings) {
+record StartArguments(
+    Optional<Path> file, Map<String, String> settings, boolean takesOver, Optional<Path> zooKeeperData) {
+  StartArguments(Optional<Path> file, Map<String, String> settings) {
+    this(file, settings, false, Optional.empty());
+  }
+
 
   /** Reads the usual forms; empty for everything else, help and mistakes included. */
   static Optional<StartArguments> parse(String... given) {
     List<String> named = new ArrayList<>(List.of(given));
+    // A container has the option at every start.
+    boolean takesOver = named.indexOf("--take-over") == 1;
+    if (takesOver) {
+      named.remove(1);
+    }
     // The command line library reads arguments from a file whose name follows an @.
-    if (given.length > 1 && !given[1].startsWith("-") && !given[1].startsWith("@")) {
+    if (named.size() > 1 && !named.get(1).startsWith("-") && !named.get(1).startsWith("@")) {
       named.add(1, "--config");
     }
     String[] arguments = named.toArray(String[]::new);
@@ -53,6 +65,6 @@ record StartArguments(Optional<Path> file, Map<String, String> settings) {
         }
       }
     }
-    return Optional.of(new StartArguments(file, settings));
+    return Optional.of(new StartArguments(file, settings, takesOver, Optional.empty()));
   }
 }

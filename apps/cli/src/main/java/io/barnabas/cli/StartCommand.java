@@ -45,12 +45,28 @@ final class StartCommand implements Callable<Integer> {
     settings.putAll(given);
   }
 
+  @Option(
+      names = "--take-over",
+      description =
+          "If the data directories are those of a stopped single Kafka node, take them over first."
+              + " See 'barnabas takeover --help'.")
+  private boolean takesOver;
+
+  @Option(
+      names = "--zookeeper-data",
+      paramLabel = "DIR",
+      description = "With --take-over: the dataDir of that node's ZooKeeper, which is only read.")
+  private @Nullable Path zooKeeperData;
+
   @Override
   public Integer call() {
+    if (zooKeeperData != null && !takesOver) {
+      throw new InvalidArgumentException("The option --zookeeper-data needs --take-over.");
+    }
     if (file != null && plainFile != null) {
       throw new InvalidArgumentException("Name one file with settings, not two.");
     }
     return ForegroundNode.run(
-        new StartArguments(Optional.ofNullable(file == null ? plainFile : file), settings));
+        new StartArguments(Optional.ofNullable(file == null ? plainFile : file), settings, takesOver, Optional.ofNullable(zooKeeperData)));
   }
 }

@@ -10,8 +10,8 @@ import io.barnabas.world.tasks.TaskStatus;
 public final class TaskReports {
   private TaskReports() {}
 
-  public static TasksReport of(TaskBoard board) {
-    return new TasksReport(board.outcomes().stream().map(TaskReports::of).toList());
+  public static TasksReport of(TaskBoard board, boolean keepsKafkaFiles) {
+    return new TasksReport(board.outcomes().stream().map(TaskReports::of).toList(), keepsKafkaFiles);
   }
 
   private static TasksReport.Task of(TaskStatus.Outcomes outcomes) {

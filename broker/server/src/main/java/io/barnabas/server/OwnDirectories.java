@@ -1,5 +1,6 @@
 package io.barnabas.server;
 
+import io.barnabas.control.identity.TakeoverStage;
 import io.barnabas.api.StartupException;
 import io.barnabas.control.identity.DirectoryContent;
 import io.barnabas.control.identity.DirectoryIdentity;
@@ -91,12 +92,7 @@ final class OwnDirectories {
         throw DataDirectories.inUse(path);
       }
       DirectoryContent content = DirectoryContent.of(disk, path);
-      if (content.isKafkas()) {
-        throw new StartupException(
-            ("%s is the data directory of an Apache Kafka broker, and Barnabas cannot take it over:"
-                    + " set log.dirs to an empty directory. Nothing in it was changed.")
-                .formatted(path));
-      }
+      refuseIfKafkas(path, content);
       DirectoryIdentity.look(disk, path, settings.nodeId(), settings.clusterId())
           .ifPresent(identity -> identities.put(path, identity));
       contents.put(path, content);
@@ -109,6 +105,27 @@ final class OwnDirectories {
         throw DataDirectories.unusable(path, e);
       }
       unreadable.put(path, e);
+    }
+  }
+
+  private void refuseIfKafkas(Path path, DirectoryContent content)
+      throws IOException, StartupException {
+    TakeoverStage stage = TakeoverStage.of(disk, path);
+    if (stage.isHalfDone()) {
+      throw new StartupException(
+          ("The takeover of %s from Apache Kafka is half done. Repeat the command that was"
+                  + " interrupted: 'barnabas takeover apply', 'barnabas start --take-over' or"
+                  + " 'barnabas takeover undo'.")
+              .formatted(path));
+    }
+    boolean isOfZooKeeper = stage == TakeoverStage.KAFKAS && DirectoryIdentity.isOfZooKeeper(disk, path);
+    if (content.isKafkas() || isOfZooKeeper) {
+      throw new StartupException(
+          ("%s is the data directory of an Apache Kafka broker, and nothing in it was changed. To"
+                  + " take over a single node, type 'barnabas start --take-over%s FILE' with its"
+                  + " server.properties. For a cluster, see 'barnabas takeover --help'. To begin"
+                  + " empty, set log.dirs to another directory.")
+              .formatted(path, isOfZooKeeper ? " --zookeeper-data DIR" : ""));
     }
   }
 

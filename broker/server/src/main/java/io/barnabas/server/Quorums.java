@@ -1,5 +1,7 @@
 package io.barnabas.server;
 
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.control.identity.TakeoverStage;
 import io.barnabas.api.StartupException;
 import io.barnabas.control.StoredMetadata;
 import io.barnabas.control.identity.DirectoryIdentity;
@@ -61,12 +63,14 @@ final class Quorums implements QuorumFactory {
     Path path = settings.metadataLogDir();
     Path standalone = path.resolve(STANDALONE_FOLDER);
     Path raft = path.resolve(FOLDER);
+    Path initial = path.resolve(TakeoverStage.INITIAL_METADATA);
+    if (world.disk().exists(initial)) {
+      return takenOver(world, settings, identity, initial);
+    }
     boolean wasStandalone = world.disk().exists(standalone) && !RatisQuorum.isKnownIn(raft);
     if (!settings.cluster().hasQuorum()) {
       if (world.disk().exists(raft) && !wasStandalone) {
-        throw new StartupException(
-            "The data in %s is of a cluster of several nodes: set controller.quorum.voters."
-                .formatted(path));
+        throw ofSeveralNodes(path);
       }
       return standalone(world, settings, identity);
     }
@@ -76,11 +80,8 @@ final class Quorums implements QuorumFactory {
     } else if (identity.clusterId().isPresent() && !RatisQuorum.isKnownIn(raft)) {
       throw forgotten(path, identity.clusterId().get());
     }
-    return several(
-        world,
-        options(world, settings, identity)
-            .with(existingData(world, settings, identity, wasStandalone, Set.of())),
-        standalone);
+    ExistingData data = existingData(world, settings, identity, wasStandalone, Set.of());
+    return several(world, settings, identity, data, standalone);
   }
 
   @Override
@@ -93,8 +94,36 @@ final class Quorums implements QuorumFactory {
     ExistingData existingData = existingData(world, settings, expected, false, Set.of());
     return several(
         world,
-        options(world, settings, expected).with(existingData.withOrphansIn(orphans.directory())),
+        settings, expected, existingData.withOrphansIn(orphans.directory()),
         settings.metadataLogDir().resolve(STANDALONE_FOLDER));
+  }
+
+  /** Opens the first quorum of a node whose directories were taken over from Kafka. */
+  private Opened takenOver(
+      World world, NodeSettings settings, DirectoryIdentity identity, Path initial)
+      throws IOException, StartupException {
+    ClusterImage image =
+        StoredMetadata.read(
+            world, identity.clusterId().orElseThrow(), SingleNodeQuorum.stored(world, initial));
+    if (settings.cluster().hasQuorum()) {
+      var plan = new ExistingData.Plan(image.digest(), StoredMetadata.ofTakeover(image));
+      ExistingData data = existingData(world, settings, identity, false, Set.of()).with(plan);
+      return several(world, settings, identity, data, initial);
+    }
+    Path path = settings.metadataLogDir();
+    if (!image.brokers().keySet().equals(Set.of(settings.nodeId()))
+        || RatisQuorum.isKnownIn(path.resolve(FOLDER))) {
+      throw ofSeveralNodes(path);
+    }
+    world.disk().rename(initial, path.resolve(STANDALONE_FOLDER));
+    world.disk().fsyncDirectory(path);
+    return standalone(world, settings, identity);
+  }
+
+  private static StartupException ofSeveralNodes(Path path) {
+    return new StartupException(
+        "The data in %s is of a cluster of several nodes: set controller.quorum.voters."
+            .formatted(path));
   }
 
   /** Only a standalone start skips the epochs and ids that were given out after the backup. */
@@ -189,11 +218,13 @@ final class Quorums implements QuorumFactory {
   /**
    * Waits until the node belongs to a cluster.
    *
-   * @param former the folder of the standalone node's metadata; set aside once the quorum has taken
+   * @param former the folder of the metadata from before the quorum; set aside once the quorum has taken
    *     that over
    */
-  private Opened several(World world, RatisOptions options, Path former)
+  private Opened several(
+      World world, NodeSettings settings, DirectoryIdentity identity, ExistingData data, Path former)
       throws IOException, StartupException {
+    RatisOptions options = options(world, settings, identity).with(data);
     RatisQuorum quorum = RatisQuorum.open(world, options);
     boolean bootstrapped = false;
     try {
@@ -201,8 +232,9 @@ final class Quorums implements QuorumFactory {
       UUID id = quorum.bootstrapped().join();
       RatisQuorum.setAside(former, options.directory());
       bootstrapped = true;
-      return new Opened(
-          quorum, new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits()).toString());
+      // The last character of an id has four bits too many, and Kafka keeps any spelling.
+      String plain = new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits()).toString();
+      return new Opened(quorum, identity.clusterId().or(settings::clusterId).orElse(plain));
     } catch (CompletionException e) {
       if (e.getCause() instanceof IOException cause) {
         throw new StartupException(StartupException.sentence(cause), cause);

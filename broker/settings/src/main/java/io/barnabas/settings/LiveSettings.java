@@ -115,7 +115,7 @@ public final class LiveSettings {
 
   private static Optional<String> defaultOf(Description setting, ClusterImage image) {
     return setting.name().equals(NewTopicSettings.REPLICATION_FACTOR.name())
-        ? Optional.of(Integer.toString(ClusterDefaults.replicationFactor(image)))
+        ? Optional.of(Integer.toString(NewTopicSettings.defaultReplicas(NewTopicSettings.REPLICATION_FACTOR, image)))
         : setting.defaultValue();
   }
 

@@ -1,5 +1,6 @@
 package io.barnabas.settings;
 
+import org.apache.kafka.common.config.ConfigResource;
 import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 import static org.apache.kafka.common.config.ConfigDef.Range.between;
 
@@ -30,6 +31,13 @@ public final class NewTopicSettings {
     return settings
         .values()
         .ifGiven(factor)
-        .orElseGet(() -> ClusterDefaults.replicationFactor(image));
+        .orElseGet(() -> defaultReplicas(factor, image));
+  }
+
+  /** A cluster that was taken over from Kafka has Kafka's default among its settings. */
+  static int defaultReplicas(Setting<Integer> factor, ClusterImage image) {
+    String kept =
+        image.configsOf(new ConfigResource(ConfigResource.Type.BROKER, "")).get(factor.name());
+    return kept == null ? ClusterDefaults.replicationFactor(image) : Integer.parseInt(kept);
   }
 }

@@ -1,5 +1,7 @@
 package io.barnabas.control;
 
+import io.barnabas.metadata.history.ClusterHistory;
+import io.barnabas.world.Disk;
 import io.barnabas.control.identity.DirectoryIdentity;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
@@ -100,6 +102,20 @@ public final class StoredMetadata {
     ClusterImage image = alone.apply(records);
     return new InitialState(
         image.version(), lastEpoch, new MetadataSnapshot(image, replayed.history()).encode());
+  }
+
+  /** The first state of a cluster that is taken over from Kafka with this image. */
+  public static InitialState ofTakeover(ClusterImage image) {
+    return new InitialState(
+        image.version(),
+        Math.toIntExact(image.version() + 1),
+        new MetadataSnapshot(image, ClusterHistory.EMPTY).encode());
+  }
+
+  /** Writes that state into a new folder, in the form of a standalone node's metadata. */
+  public static void createForTakeover(Disk disk, Path folder, ClusterImage image)
+      throws IOException {
+    SingleNodeQuorum.create(disk, folder, ofTakeover(image));
   }
 
   /**

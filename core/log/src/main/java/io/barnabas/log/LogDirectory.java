@@ -1,5 +1,6 @@
 package io.barnabas.log;
 
+import io.barnabas.log.directory.KafkaFiles;
 import static io.barnabas.world.tasks.BackgroundTask.CHECKPOINTS;
 import static io.barnabas.world.tasks.BackgroundTask.RETENTION;
 
@@ -75,6 +76,8 @@ public final class LogDirectory implements DataDirectory, Closeable {
   private final Journal journal;
   private final long retentionCheckIntervalMs;
 
+  private volatile boolean keepsKafkaFiles;
+
   /** When the last retention check began, or the directory was opened. */
   private volatile long retentionCheckedNanos;
 
@@ -106,6 +109,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
     seen = SeenMetadata.read(disk, path);
     epochs = new BrokerEpochs(disk, path);
     strays = new StrayCount(disk, path);
+    keepsKafkaFiles = KafkaFiles.areIn(disk, path);
     failure = new DirectoryFailure(world, path, this::afterFailure);
     journal = new Journal(world, disk, path, options.journal(), mark, failure::fail);
     services =
@@ -491,7 +495,13 @@ public final class LogDirectory implements DataDirectory, Closeable {
     return strays.last();
   }
 
+  /** Whether it has {@link KafkaFiles}, as of a few seconds ago. Never waits. */
+  public boolean keepsKafkaFiles() {
+    return keepsKafkaFiles;
+  }
+
   private void tidy() throws IOException {
+    keepsKafkaFiles = keepsKafkaFiles && KafkaFiles.areIn(disk, path);
     services.damaged().tidy();
     strays.count();
   }

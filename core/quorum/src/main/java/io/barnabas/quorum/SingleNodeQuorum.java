@@ -1,5 +1,6 @@
 package io.barnabas.quorum;
 
+import io.barnabas.world.Disk;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
@@ -95,6 +96,13 @@ public final class SingleNodeQuorum implements Quorum {
         opened.replay(listener);
       }
     };
+  }
+
+  /** Writes a directory that has this state and no entry yet, durably. It must not exist. */
+  public static void create(Disk disk, Path directory, InitialState state) throws IOException {
+    disk.createDirectories(directory);
+    SnapshotFile.write(disk, directory, state.index(), state.state());
+    EntryLog.create(disk, directory, state.index() + 1).close();
   }
 
   @Override

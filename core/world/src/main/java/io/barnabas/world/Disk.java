@@ -55,6 +55,13 @@ public interface Disk {
   /** Renames a file or directory in one step. Replaces a file with the new name. */
   void rename(Path from, Path to) throws IOException;
 
+  /**
+   * Gives a file a second name, which must be free. That takes no space where the file system has
+   * hard links; elsewhere the file is copied. A change through one name never shows under the
+   * other: {@link #openForAppend} copies such a file before its first change.
+   */
+  void link(Path existing, Path link) throws IOException;
+
   /** Removes a file or an empty directory, if it exists. */
   void delete(Path path) throws IOException;
 

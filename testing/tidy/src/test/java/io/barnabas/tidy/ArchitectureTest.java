@@ -90,6 +90,7 @@ class ArchitectureTest {
               union(
                   BELOW_FEATURES,
                   Set.of("server", "admin", "cluster", "groups", "security", "balancer"))),
+          entry("takeover", Set.of("world", "log", "metadata", "reports", "control", "settings")),
           entry(
               "cli",
               Set.of(
@@ -108,6 +109,7 @@ class ArchitectureTest {
                   "security",
                   "server",
                   "admin",
+                  "takeover",
                   "console")));
 
   /** Packages with the other packages of their module that they may use. */
@@ -184,7 +186,7 @@ class ArchitectureTest {
           entry("net.server", Set.of("net", "net.clients", "net.memory", "net.sasl", "net.tls")),
           entry("net.tls", Set.of()));
 
-  /** The types of log that other modules use; cli also uses all of log.inspect. */
+  /** The types of log that other modules use; cli also uses all of log.inspect, and takeover writes a directory with its parts. */
   private static final Set<String> LOG_TYPES =
       Set.of(
           "log.DirectoryInUseException",
@@ -200,12 +202,14 @@ class ArchitectureTest {
           "log.batch.BatchFormat",
           "log.batch.CodecLibraries",
           "log.batch.Decompression",
+          "log.batch.LegacyBatches",
           "log.batch.MirroredBatches",
           "log.batch.Origin",
           "log.batch.RecordCheck",
           "log.batch.RefusedRecordsException",
           "log.directory.DamagedFolders",
           "log.directory.DataDirectory",
+          "log.directory.KafkaFiles",
           "log.directory.RestoredCopy",
           "log.directory.SeenMetadata",
           "log.directory.StoredPartition",
@@ -283,7 +287,7 @@ class ArchitectureTest {
             uses(
                 (from, to) ->
                     moduleOf(to).equals("log")
-                        && !moduleOf(from).equals("log")
+                        && !Set.of("log", "takeover").contains(moduleOf(from))
                         && !packageOf(to).equals("log.inspect")
                         && !LOG_TYPES.contains(topLevelName(to))))
         .isEmpty();

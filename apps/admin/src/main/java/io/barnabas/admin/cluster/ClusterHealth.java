@@ -35,7 +35,8 @@ public record ClusterHealth(
     Optional<BalancerView> balancer,
     @Json.OmitEmpty Optional<TieringView> tiering,
     List<ClusterTasks.OnNode> failingTasks,
-    OptionalLong backupAgeMs) {
+    OptionalLong backupAgeMs,
+    @Json.OmitEmpty Optional<List<Integer>> nodesWithKafkaFiles) {
   /** A broker or a voter; see {@link ClusterView.Member}. */
   record NodeHealth(
       int node,
@@ -94,6 +95,7 @@ public record ClusterHealth(
         view.flatMap(ClusterView::balancer),
         view.flatMap(ClusterView::tiering),
         tasks.failing(),
-        tasks.backupAgeMs());
+        tasks.backupAgeMs(),
+        Optional.of(tasks.withKafkaFiles()).filter(nodes -> !nodes.isEmpty()));
   }
 }

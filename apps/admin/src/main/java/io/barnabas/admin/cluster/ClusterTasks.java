@@ -17,9 +17,10 @@ import java.util.TreeMap;
  * The background tasks of the nodes that report them.
  *
  * @param silent the brokers that responded to other requests, but not in time to this one
+ * @param withKafkaFiles the brokers whose takeover from Kafka is not finished
  */
-public record ClusterTasks(List<OnNode> all, List<Integer> silent) {
-  public static final ClusterTasks NONE = new ClusterTasks(List.of(), List.of());
+public record ClusterTasks(List<OnNode> all, List<Integer> silent, List<Integer> withKafkaFiles) {
+  public static final ClusterTasks NONE = new ClusterTasks(List.of(), List.of(), List.of());
 
   /** One task of one node. */
   public record OnNode(int node, @Json.Inline Task task) {
@@ -43,6 +44,7 @@ public record ClusterTasks(List<OnNode> all, List<Integer> silent) {
   public ClusterTasks {
     all = List.copyOf(all);
     silent = List.copyOf(silent);
+    withKafkaFiles = List.copyOf(withKafkaFiles);
   }
 
   static ClusterTasks of(
@@ -54,7 +56,21 @@ public record ClusterTasks(List<OnNode> all, List<Integer> silent) {
             .flatMap(
                 node -> node.getValue().tasks().stream().map(it -> new OnNode(node.getKey(), it)))
             .toList(),
-        silent);
+        silent,
+        byNode.entrySet().stream()
+            .filter(node -> node.getValue().keepsKafkaFiles())
+            .map(Map.Entry::getKey)
+            .toList());
+  }
+
+  /** Empty if no broker keeps files of Kafka. */
+  public Optional<String> takeoverSentence() {
+    return withKafkaFiles.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            ("Kafka's files are kept on %s, so retention frees none of their space. When you are"
+                    + " sure to stay, run 'barnabas takeover finish' there.")
+                .formatted(Amounts.nodes(withKafkaFiles)));
   }
 
   public List<OnNode> failing() {

@@ -84,6 +84,7 @@ final class ClusterStatus extends ClientCommand {
     view.balancer().map(BalancerText::lines).orElse(List.of()).forEach(out::line);
     view.tiering().ifPresent(tiering -> print(out, tiering));
     view.tasks().backupSentence().ifPresent(out::line);
+    view.tasks().takeoverSentence().ifPresent(out::line);
     view.tasks().failing().forEach(it -> out.line(it.what() + " " + it.why().orElseThrow()));
     out.line(controller(view));
     view.quorum().upgrade().map(UpgradeStatus::sentence).ifPresent(out::line);

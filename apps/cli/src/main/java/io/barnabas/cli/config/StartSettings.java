@@ -75,6 +75,11 @@ public final class StartSettings {
     }
   }
 
+  /** By name, and not checked. */
+  public Map<String, String> asGiven() {
+    return Map.copyOf(settings);
+  }
+
   private String refusal(SettingsException refused) {
     String all =
         refused.refused().stream()

@@ -1,5 +1,6 @@
 package io.barnabas.mirror.copy;
 
+import io.barnabas.log.batch.LegacyBatches;
 import io.barnabas.log.batch.BatchFormat;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.record.internal.MemoryRecords;

@@ -19,8 +19,9 @@ import java.util.Set;
  * @param isKafkas whether an Apache Kafka broker has used the directory, and no Barnabas node since
  */
 public record DirectoryContent(List<String> folders, boolean hasMetadata, boolean isKafkas) {
-  /** The folders of the cluster metadata: of a standalone node and of a node in a cluster. */
-  private static final Set<String> METADATA = Set.of("quorum", "raft");
+  /** The folders of the cluster metadata: of a standalone node, a cluster and a takeover. */
+  private static final Set<String> METADATA =
+      Set.of("quorum", "raft", TakeoverStage.INITIAL_METADATA);
 
   private static final String KAFKAS_METADATA = "__cluster_metadata-0";
   private static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";

@@ -1,5 +1,6 @@
 package io.barnabas.control.identity;
 
+import io.barnabas.log.directory.KafkaFiles;
 import io.barnabas.log.journal.JournalMarker;
 import io.barnabas.world.Disk;
 import java.io.IOException;
@@ -18,7 +19,10 @@ public record DirectoryFormat(Disk disk, Path directory) implements JournalMarke
 
   @Override
   public void clear() throws IOException {
-    state(MetaProperties.PLAIN);
+    // Kafka refuses this format too, and must not start here by mistake.
+    if (!KafkaFiles.areIn(disk, directory)) {
+      state(MetaProperties.PLAIN);
+    }
   }
 
   private void state(int format) throws IOException {

@@ -79,6 +79,12 @@ public record DirectoryIdentity(Optional<String> clusterId, int nodeId, Uuid dir
     return MetaProperties.hasDate(disk, directory);
   }
 
+  /** Whether the identity is that of a Kafka broker whose cluster metadata is in ZooKeeper. */
+  public static boolean isOfZooKeeper(Disk disk, Path directory) throws IOException {
+    return MetaProperties.load(disk, directory.resolve(MetaProperties.NAME))
+        .containsKey("broker.id");
+  }
+
   public static boolean isIn(Disk disk, Path directory) throws IOException {
     return disk.exists(directory.resolve(MetaProperties.NAME));
   }

@@ -39,7 +39,7 @@ record MetaProperties(
    */
   static final int JOURNALLED = 2;
 
-  private static final String FORMAT_NAME = "barnabas.format";
+  static final String FORMAT_NAME = "barnabas.format";
 
   private static final int MOST_BYTES = 64 * 1024;
 
@@ -115,7 +115,7 @@ record MetaProperties(
     }
   }
 
-  private static Properties load(Disk disk, Path path) throws IOException {
+  static Properties load(Disk disk, Path path) throws IOException {
     try (DiskFile file = disk.openForRead(path)) {
       if (file.size() > MOST_BYTES) {
         throw damaged(path, "it is too long", null);
@@ -140,10 +140,14 @@ record MetaProperties(
 
   /** Replaces the file. The change survives a power loss when this method returns. */
   void write(Disk disk, Path directory) throws IOException {
+    replace(disk, directory, content());
+  }
+
+  static void replace(Disk disk, Path directory, String content) throws IOException {
     Path temporary = directory.resolve(NAME + ".tmp");
     disk.delete(temporary);
     try (DiskFile file = disk.openForAppend(temporary)) {
-      file.append(ByteBuffer.wrap(content().getBytes(StandardCharsets.ISO_8859_1)));
+      file.append(ByteBuffer.wrap(content.getBytes(StandardCharsets.ISO_8859_1)));
       file.fsync();
     }
     disk.rename(temporary, directory.resolve(NAME));

@@ -268,7 +268,7 @@ public final class OffsetCheckpoints {
    * @param logs the open ones; read under the lock, so that no forgotten log gets an entry again
    * @throws NotWrittenException if the disk is full; the first of the files may have been written
    */
-  void write(Iterable<? extends CheckpointedLog> logs) throws IOException {
+  public void write(Iterable<? extends CheckpointedLog> logs) throws IOException {
     lock.lock();
     try {
       Map<CheckpointedLog, Long> written = new HashMap<>();

@@ -138,6 +138,11 @@ public final class WatchedDisk implements Disk {
   }
 
   @Override
+  public void link(Path existing, Path link) throws IOException {
+    disk.link(existing, link);
+  }
+
+  @Override
   public void delete(Path path) throws IOException {
     disk.delete(path);
   }

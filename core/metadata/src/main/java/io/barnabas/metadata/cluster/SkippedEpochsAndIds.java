@@ -82,7 +82,7 @@ public final class SkippedEpochsAndIds {
   }
 
   /** An epoch that no leader has had, if the known epoch is about the newest. */
-  static int leaderEpochAfter(int known) {
+  public static int leaderEpochAfter(int known) {
     return known + LEADER_EPOCHS;
   }
 

@@ -1,5 +1,6 @@
 package io.barnabas.quorum.ratis;
 
+import io.barnabas.quorum.ratis.config.ExistingData.Plan;
 import io.barnabas.quorum.InitialState;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.ratis.config.RatisOptions;
@@ -34,6 +35,9 @@ import java.util.stream.Stream;
  * write down the same. A voter that finds itself in another one's bootstrap is one of the initial
  * voters; any other node begins as an observer. Each step may be the last one before a crash: the
  * written results stay, and the node asks for the rest again.
+ *
+ * <p>A cluster that is taken over from Kafka begins with the state of its plan. The lowest voter
+ * then bootstraps it alone, and the others join.
  */
 final class Bootstrap {
   private final RatisOptions options;
@@ -150,12 +154,25 @@ final class Bootstrap {
                         self.nodeId(),
                         ClusterIds.text(options.clusterId().orElseThrow()),
                         directory))
+        .or(this::planObjection)
         .orElse("");
+  }
+
+  /** The same text on all nodes with one plan, so that only other nodes heed it. */
+  private Optional<String> planObjection() {
+    return options
+        .heritage()
+        .plan()
+        .map(
+            plan ->
+                ("another voter was taken over from Kafka with the plan %s, and this node was not."
+                        + " Run 'barnabas takeover apply' with one plan on all nodes")
+                    .formatted(plan.name()));
   }
 
   private Optional<String> objection(Map<Voter, Response> responses) {
     return Stream.concat(Stream.of(objection()), responses.values().stream().map(Response::refusal))
-        .filter(text -> !text.isEmpty())
+        .filter(text -> !text.isEmpty() && !planObjection().equals(Optional.of(text)))
         .findFirst();
   }
 
@@ -206,6 +223,10 @@ final class Bootstrap {
     }
     if (veto.isPresent()) {
       return new Round(Optional.empty(), veto.get());
+    }
+    Optional<Plan> plan = options.heritage().plan();
+    if (plan.isPresent()) {
+      return bootstrapAlone(generationOf(plan.get()), plan.get().state());
     }
     List<QuorumMember> initialVoters = new ArrayList<>();
     initialVoters.add(self);
@@ -270,13 +291,43 @@ final class Bootstrap {
               + " that belongs"
               + " to this cluster already would say that this node's metadata is an old copy");
     }
+    return bootstrapAlone(Generation.first(clusterId), alone);
+  }
+
+  /** Bootstraps the quorum with a state and this voter. The other voters are invited. */
+  private Round bootstrapAlone(Generation generation, InitialState state) throws IOException {
+    UUID clusterId = options.clusterId().orElseThrow();
     List<Integer> invited =
         greetings.named().stream().map(Voter::nodeId).filter(id -> id != self.nodeId()).toList();
     ClusterFile bootstrapped =
         new ClusterFile(
-            clusterId, self, List.of(self), true, Generation.first(clusterId), 0, invited, false);
-    NewGroup.bootstrap(options.directory(), bootstrapped, alone, alone.epoch());
+            clusterId, self, List.of(self), true, generation, 0, invited, false);
+    NewGroup.bootstrap(options.directory(), bootstrapped, state, state.epoch());
     return new Round(Optional.of(bootstrapped), "");
+  }
+
+  /** The group's id tells the other nodes which plan the cluster began with. */
+  private Generation generationOf(Plan plan) {
+    UUID clusterId = options.clusterId().orElseThrow();
+    return new Generation(0, new UUID(plan.digest(), clusterId.getLeastSignificantBits()));
+  }
+
+  /**
+   * Refuses to join a cluster whose metadata may not describe this node's partitions. A voter that
+   * is here again has forgotten its votes: its directories were undone and taken over once more.
+   */
+  private void checkPlan(Plan plan, Generation found, boolean isVoter) throws IOException {
+    if (isVoter || !found.equals(generationOf(plan))) {
+      throw new IOException(
+          ("This node was taken over from Kafka with the plan %s, but %s. Run 'barnabas takeover"
+                  + " undo' on all nodes and begin again, or give this node empty data directories,"
+                  + " so that it copies its partitions from the others")
+              .formatted(
+                  plan.name(),
+                  isVoter
+                      ? "it has been a voter of the cluster before"
+                      : "the cluster did not begin with that plan"));
+    }
   }
 
   /**
@@ -287,6 +338,10 @@ final class Bootstrap {
     MembershipStatus standing =
         member.standing().orElseGet(() -> MembershipStatus.usual(clusterId));
     boolean initialVoter = member.voters().stream().anyMatch(voter -> PeerNames.same(voter, self));
+    Optional<Plan> plan = options.heritage().plan();
+    if (plan.isPresent()) {
+      checkPlan(plan.get(), standing.generation(), initialVoter);
+    }
     if (!initialVoter && !standing.settled()) {
       return new Round(
           Optional.empty(), "the voters with the cluster's metadata have not agreed yet");

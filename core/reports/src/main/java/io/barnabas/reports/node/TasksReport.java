@@ -3,8 +3,12 @@ package io.barnabas.reports.node;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** The background tasks that have run on a node. */
-public record TasksReport(List<Task> tasks) {
+/**
+ * The background tasks that have run on a node.
+ *
+ * @param keepsKafkaFiles whether an unfinished takeover keeps retention from freeing old space
+ */
+public record TasksReport(List<Task> tasks, boolean keepsKafkaFiles) {
   /**
    * One task. It brings its own sentences, so that commands of an earlier release can show it.
    *

@@ -32,12 +32,12 @@ final class RealDisk implements Disk {
 
   @Override
   public DiskFile openForRead(Path path) throws IOException {
-    return open(path, READ);
+    return open(path, Optional.empty(), READ);
   }
 
   @Override
   public DiskFile openForAppend(Path path) throws IOException {
-    return open(path, READ, WRITE, CREATE);
+    return open(path, opened(path, () -> RealLinkedFile.at(path)), READ, WRITE, CREATE);
   }
 
   private <T> T opened(Path path, Carriers.FileCall<T> opening) throws IOException {
@@ -58,10 +58,10 @@ final class RealDisk implements Disk {
     }
   }
 
-  private DiskFile open(Path path, OpenOption... options) throws IOException {
+  private DiskFile open(Path path, Optional<RealLinkedFile> linked, OpenOption... options) throws IOException {
     FileChannel channel = opened(path, () -> FileChannel.open(path, options));
     try {
-      return new RealDiskFile(path, channel, carriers, slices);
+      return new RealDiskFile(path, channel, linked, carriers, slices);
     } catch (IOException e) {
       channel.close();
       throw e;
@@ -156,6 +156,11 @@ final class RealDisk implements Disk {
   @Override
   public void rename(Path from, Path to) throws IOException {
     carriers.run(() -> Files.move(from, to, ATOMIC_MOVE));
+  }
+
+  @Override
+  public void link(Path existing, Path link) throws IOException {
+    carriers.run(() -> RealLinkedFile.create(existing, link));
   }
 
   @Override

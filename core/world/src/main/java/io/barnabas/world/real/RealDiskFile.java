@@ -1,5 +1,6 @@
 package io.barnabas.world.real;
 
+import java.util.Optional;
 import io.barnabas.world.DiskFile;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -28,9 +29,15 @@ final class RealDiskFile implements DiskFile {
   private record Found(long from, long to, long atNanos) {}
 
   private final Path path;
-  private final FileChannel channel;
+  private final FileChannel opened;
   private final Carriers carriers;
   private final ShortSlices slices;
+
+  /** {@link #opened}, or the copy that has replaced a linked file. Readers may still use both. */
+  private volatile FileChannel channel;
+
+  /** Present until the first change of a file that has other names. */
+  private volatile Optional<RealLinkedFile> linked;
 
   /** All bytes after this position were written through this object. */
   private final long endWhenOpened;
@@ -54,12 +61,14 @@ final class RealDiskFile implements DiskFile {
    */
   private @Nullable FileChannel readOnly;
 
-  RealDiskFile(Path path, FileChannel channel, Carriers carriers, ShortSlices slices)
+  RealDiskFile(Path path, FileChannel channel, Optional<RealLinkedFile> linked, Carriers carriers, ShortSlices slices)
       throws IOException {
     this.slices = slices;
     this.carriers = carriers;
     this.path = path;
     this.channel = channel;
+    this.linked = linked;
+    opened = channel;
     end = channel.size();
     endWhenOpened = end;
   }
@@ -149,9 +158,19 @@ final class RealDiskFile implements DiskFile {
     }
   }
 
+  /** Precedes every change, so that the file's other names keep their data. */
+  private void unlink(long keptBytes) throws IOException {
+    Optional<RealLinkedFile> shared = linked;
+    if (shared.isPresent()) {
+      channel = carriers.run(() -> shared.get().replaceByCopy(opened, keptBytes));
+      linked = Optional.empty();
+    }
+  }
+
   @Override
   public void append(ByteBuffer... sources) throws IOException {
     try {
+      unlink(end);
       long start = end;
       end = start + carriers.run(() -> appendAll(start, sources));
     } catch (IOException e) {
@@ -185,6 +204,7 @@ final class RealDiskFile implements DiskFile {
   public void overwrite(ByteBuffer source, long position) throws IOException {
     long at = position;
     try {
+      unlink(end);
       while (source.hasRemaining()) {
         long from = at;
         at += carriers.run(() -> channel.write(source, from));
@@ -198,6 +218,7 @@ final class RealDiskFile implements DiskFile {
   @Override
   public void truncate(long size) throws IOException {
     try {
+      unlink(Math.min(end, size));
       carriers.run(() -> channel.truncate(size));
     } catch (IOException e) {
       throw RealErrors.ofWrite(e);
@@ -207,6 +228,7 @@ final class RealDiskFile implements DiskFile {
 
   @Override
   public void rewrite(long from) throws IOException {
+    unlink(end);
     ByteBuffer part = ByteBuffer.allocateDirect(Math.clamp(end - from, 0, REWRITE_BYTES));
     long at = from;
     while (at < end) {
@@ -238,6 +260,7 @@ final class RealDiskFile implements DiskFile {
   }
 
   private void closeChannels() throws IOException {
+    opened.close();
     channel.close();
     mapping.lock();
     try {

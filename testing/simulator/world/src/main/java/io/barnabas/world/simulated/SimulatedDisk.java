@@ -280,6 +280,22 @@ public final class SimulatedDisk implements Disk {
     change(DiskOperation.RENAME, from, () -> unlink(tree.rename(from, to)));
   }
 
+  /** As on a file system without hard links. */
+  @Override
+  public void link(Path existing, Path link) throws IOException {
+    byte[] bytes = content(existing);
+    change(
+        DiskOperation.CREATE,
+        link,
+        () -> {
+          if (totalBytes - usedBytes < bytes.length) {
+            throw DiskFaults.noSpace();
+          }
+          tree.create(link, nowMillis()).writeThrough(0, bytes, nowMillis());
+          usedBytes += bytes.length;
+        });
+  }
+
   @Override
   public void delete(Path path) throws IOException {
     if (exists(path)) {

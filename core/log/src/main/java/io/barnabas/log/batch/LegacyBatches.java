@@ -1,7 +1,5 @@
-package io.barnabas.mirror.copy;
+package io.barnabas.log.batch;
 
-import io.barnabas.log.batch.BatchFormat;
-import io.barnabas.log.batch.Decompression;
 import io.barnabas.world.heap.HeapShare;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,7 +20,7 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
  * Converts batches of the formats v0 and v1. Each becomes one batch of v2 with the same offsets,
  * timestamps and codec, so the result does not depend on where a fetch begins or ends.
  */
-final class LegacyBatches {
+public final class LegacyBatches {
   /** The most heap for one unpacked record, without its bytes. */
   private static final int RECORD_BYTES = 200;
 
@@ -33,7 +31,7 @@ final class LegacyBatches {
    *
    * @throws InvalidRecordException if it is corrupt, or too large when it is unpacked
    */
-  static ByteBuffer convert(RecordBatch batch) {
+  public static ByteBuffer convert(RecordBatch batch) {
     try {
       batch.ensureValid();
       if (batch.isCompressed()) {

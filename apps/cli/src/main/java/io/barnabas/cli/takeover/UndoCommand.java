@@ -1,0 +1,54 @@
+package io.barnabas.cli.takeover;
+
+import io.barnabas.cli.text.Output;
+import io.barnabas.takeover.KeptFiles;
+import io.barnabas.takeover.plan.NodeFile;
+import io.barnabas.world.World;
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code barnabas takeover undo}. */
+@Command(
+    name = "undo",
+    description = {
+      "Give the data directories of one stopped node back to Kafka, as they were.",
+      "It deletes everything that has appeared in them since. If the node has run, it lists the"
+          + " new records and changes nothing, unless --accept-loss is given. Undo all nodes before"
+          + " you start Kafka."
+    })
+final class UndoCommand extends NodeCommand {
+  @Option(names = "--accept-loss", description = "Lose all records and changes since the takeover.")
+  private boolean acceptsLoss;
+
+  @Override
+  boolean run(World world, NodeFile node, Output out) throws IOException {
+    KeptFiles.Undo undo = new KeptFiles(world.disk(), node).undo(acceptsLoss);
+    out.show(
+        undo,
+        () -> {
+          if (undo.loss().hasRun()) {
+            print(out, undo.loss());
+          }
+          out.line(
+              undo.isDone()
+                  ? "The directories are Kafka's. Start Kafka once all nodes are undone, and restart its clients."
+                  : "Nothing was changed. To go back nevertheless, add --accept-loss.");
+        });
+    return undo.isDone();
+  }
+
+  private static void print(Output out, KeptFiles.Loss loss) {
+    out.line("Kafka lacks all changes of topics, settings, users and ACLs since the takeover.");
+    out.line(loss.records().isEmpty() ? "This node has no new records." : "It also lacks these records:");
+    List<String> ranges =
+        loss.records().stream()
+            .map(each -> "%s, offsets %s to %s".formatted(each.partition(), each.fromOffset(), each.toOffset()))
+            .toList();
+    OutcomeText.some("  ", ranges).forEach(out::line);
+    if (loss.mayBeMore()) {
+      out.line("The node did not stop cleanly. After a power loss, its journal may have more records.");
+    }
+  }
+}

@@ -1,0 +1,185 @@
+package io.barnabas.takeover;
+
+import io.barnabas.control.identity.TakeoverStage;
+import io.barnabas.control.membership.RestoreMark;
+import io.barnabas.log.directory.KafkaFiles;
+import io.barnabas.log.directory.PartitionFolders;
+import io.barnabas.log.directory.StoredPartition;
+import io.barnabas.log.disk.AtomicFiles;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.reports.json.Json;
+import io.barnabas.takeover.directory.DirectoryLocks;
+import io.barnabas.takeover.directory.DirectorySwap;
+import io.barnabas.takeover.directory.KafkaDirectory;
+import io.barnabas.takeover.partition.LogScan;
+import io.barnabas.takeover.partition.ScannedLog;
+import io.barnabas.takeover.plan.NodeFile;
+import io.barnabas.world.Disk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The two ends of Kafka's files on a node that was taken over: they go back, or they are deleted.
+ * An {@link IOException} has a sentence for the operator. For a platform thread.
+ */
+public record KeptFiles(Disk disk, NodeFile file) {
+  /**
+   * Records that only Barnabas has.
+   *
+   * @param toOffset the last one
+   */
+  public record NewRecords(@Json.Inline TopicPartition partition, long fromOffset, long toOffset) {}
+
+  /**
+   * What an undo loses.
+   *
+   * @param hasRun whether the node has joined its cluster, whose metadata may have changed since
+   * @param mayBeMore whether the node has crashed, so that its journal may have further records
+   */
+  public record Loss(boolean hasRun, List<NewRecords> records, boolean mayBeMore) {}
+
+  /** What an undo has found, and whether it was carried out. */
+  public record Undo(@Json.Inline Loss loss, boolean isDone) {}
+
+  /**
+   * Gives the directories back to Kafka, as they were.
+   *
+   * @param acceptsLoss without it, only a node that has never run is undone
+   */
+  public Undo undo(boolean acceptsLoss) throws IOException {
+    try (DirectoryLocks locks = DirectoryLocks.take(disk, file.directories())) {
+      List<DirectorySwap> directories = undoable();
+      Loss loss = loss(directories);
+      if (loss.hasRun() && !acceptsLoss) {
+        return new Undo(loss, false);
+      }
+      for (DirectorySwap directory : directories) {
+        directory.beginUndo();
+      }
+      for (DirectorySwap directory : directories) {
+        directory.moveBack(locks);
+      }
+      for (DirectorySwap directory : directories.reversed()) {
+        directory.end();
+      }
+      return new Undo(loss, true);
+    }
+  }
+
+  private List<DirectorySwap> undoable() throws IOException {
+    List<DirectorySwap> directories = new ArrayList<>();
+    boolean isAnyKafkas = false;
+    for (Path path : file.directories()) {
+      DirectorySwap directory = new DirectorySwap(disk, path);
+      TakeoverStage stage = directory.stage();
+      isAnyKafkas |= stage != TakeoverStage.UNUSED || directory.hasKafkaFiles();
+      if (stage != TakeoverStage.OWN) {
+        directories.add(directory);
+      } else if (file.isBroker() || directories.isEmpty()) {
+        throw new IOException(
+            path
+                + " has no files of Kafka. After 'barnabas takeover finish' there is no way back."
+                + " If the directory was added later, leave it out of log.dirs");
+      }
+    }
+    if (!isAnyKafkas) {
+      throw new IOException("Nothing was taken over in %s. Check log.dirs".formatted(file.directories()));
+    }
+    return directories;
+  }
+
+  private Loss loss(List<DirectorySwap> directories) throws IOException {
+    List<DirectorySwap> takenOver = new ArrayList<>();
+    for (DirectorySwap directory : directories) {
+      if (directory.stage() == TakeoverStage.TAKEN_OVER) {
+        takenOver.add(directory);
+      }
+    }
+    // No node starts without its metadata directory, and an undo begins with that one.
+    if (takenOver.isEmpty() || directories.getFirst().stage().isHalfDone() || !hasRun()) {
+      return new Loss(false, List.of(), false);
+    }
+    List<NewRecords> records = new ArrayList<>();
+    boolean hasCrashed = false;
+    for (DirectorySwap directory : takenOver) {
+      boolean isClean = disk.exists(directory.path().resolve(KafkaDirectory.CLEAN_STOP));
+      hasCrashed |= !isClean && file.isBroker() && file.settings().logDirs().contains(directory.path());
+      records.addAll(newRecords(directory, !isClean));
+    }
+    return new Loss(true, records, hasCrashed);
+  }
+
+  private boolean hasRun() throws IOException {
+    return !disk.exists(file.settings().metadataLogDir().resolve(TakeoverStage.INITIAL_METADATA));
+  }
+
+  /** Barnabas has written all records from the plan's leader epoch on, and all of new topics. */
+  private List<NewRecords> newRecords(DirectorySwap directory, boolean hasCrashed) throws IOException {
+    ClusterImage planned = directory.plan().image();
+    Map<TopicPartition, Long> points =
+        AtomicFiles.readOffsets(disk, directory.path().resolve(KafkaDirectory.RECOVERY_POINTS));
+    List<NewRecords> records = new ArrayList<>();
+    for (StoredPartition stored : new PartitionFolders(disk, directory.path()).stored()) {
+      TopicPartition name = stored.id().topicPartition();
+      int firstEpoch = planned.partition(stored.id().topicId(), name.partition()).map(PartitionImage::leaderEpoch).orElse(0);
+      ScannedLog log =
+          LogScan.of(disk, stored.folder(), new LogScan.Known(0, points.getOrDefault(name, 0L), hasCrashed, true));
+      log.epochs().byStart().entrySet().stream()
+          .filter(epoch -> epoch.getValue() >= firstEpoch)
+          .findFirst()
+          .ifPresent(first -> records.add(new NewRecords(name, first.getKey(), log.recoveryPoint() - 1)));
+    }
+    return records;
+  }
+
+  /**
+   * What {@link #finish} deletes, or has deleted.
+   *
+   * @param directories those with files of Kafka
+   * @param leftOut the folders with records that exist nowhere else on this node
+   */
+  public record Finish(List<Path> directories, List<Path> leftOut, boolean isDone) {}
+
+  /**
+   * Deletes Kafka's files, also while the node runs.
+   *
+   * @param executes false only finds them
+   */
+  public Finish finish(boolean executes) throws IOException {
+    List<DirectorySwap> directories = new ArrayList<>();
+    List<Path> leftOut = new ArrayList<>();
+    for (Path path : file.directories()) {
+      DirectorySwap directory = new DirectorySwap(disk, path);
+      checkServed(directory);
+      if (directory.hasKafkaFiles()) {
+        directories.add(directory);
+      }
+      if (directory.stage() == TakeoverStage.TAKEN_OVER) {
+        directory.leftOut().forEach(name -> leftOut.add(path.resolve(KafkaFiles.FOLDER).resolve(name)));
+      }
+    }
+    for (DirectorySwap directory : executes ? directories : List.<DirectorySwap>of()) {
+      directory.finish();
+    }
+    return new Finish(directories.stream().map(DirectorySwap::path).toList(), leftOut, executes);
+  }
+
+  private void checkServed(DirectorySwap directory) throws IOException {
+    TakeoverStage stage = directory.stage();
+    if (stage == TakeoverStage.KAFKAS || stage.isHalfDone()) {
+      throw new IOException(directory.path() + " is not taken over");
+    }
+    if (stage == TakeoverStage.TAKEN_OVER && !hasRun()) {
+      throw new IOException("The node has not run since it was taken over. Start it, and try it first");
+    }
+    if (stage == TakeoverStage.TAKEN_OVER && RestoreMark.PARTITIONS.isIn(disk, directory.path())) {
+      throw new IOException(
+          "The replicas in %s are not all in sync yet. Wait until 'barnabas cluster status' shows that".formatted(directory.path()));
+    }
+  }
+}

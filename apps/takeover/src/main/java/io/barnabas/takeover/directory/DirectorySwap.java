@@ -1,0 +1,221 @@
+package io.barnabas.takeover.directory;
+
+import io.barnabas.control.identity.TakeoverStage;
+import io.barnabas.log.directory.KafkaFiles;
+import io.barnabas.log.disk.AtomicFiles;
+import io.barnabas.takeover.plan.Plan;
+import io.barnabas.takeover.source.KafkaIdentity;
+import io.barnabas.world.Disk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The steps between Kafka's files and a node's in one data directory. Each is durable, and can be
+ * repeated after a crash. Kafka's files are only renamed, and only {@link #finish} deletes any.
+ *
+ * <pre>
+ * KAFKAS --begin--> MOVING --moveAside--> BUILDING --(the node's files)--> TAKEN_OVER --finish--> OWN
+ * KAFKAS <--end---- MOVING <--moveBack--- BUILDING <--------beginUndo----- TAKEN_OVER
+ * </pre>
+ */
+public record DirectorySwap(Disk disk, Path path) {
+  // The takeover's own files, beside Kafka's.
+  private static final String PLAN = "barnabas.plan";
+  private static final String FOREIGN = "barnabas.foreign";
+  private static final String LEFT_OUT = "barnabas.left-out";
+  private static final String UNDO = "barnabas.undo";
+
+  /** The name of Kafka's files once there is no way back. */
+  private static final String FINISHED = KafkaFiles.FOLDER + "-finished";
+
+  private static final String TEMPORARY_IDENTITY = KafkaIdentity.FILE + ".tmp";
+
+  private Path kept() {
+    return path.resolve(KafkaFiles.FOLDER);
+  }
+
+  public TakeoverStage stage() throws IOException {
+    return TakeoverStage.of(disk, path);
+  }
+
+  /** The plan of a directory that is half done or taken over. */
+  public Plan plan() throws IOException {
+    return Plan.read(disk, kept().resolve(PLAN));
+  }
+
+  /** Kafka's folders with records that the node has not got. */
+  public List<String> leftOut() throws IOException {
+    return AtomicFiles.readLines(disk, kept().resolve(LEFT_OUT));
+  }
+
+  public boolean isBeingUndone() throws IOException {
+    return stage().isHalfDone() && disk.exists(kept().resolve(UNDO));
+  }
+
+  /** Makes the directory half done, so that neither Kafka nor a node starts on it. */
+  public void begin(Plan plan, List<String> leftOut, DirectoryLocks locks) throws IOException {
+    TakeoverStage stage = stage();
+    if (stage == TakeoverStage.TAKEN_OVER) {
+      TakeoverStage.BUILDING.mark(disk, path);
+    } else if (!stage.isHalfDone()) {
+      removeOwnNotes();
+      disk.createDirectories(kept());
+      if (stage == TakeoverStage.KAFKAS) {
+        disk.link(path.resolve(KafkaIdentity.FILE), kept().resolve(KafkaIdentity.FILE));
+      }
+      Map<Path, ByteBuffer> notes = new LinkedHashMap<>();
+      notes.put(kept().resolve(PLAN), ByteBuffer.wrap(plan.encode()));
+      notes.put(kept().resolve(LEFT_OUT), StandardCharsets.UTF_8.encode(String.join("\n", leftOut)));
+      notes.put(kept().resolve(FOREIGN), StandardCharsets.UTF_8.encode(String.join("/", foreign(locks))));
+      AtomicFiles.replace(disk, notes);
+      TakeoverStage.MOVING.mark(disk, path);
+    }
+  }
+
+  /** The entries that stay in place and are not a node's, such as lost+found. */
+  private Set<String> foreign(DirectoryLocks locks) throws IOException {
+    Set<String> names = new TreeSet<>();
+    disk.list(path).forEach(name -> names.add(name.toString()));
+    KafkaDirectory.movable(disk, path).forEach(names::remove);
+    if (!locks.isKafkas(path)) {
+      names.remove(DirectoryLocks.FILE);
+    }
+    return names;
+  }
+
+  private Set<String> notedForeign() throws IOException {
+    return Set.of(AtomicFiles.readText(disk, kept().resolve(FOREIGN)).split("/", -1));
+  }
+
+  /** Leaves a half-done directory with Kafka's files in their folder, and with none of a node. */
+  public void moveAside() throws IOException {
+    if (stage() == TakeoverStage.MOVING) {
+      move(path, kept());
+      TakeoverStage.BUILDING.mark(disk, path);
+    }
+    removeNodesFiles();
+  }
+
+  private void move(Path from, Path to) throws IOException {
+    for (String name : KafkaDirectory.movable(disk, from)) {
+      if (disk.exists(to.resolve(name))) {
+        throw new IOException(
+            "%s and %s both exist. Move the one that is not Kafka's elsewhere".formatted(from.resolve(name), to.resolve(name)));
+      }
+      disk.rename(from.resolve(name), to.resolve(name));
+    }
+    disk.fsyncDirectory(to);
+    disk.fsyncDirectory(from);
+  }
+
+  /** The node's files are all that has appeared since {@link #begin}. */
+  private void removeNodesFiles() throws IOException {
+    Set<String> staying = new HashSet<>(notedForeign());
+    staying.addAll(List.of(KafkaFiles.FOLDER, KafkaIdentity.FILE, DirectoryLocks.FILE));
+    for (Path name : disk.list(path)) {
+      if (!staying.contains(name.toString())) {
+        deleteTree(path.resolve(name));
+      }
+    }
+    disk.fsyncDirectory(path);
+  }
+
+  /** Keeps a node from starting, and a takeover from going on. Deletes nothing yet. */
+  public void beginUndo() throws IOException {
+    TakeoverStage stage = stage();
+    if (stage == TakeoverStage.TAKEN_OVER || stage.isHalfDone()) {
+      AtomicFiles.replace(disk, kept().resolve(UNDO), "");
+    }
+    if (stage == TakeoverStage.TAKEN_OVER) {
+      TakeoverStage.BUILDING.mark(disk, path);
+    }
+  }
+
+  /** Deletes the node's files, and puts Kafka's back but for its identity. */
+  public void moveBack(DirectoryLocks locks) throws IOException {
+    if (stage() == TakeoverStage.BUILDING) {
+      removeNodesFiles();
+      TakeoverStage.MOVING.mark(disk, path);
+    }
+    if (stage() == TakeoverStage.MOVING) {
+      move(kept(), path);
+      if (!notedForeign().contains(DirectoryLocks.FILE)) {
+        locks.removeAtEnd(path);
+      }
+    }
+  }
+
+  /** Gives the directory back to Kafka. Follows {@link #moveBack}. */
+  public void end() throws IOException {
+    if (stage() == TakeoverStage.MOVING) {
+      Path identity = kept().resolve(KafkaIdentity.FILE);
+      if (disk.exists(identity)) {
+        disk.rename(identity, path.resolve(KafkaIdentity.FILE));
+      } else {
+        disk.delete(path.resolve(KafkaIdentity.FILE));
+      }
+      disk.fsyncDirectory(path);
+    }
+    removeOwnNotes();
+  }
+
+  /** Fails if the folder has anything else. Kafka's identity must be in its place. */
+  private void removeOwnNotes() throws IOException {
+    if (disk.exists(kept())) {
+      for (String name : List.of(PLAN, FOREIGN, LEFT_OUT, UNDO)) {
+        disk.delete(kept().resolve(name));
+        disk.delete(kept().resolve(name + ".tmp"));
+      }
+      if (stage() == TakeoverStage.KAFKAS) {
+        disk.delete(kept().resolve(KafkaIdentity.FILE));
+      }
+      disk.delete(path.resolve(TEMPORARY_IDENTITY));
+      disk.delete(kept());
+      disk.fsyncDirectory(path);
+    }
+  }
+
+  /** Whether {@link #finish} has anything to delete. */
+  public boolean hasKafkaFiles() throws IOException {
+    return disk.exists(kept()) || disk.exists(path.resolve(FINISHED));
+  }
+
+  /** Deletes Kafka's files. The node may run, so no lock keeps an undo away. */
+  public void finish() throws IOException {
+    Path finished = path.resolve(FINISHED);
+    if (stage() == TakeoverStage.TAKEN_OVER) {
+      disk.rename(kept(), finished);
+      disk.fsyncDirectory(path);
+    }
+    // An undo marks the directory before it looks for Kafka's files, so one of the two gives way.
+    if (stage() != TakeoverStage.OWN) {
+      if (disk.exists(finished)) {
+        disk.rename(finished, kept());
+      }
+      throw new IOException(path + " is being undone");
+    }
+    deleteTree(finished);
+    disk.fsyncDirectory(path);
+  }
+
+  /** Deletes a symbolic link, and not what it points to. */
+  private void deleteTree(Path tree) throws IOException {
+    try {
+      disk.delete(tree);
+    } catch (DirectoryNotEmptyException _) {
+      for (Path name : disk.list(tree)) {
+        deleteTree(tree.resolve(name));
+      }
+      disk.delete(tree);
+    }
+  }
+}

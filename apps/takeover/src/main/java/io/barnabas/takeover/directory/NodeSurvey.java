@@ -1,0 +1,281 @@
+package io.barnabas.takeover.directory;
+
+import io.barnabas.log.directory.PartitionFolders;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.takeover.findings.Findings;
+import io.barnabas.takeover.partition.BatchFile;
+import io.barnabas.takeover.partition.LogScan;
+import io.barnabas.takeover.partition.ScannedLog;
+import io.barnabas.takeover.plan.NodeFile;
+import io.barnabas.takeover.plan.Plan;
+import io.barnabas.takeover.source.KraftLog;
+import io.barnabas.world.Disk;
+import io.barnabas.world.World;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+
+/**
+ * Compares a node's directories with a plan, and reads its replicas. Changes nothing, so the same
+ * code makes the forecast and precedes the work. For one use.
+ */
+public final class NodeSurvey {
+  /** A replica that is carried over. */
+  public record Replica(TopicIdPartition id, ScannedLog log) {}
+
+  /**
+   * What a directory has.
+   *
+   * @param leftOut the folders with records that the cluster does not have on this node
+   */
+  public record Content(KafkaDirectory directory, List<Replica> replicas, List<String> leftOut) {}
+
+  /**
+   * The outcome.
+   *
+   * @param contents the metadata directory first
+   * @param mayLackRecords whether a replica may lack records that Kafka has acknowledged
+   */
+  public record Surveyed(List<Content> contents, boolean mayLackRecords) {}
+
+  private final World world;
+  private final Disk disk;
+  private final NodeFile file;
+  private final int nodeId;
+  private final Plan plan;
+  private final boolean isRunning;
+  private final Findings findings;
+  private final Set<TopicPartition> found = new HashSet<>();
+  private volatile boolean mayLackRecords;
+
+  /**
+   * Reads nothing yet.
+   *
+   * @param isRunning whether Kafka runs; it is then expected to stop cleanly
+   */
+  public NodeSurvey(World world, NodeFile file, Plan plan, boolean isRunning, Findings findings) {
+    this.world = world;
+    this.file = file;
+    this.plan = plan;
+    this.isRunning = isRunning;
+    this.findings = findings;
+    disk = world.disk();
+    nodeId = file.settings().nodeId();
+  }
+
+  public Surveyed run() throws IOException {
+    List<KafkaDirectory> directories = new NodeIdentities(disk, file, plan, findings).check(isRunning);
+    List<Content> contents = new ArrayList<>();
+    if (!directories.isEmpty()) {
+      for (KafkaDirectory directory : directories) {
+        contents.add(survey(directory));
+      }
+      checkFutures(directories);
+      checkMissing();
+    }
+    return new Surveyed(contents, mayLackRecords);
+  }
+
+  private Content survey(KafkaDirectory directory) throws IOException {
+    List<TopicIdPartition> carried = new ArrayList<>();
+    List<String> leftOut = new ArrayList<>();
+    for (String name : directory.names()) {
+      if (KafkaDirectory.isFolderName(name) && !name.equals(KraftLog.FOLDER)) {
+        try {
+          Optional<TopicIdPartition> id = assigned(directory, name);
+          id.ifPresent(carried::add);
+          if (id.isEmpty() && !name.endsWith("-delete") && hasRecords(directory.resolve(name))) {
+            leftOut.add(name);
+            findings.note(
+                "%s is left out: the cluster has no such replica on this node.".formatted(directory.path().resolve(name)));
+          }
+        } catch (NoSuchFileException e) {
+          throwUnlessRunning(e);
+        }
+      }
+    }
+    return new Content(directory, carried.isEmpty() ? List.of() : scan(directory, carried), leftOut);
+  }
+
+  /** A running Kafka deletes files at any time. */
+  private void throwUnlessRunning(IOException failure) throws IOException {
+    if (!isRunning) {
+      throw failure;
+    }
+  }
+
+  private boolean hasRecords(Path folder) throws IOException {
+    for (Path segment : BatchFile.segmentsIn(disk, folder).values()) {
+      if (disk.size(segment) > 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The replica of this node that a folder has. */
+  private Optional<TopicIdPartition> assigned(KafkaDirectory directory, String name) throws IOException {
+    Optional<TopicIdPartition> id =
+        KafkaDirectory.partitionOf(name)
+            .flatMap(named -> plan.image().topicByName(named.topic()).map(topic -> new TopicIdPartition(topic.id(), named)))
+            .filter(each -> planned(each).filter(state -> state.replicas().contains(nodeId)).isPresent());
+    if (id.isEmpty() || isOfEarlierTopic(directory, directory.resolve(name), id.get())) {
+      return Optional.empty();
+    }
+    if (!found.add(id.get().topicPartition())) {
+      findings.obstacle("Two data directories have the folder %s. Remove the older one.".formatted(name));
+    }
+    if (!file.isBroker() || !file.settings().logDirs().contains(directory.path())) {
+      findings.obstacle("%s has replicas, so it must be in the log.dirs of a broker.".formatted(directory.path()));
+    }
+    return id;
+  }
+
+  private Optional<PartitionImage> planned(TopicIdPartition id) {
+    return plan.image().partition(id.topicId(), id.partition());
+  }
+
+  /** Kafka 2.8 may name no topic in a folder, and a crash may leave the file empty. */
+  private boolean isOfEarlierTopic(KafkaDirectory directory, Path folder, TopicIdPartition id) throws IOException {
+    PartitionFolders folders = new PartitionFolders(disk, directory.path());
+    if (!folders.isMarked(folder) || disk.size(folders.mark(folder)) == 0 || folders.topicId(folder).equals(id.topicId())) {
+      return false;
+    }
+    if (plan.position().isOfZooKeeper()) {
+      // Old tools could replace a topic's ID in ZooKeeper, so these may be its only records.
+      findings.obstacle(
+          ("%s names another topic ID than ZooKeeper. If it has the records of the present topic,"
+                  + " delete that file. If not, move the folder elsewhere.")
+              .formatted(folders.mark(folder)));
+    }
+    return true;
+  }
+
+  private List<Replica> scan(KafkaDirectory directory, List<TopicIdPartition> ids) throws IOException {
+    boolean hasCrashed = !isRunning && !directory.wasStoppedCleanly();
+    if (hasCrashed || (!isRunning && isOfEarlierRegistration(directory.epochOfCleanStop()))) {
+      mayLackRecords = true;
+      findings.note(
+          ("Kafka did not stop cleanly in %s. Where no cleanly stopped replica is in the ISR, the"
+                  + " longest log leads once all its brokers have started.")
+              .formatted(directory.path()));
+    }
+    Map<TopicPartition, Long> starts = directory.offsets(KafkaDirectory.LOG_STARTS);
+    Map<TopicPartition, Long> points = directory.offsets(KafkaDirectory.RECOVERY_POINTS);
+    Queue<Replica> replicas = new ConcurrentLinkedQueue<>();
+    Parallel.forEach(
+        world,
+        ids,
+        id -> {
+          TopicPartition name = id.topicPartition();
+          Path folder = directory.resolve(name.toString());
+          var known =
+              new LogScan.Known(starts.getOrDefault(name, 0L), points.getOrDefault(name, 0L), hasCrashed, isCompacted(name.topic()));
+          try {
+            Replica replica = new Replica(id, LogScan.of(disk, folder, known));
+            judge(replica, folder, known);
+            replicas.add(replica);
+          } catch (InvalidRecordException e) {
+            findings.obstacle("%s: %s.".formatted(folder, e.getMessage()));
+          } catch (NoSuchFileException | EOFException e) {
+            throwUnlessRunning(e);
+          }
+        });
+    return List.copyOf(replicas);
+  }
+
+  /** The broker may have crashed, and then stopped again before the cluster knew of that. */
+  private boolean isOfEarlierRegistration(OptionalLong stopped) {
+    return !plan.position().isOfZooKeeper()
+        && stopped.isPresent()
+        && stopped.getAsLong() != plan.brokerEpochs().getOrDefault(nodeId, -1L);
+  }
+
+  private boolean isCompacted(String topic) {
+    String policy = "cleanup.policy";
+    return Optional.ofNullable(plan.image().configsOf(new ConfigResource(ConfigResource.Type.TOPIC, topic)).get(policy))
+        .or(() -> Optional.ofNullable(plan.image().configsOf(new ConfigResource(ConfigResource.Type.BROKER, "")).get("log." + policy)))
+        .or(() -> file.text("log." + policy))
+        .filter(value -> value.contains("compact"))
+        .isPresent();
+  }
+
+  private void judge(Replica replica, Path folder, LogScan.Known known) throws IOException {
+    ScannedLog log = replica.log();
+    PartitionImage planned = planned(replica.id()).orElseThrow();
+    if (log.hasGap() && !known.isCompacted()) {
+      findings.note("%s has no records between two of its segments, and keeps that gap.".formatted(folder));
+    }
+    if (log.hasLostRecords()) {
+      lacks(planned, "%s is corrupt from offset %s on".formatted(folder, log.endOffset()));
+    }
+    if (isRunning) {
+      return;
+    }
+    mayLackRecords |= !log.isWhole();
+    if (plan.isOlderThan(planned, log.lastLeaderEpoch())) {
+      findings.obstacle(NodeIdentities.OUTDATED);
+    }
+    if (disk.list(folder).stream().anyMatch(name -> name.toString().endsWith(".swap"))) {
+      findings.obstacle(
+          "Kafka was replacing segments in %s. Start it, and stop it cleanly.".formatted(folder));
+    }
+  }
+
+  /** A node would not serve such a replica, so another one must. */
+  private void lacks(PartitionImage planned, String what) {
+    if (planned.replicas().size() == 1) {
+      findings.obstacle(
+          what + ", and there is no other replica. Check log.dirs, or start Kafka and stop it cleanly, or delete the topic.");
+    } else {
+      mayLackRecords = true;
+      findings.note(what + ". The replica is copied from the others.");
+    }
+  }
+
+  private void checkFutures(List<KafkaDirectory> directories) throws IOException {
+    for (KafkaDirectory directory : directories) {
+      for (String name : directory.names()) {
+        KafkaDirectory.originalOfFuture(name)
+            .flatMap(KafkaDirectory::partitionOf)
+            .ifPresent(original -> checkFuture(directory.path().resolve(name), original));
+      }
+    }
+  }
+
+  private void checkFuture(Path future, TopicPartition original) {
+    if (found.contains(original)) {
+      findings.note("The move of %s to another disk is cancelled.".formatted(original));
+    } else {
+      findings.obstacle(
+          "%s is a copy from a move between disks, and its original is gone. Start Kafka, and let it finish.".formatted(future));
+    }
+  }
+
+  private void checkMissing() {
+    for (TopicImage topic : plan.image().topics().values()) {
+      topic.partitions().forEach(
+          (number, state) -> {
+            TopicPartition name = new TopicPartition(topic.name(), number);
+            if (state.isr().contains(nodeId) && !found.contains(name)) {
+              lacks(state, "This node has no folder of its replica " + name);
+            }
+          });
+    }
+  }
+}

@@ -1,0 +1,128 @@
+package io.barnabas.takeover.plan;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.cluster.ClusterDefaults;
+import io.barnabas.metadata.partition.Elections;
+import io.barnabas.settings.GivenSetting;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingCatalog;
+import io.barnabas.settings.SettingsException;
+import io.barnabas.takeover.findings.Findings;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * One node's settings, as its server.properties and the command line give them.
+ *
+ * @param refusals why Barnabas does not start with them
+ * @param settings with only the node's ID and directories if there are refusals
+ */
+public record NodeFile(Map<String, String> given, List<String> refusals, NodeSettings settings) {
+  private static final Set<String> PLACES =
+      Set.of("node.id", "broker.id", "log.dirs", "log.dir", "metadata.log.dir");
+
+  /** Settings that Kafka 3 heeds and a node ignores, with what replaces them. */
+  private static final Map<String, String> REPLACED =
+      Map.of(
+          "advertised.host.name", "advertised.listeners",
+          "advertised.port", "advertised.listeners",
+          "delegation.token.master.key", "delegation.token.secret.key");
+
+  /**
+   * Reads the settings.
+   *
+   * @throws SettingsException if not even the node's ID and directories are valid
+   */
+  public static NodeFile of(SettingCatalog catalog, Map<String, String> given) throws SettingsException {
+    try {
+      return new NodeFile(given, List.of(), catalog.parse(given));
+    } catch (SettingsException e) {
+      Map<String, String> places = new HashMap<>(given);
+      places.keySet().retainAll(PLACES);
+      return new NodeFile(given, e.refused().stream().map(GivenSetting::refusal).toList(), catalog.parse(places));
+    }
+  }
+
+  /** A value with its placeholders resolved, if Barnabas has the setting. */
+  public Optional<String> text(String name) {
+    return settings
+        .values()
+        .givenText(name)
+        .or(() -> Optional.ofNullable(given.get(name)))
+        .map(String::strip)
+        .filter(value -> !value.isEmpty());
+  }
+
+  public boolean isBroker() {
+    return text("process.roles").orElse("broker").contains("broker");
+  }
+
+  /** The directory of the metadata, and then the others. */
+  public List<Path> directories() {
+    return Stream.concat(Stream.of(settings.metadataLogDir()), settings.logDirs().stream()).distinct().toList();
+  }
+
+  /** Finds what would keep this node from serving a cluster as Kafka did. */
+  public void check(Plan plan, Findings findings) {
+    ClusterImage image = plan.image();
+    if (text("listeners").isEmpty()) {
+      findings.obstacle(
+          "Without the setting listeners, Barnabas listens only on 127.0.0.1:9092. Add"
+              + " listeners=PLAINTEXT://:%s, as Kafka had it.".formatted(text("port").orElse("9092")));
+    }
+    REPLACED.forEach(
+        (old, now) -> {
+          if (text(old).isPresent() && text(now).isEmpty()) {
+            findings.obstacle("Barnabas ignores the setting %s. Add %s.".formatted(old, now));
+          }
+        });
+    for (String quota : List.of("quota.producer.default", "quota.consumer.default")) {
+      text(quota).ifPresent(_ -> findings.obstacle(
+          "Barnabas ignores the setting %s. Set a default client quota in Kafka, and remove it.".formatted(quota)));
+    }
+    if (Boolean.parseBoolean(text("zookeeper.metadata.migration.enable").orElse(""))) {
+      findings.obstacle("A migration from ZooKeeper to KRaft is enabled. Finalize it or revert it first.");
+    }
+    if (text("cluster.id").filter(id -> !id.equals(image.clusterId())).isPresent()) {
+      findings.obstacle("Kafka's cluster ID is %s. Correct the setting cluster.id.".formatted(image.clusterId()));
+    }
+    String minimum = text(Elections.MIN_INSYNC_REPLICAS).orElse("1");
+    String planned = ClusterDefaults.minInsyncReplicas(image).orElseThrow();
+    if (isBroker() && plan.hasMinimumOfFile() && !minimum.equals(planned)) {
+      findings.obstacle(
+          ("This broker has min.insync.replicas=%s, and the plan has %s from another broker's"
+                  + " file. Barnabas has one value for all: make the files agree.")
+              .formatted(minimum, planned));
+    }
+    if (refusals.isEmpty()) {
+      checkQuorum(image, findings);
+    }
+  }
+
+  private void checkQuorum(ClusterImage image, Findings findings) {
+    if (!settings.cluster().hasQuorum()) {
+      if (image.brokers().keySet().stream().anyMatch(id -> id != settings.nodeId())) {
+        findings.obstacle(
+            ("The cluster has the brokers %s, and the settings are those of a standalone node. Add"
+                    + " the same controller.quorum.voters=ID@HOST:PORT,... on all nodes.")
+                .formatted(new TreeSet<>(image.brokers().keySet())));
+      }
+      return;
+    }
+    try {
+      Uuid _ = Uuid.fromString(image.clusterId());
+    } catch (IllegalArgumentException _) {
+      findings.obstacle(
+          ("The cluster ID %s is not one that kafka-storage.sh draws, which a quorum of Barnabas"
+                  + " needs. A single node can do without controller.quorum.voters.")
+              .formatted(image.clusterId()));
+    }
+  }
+}

@@ -1,0 +1,91 @@
+package io.barnabas.takeover.plan;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.ImageCodec;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.RecordInput;
+import io.barnabas.metadata.RecordOutput;
+import io.barnabas.metadata.cluster.SkippedEpochsAndIds;
+import io.barnabas.takeover.source.KafkaMetadata.Position;
+import io.barnabas.world.Disk;
+import io.barnabas.world.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.zip.CRC32C;
+
+/**
+ * What all nodes of a cluster need to begin with the same metadata. It has the keys of the SCRAM
+ * users.
+ *
+ * @param position in Kafka's metadata, up to which the image has it
+ * @param brokerEpochs of the brokers' last registrations with KRaft
+ * @param hasMinimumOfFile whether min.insync.replicas comes from one broker's file
+ */
+public record Plan(
+    ClusterImage image, Position position, Map<Integer, Long> brokerEpochs, boolean hasMinimumOfFile) {
+  /** The epoch of every broker in the image. */
+  public static final long BROKER_EPOCH = 1;
+
+  private static final byte[] HEADER = "Barnabas takeover plan 1\n".getBytes(StandardCharsets.US_ASCII);
+
+  /** Tells this plan from all others. It is the digest of the image. */
+  public String name() {
+    return HexFormat.of().toHexDigits(image.digest());
+  }
+
+  /** Whether Kafka has led a partition in this epoch only after the plan was made. */
+  public boolean isOlderThan(PartitionImage planned, int kafkasEpoch) {
+    return SkippedEpochsAndIds.leaderEpochAfter(kafkasEpoch) > planned.leaderEpoch();
+  }
+
+  public byte[] encode() {
+    RecordOutput out = new RecordOutput();
+    out.blob(ImageCodec.encode(image));
+    out.int32(position.epoch());
+    out.int64(position.offset());
+    out.map(new TreeMap<>(brokerEpochs), RecordOutput::int32, RecordOutput::int64);
+    out.bool(hasMinimumOfFile);
+    byte[] body = out.toByteArray();
+    return ByteBuffer.allocate(HEADER.length + Integer.BYTES + body.length)
+        .put(HEADER)
+        .putInt(checksum(body))
+        .put(body)
+        .array();
+  }
+
+  /** Reads a file that has the result of {@link #encode}. */
+  public static Plan read(Disk disk, Path path) throws IOException {
+    try (DiskFile file = disk.openForRead(path)) {
+      ByteBuffer head = ByteBuffer.allocate(HEADER.length + Integer.BYTES);
+      file.read(head, 0);
+      if (head.hasRemaining() || !head.slice(0, HEADER.length).equals(ByteBuffer.wrap(HEADER))) {
+        throw new IOException(path + " is not a plan from 'barnabas takeover plan' of this release");
+      }
+      byte[] body = new byte[Math.toIntExact(file.size() - head.capacity())];
+      file.read(ByteBuffer.wrap(body), head.capacity());
+      if (checksum(body) != head.getInt(HEADER.length)) {
+        throw new IOException(path + " does not match its checksum. Copy the plan again");
+      }
+      return RecordInput.readAll(body, "A plan", Plan::decode);
+    }
+  }
+
+  private static Plan decode(RecordInput in) {
+    return new Plan(
+        ImageCodec.decode(in.blob()),
+        new Position(in.int32(), in.int64()),
+        in.map(RecordInput::int32, RecordInput::int64),
+        in.bool());
+  }
+
+  private static int checksum(byte[] body) {
+    CRC32C crc = new CRC32C();
+    crc.update(body);
+    return (int) crc.getValue();
+  }
+}

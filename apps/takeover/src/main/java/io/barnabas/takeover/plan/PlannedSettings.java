@@ -1,0 +1,179 @@
+package io.barnabas.takeover.plan;
+
+import io.barnabas.metadata.Features;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.partition.Elections;
+import io.barnabas.metadata.settings.BrokerSettings;
+import io.barnabas.metadata.settings.ClientMetricsSettings;
+import io.barnabas.metadata.settings.GroupSettings;
+import io.barnabas.metadata.settings.TieredTopicSettings;
+import io.barnabas.metadata.settings.TopicSettings;
+import io.barnabas.settings.NewTopicSettings;
+import io.barnabas.takeover.findings.Findings;
+import io.barnabas.takeover.source.KafkaMetadata;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.ConfigResource;
+
+/**
+ * The dynamic settings of topics, brokers and groups, and those of Kafka's defaults that are not
+ * Barnabas's. A setting is left out only if that changes nothing for clients.
+ */
+final class PlannedSettings {
+  private static final ConfigResource CLUSTER = new ConfigResource(ConfigResource.Type.BROKER, "");
+  private static final String TIME_DIFFERENCE = "message.timestamp.difference.max.ms";
+  private static final List<String> TIME_BOUNDS =
+      List.of("message.timestamp.before.max.ms", "message.timestamp.after.max.ms");
+  private static final String SEGMENT_BYTES = "segment.bytes";
+  private static final int MIN_SEGMENT_BYTES = 1 << 20;
+
+  /** The metadata.version of Kafka 4.0, which has first limited timestamps in the future. */
+  private static final short KAFKA_4 = 22;
+
+  /** Of topics, and with "log." before them of brokers. Kafka 4 has dropped them too. */
+  private static final Set<String> OBSOLETE =
+      Set.of("message.format.version", "message.downconversion.enable");
+
+  private final KafkaMetadata kafka;
+  private final NodeFile file;
+  private final Findings findings;
+
+  PlannedSettings(KafkaMetadata kafka, NodeFile file, Findings findings) {
+    this.kafka = kafka;
+    this.file = file;
+    this.findings = findings;
+  }
+
+  boolean hasMinimumOfFile() {
+    return !kafka.configs().getOrDefault(CLUSTER, Map.of()).containsKey(Elections.MIN_INSYNC_REPLICAS);
+  }
+
+  List<MetadataRecord> records() {
+    Map<ConfigResource, Map<String, String>> all = new HashMap<>(kafka.configs());
+    all.putIfAbsent(CLUSTER, Map.of());
+    List<MetadataRecord> records = new ArrayList<>();
+    all.forEach(
+        (resource, kafkas) ->
+            carry(resource, new TreeMap<>(kafkas))
+                .forEach((name, value) -> records.add(new MetadataRecord.ConfigChanged(resource, name, Optional.of(value)))));
+    return records;
+  }
+
+  private Map<String, String> carry(ConfigResource resource, Map<String, String> own) {
+    try {
+      switch (resource.type()) {
+        case TOPIC -> carryTopic(resource.name(), own);
+        case BROKER -> carryBroker(resource, own);
+        case GROUP -> carryGroup(resource.name(), own);
+        case CLIENT_METRICS -> ClientMetricsSettings.validate(own);
+        default -> throw new ConfigException("Barnabas has no such settings");
+      }
+    } catch (KafkaException e) {
+      findings.obstacle(
+          "The settings of %s cannot be carried over: %s. Change them in Kafka."
+              .formatted(describe(resource), String.valueOf(e.getMessage()).replaceFirst("\\.$", "")));
+    }
+    return own;
+  }
+
+  private static String describe(ConfigResource resource) {
+    return resource.equals(CLUSTER)
+        ? "all brokers"
+        : "the %s %s".formatted(resource.type().name().toLowerCase(Locale.ROOT), resource.name());
+  }
+
+  private void carryTopic(String topic, Map<String, String> own) {
+    modernize("", own);
+    if (TieredTopicSettings.isTiered(own)) {
+      findings.obstacle(
+          "The topic %s is tiered, and its remote segments cannot be taken over. Use a mirror.".formatted(topic));
+      return;
+    }
+    if (Long.parseLong(own.getOrDefault(SEGMENT_BYTES, "" + MIN_SEGMENT_BYTES).strip()) < MIN_SEGMENT_BYTES) {
+      findings.note("The topic %s gets segment.bytes=%s, the least since Kafka 4.".formatted(topic, MIN_SEGMENT_BYTES));
+      own.put(SEGMENT_BYTES, Integer.toString(MIN_SEGMENT_BYTES));
+    }
+    if (TopicImage.isInternal(topic)) {
+      // Each of their records is fsynced.
+      own.remove("flush.messages");
+    }
+    TopicSettings.validate(topic, own, file.settings().topicDefaults());
+    own.replaceAll(TopicSettings::plain);
+  }
+
+  private static void modernize(String prefix, Map<String, String> own) {
+    OBSOLETE.forEach(name -> own.remove(prefix + name));
+    String difference = own.remove(prefix + TIME_DIFFERENCE);
+    if (difference != null) {
+      TIME_BOUNDS.forEach(name -> own.putIfAbsent(prefix + name, difference));
+    }
+  }
+
+  private void carryBroker(ConfigResource resource, Map<String, String> own) {
+    modernize("log.", own);
+    BrokerSettings known = file.settings().catalog().ofBrokers();
+    Set<String> others = new TreeSet<>(own.keySet());
+    others.removeAll(known.changeable().names());
+    if (!resource.equals(CLUSTER)) {
+      Stream.of(Elections.MIN_INSYNC_REPLICAS, Elections.UNCLEAN).filter(own::containsKey).forEach(others::add);
+    }
+    // ZooKeeper has passwords encrypted.
+    known.changeable().configKeys().values().stream()
+        .filter(key -> key.type == ConfigDef.Type.PASSWORD && own.containsKey(key.name))
+        .forEach(key -> others.add(key.name));
+    if (!others.isEmpty()) {
+      findings.obstacle(
+          ("Barnabas cannot have %s as dynamic settings of %s. Put them into the brokers' files,"
+                  + " and delete them with kafka-configs.sh.")
+              .formatted(others, describe(resource)));
+    }
+    own.keySet().removeAll(others);
+    own.replaceAll(known.nearest());
+    var _ = known.changeable().parse(own);
+    if (resource.equals(CLUSTER)) {
+      pinDefaults(own);
+    }
+  }
+
+  private void pinDefaults(Map<String, String> cluster) {
+    cluster.putIfAbsent(Elections.MIN_INSYNC_REPLICAS, file.text(Elections.MIN_INSYNC_REPLICAS).orElse("1"));
+    if (kafka.brokers().size() > 1) {
+      pinUnlessGiven(cluster, NewTopicSettings.REPLICATION_FACTOR.name(), "1");
+    }
+    if (kafka.features().getOrDefault(Features.METADATA_VERSION, (short) 0) < KAFKA_4) {
+      Optional<String> difference = file.text("log." + TIME_DIFFERENCE);
+      difference.ifPresent(ms -> pinUnlessGiven(cluster, "log." + TIME_BOUNDS.getFirst(), ms));
+      pinUnlessGiven(cluster, "log." + TIME_BOUNDS.getLast(), difference.orElse(Long.toString(Long.MAX_VALUE)));
+    }
+  }
+
+  private void pinUnlessGiven(Map<String, String> cluster, String name, String value) {
+    if (file.text(name).isEmpty()) {
+      cluster.putIfAbsent(name, value);
+    }
+  }
+
+  /** Their bounds depend on the brokers' files, with which Kafka has checked them. */
+  private void carryGroup(String group, Map<String, String> own) {
+    ConfigDef known = GroupSettings.definitions();
+    for (String name : List.copyOf(own.keySet())) {
+      if (!known.names().contains(name)) {
+        findings.note("The group %s loses its setting %s, which Barnabas lacks.".formatted(group, name));
+        own.remove(name);
+      }
+    }
+    var _ = known.parse(own);
+  }
+}

@@ -1,0 +1,118 @@
+package io.barnabas.takeover.plan;
+
+import io.barnabas.control.identity.NewIds;
+import io.barnabas.metadata.BalancerImage;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Features;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
+import io.barnabas.metadata.MetadataRecord.FeatureRange;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.cluster.SkippedEpochsAndIds;
+import io.barnabas.takeover.findings.Findings;
+import io.barnabas.takeover.source.KafkaMetadata;
+import io.barnabas.world.World;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Makes the plan. Its image has no leader and only fenced brokers, so the usual elections decide: a
+ * member of the ISR that has stopped cleanly leads as soon as it is back. A broker that has crashed
+ * starts as a restored one does. If no other is left in the ISR, all replicas are compared.
+ */
+public final class Planner {
+  /** Barnabas has only one level of each of these, which needs no help from the data. */
+  private static final Set<String> FIXED_FEATURES =
+      Set.of(Features.RELEASE, Features.METADATA_VERSION, "kraft.version", "eligible.leader.replicas.version");
+
+  private Planner() {}
+
+  /**
+   * The plan for a cluster. It is of no use if there are obstacles.
+   *
+   * @param file of one of its brokers, for the defaults that only the brokers' files have
+   */
+  public static Plan plan(World world, KafkaMetadata kafka, NodeFile file, Findings findings) {
+    List<MetadataRecord> records = new ArrayList<>(features(kafka, findings));
+    Map<Integer, Long> brokerEpochs = new TreeMap<>();
+    kafka.brokers().forEach(
+        (id, broker) -> {
+          records.add(new MetadataRecord.BrokerRegistered(fenced(id, broker)));
+          brokerEpochs.put(id, broker.epoch());
+        });
+    for (KafkaMetadata.Topic topic : kafka.topics()) {
+      Uuid id = topic.id().orElseGet(() -> NewIds.draw(world.randomness()));
+      records.add(new MetadataRecord.TopicCreated(topic.name(), id));
+      topic.partitions().forEach(
+          (number, state) -> records.add(new MetadataRecord.PartitionAdded(id, number, leaderless(state))));
+    }
+    PlannedSettings settings = new PlannedSettings(kafka, file, findings);
+    records.addAll(settings.records());
+    records.addAll(PlannedSecurity.records(world, kafka.security(), findings));
+    records.add(new MetadataRecord.ProducerIdsAllocated(kafka.nextProducerId()));
+    ClusterImage empty = ClusterImage.empty(kafka.clusterId());
+    // The placement is the operator's, so the balancer only proposes.
+    empty.balancer().marking(BalancerImage.Mark.UPGRADED, true).forEach(records::add);
+    ClusterImage image = empty.apply(records);
+    image = image.apply(SkippedEpochsAndIds.after(image, world.clock().wallTimeMillis()));
+    return new Plan(image, kafka.position(), brokerEpochs, settings.hasMinimumOfFile());
+  }
+
+  /** Kafka's levels, because running clients choose their protocols by them. */
+  private static List<MetadataRecord> features(KafkaMetadata kafka, Findings findings) {
+    kafka.features().forEach(
+        (name, level) -> {
+          if (level > Features.supported(name).map(FeatureRange::maxLevel).orElse((short) 0)) {
+            findings.obstacle(
+                "The cluster has the feature %s at level %s, which is newer than Kafka 4.4. Use a mirror."
+                    .formatted(name, level));
+          }
+        });
+    List<MetadataRecord> records = new ArrayList<>();
+    for (FeatureRange range : Features.supported()) {
+      short level =
+          FIXED_FEATURES.contains(range.name())
+              ? range.maxLevel()
+              : kafka.features().getOrDefault(range.name(), (short) 0);
+      records.add(new MetadataRecord.FeatureLevelSet(range.name(), level));
+    }
+    return records;
+  }
+
+  private static BrokerImage fenced(int id, KafkaMetadata.Broker broker) {
+    return new BrokerImage(
+        id, Plan.BROKER_EPOCH, Uuid.ZERO_UUID, broker.rack(), broker.endpoints(), List.of(), List.of(), true, false);
+  }
+
+  private static PartitionImage leaderless(PartitionImage kafkas) {
+    List<Integer> complete = complete(kafkas).stream().filter(kafkas.replicas()::contains).toList();
+    return new PartitionImage(
+        kafkas.replicas(),
+        List.of(),
+        complete.isEmpty() ? kafkas.replicas() : complete,
+        List.of(),
+        List.of(),
+        kafkas.addingReplicas(),
+        kafkas.removingReplicas(),
+        PartitionImage.NO_LEADER,
+        kafkas.leaderEpoch(),
+        kafkas.partitionEpoch(),
+        complete.isEmpty() && kafkas.replicas().size() > 1);
+  }
+
+  /**
+   * The replicas that have all records. Other eligible replicas have those of acks=all, but lack
+   * what the last leader has taken with acks=1 since they left.
+   */
+  private static List<Integer> complete(PartitionImage kafkas) {
+    if (!kafkas.isr().isEmpty()) {
+      return kafkas.isr();
+    }
+    List<Integer> lastLeader = kafkas.lastKnownElr();
+    return lastLeader.size() == 1 && kafkas.elr().containsAll(lastLeader) ? lastLeader : List.of();
+  }
+}

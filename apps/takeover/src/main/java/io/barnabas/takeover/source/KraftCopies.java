@@ -1,0 +1,92 @@
+package io.barnabas.takeover.source;
+
+import io.barnabas.takeover.findings.Findings;
+import io.barnabas.takeover.source.KafkaMetadata.Position;
+import io.barnabas.world.Disk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the newest of several nodes' metadata logs. Every committed record is in the log of a
+ * majority of the voters, so the newest log of any majority has them all.
+ */
+public final class KraftCopies {
+  private record Copy(KafkaIdentity identity, KraftLog log, Position end) {}
+
+  private final List<Copy> copies = new ArrayList<>();
+  private final Findings findings;
+
+  /**
+   * Reads where the logs end. One that is corrupt does not count.
+   *
+   * @param directories each with a node's meta.properties and its metadata log
+   */
+  public KraftCopies(Disk disk, List<Path> directories, Findings findings) throws IOException {
+    this.findings = findings;
+    List<String> failures = new ArrayList<>();
+    for (Path directory : directories) {
+      Path identity = directory.resolve(KafkaIdentity.FILE);
+      Path folder = directory.resolve(KraftLog.FOLDER);
+      if (!disk.exists(identity) || !disk.isDirectory(folder)) {
+        throw new IOException(
+            "%s is not the metadata directory of a KRaft node, with %s and %s"
+                .formatted(directory, KafkaIdentity.FILE, KraftLog.FOLDER));
+      }
+      try {
+        KraftLog log = new KraftLog(disk, folder);
+        copies.add(new Copy(KafkaIdentity.read(disk, identity), log, log.end()));
+      } catch (IOException e) {
+        failures.add("The metadata in %s cannot be used: %s".formatted(directory, e.getMessage()));
+      }
+    }
+    if (copies.isEmpty()) {
+      throw new IOException(String.join(". ", failures));
+    }
+    failures.forEach(failure -> findings.note(failure + "."));
+  }
+
+  /**
+   * The metadata in the newest log.
+   *
+   * @param namedVoters those of controller.quorum.voters
+   * @param needsMajority false for a forecast, to which a somewhat older state does no harm
+   */
+  public KafkaMetadata read(Set<Integer> namedVoters, boolean needsMajority) throws IOException {
+    Set<String> clusters =
+        copies.stream().map(copy -> copy.identity().clusterId()).collect(Collectors.toCollection(TreeSet::new));
+    if (clusters.size() > 1) {
+      throw new IOException("The metadata directories are of different clusters: " + clusters);
+    }
+    Copy newest = Collections.max(copies, Comparator.comparing(Copy::end));
+    if (newest.end().offset() == 0) {
+      throw new IOException("The metadata log is empty, so Kafka has never run here. Start Barnabas on empty directories");
+    }
+    KraftState state = newest.log().replay();
+    if (state.isMigrating()) {
+      findings.obstacle("A migration from ZooKeeper to KRaft is half done. Finalize it or revert it first.");
+    }
+    if (needsMajority) {
+      checkMajority(new TreeSet<>(state.voters().orElse(namedVoters)));
+    }
+    return state.metadata(newest.identity().clusterId(), newest.end());
+  }
+
+  private void checkMajority(Set<Integer> voters) {
+    Set<Integer> present = new TreeSet<>(voters);
+    present.retainAll(copies.stream().map(copy -> copy.identity().nodeId()).toList());
+    if (2 * present.size() <= voters.size()) {
+      findings.obstacle(
+          ("The metadata of a majority of the controllers %s is needed, and only that of %s is"
+                  + " here. Copy the others' metadata directories, and name each with"
+                  + " 'barnabas takeover plan --controller-data DIR'.")
+              .formatted(voters, present));
+    }
+  }
+}

@@ -1,0 +1,146 @@
+package io.barnabas.takeover.source;
+
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.takeover.findings.Findings;
+import io.barnabas.takeover.source.KafkaMetadata.Broker;
+import io.barnabas.takeover.source.KafkaMetadata.Position;
+import io.barnabas.takeover.source.KafkaMetadata.Topic;
+import io.barnabas.world.Disk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.common.config.ConfigResource;
+
+/** Reads a cluster's metadata from the newest of several ZooKeeper servers' files. */
+public final class ZooKeeperMetadata {
+  private static final String TOPICS = "/brokers/topics";
+
+  private final Znodes znodes;
+  private final Findings findings;
+  private final Map<ConfigResource, Map<String, String>> configs = new HashMap<>();
+
+  private ZooKeeperMetadata(Znodes znodes, Findings findings) {
+    this.znodes = znodes;
+    this.findings = findings;
+  }
+
+  /**
+   * Reads it.
+   *
+   * @param directories one for each server
+   * @param connect the value of zookeeper.connect, which may end in a chroot
+   * @param needsMajority false for a forecast, to which a somewhat older state does no harm
+   */
+  public static KafkaMetadata read(
+      Disk disk, Set<Path> directories, String connect, boolean needsMajority, Findings findings)
+      throws IOException {
+    List<ZooKeeperTree> trees = new ArrayList<>();
+    for (Path directory : directories) {
+      trees.add(new ZooKeeperTree(disk, directory));
+    }
+    ZooKeeperTree newest = Collections.max(trees, Comparator.comparingLong(ZooKeeperTree::zxid));
+    if (needsMajority && 2L * trees.size() <= newest.voters()) {
+      findings.obstacle(
+          "ZooKeeper has %s servers. Name the files of a majority, each with --zookeeper-data DIR."
+              .formatted(newest.voters()));
+    }
+    String chroot = connect.strip().replaceFirst("^[^/]*", "").replaceFirst("/$", "");
+    return new ZooKeeperMetadata(new Znodes(newest, chroot), findings).read();
+  }
+
+  private KafkaMetadata read() throws IOException {
+    String clusterId =
+        znodes
+            .read("/cluster/id", Znodes.ClusterId.class, 1)
+            .orElseThrow(
+                () ->
+                    new IOException(
+                        "ZooKeeper has no Kafka cluster at %s/. Check the chroot in zookeeper.connect"
+                            .formatted(znodes.chroot())))
+            .id();
+    if (znodes.has("/migration")) {
+      findings.obstacle(
+          "A migration from ZooKeeper to KRaft has begun. Finalize it and take over the KRaft"
+              + " cluster, or revert it and delete the znode /migration.");
+    }
+    List<Topic> topics = topics();
+    for (String broker : znodes.children("/config/brokers")) {
+      String name = broker.equals(ZooKeeperSecurity.DEFAULT) ? "" : broker;
+      configs.put(new ConfigResource(ConfigResource.Type.BROKER, name), znodes.config("brokers/" + broker));
+    }
+    return new KafkaMetadata(
+        clusterId,
+        Position.ofZooKeeper(znodes.tree().zxid()),
+        brokers(topics),
+        topics,
+        configs,
+        Map.of(),
+        znodes
+            .read("/latest_producer_id_block", Znodes.ProducerIdBlock.class, 1)
+            .map(block -> block.block_end() + 1)
+            .orElse(0L),
+        new ZooKeeperSecurity(znodes, findings).read());
+  }
+
+  private List<Topic> topics() throws IOException {
+    List<Topic> topics = new ArrayList<>();
+    for (String name : znodes.children(TOPICS)) {
+      if (znodes.has("/admin/delete_topics/" + name)) {
+        findings.note("The topic %s was being deleted, and is left out.".formatted(name));
+      } else {
+        topics.add(topic(name));
+        configs.put(new ConfigResource(ConfigResource.Type.TOPIC, name), znodes.config("topics/" + name));
+      }
+    }
+    return topics;
+  }
+
+  private Topic topic(String name) throws IOException {
+    String path = TOPICS + "/" + name;
+    Znodes.Assignment assigned =
+        znodes
+            .read(path, Znodes.Assignment.class, 3)
+            .orElseThrow(() -> new IOException("The znode %s is empty".formatted(path)));
+    Map<Integer, PartitionImage> partitions = new TreeMap<>();
+    for (Map.Entry<Integer, List<Integer>> each : assigned.partitions().entrySet()) {
+      // A partition has no state until it has had a leader.
+      Znodes.LeaderAndIsr state =
+          znodes
+              .read("%s/partitions/%s/state".formatted(path, each.getKey()), Znodes.LeaderAndIsr.class, 1)
+              .orElse(new Znodes.LeaderAndIsr(PartitionImage.NO_LEADER, 0, List.of()));
+      partitions.put(
+          each.getKey(),
+          new PartitionImage(
+              each.getValue(),
+              List.of(),
+              state.isr(),
+              List.of(),
+              List.of(),
+              assigned.adding_replicas().getOrDefault(each.getKey(), List.of()),
+              assigned.removing_replicas().getOrDefault(each.getKey(), List.of()),
+              state.leader(),
+              state.leader_epoch(),
+              0,
+              false));
+    }
+    return new Topic(name, assigned.topic_id(), partitions);
+  }
+
+  /** ZooKeeper forgets a broker when it stops, so only its replicas show that it exists. */
+  private static Map<Integer, Broker> brokers(List<Topic> topics) {
+    Map<Integer, Broker> brokers = new TreeMap<>();
+    topics.stream()
+        .flatMap(topic -> topic.partitions().values().stream())
+        .flatMap(partition -> partition.replicas().stream())
+        .forEach(id -> brokers.put(id, new Broker(-1, Optional.empty(), List.of())));
+    return brokers;
+  }
+}

@@ -1,0 +1,112 @@
+package io.barnabas.takeover.source;
+
+import io.barnabas.world.Disk;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Optional;
+import org.apache.zookeeper.server.DataNode;
+import org.apache.zookeeper.server.DataTree;
+import org.apache.zookeeper.server.persistence.FileSnap;
+import org.apache.zookeeper.server.persistence.FileTxnLog.FileTxnIterator;
+import org.apache.zookeeper.server.util.ZxidUtils;
+
+/**
+ * The znodes of one ZooKeeper server, from its newest snapshot and its transaction logs. Uses the
+ * library's readers and not its {@code ZKDatabase}, which may write a snapshot.
+ */
+final class ZooKeeperTree {
+  private static final String FOLDER = "version-2";
+  private static final int MAX_DEPTH = 3;
+
+  private final DataTree tree = new DataTree();
+  private long zxid;
+
+  /**
+   * Reads the files.
+   *
+   * @param directory has the server's dataDir and dataLogDir, or is both
+   */
+  ZooKeeperTree(Disk disk, Path directory) throws IOException {
+    List<Path> folders = new ArrayList<>();
+    findFolders(disk, directory, MAX_DEPTH, folders);
+    List<Path> snapshots = having(disk, folders, "snapshot.");
+    List<Path> logs = having(disk, folders, "log.");
+    if (logs.size() != 1 || snapshots.size() > 1) {
+      throw new IOException(
+          ("%s must have the files of one ZooKeeper server: the folder %s of its dataDir, and that"
+                  + " of its dataLogDir if it has one")
+              .formatted(directory, FOLDER));
+    }
+    if (!snapshots.isEmpty()) {
+      zxid = Math.max(0, new FileSnap(snapshots.getFirst().toFile()).deserialize(tree, new HashMap<>()));
+    }
+    replay(logs.getFirst());
+  }
+
+  private static void findFolders(Disk disk, Path path, int depth, List<Path> found)
+      throws IOException {
+    if (path.endsWith(FOLDER)) {
+      found.add(path);
+    } else if (depth > 0 && !path.endsWith("lost+found") && disk.isDirectory(path)) {
+      for (Path name : disk.list(path)) {
+        findFolders(disk, path.resolve(name), depth - 1, found);
+      }
+    }
+  }
+
+  private static List<Path> having(Disk disk, List<Path> folders, String prefix) throws IOException {
+    List<Path> having = new ArrayList<>();
+    for (Path folder : folders) {
+      if (disk.list(folder).stream().anyMatch(name -> name.toString().startsWith(prefix))) {
+        having.add(folder);
+      }
+    }
+    return having;
+  }
+
+  private void replay(Path folder) throws IOException {
+    try (FileTxnIterator log = new FileTxnIterator(folder.toFile(), zxid + 1)) {
+      for (boolean more = log.getHeader() != null; more; more = log.next()) {
+        long next = log.getHeader().getZxid();
+        // A new leader counts from 1 again.
+        boolean beginsEpoch = next > zxid && ZxidUtils.getCounterFromZxid(next) == 1;
+        if (next != zxid + 1 && !beginsEpoch) {
+          throw new IOException(
+              "%s lacks the transactions after 0x%s".formatted(folder, Long.toHexString(zxid)));
+        }
+        // A snapshot may have later changes already, so a transaction may fail, as at a start.
+        var _ = tree.processTxn(log.getHeader(), log.getTxn());
+        zxid = next;
+      }
+    }
+  }
+
+  long zxid() {
+    return zxid;
+  }
+
+  /** How many servers vote; 1 if the files do not say. */
+  long voters() {
+    String members = new String(data("/zookeeper/config").orElse(new byte[0]), StandardCharsets.UTF_8);
+    return Math.max(1, members.lines().filter(line -> line.contains(":participant")).count());
+  }
+
+  boolean has(String path) {
+    return tree.getNode(path) != null;
+  }
+
+  /** Empty if the znode is missing or has no data. */
+  Optional<byte[]> data(String path) {
+    return Optional.ofNullable(tree.getNode(path)).map(DataNode::getData).filter(bytes -> bytes.length > 0);
+  }
+
+  /** Sorted; none if the znode is missing. */
+  List<String> children(String path) {
+    DataNode node = tree.getNode(path);
+    return node == null ? List.of() : node.getChildren().stream().sorted().toList();
+  }
+}
