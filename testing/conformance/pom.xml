@@ -30,6 +30,10 @@
       <groupId>io.barnabas</groupId>
       <artifactId>barnabas-reports</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.barnabas</groupId>
+      <artifactId>barnabas-takeover</artifactId>
+    </dependency>
     <!-- Gives out ports to the processes of tests. -->
     <dependency>
       <groupId>io.barnabas</groupId>

@@ -1,6 +1,5 @@
 package io.barnabas.cli;
 
-import io.barnabas.cli.takeover.TakeoverCommand;
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.cli.cluster.ClusterCommand;
@@ -20,6 +19,7 @@ import io.barnabas.cli.security.AclsCommand;
 import io.barnabas.cli.security.QuotasCommand;
 import io.barnabas.cli.security.TokensCommand;
 import io.barnabas.cli.security.UsersCommand;
+import io.barnabas.cli.takeover.TakeoverCommand;
 import io.barnabas.cli.topics.TopicsCommand;
 import io.barnabas.cli.transactions.TransactionsCommand;
 import io.barnabas.reports.json.Json;

@@ -1,29 +1,29 @@
 package io.barnabas.cli;
 
-import java.util.stream.Stream;
-import java.nio.file.Path;
-import io.barnabas.world.Disk;
-import io.barnabas.control.identity.TakeoverStage;
-import io.barnabas.cli.takeover.TakeoverAtStart;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.api.StartupException;
 import io.barnabas.cli.config.StartSettings;
+import io.barnabas.cli.takeover.TakeoverAtStart;
 import io.barnabas.console.Console;
 import io.barnabas.console.jmx.KafkaBeans;
+import io.barnabas.control.identity.TakeoverStage;
 import io.barnabas.server.Node;
 import io.barnabas.server.NodeWatch;
 import io.barnabas.settings.ListenerAddress;
 import io.barnabas.settings.NodeSettings;
+import io.barnabas.world.Disk;
 import io.barnabas.world.World;
 import io.barnabas.world.real.RealWorld;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,7 +72,8 @@ final class ForegroundNode {
   }
 
   private static boolean hasKafkasDirectory(Disk disk, NodeSettings settings) {
-    for (Path path : Stream.concat(Stream.of(settings.metadataLogDir()), settings.logDirs().stream()).toList()) {
+    for (Path path :
+        Stream.concat(Stream.of(settings.metadataLogDir()), settings.logDirs().stream()).toList()) {
       try {
         TakeoverStage stage = TakeoverStage.of(disk, path);
         if (stage == TakeoverStage.KAFKAS || stage.isHalfDone()) {

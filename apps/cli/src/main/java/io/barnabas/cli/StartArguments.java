@@ -16,11 +16,13 @@ import java.util.Optional;
  * @param zooKeeperData where such a broker has its metadata, if not in KRaft
  */
 record StartArguments(
-    Optional<Path> file, Map<String, String> settings, boolean takesOver, Optional<Path> zooKeeperData) {
+    Optional<Path> file,
+    Map<String, String> settings,
+    boolean takesOver,
+    Optional<Path> zooKeeperData) {
   StartArguments(Optional<Path> file, Map<String, String> settings) {
     this(file, settings, false, Optional.empty());
   }
-
 
   /** Reads the usual forms; empty for everything else, help and mistakes included. */
   static Optional<StartArguments> parse(String... given) {

@@ -67,6 +67,10 @@ final class StartCommand implements Callable<Integer> {
       throw new InvalidArgumentException("Name one file with settings, not two.");
     }
     return ForegroundNode.run(
-        new StartArguments(Optional.ofNullable(file == null ? plainFile : file), settings, takesOver, Optional.ofNullable(zooKeeperData)));
+        new StartArguments(
+            Optional.ofNullable(file == null ? plainFile : file),
+            settings,
+            takesOver,
+            Optional.ofNullable(zooKeeperData)));
   }
 }

@@ -88,7 +88,8 @@ public record KeptFiles(Disk disk, NodeFile file) {
       }
     }
     if (!isAnyKafkas) {
-      throw new IOException("Nothing was taken over in %s. Check log.dirs".formatted(file.directories()));
+      throw new IOException(
+          "Nothing was taken over in %s. Check log.dirs".formatted(file.directories()));
     }
     return directories;
   }
@@ -108,7 +109,8 @@ public record KeptFiles(Disk disk, NodeFile file) {
     boolean hasCrashed = false;
     for (DirectorySwap directory : takenOver) {
       boolean isClean = disk.exists(directory.path().resolve(KafkaDirectory.CLEAN_STOP));
-      hasCrashed |= !isClean && file.isBroker() && file.settings().logDirs().contains(directory.path());
+      hasCrashed |=
+          !isClean && file.isBroker() && file.settings().logDirs().contains(directory.path());
       records.addAll(newRecords(directory, !isClean));
     }
     return new Loss(true, records, hasCrashed);
@@ -119,20 +121,29 @@ public record KeptFiles(Disk disk, NodeFile file) {
   }
 
   /** Barnabas has written all records from the plan's leader epoch on, and all of new topics. */
-  private List<NewRecords> newRecords(DirectorySwap directory, boolean hasCrashed) throws IOException {
+  private List<NewRecords> newRecords(DirectorySwap directory, boolean hasCrashed)
+      throws IOException {
     ClusterImage planned = directory.plan().image();
     Map<TopicPartition, Long> points =
         AtomicFiles.readOffsets(disk, directory.path().resolve(KafkaDirectory.RECOVERY_POINTS));
     List<NewRecords> records = new ArrayList<>();
     for (StoredPartition stored : new PartitionFolders(disk, directory.path()).stored()) {
       TopicPartition name = stored.id().topicPartition();
-      int firstEpoch = planned.partition(stored.id().topicId(), name.partition()).map(PartitionImage::leaderEpoch).orElse(0);
+      int firstEpoch =
+          planned
+              .partition(stored.id().topicId(), name.partition())
+              .map(PartitionImage::leaderEpoch)
+              .orElse(0);
       ScannedLog log =
-          LogScan.of(disk, stored.folder(), new LogScan.Known(0, points.getOrDefault(name, 0L), hasCrashed, true));
+          LogScan.of(
+              disk,
+              stored.folder(),
+              new LogScan.Known(0, points.getOrDefault(name, 0L), hasCrashed, true));
       log.epochs().byStart().entrySet().stream()
           .filter(epoch -> epoch.getValue() >= firstEpoch)
           .findFirst()
-          .ifPresent(first -> records.add(new NewRecords(name, first.getKey(), log.recoveryPoint() - 1)));
+          .ifPresent(
+              first -> records.add(new NewRecords(name, first.getKey(), log.recoveryPoint() - 1)));
     }
     return records;
   }
@@ -160,7 +171,9 @@ public record KeptFiles(Disk disk, NodeFile file) {
         directories.add(directory);
       }
       if (directory.stage() == TakeoverStage.TAKEN_OVER) {
-        directory.leftOut().forEach(name -> leftOut.add(path.resolve(KafkaFiles.FOLDER).resolve(name)));
+        directory
+            .leftOut()
+            .forEach(name -> leftOut.add(path.resolve(KafkaFiles.FOLDER).resolve(name)));
       }
     }
     for (DirectorySwap directory : executes ? directories : List.<DirectorySwap>of()) {
@@ -175,11 +188,13 @@ public record KeptFiles(Disk disk, NodeFile file) {
       throw new IOException(directory.path() + " is not taken over");
     }
     if (stage == TakeoverStage.TAKEN_OVER && !hasRun()) {
-      throw new IOException("The node has not run since it was taken over. Start it, and try it first");
+      throw new IOException(
+          "The node has not run since it was taken over. Start it, and try it first");
     }
     if (stage == TakeoverStage.TAKEN_OVER && RestoreMark.PARTITIONS.isIn(disk, directory.path())) {
       throw new IOException(
-          "The replicas in %s are not all in sync yet. Wait until 'barnabas cluster status' shows that".formatted(directory.path()));
+          "The replicas in %s are not all in sync yet. Wait until 'barnabas cluster status' shows that"
+              .formatted(directory.path()));
     }
   }
 }

@@ -14,7 +14,8 @@ import java.util.function.ToLongFunction;
  * @param cluster empty if Kafka's metadata could not be read
  * @param node empty if the node's directories were not read
  */
-public record Outcome(List<String> obstacles, List<String> notes, Optional<Cluster> cluster, Optional<Work> node) {
+public record Outcome(
+    List<String> obstacles, List<String> notes, Optional<Cluster> cluster, Optional<Work> node) {
   /**
    * What a plan carries over.
    *
@@ -55,7 +56,8 @@ public record Outcome(List<String> obstacles, List<String> notes, Optional<Clust
    * @param pauseMs a rough forecast for an SSD, from the end of Kafka's process until the node
    *     serves
    */
-  public record Work(int nodeId, int replicas, long linkedBytes, long rewrittenBytes, long pauseMs) {
+  public record Work(
+      int nodeId, int replicas, long linkedBytes, long rewrittenBytes, long pauseMs) {
     private static final long START_MS = 3_000;
     private static final long REPLICA_MS = 4;
     private static final long READ_BYTES_PER_MS = 200_000;

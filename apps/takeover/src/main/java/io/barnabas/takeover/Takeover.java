@@ -69,16 +69,19 @@ public final class Takeover {
   public Outcome check(Sources sources) throws IOException {
     boolean isRunning = DirectoryLocks.isAnyHeld(disk, file.directories());
     Optional<Plan> plan = read(sources, false);
-    return outcome(plan, plan.isEmpty() ? Optional.empty() : Optional.of(survey(plan.get(), isRunning)));
+    return outcome(
+        plan, plan.isEmpty() ? Optional.empty() : Optional.of(survey(plan.get(), isRunning)));
   }
 
   /** Reads the metadata of a cluster that has stopped. Changes nothing. */
   public Planned plan(Sources sources) throws IOException {
     if (DirectoryLocks.isAnyHeld(disk, file.directories())) {
-      findings.obstacle("Kafka still runs here, so its metadata may change. Stop all its nodes first.");
+      findings.obstacle(
+          "Kafka still runs here, so its metadata may change. Stop all its nodes first.");
     }
     if (!file.isBroker()) {
-      findings.obstacle("Make the plan with the settings of a broker, which have the defaults of the topics.");
+      findings.obstacle(
+          "Make the plan with the settings of a broker, which have the defaults of the topics.");
     }
     Optional<Plan> plan = read(sources, true);
     plan.ifPresent(made -> file.check(made, findings));
@@ -107,7 +110,9 @@ public final class Takeover {
       int self = file.settings().nodeId();
       if (plan.get().image().brokers().keySet().stream().anyMatch(id -> id != self)
           || namedVoters().stream().anyMatch(id -> id != self)) {
-        findings.obstacle("The cluster has other nodes, which need the same plan. See 'barnabas takeover --help'.");
+        findings.obstacle(
+            "The cluster has other nodes, which need the same plan. See 'barnabas takeover"
+                + " --help'.");
       }
       return apply(plan.get(), locks);
     }
@@ -134,7 +139,8 @@ public final class Takeover {
         findings.obstacle("An undo was interrupted. Repeat 'barnabas takeover undo'.");
         return false;
       }
-      if ((stage.isHalfDone() || stage == TakeoverStage.TAKEN_OVER) && !directory.plan().name().equals(plan.name())) {
+      if ((stage.isHalfDone() || stage == TakeoverStage.TAKEN_OVER)
+          && !directory.plan().name().equals(plan.name())) {
         findings.obstacle(
             "%s has the plan %s already. To apply another, run 'barnabas takeover undo' first."
                 .formatted(directory.path(), directory.plan().name()));
@@ -142,11 +148,15 @@ public final class Takeover {
       }
     }
     // A node may have written since the metadata directory was completed, which comes last.
-    if (!stages.contains(TakeoverStage.TAKEN_OVER) || directories().getFirst().stage() == TakeoverStage.BUILDING) {
+    if (!stages.contains(TakeoverStage.TAKEN_OVER)
+        || directories().getFirst().stage() == TakeoverStage.BUILDING) {
       return true;
     }
-    if (stages.contains(TakeoverStage.KAFKAS) || stages.stream().anyMatch(TakeoverStage::isHalfDone)) {
-      findings.obstacle("Only some directories of this node were taken over. Run 'barnabas takeover undo' first.");
+    if (stages.contains(TakeoverStage.KAFKAS)
+        || stages.stream().anyMatch(TakeoverStage::isHalfDone)) {
+      findings.obstacle(
+          "Only some directories of this node were taken over. Run 'barnabas takeover undo'"
+              + " first.");
     }
     return false;
   }
@@ -168,28 +178,37 @@ public final class Takeover {
   private KafkaMetadata metadata(Sources sources, boolean needsMajority) throws IOException {
     for (DirectorySwap directory : directories()) {
       if (directory.stage() != TakeoverStage.KAFKAS && directory.stage() != TakeoverStage.UNUSED) {
-        throw new IOException(directory.path() + " is not Kafka's: a takeover has begun there, or it is Barnabas's own");
+        throw new IOException(
+            directory.path()
+                + " is not Kafka's: a takeover has begun there, or it is Barnabas's own");
       }
     }
     if (!sources.zooKeepers().isEmpty()) {
       Set<Path> servers = new TreeSet<>();
       sources.zooKeepers().forEach(path -> servers.add(path.toAbsolutePath().normalize()));
-      return ZooKeeperMetadata.read(disk, servers, file.text("zookeeper.connect").orElse(""), needsMajority, findings);
+      return ZooKeeperMetadata.read(
+          disk, servers, file.text("zookeeper.connect").orElse(""), needsMajority, findings);
     }
     Path own = file.settings().metadataLogDir();
     Optional<KafkaIdentity> identity = KafkaDirectory.at(disk, own).identity();
     if (identity.isEmpty()) {
-      throw new IOException(own + " has no meta.properties of Kafka. Mount its disk, or correct log.dirs");
+      throw new IOException(
+          own + " has no meta.properties of Kafka. Mount its disk, or correct log.dirs");
     }
     if (identity.get().isOfZooKeeper()) {
-      throw new IOException("The cluster's metadata is in ZooKeeper. Name its dataDir, or a copy, with --zookeeper-data DIR");
+      throw new IOException(
+          "The cluster's metadata is in ZooKeeper. Name its dataDir, or a copy, with"
+              + " --zookeeper-data DIR");
     }
     List<Path> copies = Stream.concat(Stream.of(own), sources.controllers().stream()).toList();
-    return new KraftCopies(disk, copies, findings).read(namedVoters(), needsMajority && file.refusals().isEmpty());
+    return new KraftCopies(disk, copies, findings)
+        .read(namedVoters(), needsMajority && file.refusals().isEmpty());
   }
 
   private Set<Integer> namedVoters() {
-    return file.settings().cluster().voters().stream().map(ClusterSettings.Voter::nodeId).collect(Collectors.toSet());
+    return file.settings().cluster().voters().stream()
+        .map(ClusterSettings.Voter::nodeId)
+        .collect(Collectors.toSet());
   }
 
   private Surveyed survey(Plan plan, boolean isRunning) throws IOException {
@@ -200,8 +219,11 @@ public final class Takeover {
       Outcome.Work work = Outcome.Work.of(file.settings().nodeId(), content.replicas());
       long neededBytes = work.rewrittenBytes() + FOLDER_BYTES * work.replicas() + SPARE_BYTES;
       // The files of an interrupted attempt make way, so its directory may have more space.
-      if (directory.stage() == TakeoverStage.KAFKAS && disk.usableBytes(directory.path()) < neededBytes) {
-        findings.obstacle("%s needs %s MiB of free disk space.".formatted(directory.path(), (neededBytes >> 20) + 1));
+      if (directory.stage() == TakeoverStage.KAFKAS
+          && disk.usableBytes(directory.path()) < neededBytes) {
+        findings.obstacle(
+            "%s needs %s MiB of free disk space."
+                .formatted(directory.path(), (neededBytes >> 20) + 1));
       }
     }
     return node;
@@ -213,7 +235,11 @@ public final class Takeover {
         findings.notes(),
         plan.map(Outcome.Cluster::of),
         node.filter(found -> !found.contents().isEmpty())
-            .map(found -> found.contents().stream().flatMap(content -> content.replicas().stream()).toList())
+            .map(
+                found ->
+                    found.contents().stream()
+                        .flatMap(content -> content.replicas().stream())
+                        .toList())
             .map(replicas -> Outcome.Work.of(file.settings().nodeId(), replicas)));
   }
 }

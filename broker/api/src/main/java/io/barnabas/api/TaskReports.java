@@ -11,7 +11,8 @@ public final class TaskReports {
   private TaskReports() {}
 
   public static TasksReport of(TaskBoard board, boolean keepsKafkaFiles) {
-    return new TasksReport(board.outcomes().stream().map(TaskReports::of).toList(), keepsKafkaFiles);
+    return new TasksReport(
+        board.outcomes().stream().map(TaskReports::of).toList(), keepsKafkaFiles);
   }
 
   private static TasksReport.Task of(TaskStatus.Outcomes outcomes) {

@@ -1,6 +1,5 @@
 package io.barnabas.diagnostics;
 
-import io.barnabas.log.LogDirectory;
 import static io.barnabas.api.OperationAcl.BY_RESOURCE;
 import static io.barnabas.api.OperationAcl.DESCRIBE_CLUSTER;
 
@@ -9,6 +8,7 @@ import io.barnabas.api.Feature;
 import io.barnabas.api.Operation;
 import io.barnabas.api.TaskReports;
 import io.barnabas.control.Controller;
+import io.barnabas.log.LogDirectory;
 import io.barnabas.log.directory.DamagedFolders.Damaged;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
@@ -85,7 +85,13 @@ public final class DiagnosticsFeature implements Feature {
         Operation.of(RetentionQuery.class, BY_RESOURCE, topics::retention),
         Operation.of(SetAsideQuery.class, BY_RESOURCE, this::setAside),
         Operation.of(NodeQuery.class, DESCRIBE_CLUSTER, (_, call) -> node(call.access())),
-        Operation.of(TasksQuery.class, DESCRIBE_CLUSTER, (_, _) -> TaskReports.of(world.tasks(), storage.directories().all().stream().anyMatch(LogDirectory::keepsKafkaFiles))),
+        Operation.of(
+            TasksQuery.class,
+            DESCRIBE_CLUSTER,
+            (_, _) ->
+                TaskReports.of(
+                    world.tasks(),
+                    storage.directories().all().stream().anyMatch(LogDirectory::keepsKafkaFiles))),
         Operation.of(SamplesQuery.class, DESCRIBE_CLUSTER, (query, _) -> lastHour.report(query)),
         latency.operation());
   }

@@ -1,10 +1,10 @@
 package io.barnabas.server;
 
-import io.barnabas.control.identity.TakeoverStage;
 import io.barnabas.api.StartupException;
 import io.barnabas.control.identity.DirectoryContent;
 import io.barnabas.control.identity.DirectoryIdentity;
 import io.barnabas.control.identity.ForeignDirectoryException;
+import io.barnabas.control.identity.TakeoverStage;
 import io.barnabas.control.identity.UnusableDirectoryException;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingsException;
@@ -118,7 +118,8 @@ final class OwnDirectories {
                   + " 'barnabas takeover undo'.")
               .formatted(path));
     }
-    boolean isOfZooKeeper = stage == TakeoverStage.KAFKAS && DirectoryIdentity.isOfZooKeeper(disk, path);
+    boolean isOfZooKeeper =
+        stage == TakeoverStage.KAFKAS && DirectoryIdentity.isOfZooKeeper(disk, path);
     if (content.isKafkas() || isOfZooKeeper) {
       throw new StartupException(
           ("%s is the data directory of an Apache Kafka broker, and nothing in it was changed. To"

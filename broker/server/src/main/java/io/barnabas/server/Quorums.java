@@ -1,14 +1,14 @@
 package io.barnabas.server;
 
-import io.barnabas.metadata.ClusterImage;
-import io.barnabas.control.identity.TakeoverStage;
 import io.barnabas.api.StartupException;
 import io.barnabas.control.StoredMetadata;
 import io.barnabas.control.identity.DirectoryIdentity;
 import io.barnabas.control.identity.NewIds;
+import io.barnabas.control.identity.TakeoverStage;
 import io.barnabas.control.membership.RestoreMark;
 import io.barnabas.log.StrayFolders;
 import io.barnabas.log.directory.StoredPartition;
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.quorum.InitialState;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.SingleNodeOptions;
@@ -94,7 +94,9 @@ final class Quorums implements QuorumFactory {
     ExistingData existingData = existingData(world, settings, expected, false, Set.of());
     return several(
         world,
-        settings, expected, existingData.withOrphansIn(orphans.directory()),
+        settings,
+        expected,
+        existingData.withOrphansIn(orphans.directory()),
         settings.metadataLogDir().resolve(STANDALONE_FOLDER));
   }
 
@@ -218,11 +220,15 @@ final class Quorums implements QuorumFactory {
   /**
    * Waits until the node belongs to a cluster.
    *
-   * @param former the folder of the metadata from before the quorum; set aside once the quorum has taken
-   *     that over
+   * @param former the folder of the metadata from before the quorum; set aside once the quorum has
+   *     taken that over
    */
   private Opened several(
-      World world, NodeSettings settings, DirectoryIdentity identity, ExistingData data, Path former)
+      World world,
+      NodeSettings settings,
+      DirectoryIdentity identity,
+      ExistingData data,
+      Path former)
       throws IOException, StartupException {
     RatisOptions options = options(world, settings, identity).with(data);
     RatisQuorum quorum = RatisQuorum.open(world, options);

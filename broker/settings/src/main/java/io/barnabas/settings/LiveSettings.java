@@ -1,7 +1,6 @@
 package io.barnabas.settings;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.cluster.ClusterDefaults;
 import io.barnabas.settings.SettingDescriptions.Description;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -115,7 +114,9 @@ public final class LiveSettings {
 
   private static Optional<String> defaultOf(Description setting, ClusterImage image) {
     return setting.name().equals(NewTopicSettings.REPLICATION_FACTOR.name())
-        ? Optional.of(Integer.toString(NewTopicSettings.defaultReplicas(NewTopicSettings.REPLICATION_FACTOR, image)))
+        ? Optional.of(
+            Integer.toString(
+                NewTopicSettings.defaultReplicas(NewTopicSettings.REPLICATION_FACTOR, image)))
         : setting.defaultValue();
   }
 

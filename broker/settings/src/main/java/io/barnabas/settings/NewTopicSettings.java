@@ -1,11 +1,11 @@
 package io.barnabas.settings;
 
-import org.apache.kafka.common.config.ConfigResource;
 import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 import static org.apache.kafka.common.config.ConfigDef.Range.between;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.cluster.ClusterDefaults;
+import org.apache.kafka.common.config.ConfigResource;
 
 /** The partitions and replicas of topics that are created without a count, by any feature. */
 public final class NewTopicSettings {
@@ -28,10 +28,7 @@ public final class NewTopicSettings {
 
   /** The given value of a replication factor, or else one that suits the size of the cluster. */
   public static int replicas(NodeSettings settings, Setting<Integer> factor, ClusterImage image) {
-    return settings
-        .values()
-        .ifGiven(factor)
-        .orElseGet(() -> defaultReplicas(factor, image));
+    return settings.values().ifGiven(factor).orElseGet(() -> defaultReplicas(factor, image));
   }
 
   /** A cluster that was taken over from Kafka has Kafka's default among its settings. */

@@ -1,13 +1,12 @@
 package io.barnabas.control;
 
-import io.barnabas.metadata.history.ClusterHistory;
-import io.barnabas.world.Disk;
 import io.barnabas.control.identity.DirectoryIdentity;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.cluster.RebootstrappedBrokers;
 import io.barnabas.metadata.cluster.RecoveredTopic;
 import io.barnabas.metadata.cluster.SkippedEpochsAndIds;
+import io.barnabas.metadata.history.ClusterHistory;
 import io.barnabas.metadata.history.MetadataSnapshot;
 import io.barnabas.metadata.partition.RestoredMetadata;
 import io.barnabas.quorum.InitialState;
@@ -15,6 +14,7 @@ import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.SingleNodeOptions;
 import io.barnabas.quorum.SingleNodeQuorum;
 import io.barnabas.quorum.StoredEntries;
+import io.barnabas.world.Disk;
 import io.barnabas.world.World;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.barnabas.log;
 
-import io.barnabas.log.directory.KafkaFiles;
 import static io.barnabas.world.tasks.BackgroundTask.CHECKPOINTS;
 import static io.barnabas.world.tasks.BackgroundTask.RETENTION;
 
@@ -14,6 +13,7 @@ import io.barnabas.log.directory.DirectoryFailure;
 import io.barnabas.log.directory.DirectoryFiles;
 import io.barnabas.log.directory.DirectoryServices;
 import io.barnabas.log.directory.FailureMarker;
+import io.barnabas.log.directory.KafkaFiles;
 import io.barnabas.log.directory.PartitionFolders;
 import io.barnabas.log.directory.SeenMetadata;
 import io.barnabas.log.directory.StoredPartition;

@@ -17,6 +17,8 @@ import io.barnabas.chaos.scenario.operations.UpgradeScenario;
 import io.barnabas.chaos.scenario.quorum.QuorumJourneyScenario;
 import io.barnabas.chaos.scenario.records.KillScenario;
 import io.barnabas.chaos.scenario.records.TextScenario;
+import io.barnabas.chaos.scenario.takeover.TakeoverPauseScenario;
+import io.barnabas.chaos.scenario.takeover.TakeoverScenario;
 import io.barnabas.chaos.scenario.tiering.TieringScenario;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -49,6 +51,8 @@ import picocli.CommandLine.Spec;
       MoveScenario.class,
       OldMoveScenario.class,
       StandbyScenario.class,
+      TakeoverScenario.class,
+      TakeoverPauseScenario.class,
       TieringScenario.class,
       ReleasedDataScenario.class
     })

@@ -25,17 +25,31 @@ public record ClassPaths(String barnabas, String kafka, String kafkaTools) {
   /** Reads what the build has left in the target directory of this module. */
   public static ClassPaths ofBuild() {
     try {
-      // The classes are a folder or a jar in that directory.
-      URL classes = ClassPaths.class.getProtectionDomain().getCodeSource().getLocation();
-      Path source = Path.of(classes.toURI());
-      String kafka = Files.readString(source.resolveSibling("kafka.classpath")).strip();
+      String kafka = Files.readString(target().resolve("kafka.classpath")).strip();
       return new ClassPaths(
-          Files.readString(source.resolveSibling("barnabas.classpath")).strip(),
+          Files.readString(target().resolve("barnabas.classpath")).strip(),
           kafka,
-          replaced(kafka, source.resolveSibling("kafka-tools")));
-    } catch (IOException | URISyntaxException e) {
+          replaced(kafka, target().resolve("kafka-tools")));
+    } catch (IOException e) {
       throw new IllegalStateException("Build testing/harness in the same Maven run (-am).", e);
     }
+  }
+
+  /** The target directory of this module, in which its classes are a folder or a jar. */
+  static Path target() {
+    try {
+      URL classes = ClassPaths.class.getProtectionDomain().getCodeSource().getLocation();
+      return Path.of(classes.toURI()).resolveSibling("");
+    } catch (URISyntaxException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** What ships, with the libraries that the launcher adds for a takeover. */
+  public String barnabasForTakeover() {
+    return barnabas
+        + File.pathSeparator
+        + target().resolve("../../../apps/takeover/target/libraries/*");
   }
 
   /** The class path of clients with the jars of a folder in place of all of Apache Kafka's own. */

@@ -15,37 +15,14 @@ public record OldKafka(ChildProcess zooKeeper, BrokerProcess broker) implements 
   /** After a kill the broker cannot restart until ZooKeeper has expired its session. */
   public static final int SESSION_MS = 6_000;
 
-  private static final List<String> JVM =
+  static final List<String> JVM =
       List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
-
-  /** Not a module of the build, so that only those who start this broker download it. */
-  private static final String POM =
-      """
-      <project>
-        <modelVersion>4.0.0</modelVersion>
-        <groupId>io.barnabas</groupId>
-        <artifactId>old-kafka</artifactId>
-        <version>0</version>
-        <dependencies>
-          <dependency>
-            <groupId>org.apache.kafka</groupId>
-            <artifactId>kafka_2.13</artifactId>
-            <version>2.8.2</version>
-          </dependency>
-          <dependency>
-            <groupId>org.slf4j</groupId>
-            <artifactId>slf4j-simple</artifactId>
-            <version>1.7.30</version>
-          </dependency>
-        </dependencies>
-      </project>
-      """;
 
   /** Has Maven resolve the jars, and starts one broker in an empty or absent directory. */
   public static OldKafka start(Path directory, Map<String, String> settings)
       throws IOException, InterruptedException {
     Path home = Files.createDirectories(directory).toAbsolutePath();
-    String classPath = resolve(home);
+    String classPath = KafkaRelease.ZOOKEEPER_2_8.classPath();
     int zooKeeperPort = FreePorts.one();
     InetSocketAddress address =
         new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.one());
@@ -56,25 +33,9 @@ public record OldKafka(ChildProcess zooKeeper, BrokerProcess broker) implements 
     all.put("zookeeper.connection.timeout.ms", "60000");
     all.put("zookeeper.session.timeout.ms", Integer.toString(SESSION_MS));
     List<String> kafka = command(classPath, "kafka.Kafka", home.resolve("server.properties"), all);
-    List<String> zooKeeper =
-        command(
-            classPath,
-            "org.apache.zookeeper.server.ZooKeeperServerMain",
-            home.resolve("zookeeper.properties"),
-            Map.of(
-                "clientPortAddress",
-                "127.0.0.1",
-                "clientPort",
-                Integer.toString(zooKeeperPort),
-                "admin.enableServer",
-                "false",
-                "tickTime",
-                "500",
-                "dataDir",
-                home.resolve("zookeeper").toString()));
     OldKafka both =
         new OldKafka(
-            new ChildProcess(zooKeeper, home.resolve("zookeeper.log")),
+            zooKeeper(classPath, home, zooKeeperPort),
             BrokerProcess.launched(address, home, kafka, "] started"));
     try {
       both.broker.awaitReady();
@@ -85,19 +46,25 @@ public record OldKafka(ChildProcess zooKeeper, BrokerProcess broker) implements 
     }
   }
 
-  private static String resolve(Path home) throws IOException, InterruptedException {
-    Path pom = Files.writeString(home.resolve("pom.xml"), POM);
-    Path jars = home.resolve("kafka.classpath");
-    Commands.run(
-        List.of(
-            "mvn",
-            "--batch-mode",
-            "--quiet",
-            "--file",
-            pom.toString(),
-            "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath",
-            "-Dmdep.outputFile=" + jars));
-    return Files.readString(jars).strip();
+  /** Launches a ZooKeeper server with its files in {@code zookeeper} below a directory. */
+  static ChildProcess zooKeeper(String classPath, Path home, int port) throws IOException {
+    List<String> zooKeeper =
+        command(
+            classPath,
+            "org.apache.zookeeper.server.ZooKeeperServerMain",
+            home.resolve("zookeeper.properties"),
+            Map.of(
+                "clientPortAddress",
+                "127.0.0.1",
+                "clientPort",
+                Integer.toString(port),
+                "admin.enableServer",
+                "false",
+                "tickTime",
+                "500",
+                "dataDir",
+                home.resolve("zookeeper").toString()));
+    return new ChildProcess(zooKeeper, home.resolve("zookeeper.log"));
   }
 
   private static List<String> command(

@@ -186,7 +186,10 @@ class ArchitectureTest {
           entry("net.server", Set.of("net", "net.clients", "net.memory", "net.sasl", "net.tls")),
           entry("net.tls", Set.of()));
 
-  /** The types of log that other modules use; cli also uses all of log.inspect, and takeover writes a directory with its parts. */
+  /**
+   * The types of log that other modules use; cli also uses all of log.inspect, and takeover writes
+   * a directory with its parts.
+   */
   private static final Set<String> LOG_TYPES =
       Set.of(
           "log.DirectoryInUseException",

@@ -13,7 +13,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "finish",
     description = {
-      "Delete Kafka's files on one node, so that retention frees their space. There is no undo afterwards.",
+      "Delete Kafka's files on one node, so that retention frees their space. There is no undo"
+          + " afterwards.",
       "The node may run. Without --execute it changes nothing, and says what it would delete."
     })
 final class FinishCommand extends NodeCommand {

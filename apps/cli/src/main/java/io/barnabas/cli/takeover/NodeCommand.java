@@ -42,7 +42,9 @@ abstract class NodeCommand implements Callable<Integer> {
   public final Integer call() {
     Output out = new Output(System.out, json);
     try {
-      return run(RealWorld.create(), nodeFile(StartSettings.of(Optional.of(file), settings)), out) ? 0 : 1;
+      return run(RealWorld.create(), nodeFile(StartSettings.of(Optional.of(file), settings)), out)
+          ? 0
+          : 1;
     } catch (IOException e) {
       throw failure(e);
     } finally {
@@ -63,7 +65,8 @@ abstract class NodeCommand implements Callable<Integer> {
     String reason =
         switch (cause) {
           case NoSuchFileException e -> e.getFile() + " does not exist";
-          case AccessDeniedException e -> e.getFile() + " is not accessible. Run this as the user of Kafka's files";
+          case AccessDeniedException e ->
+              e.getFile() + " is not accessible. Run this as the user of Kafka's files";
           case FileSystemException e -> e.toString();
           default -> String.valueOf(cause.getMessage());
         };

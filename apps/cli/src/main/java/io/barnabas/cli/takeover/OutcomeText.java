@@ -35,7 +35,9 @@ final class OutcomeText {
     List<String> lines = new ArrayList<>();
     all.stream().limit(MAX_LISTED).forEach(each -> lines.add(prefix + each));
     if (all.size() > MAX_LISTED) {
-      lines.add("%s%s more, which --json lists.".formatted(prefix, Amounts.count(all.size() - MAX_LISTED)));
+      lines.add(
+          "%s%s more, which --json lists."
+              .formatted(prefix, Amounts.count(all.size() - MAX_LISTED)));
     }
     return lines;
   }

@@ -30,7 +30,8 @@ import picocli.CommandLine.Option;
       "",
       "Run check on each node. Stop Kafka. Run plan once, and apply on each node. Then start"
           + " Barnabas with the same settings. Kafka's files stay unchanged until finish, so undo"
-          + " can give them back. For a single node, 'barnabas start --take-over FILE' does it all.",
+          + " can give them back. For a single node, 'barnabas start --take-over FILE' does it"
+          + " all.",
       "",
       "Run each step as the user that owns Kafka's files. Each can be repeated."
     },
@@ -47,13 +48,17 @@ public final class TakeoverCommand extends CommandGroup {
     @Option(
         names = "--controller-data",
         paramLabel = "DIR",
-        description = "A copy of another KRaft controller's meta.properties and __cluster_metadata-0. May be repeated.")
+        description =
+            "A copy of another KRaft controller's meta.properties and __cluster_metadata-0. May be"
+                + " repeated.")
     private List<Path> controllers = new ArrayList<>();
 
     @Option(
         names = "--zookeeper-data",
         paramLabel = "DIR",
-        description = "A ZooKeeper server's dataDir or a copy, or a directory with that and its dataLogDir. May be repeated.")
+        description =
+            "A ZooKeeper server's dataDir or a copy, or a directory with that and its dataLogDir."
+                + " May be repeated.")
     private List<Path> zooKeepers = new ArrayList<>();
 
     Takeover.Sources sources() {
@@ -78,7 +83,10 @@ public final class TakeoverCommand extends CommandGroup {
       Outcome outcome = new Takeover(world, node).check(options.sources());
       String pause = Amounts.duration(outcome.node().map(Outcome.Work::pauseMs).orElse(0L));
       OutcomeText.show(
-          out, outcome, "There is no obstacle. Expect a pause of about %s after Kafka has stopped.".formatted(pause));
+          out,
+          outcome,
+          "There is no obstacle. Expect a pause of about %s after Kafka has stopped."
+              .formatted(pause));
       return outcome.obstacles().isEmpty();
     }
   }
@@ -93,7 +101,10 @@ public final class TakeoverCommand extends CommandGroup {
   static final class MakePlan extends NodeCommand {
     @Mixin private SourceOptions options = new SourceOptions();
 
-    @Option(names = "--plan", paramLabel = "PLAN", description = "The file to write. Default: ${DEFAULT-VALUE}.")
+    @Option(
+        names = "--plan",
+        paramLabel = "PLAN",
+        description = "The file to write. Default: ${DEFAULT-VALUE}.")
     private Path target = Path.of("takeover.plan");
 
     @Override
@@ -135,10 +146,14 @@ public final class TakeoverCommand extends CommandGroup {
       name = "apply",
       description = {
         "Take over the data directories of one stopped node, by the plan.",
-        "Kafka's files move to .kafka in each directory, and the node's segments are hard links to them."
+        "Kafka's files move to .kafka in each directory, and the node's segments are hard links to"
+            + " them."
       })
   static final class Apply extends NodeCommand {
-    @Option(names = "--plan", paramLabel = "PLAN", description = "The file that plan wrote. Default: ${DEFAULT-VALUE}.")
+    @Option(
+        names = "--plan",
+        paramLabel = "PLAN",
+        description = "The file that plan wrote. Default: ${DEFAULT-VALUE}.")
     private Path plan = Path.of("takeover.plan");
 
     @Override

@@ -33,7 +33,8 @@ final class UndoCommand extends NodeCommand {
           }
           out.line(
               undo.isDone()
-                  ? "The directories are Kafka's. Start Kafka once all nodes are undone, and restart its clients."
+                  ? "The directories are Kafka's. Start Kafka once all nodes are undone, and"
+                        + " restart its clients."
                   : "Nothing was changed. To go back nevertheless, add --accept-loss.");
         });
     return undo.isDone();
@@ -41,14 +42,21 @@ final class UndoCommand extends NodeCommand {
 
   private static void print(Output out, KeptFiles.Loss loss) {
     out.line("Kafka lacks all changes of topics, settings, users and ACLs since the takeover.");
-    out.line(loss.records().isEmpty() ? "This node has no new records." : "It also lacks these records:");
+    out.line(
+        loss.records().isEmpty()
+            ? "This node has no new records."
+            : "It also lacks these records:");
     List<String> ranges =
         loss.records().stream()
-            .map(each -> "%s, offsets %s to %s".formatted(each.partition(), each.fromOffset(), each.toOffset()))
+            .map(
+                each ->
+                    "%s, offsets %s to %s"
+                        .formatted(each.partition(), each.fromOffset(), each.toOffset()))
             .toList();
     OutcomeText.some("  ", ranges).forEach(out::line);
     if (loss.mayBeMore()) {
-      out.line("The node did not stop cleanly. After a power loss, its journal may have more records.");
+      out.line(
+          "The node did not stop cleanly. After a power loss, its journal may have more records.");
     }
   }
 }

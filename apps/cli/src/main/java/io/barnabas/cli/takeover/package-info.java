@@ -1,5 +1,6 @@
 /**
- * The commands that take over Kafka's data directories. Start at {@link io.barnabas.cli.takeover.TakeoverCommand}.
+ * The commands that take over Kafka's data directories. Start at {@link
+ * io.barnabas.cli.takeover.TakeoverCommand}.
  */
 @NullMarked
 package io.barnabas.cli.takeover;

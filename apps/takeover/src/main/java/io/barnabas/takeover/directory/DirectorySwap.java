@@ -74,8 +74,10 @@ public record DirectorySwap(Disk disk, Path path) {
       }
       Map<Path, ByteBuffer> notes = new LinkedHashMap<>();
       notes.put(kept().resolve(PLAN), ByteBuffer.wrap(plan.encode()));
-      notes.put(kept().resolve(LEFT_OUT), StandardCharsets.UTF_8.encode(String.join("\n", leftOut)));
-      notes.put(kept().resolve(FOREIGN), StandardCharsets.UTF_8.encode(String.join("/", foreign(locks))));
+      notes.put(
+          kept().resolve(LEFT_OUT), StandardCharsets.UTF_8.encode(String.join("\n", leftOut)));
+      notes.put(
+          kept().resolve(FOREIGN), StandardCharsets.UTF_8.encode(String.join("/", foreign(locks))));
       AtomicFiles.replace(disk, notes);
       TakeoverStage.MOVING.mark(disk, path);
     }
@@ -109,7 +111,8 @@ public record DirectorySwap(Disk disk, Path path) {
     for (String name : KafkaDirectory.movable(disk, from)) {
       if (disk.exists(to.resolve(name))) {
         throw new IOException(
-            "%s and %s both exist. Move the one that is not Kafka's elsewhere".formatted(from.resolve(name), to.resolve(name)));
+            "%s and %s both exist. Move the one that is not Kafka's elsewhere"
+                .formatted(from.resolve(name), to.resolve(name)));
       }
       disk.rename(from.resolve(name), to.resolve(name));
     }

@@ -26,11 +26,13 @@ public record KafkaDirectory(Disk disk, Path path, TakeoverStage stage) {
   static final String CLEANED = "cleaner-offset-checkpoint";
 
   private static final Pattern PARTITION = Pattern.compile("([\\w.-]+)-([0-9]{1,9})");
-  private static final Pattern LEFTOVER = Pattern.compile("(.+-[0-9]+)\\.[\\w-]+-(delete|future|stray)");
+  private static final Pattern LEFTOVER =
+      Pattern.compile("(.+-[0-9]+)\\.[\\w-]+-(delete|future|stray)");
   private static final Pattern OTHER =
       Pattern.compile(
           "([a-z-]+-checkpoint|bootstrap\\.checkpoint|\\.kafka_cleanshutdown)(\\.tmp)?|remote-log-index-cache");
-  private static final Pattern BROKER_EPOCH = Pattern.compile("\"brokerEpoch\"\\s*:\\s*(-?[0-9]{1,18})");
+  private static final Pattern BROKER_EPOCH =
+      Pattern.compile("\"brokerEpoch\"\\s*:\\s*(-?[0-9]{1,18})");
 
   public static KafkaDirectory at(Disk disk, Path path) throws IOException {
     return new KafkaDirectory(disk, path, TakeoverStage.of(disk, path));
@@ -47,7 +49,9 @@ public record KafkaDirectory(Disk disk, Path path, TakeoverStage stage) {
   /** The name of the folder that a copy on its way from another disk was to replace. */
   static Optional<String> originalOfFuture(String name) {
     Matcher matcher = LEFTOVER.matcher(name);
-    return matcher.matches() && matcher.group(2).equals("future") ? Optional.of(matcher.group(1)) : Optional.empty();
+    return matcher.matches() && matcher.group(2).equals("future")
+        ? Optional.of(matcher.group(1))
+        : Optional.empty();
   }
 
   static boolean isFolderName(String name) {
@@ -59,7 +63,8 @@ public record KafkaDirectory(Disk disk, Path path, TakeoverStage stage) {
     List<String> names = new ArrayList<>();
     for (Path entry : disk.list(directory)) {
       String name = entry.toString();
-      if (OTHER.matcher(name).matches() || (isFolderName(name) && disk.isDirectory(directory.resolve(name)))) {
+      if (OTHER.matcher(name).matches()
+          || (isFolderName(name) && disk.isDirectory(directory.resolve(name)))) {
         names.add(name);
       }
     }
@@ -76,7 +81,10 @@ public record KafkaDirectory(Disk disk, Path path, TakeoverStage stage) {
     return switch (stage) {
       case UNUSED, OWN -> List.of();
       case KAFKAS -> movable(disk, path);
-      case MOVING -> Stream.concat(movable(disk, path).stream(), movable(disk, kept()).stream()).distinct().toList();
+      case MOVING ->
+          Stream.concat(movable(disk, path).stream(), movable(disk, kept()).stream())
+              .distinct()
+              .toList();
       case BUILDING, TAKEN_OVER -> movable(disk, kept());
     };
   }
@@ -85,20 +93,26 @@ public record KafkaDirectory(Disk disk, Path path, TakeoverStage stage) {
   Path resolve(String name) throws IOException {
     boolean isInPlace =
         stage == TakeoverStage.KAFKAS
-            || (stage == TakeoverStage.MOVING && !name.equals(KafkaIdentity.FILE) && !disk.exists(kept().resolve(name)));
+            || (stage == TakeoverStage.MOVING
+                && !name.equals(KafkaIdentity.FILE)
+                && !disk.exists(kept().resolve(name)));
     return (isInPlace ? path : kept()).resolve(name);
   }
 
   /** Empty if Kafka has not used the directory. */
   public Optional<KafkaIdentity> identity() throws IOException {
     Path file = resolve(KafkaIdentity.FILE);
-    return stage != TakeoverStage.UNUSED && disk.exists(file) ? Optional.of(KafkaIdentity.read(disk, file)) : Optional.empty();
+    return stage != TakeoverStage.UNUSED && disk.exists(file)
+        ? Optional.of(KafkaIdentity.read(disk, file))
+        : Optional.empty();
   }
 
   /** The entries of a checkpoint. A crash may have left it empty, which says nothing. */
   Map<TopicPartition, Long> offsets(String checkpoint) throws IOException {
     Path file = resolve(checkpoint);
-    return disk.exists(file) && disk.size(file) > 0 ? AtomicFiles.readOffsets(disk, file) : Map.of();
+    return disk.exists(file) && disk.size(file) > 0
+        ? AtomicFiles.readOffsets(disk, file)
+        : Map.of();
   }
 
   boolean wasStoppedCleanly() throws IOException {

@@ -29,7 +29,9 @@ import org.apache.kafka.common.Uuid;
 
 /** Takes over the directories of a node that a {@link NodeSurvey} has found without obstacles. */
 public record NodeBuilder(World world, NodeFile file, Plan plan, Surveyed node) {
-  /** All directories are half done before any changes, and that of the metadata is the last done. */
+  /**
+   * All directories are half done before any changes, and that of the metadata is the last done.
+   */
   public void run(DirectoryLocks locks) throws IOException {
     Disk disk = world.disk();
     for (Content content : node.contents()) {
@@ -43,7 +45,9 @@ public record NodeBuilder(World world, NodeFile file, Plan plan, Surveyed node) 
       }
     }
     StoredMetadata.createForTakeover(
-        disk, file.settings().metadataLogDir().resolve(TakeoverStage.INITIAL_METADATA), plan.image());
+        disk,
+        file.settings().metadataLogDir().resolve(TakeoverStage.INITIAL_METADATA),
+        plan.image());
     for (Content content : node.contents().reversed()) {
       complete(KafkaDirectory.at(disk, content.directory().path()));
     }
@@ -64,11 +68,14 @@ public record NodeBuilder(World world, NodeFile file, Plan plan, Surveyed node) 
     noteHowItWasLeft(directory.path());
   }
 
-  private void writeCheckpoints(KafkaDirectory directory, List<Replica> replicas) throws IOException {
+  private void writeCheckpoints(KafkaDirectory directory, List<Replica> replicas)
+      throws IOException {
     Disk disk = world.disk();
     Path path = directory.path();
-    OffsetCheckpoints bounds = new OffsetCheckpoints(disk, path, new PartitionFolders(disk, path), false);
-    replicas.forEach(each -> bounds.put(each.id(), each.log().startOffset(), each.log().recoveryPoint()));
+    OffsetCheckpoints bounds =
+        new OffsetCheckpoints(disk, path, new PartitionFolders(disk, path), false);
+    replicas.forEach(
+        each -> bounds.put(each.id(), each.log().startOffset(), each.log().recoveryPoint()));
     bounds.write(List.of());
     for (String checkpoint : List.of(KafkaDirectory.HIGH_WATERMARKS, KafkaDirectory.CLEANED)) {
       Map<TopicPartition, Long> kafkas = directory.offsets(checkpoint);
@@ -87,7 +94,8 @@ public record NodeBuilder(World world, NodeFile file, Plan plan, Surveyed node) 
   private void noteHowItWasLeft(Path path) throws IOException {
     BrokerEpochs epochs = new BrokerEpochs(world.disk(), path);
     boolean isMember =
-        file.settings().cluster().hasQuorum() && plan.image().brokers().containsKey(file.settings().nodeId());
+        file.settings().cluster().hasQuorum()
+            && plan.image().brokers().containsKey(file.settings().nodeId());
     if (isMember) {
       epochs.use(Plan.BROKER_EPOCH);
     }
@@ -100,7 +108,10 @@ public record NodeBuilder(World world, NodeFile file, Plan plan, Surveyed node) 
 
   private void complete(KafkaDirectory directory) throws IOException {
     Uuid id =
-        directory.identity().flatMap(KafkaIdentity::directoryId).orElseGet(() -> NewIds.draw(world.randomness()));
+        directory
+            .identity()
+            .flatMap(KafkaIdentity::directoryId)
+            .orElseGet(() -> NewIds.draw(world.randomness()));
     TakeoverStage.complete(
         world.disk(),
         directory.path(),

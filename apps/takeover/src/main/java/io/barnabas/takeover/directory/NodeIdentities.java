@@ -17,7 +17,8 @@ import java.util.Optional;
 /** Checks that a node's directories are those that Kafka used for it, as the plan knows them. */
 record NodeIdentities(Disk disk, NodeFile file, Plan plan, Findings findings) {
   static final String OUTDATED =
-      "This node's files are newer than the plan. Stop all of Kafka, and make the plan again from its newest metadata.";
+      "This node's files are newer than the plan. Stop all of Kafka, and make the plan again from"
+          + " its newest metadata.";
 
   /** The directories to take over, that of the metadata first; none if one is not as expected. */
   List<KafkaDirectory> check(boolean isRunning) throws IOException {
@@ -44,15 +45,22 @@ record NodeIdentities(Disk disk, NodeFile file, Plan plan, Findings findings) {
     Path path = directory.path();
     int nodeId = file.settings().nodeId();
     if (directory.stage() == TakeoverStage.OWN) {
-      return Optional.of("%s is a data directory of Barnabas, without files of Kafka.".formatted(path));
+      return Optional.of(
+          "%s is a data directory of Barnabas, without files of Kafka.".formatted(path));
     }
     Optional<KafkaIdentity> found = directory.identity();
     if (found.isEmpty()) {
-      boolean hasReplicas = plan.image().brokers().containsKey(nodeId) && file.isBroker() && file.settings().logDirs().contains(path);
+      boolean hasReplicas =
+          plan.image().brokers().containsKey(nodeId)
+              && file.isBroker()
+              && file.settings().logDirs().contains(path);
       boolean hasFolders =
-          directory.stage() == TakeoverStage.UNUSED && disk.isDirectory(path) && !DirectoryContent.of(disk, path).folders().isEmpty();
+          directory.stage() == TakeoverStage.UNUSED
+              && disk.isDirectory(path)
+              && !DirectoryContent.of(disk, path).folders().isEmpty();
       return Optional.of(
-              "%s has no meta.properties of Kafka. Mount its disk, or correct log.dirs.".formatted(path))
+              "%s has no meta.properties of Kafka. Mount its disk, or correct log.dirs."
+                  .formatted(path))
           .filter(_ -> hasReplicas || hasFolders);
     }
     KafkaIdentity identity = found.get();
@@ -63,7 +71,8 @@ record NodeIdentities(Disk disk, NodeFile file, Plan plan, Findings findings) {
     }
     if (identity.isOfZooKeeper() != plan.position().isOfZooKeeper()) {
       return Optional.of(
-          "%s is in the middle of a migration from ZooKeeper to KRaft. Finalize it or revert it first.".formatted(path));
+          "%s is in the middle of a migration from ZooKeeper to KRaft. Finalize it or revert it first."
+              .formatted(path));
     }
     return Optional.of("%s is of node %s. Set node.id=%2$s.".formatted(path, identity.nodeId()))
         .filter(_ -> identity.nodeId() != nodeId);
@@ -77,11 +86,13 @@ record NodeIdentities(Disk disk, NodeFile file, Plan plan, Findings findings) {
     }
     try {
       if (new KraftLog(disk, folder).end().compareTo(plan.position()) > 0) {
-        findings.obstacle(OUTDATED + " Name a copy of %s with --controller-data.".formatted(directory.path()));
+        findings.obstacle(
+            OUTDATED + " Name a copy of %s with --controller-data.".formatted(directory.path()));
       }
     } catch (IOException e) {
       // The plan has the metadata, and the replicas' leader epochs are compared with it too.
-      findings.note("The metadata in %s cannot be used: %s.".formatted(directory.path(), e.getMessage()));
+      findings.note(
+          "The metadata in %s cannot be used: %s.".formatted(directory.path(), e.getMessage()));
     }
   }
 }

@@ -79,7 +79,8 @@ public final class NodeSurvey {
   }
 
   public Surveyed run() throws IOException {
-    List<KafkaDirectory> directories = new NodeIdentities(disk, file, plan, findings).check(isRunning);
+    List<KafkaDirectory> directories =
+        new NodeIdentities(disk, file, plan, findings).check(isRunning);
     List<Content> contents = new ArrayList<>();
     if (!directories.isEmpty()) {
       for (KafkaDirectory directory : directories) {
@@ -102,14 +103,16 @@ public final class NodeSurvey {
           if (id.isEmpty() && !name.endsWith("-delete") && hasRecords(directory.resolve(name))) {
             leftOut.add(name);
             findings.note(
-                "%s is left out: the cluster has no such replica on this node.".formatted(directory.path().resolve(name)));
+                "%s is left out: the cluster has no such replica on this node."
+                    .formatted(directory.path().resolve(name)));
           }
         } catch (NoSuchFileException e) {
           throwUnlessRunning(e);
         }
       }
     }
-    return new Content(directory, carried.isEmpty() ? List.of() : scan(directory, carried), leftOut);
+    return new Content(
+        directory, carried.isEmpty() ? List.of() : scan(directory, carried), leftOut);
   }
 
   /** A running Kafka deletes files at any time. */
@@ -129,19 +132,29 @@ public final class NodeSurvey {
   }
 
   /** The replica of this node that a folder has. */
-  private Optional<TopicIdPartition> assigned(KafkaDirectory directory, String name) throws IOException {
+  private Optional<TopicIdPartition> assigned(KafkaDirectory directory, String name)
+      throws IOException {
     Optional<TopicIdPartition> id =
         KafkaDirectory.partitionOf(name)
-            .flatMap(named -> plan.image().topicByName(named.topic()).map(topic -> new TopicIdPartition(topic.id(), named)))
-            .filter(each -> planned(each).filter(state -> state.replicas().contains(nodeId)).isPresent());
+            .flatMap(
+                named ->
+                    plan.image()
+                        .topicByName(named.topic())
+                        .map(topic -> new TopicIdPartition(topic.id(), named)))
+            .filter(
+                each ->
+                    planned(each).filter(state -> state.replicas().contains(nodeId)).isPresent());
     if (id.isEmpty() || isOfEarlierTopic(directory, directory.resolve(name), id.get())) {
       return Optional.empty();
     }
     if (!found.add(id.get().topicPartition())) {
-      findings.obstacle("Two data directories have the folder %s. Remove the older one.".formatted(name));
+      findings.obstacle(
+          "Two data directories have the folder %s. Remove the older one.".formatted(name));
     }
     if (!file.isBroker() || !file.settings().logDirs().contains(directory.path())) {
-      findings.obstacle("%s has replicas, so it must be in the log.dirs of a broker.".formatted(directory.path()));
+      findings.obstacle(
+          "%s has replicas, so it must be in the log.dirs of a broker."
+              .formatted(directory.path()));
     }
     return id;
   }
@@ -151,9 +164,12 @@ public final class NodeSurvey {
   }
 
   /** Kafka 2.8 may name no topic in a folder, and a crash may leave the file empty. */
-  private boolean isOfEarlierTopic(KafkaDirectory directory, Path folder, TopicIdPartition id) throws IOException {
+  private boolean isOfEarlierTopic(KafkaDirectory directory, Path folder, TopicIdPartition id)
+      throws IOException {
     PartitionFolders folders = new PartitionFolders(disk, directory.path());
-    if (!folders.isMarked(folder) || disk.size(folders.mark(folder)) == 0 || folders.topicId(folder).equals(id.topicId())) {
+    if (!folders.isMarked(folder)
+        || disk.size(folders.mark(folder)) == 0
+        || folders.topicId(folder).equals(id.topicId())) {
       return false;
     }
     if (plan.position().isOfZooKeeper()) {
@@ -166,7 +182,8 @@ public final class NodeSurvey {
     return true;
   }
 
-  private List<Replica> scan(KafkaDirectory directory, List<TopicIdPartition> ids) throws IOException {
+  private List<Replica> scan(KafkaDirectory directory, List<TopicIdPartition> ids)
+      throws IOException {
     boolean hasCrashed = !isRunning && !directory.wasStoppedCleanly();
     if (hasCrashed || (!isRunning && isOfEarlierRegistration(directory.epochOfCleanStop()))) {
       mayLackRecords = true;
@@ -185,7 +202,11 @@ public final class NodeSurvey {
           TopicPartition name = id.topicPartition();
           Path folder = directory.resolve(name.toString());
           var known =
-              new LogScan.Known(starts.getOrDefault(name, 0L), points.getOrDefault(name, 0L), hasCrashed, isCompacted(name.topic()));
+              new LogScan.Known(
+                  starts.getOrDefault(name, 0L),
+                  points.getOrDefault(name, 0L),
+                  hasCrashed,
+                  isCompacted(name.topic()));
           try {
             Replica replica = new Replica(id, LogScan.of(disk, folder, known));
             judge(replica, folder, known);
@@ -208,8 +229,16 @@ public final class NodeSurvey {
 
   private boolean isCompacted(String topic) {
     String policy = "cleanup.policy";
-    return Optional.ofNullable(plan.image().configsOf(new ConfigResource(ConfigResource.Type.TOPIC, topic)).get(policy))
-        .or(() -> Optional.ofNullable(plan.image().configsOf(new ConfigResource(ConfigResource.Type.BROKER, "")).get("log." + policy)))
+    return Optional.ofNullable(
+            plan.image()
+                .configsOf(new ConfigResource(ConfigResource.Type.TOPIC, topic))
+                .get(policy))
+        .or(
+            () ->
+                Optional.ofNullable(
+                    plan.image()
+                        .configsOf(new ConfigResource(ConfigResource.Type.BROKER, ""))
+                        .get("log." + policy)))
         .or(() -> file.text("log." + policy))
         .filter(value -> value.contains("compact"))
         .isPresent();
@@ -219,7 +248,8 @@ public final class NodeSurvey {
     ScannedLog log = replica.log();
     PartitionImage planned = planned(replica.id()).orElseThrow();
     if (log.hasGap() && !known.isCompacted()) {
-      findings.note("%s has no records between two of its segments, and keeps that gap.".formatted(folder));
+      findings.note(
+          "%s has no records between two of its segments, and keeps that gap.".formatted(folder));
     }
     if (log.hasLostRecords()) {
       lacks(planned, "%s is corrupt from offset %s on".formatted(folder, log.endOffset()));
@@ -241,7 +271,9 @@ public final class NodeSurvey {
   private void lacks(PartitionImage planned, String what) {
     if (planned.replicas().size() == 1) {
       findings.obstacle(
-          what + ", and there is no other replica. Check log.dirs, or start Kafka and stop it cleanly, or delete the topic.");
+          what
+              + ", and there is no other replica. Check log.dirs, or start Kafka and stop it"
+              + " cleanly, or delete the topic.");
     } else {
       mayLackRecords = true;
       findings.note(what + ". The replica is copied from the others.");
@@ -263,19 +295,22 @@ public final class NodeSurvey {
       findings.note("The move of %s to another disk is cancelled.".formatted(original));
     } else {
       findings.obstacle(
-          "%s is a copy from a move between disks, and its original is gone. Start Kafka, and let it finish.".formatted(future));
+          "%s is a copy from a move between disks, and its original is gone. Start Kafka, and let it finish."
+              .formatted(future));
     }
   }
 
   private void checkMissing() {
     for (TopicImage topic : plan.image().topics().values()) {
-      topic.partitions().forEach(
-          (number, state) -> {
-            TopicPartition name = new TopicPartition(topic.name(), number);
-            if (state.isr().contains(nodeId) && !found.contains(name)) {
-              lacks(state, "This node has no folder of its replica " + name);
-            }
-          });
+      topic
+          .partitions()
+          .forEach(
+              (number, state) -> {
+                TopicPartition name = new TopicPartition(topic.name(), number);
+                if (state.isr().contains(nodeId) && !found.contains(name)) {
+                  lacks(state, "This node has no folder of its replica " + name);
+                }
+              });
     }
   }
 }

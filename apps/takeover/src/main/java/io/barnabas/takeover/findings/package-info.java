@@ -1,5 +1,6 @@
 /**
- * What stands in the way of a takeover, and what its operator should know. See {@link io.barnabas.takeover.findings.Findings}.
+ * What stands in the way of a takeover, and what its operator should know. See {@link
+ * io.barnabas.takeover.findings.Findings}.
  */
 @NullMarked
 package io.barnabas.takeover.findings;

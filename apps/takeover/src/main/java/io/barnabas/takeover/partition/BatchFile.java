@@ -138,7 +138,8 @@ public final class BatchFile implements Closeable {
     }
     long length =
         bytes(at, Records.LOG_OVERHEAD).getInt(Records.SIZE_OFFSET) + (long) Records.LOG_OVERHEAD;
-    if (length <= Records.HEADER_SIZE_UP_TO_MAGIC || length > Math.min(size - at, MAX_BATCH_BYTES)) {
+    if (length <= Records.HEADER_SIZE_UP_TO_MAGIC
+        || length > Math.min(size - at, MAX_BATCH_BYTES)) {
       return Optional.empty();
     }
     try {

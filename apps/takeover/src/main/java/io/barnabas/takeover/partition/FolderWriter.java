@@ -51,12 +51,16 @@ public final class FolderWriter {
     this.log = log;
     this.source = source;
     this.target = target;
-    names = disk.list(source).stream().map(Path::toString).collect(Collectors.toCollection(TreeSet::new));
+    names =
+        disk.list(source).stream()
+            .map(Path::toString)
+            .collect(Collectors.toCollection(TreeSet::new));
     abortsBelow = log.indexedBelow();
   }
 
   /** Writes the folder of a replica into a data directory that has none of its name. */
-  public static void write(Disk disk, ScannedLog log, Path source, Path directory, TopicIdPartition id)
+  public static void write(
+      Disk disk, ScannedLog log, Path source, Path directory, TopicIdPartition id)
       throws IOException {
     PartitionFolders folders = new PartitionFolders(disk, directory);
     Path target = folders.of(id);
@@ -91,7 +95,8 @@ public final class FolderWriter {
   /** A node takes a gap between two segments for a lost file. */
   private void fillGap(long from, long to, long timestampMs) throws IOException {
     if (from < to) {
-      var _ = new GapSegments(disk, target, log.epochs().epochOf(to - 1), timestampMs).fill(from, to);
+      var _ =
+          new GapSegments(disk, target, log.epochs().epochOf(to - 1), timestampMs).fill(from, to);
     }
   }
 
@@ -133,7 +138,8 @@ public final class FolderWriter {
   }
 
   private void convert(Part part) throws IOException {
-    try (BatchFile old = new BatchFile(disk, source.resolve(Segment.name(part.baseOffset(), ".log")))) {
+    try (BatchFile old =
+        new BatchFile(disk, source.resolve(Segment.name(part.baseOffset(), ".log")))) {
       long base = convertFrom(part.baseOffset(), old, part);
       while (old.position() < part.goodBytes()) {
         // Kafka's one transaction index does not fit several segments.
@@ -150,7 +156,8 @@ public final class FolderWriter {
     try (DiskFile file = disk.openForAppend(target.resolve(Segment.name(base, ".log")))) {
       while (old.position() < part.goodBytes() && file.size() < MAX_CONVERTED_BYTES) {
         RecordBatch batch =
-            old.next().orElseThrow(() -> new IOException(source + " has changed while it was read"));
+            old.next()
+                .orElseThrow(() -> new IOException(source + " has changed while it was read"));
         ByteBuffer bytes = inNewFormat(batch);
         if (bytes.remaining() > buffer.remaining()) {
           file.append(buffer.flip(), bytes);
@@ -188,7 +195,9 @@ public final class FolderWriter {
       }
     }
     if (abortsBelow > 0) {
-      create(TransactionCheckpoint.FILE, new TransactionCheckpoint(abortsBelow, abortChecksums).toFile());
+      create(
+          TransactionCheckpoint.FILE,
+          new TransactionCheckpoint(abortsBelow, abortChecksums).toFile());
     }
     String epochs = log.epochs().takeChanges();
     if (epochs != null) {

@@ -30,7 +30,8 @@ public final class LogScan {
    *
    * @param hasCrashed whether anything from the recovery point's segment on may be torn
    */
-  public record Known(long startOffset, long recoveryPoint, boolean hasCrashed, boolean isCompacted) {}
+  public record Known(
+      long startOffset, long recoveryPoint, boolean hasCrashed, boolean isCompacted) {}
 
   private final Disk disk;
   private final Known known;
@@ -161,7 +162,8 @@ public final class LogScan {
       timestampMs = batch.maxTimestamp();
     }
     long convertedBytes = hasOldFormat ? file.size() + growthBytes : 0;
-    return new Part(base, end, file.size(), goodBytes, timestampMs, convertedBytes, goodBytes - from);
+    return new Part(
+        base, end, file.size(), goodBytes, timestampMs, convertedBytes, goodBytes - from);
   }
 
   private static RecordBatch converted(RecordBatch old) {

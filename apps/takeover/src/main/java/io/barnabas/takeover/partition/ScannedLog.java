@@ -9,7 +9,8 @@ import java.util.stream.Stream;
  * A replica's log as its folder has it.
  *
  * @param intact the segments that follow each other; the last may end in unreadable bytes
- * @param rest the segments behind unreadable bytes or a doubtful gap; the node's recovery judges them
+ * @param rest the segments behind unreadable bytes or a doubtful gap; the node's recovery judges
+ *     them
  * @param endOffset behind the last good batch
  * @param recoveryPoint above the end if records that were fsynced are missing
  * @param indexedBelow the index files of the segments below this offset are complete

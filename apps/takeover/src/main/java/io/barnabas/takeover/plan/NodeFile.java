@@ -40,13 +40,15 @@ public record NodeFile(Map<String, String> given, List<String> refusals, NodeSet
    *
    * @throws SettingsException if not even the node's ID and directories are valid
    */
-  public static NodeFile of(SettingCatalog catalog, Map<String, String> given) throws SettingsException {
+  public static NodeFile of(SettingCatalog catalog, Map<String, String> given)
+      throws SettingsException {
     try {
       return new NodeFile(given, List.of(), catalog.parse(given));
     } catch (SettingsException e) {
       Map<String, String> places = new HashMap<>(given);
       places.keySet().retainAll(PLACES);
-      return new NodeFile(given, e.refused().stream().map(GivenSetting::refusal).toList(), catalog.parse(places));
+      return new NodeFile(
+          given, e.refused().stream().map(GivenSetting::refusal).toList(), catalog.parse(places));
     }
   }
 
@@ -66,7 +68,9 @@ public record NodeFile(Map<String, String> given, List<String> refusals, NodeSet
 
   /** The directory of the metadata, and then the others. */
   public List<Path> directories() {
-    return Stream.concat(Stream.of(settings.metadataLogDir()), settings.logDirs().stream()).distinct().toList();
+    return Stream.concat(Stream.of(settings.metadataLogDir()), settings.logDirs().stream())
+        .distinct()
+        .toList();
   }
 
   /** Finds what would keep this node from serving a cluster as Kafka did. */
@@ -75,7 +79,8 @@ public record NodeFile(Map<String, String> given, List<String> refusals, NodeSet
     if (text("listeners").isEmpty()) {
       findings.obstacle(
           "Without the setting listeners, Barnabas listens only on 127.0.0.1:9092. Add"
-              + " listeners=PLAINTEXT://:%s, as Kafka had it.".formatted(text("port").orElse("9092")));
+              + " listeners=PLAINTEXT://:%s, as Kafka had it."
+                  .formatted(text("port").orElse("9092")));
     }
     REPLACED.forEach(
         (old, now) -> {
@@ -84,14 +89,20 @@ public record NodeFile(Map<String, String> given, List<String> refusals, NodeSet
           }
         });
     for (String quota : List.of("quota.producer.default", "quota.consumer.default")) {
-      text(quota).ifPresent(_ -> findings.obstacle(
-          "Barnabas ignores the setting %s. Set a default client quota in Kafka, and remove it.".formatted(quota)));
+      text(quota)
+          .ifPresent(
+              _ ->
+                  findings.obstacle(
+                      "Barnabas ignores the setting %s. Set a default client quota in Kafka, and remove it."
+                          .formatted(quota)));
     }
     if (Boolean.parseBoolean(text("zookeeper.metadata.migration.enable").orElse(""))) {
-      findings.obstacle("A migration from ZooKeeper to KRaft is enabled. Finalize it or revert it first.");
+      findings.obstacle(
+          "A migration from ZooKeeper to KRaft is enabled. Finalize it or revert it first.");
     }
     if (text("cluster.id").filter(id -> !id.equals(image.clusterId())).isPresent()) {
-      findings.obstacle("Kafka's cluster ID is %s. Correct the setting cluster.id.".formatted(image.clusterId()));
+      findings.obstacle(
+          "Kafka's cluster ID is %s. Correct the setting cluster.id.".formatted(image.clusterId()));
     }
     String minimum = text(Elections.MIN_INSYNC_REPLICAS).orElse("1");
     String planned = ClusterDefaults.minInsyncReplicas(image).orElseThrow();

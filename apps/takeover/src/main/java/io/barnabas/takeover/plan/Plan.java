@@ -27,11 +27,15 @@ import java.util.zip.CRC32C;
  * @param hasMinimumOfFile whether min.insync.replicas comes from one broker's file
  */
 public record Plan(
-    ClusterImage image, Position position, Map<Integer, Long> brokerEpochs, boolean hasMinimumOfFile) {
+    ClusterImage image,
+    Position position,
+    Map<Integer, Long> brokerEpochs,
+    boolean hasMinimumOfFile) {
   /** The epoch of every broker in the image. */
   public static final long BROKER_EPOCH = 1;
 
-  private static final byte[] HEADER = "Barnabas takeover plan 1\n".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] HEADER =
+      "Barnabas takeover plan 1\n".getBytes(StandardCharsets.US_ASCII);
 
   /** Tells this plan from all others. It is the digest of the image. */
   public String name() {
@@ -64,7 +68,8 @@ public record Plan(
       ByteBuffer head = ByteBuffer.allocate(HEADER.length + Integer.BYTES);
       file.read(head, 0);
       if (head.hasRemaining() || !head.slice(0, HEADER.length).equals(ByteBuffer.wrap(HEADER))) {
-        throw new IOException(path + " is not a plan from 'barnabas takeover plan' of this release");
+        throw new IOException(
+            path + " is not a plan from 'barnabas takeover plan' of this release");
       }
       byte[] body = new byte[Math.toIntExact(file.size() - head.capacity())];
       file.read(ByteBuffer.wrap(body), head.capacity());

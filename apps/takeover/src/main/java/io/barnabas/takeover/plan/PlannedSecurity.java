@@ -32,16 +32,23 @@ final class PlannedSecurity {
   static List<MetadataRecord> records(World world, Security kafka, Findings findings) {
     List<MetadataRecord> records = new ArrayList<>(acls(world, kafka.acls(), findings));
     records.addAll(quotas(kafka.quotas(), findings));
-    kafka.credentials().forEach(
-        (user, keys) -> records.add(new MetadataRecord.ScramCredentialChanged(user, Optional.of(keys))));
+    kafka
+        .credentials()
+        .forEach(
+            (user, keys) ->
+                records.add(new MetadataRecord.ScramCredentialChanged(user, Optional.of(keys))));
     for (TokenInformation token : kafka.tokens()) {
-      records.add(new MetadataRecord.DelegationTokenChanged(token.tokenId(), Optional.of(token(token, findings))));
+      records.add(
+          new MetadataRecord.DelegationTokenChanged(
+              token.tokenId(), Optional.of(token(token, findings))));
     }
     return records;
   }
 
   private static List<MetadataRecord> acls(World world, List<AclBinding> acls, Findings findings) {
-    var created = new CreateAcls(acls, () -> NewIds.draw(world.randomness())).decide(ClusterImage.empty(""), 0);
+    var created =
+        new CreateAcls(acls, () -> NewIds.draw(world.randomness()))
+            .decide(ClusterImage.empty(""), 0);
     for (int i = 0; i < acls.size(); i++) {
       CreateAcls.Result result = created.response().get(i);
       if (result.error() != Errors.NONE) {
@@ -61,13 +68,16 @@ final class PlannedSecurity {
             alterations.add(
                 new Alteration(
                     entity,
-                    values.entrySet().stream().map(each -> new Op(each.getKey(), Optional.of(each.getValue()))).toList())));
+                    values.entrySet().stream()
+                        .map(each -> new Op(each.getKey(), Optional.of(each.getValue())))
+                        .toList())));
     var altered = new AlterClientQuotas(alterations, false).decide(ClusterImage.empty(""), 0);
     for (AlterClientQuotas.EntityResult result : altered.response()) {
       if (result.error() != Errors.NONE) {
         findings.obstacle(
             "The quotas of %s cannot be imported: %s. Delete or correct them in Kafka."
-                .formatted(result.entity().entries(), result.message().orElse(result.error().name())));
+                .formatted(
+                    result.entity().entries(), result.message().orElse(result.error().name())));
       }
     }
     return altered.records();
@@ -77,7 +87,8 @@ final class PlannedSecurity {
     if (!Stream.concat(Stream.of(token.owner(), token.tokenRequester()), token.renewers().stream())
         .allMatch(principal -> principal.getPrincipalType().equals(KafkaPrincipal.USER_TYPE))) {
       findings.obstacle(
-          "The delegation token %s names a principal that is no user. Expire it in Kafka.".formatted(token.tokenId()));
+          "The delegation token %s names a principal that is no user. Expire it in Kafka."
+              .formatted(token.tokenId()));
     }
     return new DelegationTokenImage(
         token.owner().getName(),

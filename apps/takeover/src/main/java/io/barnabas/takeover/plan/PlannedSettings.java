@@ -57,7 +57,10 @@ final class PlannedSettings {
   }
 
   boolean hasMinimumOfFile() {
-    return !kafka.configs().getOrDefault(CLUSTER, Map.of()).containsKey(Elections.MIN_INSYNC_REPLICAS);
+    return !kafka
+        .configs()
+        .getOrDefault(CLUSTER, Map.of())
+        .containsKey(Elections.MIN_INSYNC_REPLICAS);
   }
 
   List<MetadataRecord> records() {
@@ -67,7 +70,10 @@ final class PlannedSettings {
     all.forEach(
         (resource, kafkas) ->
             carry(resource, new TreeMap<>(kafkas))
-                .forEach((name, value) -> records.add(new MetadataRecord.ConfigChanged(resource, name, Optional.of(value)))));
+                .forEach(
+                    (name, value) ->
+                        records.add(
+                            new MetadataRecord.ConfigChanged(resource, name, Optional.of(value)))));
     return records;
   }
 
@@ -83,7 +89,8 @@ final class PlannedSettings {
     } catch (KafkaException e) {
       findings.obstacle(
           "The settings of %s cannot be carried over: %s. Change them in Kafka."
-              .formatted(describe(resource), String.valueOf(e.getMessage()).replaceFirst("\\.$", "")));
+              .formatted(
+                  describe(resource), String.valueOf(e.getMessage()).replaceFirst("\\.$", "")));
     }
     return own;
   }
@@ -98,11 +105,15 @@ final class PlannedSettings {
     modernize("", own);
     if (TieredTopicSettings.isTiered(own)) {
       findings.obstacle(
-          "The topic %s is tiered, and its remote segments cannot be taken over. Use a mirror.".formatted(topic));
+          "The topic %s is tiered, and its remote segments cannot be taken over. Use a mirror."
+              .formatted(topic));
       return;
     }
-    if (Long.parseLong(own.getOrDefault(SEGMENT_BYTES, "" + MIN_SEGMENT_BYTES).strip()) < MIN_SEGMENT_BYTES) {
-      findings.note("The topic %s gets segment.bytes=%s, the least since Kafka 4.".formatted(topic, MIN_SEGMENT_BYTES));
+    if (Long.parseLong(own.getOrDefault(SEGMENT_BYTES, "" + MIN_SEGMENT_BYTES).strip())
+        < MIN_SEGMENT_BYTES) {
+      findings.note(
+          "The topic %s gets segment.bytes=%s, the least since Kafka 4."
+              .formatted(topic, MIN_SEGMENT_BYTES));
       own.put(SEGMENT_BYTES, Integer.toString(MIN_SEGMENT_BYTES));
     }
     if (TopicImage.isInternal(topic)) {
@@ -127,7 +138,9 @@ final class PlannedSettings {
     Set<String> others = new TreeSet<>(own.keySet());
     others.removeAll(known.changeable().names());
     if (!resource.equals(CLUSTER)) {
-      Stream.of(Elections.MIN_INSYNC_REPLICAS, Elections.UNCLEAN).filter(own::containsKey).forEach(others::add);
+      Stream.of(Elections.MIN_INSYNC_REPLICAS, Elections.UNCLEAN)
+          .filter(own::containsKey)
+          .forEach(others::add);
     }
     // ZooKeeper has passwords encrypted.
     known.changeable().configKeys().values().stream()
@@ -148,14 +161,18 @@ final class PlannedSettings {
   }
 
   private void pinDefaults(Map<String, String> cluster) {
-    cluster.putIfAbsent(Elections.MIN_INSYNC_REPLICAS, file.text(Elections.MIN_INSYNC_REPLICAS).orElse("1"));
+    cluster.putIfAbsent(
+        Elections.MIN_INSYNC_REPLICAS, file.text(Elections.MIN_INSYNC_REPLICAS).orElse("1"));
     if (kafka.brokers().size() > 1) {
       pinUnlessGiven(cluster, NewTopicSettings.REPLICATION_FACTOR.name(), "1");
     }
     if (kafka.features().getOrDefault(Features.METADATA_VERSION, (short) 0) < KAFKA_4) {
       Optional<String> difference = file.text("log." + TIME_DIFFERENCE);
       difference.ifPresent(ms -> pinUnlessGiven(cluster, "log." + TIME_BOUNDS.getFirst(), ms));
-      pinUnlessGiven(cluster, "log." + TIME_BOUNDS.getLast(), difference.orElse(Long.toString(Long.MAX_VALUE)));
+      pinUnlessGiven(
+          cluster,
+          "log." + TIME_BOUNDS.getLast(),
+          difference.orElse(Long.toString(Long.MAX_VALUE)));
     }
   }
 
@@ -170,7 +187,8 @@ final class PlannedSettings {
     ConfigDef known = GroupSettings.definitions();
     for (String name : List.copyOf(own.keySet())) {
       if (!known.names().contains(name)) {
-        findings.note("The group %s loses its setting %s, which Barnabas lacks.".formatted(group, name));
+        findings.note(
+            "The group %s loses its setting %s, which Barnabas lacks.".formatted(group, name));
         own.remove(name);
       }
     }

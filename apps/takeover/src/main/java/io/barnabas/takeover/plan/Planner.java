@@ -27,7 +27,11 @@ import org.apache.kafka.common.Uuid;
 public final class Planner {
   /** Barnabas has only one level of each of these, which needs no help from the data. */
   private static final Set<String> FIXED_FEATURES =
-      Set.of(Features.RELEASE, Features.METADATA_VERSION, "kraft.version", "eligible.leader.replicas.version");
+      Set.of(
+          Features.RELEASE,
+          Features.METADATA_VERSION,
+          "kraft.version",
+          "eligible.leader.replicas.version");
 
   private Planner() {}
 
@@ -39,16 +43,21 @@ public final class Planner {
   public static Plan plan(World world, KafkaMetadata kafka, NodeFile file, Findings findings) {
     List<MetadataRecord> records = new ArrayList<>(features(kafka, findings));
     Map<Integer, Long> brokerEpochs = new TreeMap<>();
-    kafka.brokers().forEach(
-        (id, broker) -> {
-          records.add(new MetadataRecord.BrokerRegistered(fenced(id, broker)));
-          brokerEpochs.put(id, broker.epoch());
-        });
+    kafka
+        .brokers()
+        .forEach(
+            (id, broker) -> {
+              records.add(new MetadataRecord.BrokerRegistered(fenced(id, broker)));
+              brokerEpochs.put(id, broker.epoch());
+            });
     for (KafkaMetadata.Topic topic : kafka.topics()) {
       Uuid id = topic.id().orElseGet(() -> NewIds.draw(world.randomness()));
       records.add(new MetadataRecord.TopicCreated(topic.name(), id));
-      topic.partitions().forEach(
-          (number, state) -> records.add(new MetadataRecord.PartitionAdded(id, number, leaderless(state))));
+      topic
+          .partitions()
+          .forEach(
+              (number, state) ->
+                  records.add(new MetadataRecord.PartitionAdded(id, number, leaderless(state))));
     }
     PlannedSettings settings = new PlannedSettings(kafka, file, findings);
     records.addAll(settings.records());
@@ -64,14 +73,16 @@ public final class Planner {
 
   /** Kafka's levels, because running clients choose their protocols by them. */
   private static List<MetadataRecord> features(KafkaMetadata kafka, Findings findings) {
-    kafka.features().forEach(
-        (name, level) -> {
-          if (level > Features.supported(name).map(FeatureRange::maxLevel).orElse((short) 0)) {
-            findings.obstacle(
-                "The cluster has the feature %s at level %s, which is newer than Kafka 4.4. Use a mirror."
-                    .formatted(name, level));
-          }
-        });
+    kafka
+        .features()
+        .forEach(
+            (name, level) -> {
+              if (level > Features.supported(name).map(FeatureRange::maxLevel).orElse((short) 0)) {
+                findings.obstacle(
+                    "The cluster has the feature %s at level %s, which is newer than Kafka 4.4. Use a mirror."
+                        .formatted(name, level));
+              }
+            });
     List<MetadataRecord> records = new ArrayList<>();
     for (FeatureRange range : Features.supported()) {
       short level =
@@ -85,7 +96,15 @@ public final class Planner {
 
   private static BrokerImage fenced(int id, KafkaMetadata.Broker broker) {
     return new BrokerImage(
-        id, Plan.BROKER_EPOCH, Uuid.ZERO_UUID, broker.rack(), broker.endpoints(), List.of(), List.of(), true, false);
+        id,
+        Plan.BROKER_EPOCH,
+        Uuid.ZERO_UUID,
+        broker.rack(),
+        broker.endpoints(),
+        List.of(),
+        List.of(),
+        true,
+        false);
   }
 
   private static PartitionImage leaderless(PartitionImage kafkas) {

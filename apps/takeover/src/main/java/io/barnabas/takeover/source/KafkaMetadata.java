@@ -45,7 +45,9 @@ public record KafkaMetadata(
 
     @Override
     public int compareTo(Position other) {
-      return epoch != other.epoch ? Integer.compare(epoch, other.epoch) : Long.compare(offset, other.offset);
+      return epoch != other.epoch
+          ? Integer.compare(epoch, other.epoch)
+          : Long.compare(offset, other.offset);
     }
 
     @Override

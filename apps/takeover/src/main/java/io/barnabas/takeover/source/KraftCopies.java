@@ -60,17 +60,22 @@ public final class KraftCopies {
    */
   public KafkaMetadata read(Set<Integer> namedVoters, boolean needsMajority) throws IOException {
     Set<String> clusters =
-        copies.stream().map(copy -> copy.identity().clusterId()).collect(Collectors.toCollection(TreeSet::new));
+        copies.stream()
+            .map(copy -> copy.identity().clusterId())
+            .collect(Collectors.toCollection(TreeSet::new));
     if (clusters.size() > 1) {
       throw new IOException("The metadata directories are of different clusters: " + clusters);
     }
     Copy newest = Collections.max(copies, Comparator.comparing(Copy::end));
     if (newest.end().offset() == 0) {
-      throw new IOException("The metadata log is empty, so Kafka has never run here. Start Barnabas on empty directories");
+      throw new IOException(
+          "The metadata log is empty, so Kafka has never run here. Start Barnabas on empty"
+              + " directories");
     }
     KraftState state = newest.log().replay();
     if (state.isMigrating()) {
-      findings.obstacle("A migration from ZooKeeper to KRaft is half done. Finalize it or revert it first.");
+      findings.obstacle(
+          "A migration from ZooKeeper to KRaft is half done. Finalize it or revert it first.");
     }
     if (needsMajority) {
       checkMajority(new TreeSet<>(state.voters().orElse(namedVoters)));

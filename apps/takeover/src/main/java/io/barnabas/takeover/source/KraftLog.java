@@ -89,7 +89,8 @@ public final class KraftLog {
           if (batch.lastOffset() >= end.offset()) {
             if (batch.baseOffset() != end.offset()) {
               throw new IOException(
-                  "The metadata log lacks offset %s, before or in %s".formatted(end.offset(), segment.getValue()));
+                  "The metadata log lacks offset %s, before or in %s"
+                      .formatted(end.offset(), segment.getValue()));
             }
             reader.take(batch);
             end = new Position(batch.partitionLeaderEpoch(), batch.nextOffset());

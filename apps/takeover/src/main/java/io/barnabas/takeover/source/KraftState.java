@@ -50,7 +50,8 @@ final class KraftState {
   /** The values of ZkMigrationState in which KRaft alone has the metadata: none, and done. */
   private static final Set<Byte> WITHOUT_ZOOKEEPER = Set.of((byte) 0, (byte) 3);
 
-  private final MetadataDelta delta = new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build();
+  private final MetadataDelta delta =
+      new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build();
 
   /** Apart from the image, which refuses the levels that a cluster had before Kafka 3.3. */
   private final Map<String, Short> features = new TreeMap<>();
@@ -83,7 +84,8 @@ final class KraftState {
 
   private static ApiMessage decode(Record record) {
     ApiMessageAndVersion read =
-        MetadataRecordSerde.INSTANCE.read(new ByteBufferAccessor(record.value()), record.valueSize());
+        MetadataRecordSerde.INSTANCE.read(
+            new ByteBufferAccessor(record.value()), record.valueSize());
     if (read.version() > read.message().highestSupportedVersion()) {
       throw new UnsupportedVersionException(
           "version %s of %s".formatted(read.version(), read.message().getClass().getSimpleName()));
@@ -193,6 +195,8 @@ final class KraftState {
         image.acls().acls().values().stream().map(StandardAcl::toBinding).toList(),
         quotas,
         credentials,
-        image.delegationTokens().tokens().values().stream().map(DelegationTokenData::tokenInformation).toList());
+        image.delegationTokens().tokens().values().stream()
+            .map(DelegationTokenData::tokenInformation)
+            .toList());
   }
 }

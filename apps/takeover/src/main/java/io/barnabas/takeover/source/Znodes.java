@@ -55,7 +55,8 @@ record Znodes(ZooKeeperTree tree, String chroot) {
       }
       return json.map(bytes -> Json.read(bytes, type));
     } catch (InvalidJsonException e) {
-      throw new IOException("The znode %s cannot be read: %s".formatted(chroot + path, e.getMessage()), e);
+      throw new IOException(
+          "The znode %s cannot be read: %s".formatted(chroot + path, e.getMessage()), e);
     }
   }
 

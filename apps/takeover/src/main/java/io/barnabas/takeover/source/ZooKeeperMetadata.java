@@ -74,7 +74,8 @@ public final class ZooKeeperMetadata {
     List<Topic> topics = topics();
     for (String broker : znodes.children("/config/brokers")) {
       String name = broker.equals(ZooKeeperSecurity.DEFAULT) ? "" : broker;
-      configs.put(new ConfigResource(ConfigResource.Type.BROKER, name), znodes.config("brokers/" + broker));
+      configs.put(
+          new ConfigResource(ConfigResource.Type.BROKER, name), znodes.config("brokers/" + broker));
     }
     return new KafkaMetadata(
         clusterId,
@@ -97,7 +98,8 @@ public final class ZooKeeperMetadata {
         findings.note("The topic %s was being deleted, and is left out.".formatted(name));
       } else {
         topics.add(topic(name));
-        configs.put(new ConfigResource(ConfigResource.Type.TOPIC, name), znodes.config("topics/" + name));
+        configs.put(
+            new ConfigResource(ConfigResource.Type.TOPIC, name), znodes.config("topics/" + name));
       }
     }
     return topics;
@@ -114,7 +116,10 @@ public final class ZooKeeperMetadata {
       // A partition has no state until it has had a leader.
       Znodes.LeaderAndIsr state =
           znodes
-              .read("%s/partitions/%s/state".formatted(path, each.getKey()), Znodes.LeaderAndIsr.class, 1)
+              .read(
+                  "%s/partitions/%s/state".formatted(path, each.getKey()),
+                  Znodes.LeaderAndIsr.class,
+                  1)
               .orElse(new Znodes.LeaderAndIsr(PartitionImage.NO_LEADER, 0, List.of()));
       partitions.put(
           each.getKey(),

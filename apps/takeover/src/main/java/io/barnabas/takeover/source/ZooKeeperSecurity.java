@@ -45,7 +45,9 @@ final class ZooKeeperSecurity {
   Security read() throws IOException {
     readAcls("/kafka-acl", PatternType.LITERAL);
     for (String pattern : znodes.children("/kafka-acl-extended")) {
-      readAcls("/kafka-acl-extended/" + pattern, PatternType.fromString(pattern.toUpperCase(Locale.ROOT)));
+      readAcls(
+          "/kafka-acl-extended/" + pattern,
+          PatternType.fromString(pattern.toUpperCase(Locale.ROOT)));
     }
     for (String user : znodes.children("/config/users")) {
       readEntity("users/" + user, Map.of(ClientQuotaEntity.USER, user));
@@ -77,7 +79,8 @@ final class ZooKeeperSecurity {
   private void readAcls(String root, ResourceType type, String name, PatternType pattern)
       throws IOException {
     String path = root + "/" + name;
-    for (Znodes.Acl acl : znodes.read(path, Znodes.Acls.class, 1).map(Znodes.Acls::acls).orElse(List.of())) {
+    for (Znodes.Acl acl :
+        znodes.read(path, Znodes.Acls.class, 1).map(Znodes.Acls::acls).orElse(List.of())) {
       try {
         acls.add(
             new AclBinding(
@@ -89,7 +92,8 @@ final class ZooKeeperSecurity {
                     SecurityUtils.permissionType(acl.permissionType()))));
       } catch (IllegalArgumentException e) {
         findings.obstacle(
-            "An ACL in the znode %s cannot be imported: %s. Delete or correct it in Kafka.".formatted(path, e.getMessage()));
+            "An ACL in the znode %s cannot be imported: %s. Delete or correct it in Kafka."
+                .formatted(path, e.getMessage()));
       }
     }
     for (String child : znodes.children(path)) {
@@ -99,7 +103,8 @@ final class ZooKeeperSecurity {
 
   private void readEntity(String path, Map<String, String> sanitized) throws IOException {
     Map<String, @Nullable String> names = new HashMap<>();
-    sanitized.forEach((type, name) -> names.put(type, name.equals(DEFAULT) ? null : Sanitizer.desanitize(name)));
+    sanitized.forEach(
+        (type, name) -> names.put(type, name.equals(DEFAULT) ? null : Sanitizer.desanitize(name)));
     for (Map.Entry<String, String> each : znodes.config(path).entrySet()) {
       ScramMechanism mechanism = ScramMechanism.fromMechanismName(each.getKey());
       String user = names.get(ClientQuotaEntity.USER);
@@ -122,7 +127,8 @@ final class ZooKeeperSecurity {
 
   private static StoredScramCredential credential(String text) {
     ScramCredential keys = ScramCredentialUtils.credentialFromString(text);
-    return new StoredScramCredential(keys.salt(), keys.storedKey(), keys.serverKey(), keys.iterations());
+    return new StoredScramCredential(
+        keys.salt(), keys.storedKey(), keys.serverKey(), keys.iterations());
   }
 
   private List<TokenInformation> tokens() throws IOException {

@@ -42,7 +42,9 @@ final class ZooKeeperTree {
               .formatted(directory, FOLDER));
     }
     if (!snapshots.isEmpty()) {
-      zxid = Math.max(0, new FileSnap(snapshots.getFirst().toFile()).deserialize(tree, new HashMap<>()));
+      zxid =
+          Math.max(
+              0, new FileSnap(snapshots.getFirst().toFile()).deserialize(tree, new HashMap<>()));
     }
     replay(logs.getFirst());
   }
@@ -58,7 +60,8 @@ final class ZooKeeperTree {
     }
   }
 
-  private static List<Path> having(Disk disk, List<Path> folders, String prefix) throws IOException {
+  private static List<Path> having(Disk disk, List<Path> folders, String prefix)
+      throws IOException {
     List<Path> having = new ArrayList<>();
     for (Path folder : folders) {
       if (disk.list(folder).stream().anyMatch(name -> name.toString().startsWith(prefix))) {
@@ -91,7 +94,8 @@ final class ZooKeeperTree {
 
   /** How many servers vote; 1 if the files do not say. */
   long voters() {
-    String members = new String(data("/zookeeper/config").orElse(new byte[0]), StandardCharsets.UTF_8);
+    String members =
+        new String(data("/zookeeper/config").orElse(new byte[0]), StandardCharsets.UTF_8);
     return Math.max(1, members.lines().filter(line -> line.contains(":participant")).count());
   }
 
@@ -101,7 +105,9 @@ final class ZooKeeperTree {
 
   /** Empty if the znode is missing or has no data. */
   Optional<byte[]> data(String path) {
-    return Optional.ofNullable(tree.getNode(path)).map(DataNode::getData).filter(bytes -> bytes.length > 0);
+    return Optional.ofNullable(tree.getNode(path))
+        .map(DataNode::getData)
+        .filter(bytes -> bytes.length > 0);
   }
 
   /** Sorted; none if the znode is missing. */

@@ -71,7 +71,8 @@ final class DescribeQuorumHandler extends Handler<DescribeQuorumRequestData> {
     IntendedVoters.of(controller.image(), named, cluster.bootstrapServers().size()).addTo(response);
     if (tasks.outcomes().stream().anyMatch(TaskStatus.Outcomes::isFailing)) {
       // A node that is only a controller serves no queries.
-      TaggedField.CONTROLLER_TASKS.put(response, Json.bytesOf(TaskReports.of(tasks, /* keepsKafkaFiles= */ false)));
+      TaggedField.CONTROLLER_TASKS.put(
+          response, Json.bytesOf(TaskReports.of(tasks, /* keepsKafkaFiles= */ false)));
     }
     call.respond(response);
   }

@@ -1,7 +1,7 @@
 package io.barnabas.mirror.copy;
 
-import io.barnabas.log.batch.LegacyBatches;
 import io.barnabas.log.batch.BatchFormat;
+import io.barnabas.log.batch.LegacyBatches;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;

@@ -219,8 +219,9 @@ public final class MembershipRequests {
     }
     if (TaggedField.RESTORED.isIn(request)) {
       LOG.info(
-          "Broker {} starts with files that were restored from a backup, or that a crash of Kafka has left. They are compared with"
-              + " the files of the other brokers before the broker leads with them",
+          "Broker {} starts with files that were restored from a backup, or that a crash of Kafka"
+              + " has left. They are compared with the files of the other brokers before the broker"
+              + " leads with them",
           command.id());
       return;
     }

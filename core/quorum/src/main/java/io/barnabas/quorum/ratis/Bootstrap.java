@@ -1,8 +1,8 @@
 package io.barnabas.quorum.ratis;
 
-import io.barnabas.quorum.ratis.config.ExistingData.Plan;
 import io.barnabas.quorum.InitialState;
 import io.barnabas.quorum.QuorumMember;
+import io.barnabas.quorum.ratis.config.ExistingData.Plan;
 import io.barnabas.quorum.ratis.config.RatisOptions;
 import io.barnabas.quorum.ratis.config.RatisOptions.Voter;
 import io.barnabas.quorum.ratis.group.NewGroup;
@@ -300,8 +300,7 @@ final class Bootstrap {
     List<Integer> invited =
         greetings.named().stream().map(Voter::nodeId).filter(id -> id != self.nodeId()).toList();
     ClusterFile bootstrapped =
-        new ClusterFile(
-            clusterId, self, List.of(self), true, generation, 0, invited, false);
+        new ClusterFile(clusterId, self, List.of(self), true, generation, 0, invited, false);
     NewGroup.bootstrap(options.directory(), bootstrapped, state, state.epoch());
     return new Round(Optional.of(bootstrapped), "");
   }

@@ -75,8 +75,8 @@ final class EarlierCluster {
 
   /**
    * A controller that is a broker, too, does not wait: its own partitions show such a cluster. The
-   * only bootstrap server does, as it cannot ask the voters that have joined it since. A
-   * controller with the plan of a takeover has its cluster's metadata.
+   * only bootstrap server does, as it cannot ask the voters that have joined it since. A controller
+   * with the plan of a takeover has its cluster's metadata.
    */
   private boolean isListening(long nowNanos) {
     boolean asksNoOther = options.hasBootstrapServers() && options.voters().size() == 1;

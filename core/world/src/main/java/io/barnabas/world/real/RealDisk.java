@@ -58,7 +58,8 @@ final class RealDisk implements Disk {
     }
   }
 
-  private DiskFile open(Path path, Optional<RealLinkedFile> linked, OpenOption... options) throws IOException {
+  private DiskFile open(Path path, Optional<RealLinkedFile> linked, OpenOption... options)
+      throws IOException {
     FileChannel channel = opened(path, () -> FileChannel.open(path, options));
     try {
       return new RealDiskFile(path, channel, linked, carriers, slices);

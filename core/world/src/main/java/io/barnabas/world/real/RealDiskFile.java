@@ -1,6 +1,5 @@
 package io.barnabas.world.real;
 
-import java.util.Optional;
 import io.barnabas.world.DiskFile;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -9,6 +8,7 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +61,12 @@ final class RealDiskFile implements DiskFile {
    */
   private @Nullable FileChannel readOnly;
 
-  RealDiskFile(Path path, FileChannel channel, Optional<RealLinkedFile> linked, Carriers carriers, ShortSlices slices)
+  RealDiskFile(
+      Path path,
+      FileChannel channel,
+      Optional<RealLinkedFile> linked,
+      Carriers carriers,
+      ShortSlices slices)
       throws IOException {
     this.slices = slices;
     this.carriers = carriers;

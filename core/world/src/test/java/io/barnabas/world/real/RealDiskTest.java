@@ -19,16 +19,46 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RealDiskTest {
   private final Disk disk = RealWorld.create().disk();
   @TempDir private Path directory;
+
+  @ParameterizedTest
+  @CsvSource({"append,onetwo!", "overwrite,o!etwo", "truncate,one", "rewrite,onetwo"})
+  void aChangeOfALinkedFileLeavesItsOtherNameAlone(String change, String result)
+      throws IOException {
+    Path original = Files.writeString(directory.resolve("original"), "onetwo");
+    FileTime changed = FileTime.fromMillis(1_000);
+    Files.setLastModifiedTime(original, changed);
+    Path link = directory.resolve("link");
+    disk.link(original, link);
+    try (DiskFile file = disk.openForAppend(link)) {
+      assertThat(text(file, 0, 100)).isEqualTo("onetwo");
+      file.fsync();
+      assertThat(Files.isSameFile(original, link)).isTrue();
+      switch (change) {
+        case "append" -> file.append(bytes("!"));
+        case "overwrite" -> file.overwrite(bytes("!"), 1);
+        case "truncate" -> file.truncate(3);
+        default -> file.rewrite(0);
+      }
+      assertThat(text(file, 0, 100)).isEqualTo(result);
+    }
+    assertThat(link).hasContent(result);
+    assertThat(original).hasContent("onetwo");
+    assertThat(Files.getLastModifiedTime(original)).isEqualTo(changed);
+    assertThat(disk.list(directory)).hasSize(2);
+  }
 
   @Test
   void appendsGoToTheEndAlsoAfterReopening() throws IOException {

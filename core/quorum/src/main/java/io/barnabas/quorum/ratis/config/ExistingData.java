@@ -1,9 +1,9 @@
 package io.barnabas.quorum.ratis.config;
 
-import java.util.HexFormat;
 import io.barnabas.quorum.InitialState;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.Optional;
 
 /**
@@ -17,7 +17,10 @@ import java.util.Optional;
  * @param plan the metadata that was taken over from Kafka, until the node has joined its cluster
  */
 public record ExistingData(
-    Optional<InitialState> alone, InitialState.Maker maker, Optional<Path> orphans, Optional<Plan> plan) {
+    Optional<InitialState> alone,
+    InitialState.Maker maker,
+    Optional<Path> orphans,
+    Optional<Plan> plan) {
   /**
    * The state with which a cluster that is taken over begins. All of its nodes have a copy.
    *

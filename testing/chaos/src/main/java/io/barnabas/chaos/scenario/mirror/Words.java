@@ -22,7 +22,7 @@ import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.IsolationLevel;
 
 /** A Kafka Streams word count. At the target it restores its state from the mirrored changelog. */
-final class Words implements Application {
+public final class Words implements Application {
   private static final int DIFFERENT_WORDS = 50;
   private static final List<String> SETTINGS =
       List.of(
@@ -35,12 +35,19 @@ final class Words implements Application {
   private record Running(ClientAccess cluster, ChildProcess process) {}
 
   private final Path directory;
+  private final List<String> settings;
   private final Loop loop = new Loop();
   private Optional<Running> running = Optional.empty();
   private int written;
 
   Words(Path directory) {
+    this(directory, SETTINGS);
+  }
+
+  /** With other settings of Kafka Streams, as name=value. */
+  public Words(Path directory, List<String> settings) {
     this.directory = directory;
+    this.settings = List.copyOf(settings);
   }
 
   @Override
@@ -59,7 +66,7 @@ final class Words implements Application {
                     cluster.bootstrapServers(),
                     state,
                     directory.resolve("word-count.log"),
-                    SETTINGS)));
+                    settings)));
     loop.start(cluster.producer(Map.of()), this::write);
   }
 

@@ -1,0 +1,335 @@
+package io.barnabas.conformance.takeover;
+
+import static io.barnabas.harness.TakeoverCluster.succeeded;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.KafkaRelease;
+import io.barnabas.harness.TakeoverCluster;
+import io.barnabas.harness.Until;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Three nodes of each release are taken over after a stop, and after a crash. */
+@Tag("soak")
+class TakeoverClusterTest {
+  private static final List<Integer> ALL = List.of(1, 2, 3);
+  private static final String MOVING = "moving";
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private Path directory;
+
+  /** Node 3 stops early, so its metadata and its replicas are stale. */
+  @ParameterizedTest
+  @EnumSource
+  void aClusterThatStopsInTurnKeepsEverything(KafkaRelease release) throws Exception {
+    Map<String, String> settings =
+        Map.of(
+            "controlled.shutdown.enable",
+            "" + release.hasZooKeeper(),
+            "metadata.log.max.record.bytes.between.snapshots",
+            "4000");
+    try (TakeoverCluster cluster = Applications.startKafka(release, 3, directory, settings);
+        Applications applications = new Applications(cluster, release)) {
+      applications.begin();
+      Map<String, Object> before = applications.describe();
+      Uuid recreated = leaveWorkUnderWay(cluster, applications, release);
+      cluster.stopInTurn();
+      var sentAcross = applications.sendOrders(3);
+      Map<Integer, Map<String, String>> kafkas = digests(cluster);
+
+      assertThat(succeeded(cluster.takeover("check", 3))).contains("There is no obstacle");
+      cluster.plan(3);
+      assertThat(Files.getPosixFilePermissions(cluster.planFile()))
+          .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+      succeeded(cluster.takeover("apply", 1));
+      succeeded(cluster.takeover("apply", 2));
+      assertAForgottenNodeHoldsTheClusterUp(cluster);
+      succeeded(cluster.takeover("apply", 3));
+      cluster.launchBarnabas(3);
+      cluster.awaitReady(ALL);
+
+      for (var sent : sentAcross) {
+        sent.get();
+      }
+      assertThat(withoutOrders(applications.describe())).isEqualTo(withoutOrders(before));
+      applications.assertTheyGoOn();
+      assertTheWorkEnds(cluster, applications, recreated);
+      assertThat(
+              cluster
+                  .command(List.of("cluster", "status", "-b", cluster.clients().bootstrapServers()))
+                  .output())
+          .contains("Kafka's files are kept on nodes 1, 2 and 3");
+      cluster.killAll();
+      cluster.startBarnabas(ALL);
+      assertThat(withoutOrders(applications.describe()))
+          .containsEntry("records of profiles", before.get("records of profiles"));
+      assertNoErrors(cluster);
+
+      undo(cluster, kafkas);
+      cluster.startKafka(ALL);
+      try (Applications restarted = new Applications(cluster, release)) {
+        Until.holds(
+            "Kafka serves", () -> cluster.clients().areInSync(List.of(Applications.ORDERS)));
+        assertThat(before).containsAllEntriesOf(restarted.describe());
+      }
+    }
+  }
+
+  private static Map<String, Object> withoutOrders(Map<String, Object> described) {
+    Map<String, Object> rest = new TreeMap<>(described);
+    rest.remove("records of orders");
+    return rest;
+  }
+
+  /**
+   * Leaves a reassignment, a deletion and a commit that all wait for node 3.
+   *
+   * @return the ID of a topic that was recreated while node 3 kept the old folder
+   */
+  private static Uuid leaveWorkUnderWay(
+      TakeoverCluster cluster, Applications applications, KafkaRelease release) throws Exception {
+    Admin admin = applications.admin();
+    applications.create(new NewTopic(MOVING, Map.of(0, List.of(1))));
+    applications.write(MOVING, "moved");
+    applications.create(new NewTopic("half-committed", Map.of(0, List.of(3))));
+    for (String topic : List.of("deleted", "recreated")) {
+      applications.createTopic(topic, Map.of());
+      applications.write(topic, "gone");
+    }
+    try (var producer = cluster.clients().producer(Map.of("transactional.id", "half"))) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      producer.send(Applications.record("half-committed", "decided")).get();
+      if (release.hasZooKeeper()) {
+        // ZooKeeper's controller deletes a topic only while all its brokers run.
+        recreate(applications);
+      }
+      cluster.node(3).stop();
+      Until.holds("node 3 has left", () -> admin.describeCluster().nodes().get().size() == 2);
+      producer.commitTransaction();
+    }
+    if (!release.hasZooKeeper()) {
+      recreate(applications);
+    }
+    var _ = admin.deleteTopics(List.of("deleted"));
+    if (release.hasZooKeeper()) {
+      Until.holds(
+          "the deletion is noted",
+          () -> cluster.takeover("check", 1).output().contains("was being deleted"));
+    } else {
+      Until.holds(
+          "the topic is deleted", () -> !admin.listTopics().names().get().contains("deleted"));
+    }
+    var target = Optional.of(new NewPartitionReassignment(List.of(3)));
+    admin.alterPartitionReassignments(Map.of(new TopicPartition(MOVING, 0), target)).all().get();
+    return idOf(admin, "recreated");
+  }
+
+  private static void recreate(Applications applications) throws Exception {
+    applications.admin().deleteTopics(List.of("recreated")).all().get();
+    Until.holds(
+        "the topic is created again",
+        () -> {
+          applications.create(new NewTopic("recreated", Map.of(0, List.of(1, 2, 3))));
+          return true;
+        });
+  }
+
+  private static Uuid idOf(Admin admin, String topic) throws Exception {
+    return Objects.requireNonNull(
+            admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic))
+        .topicId();
+  }
+
+  /** Kafka does not start on a node that was taken over, nor Barnabas on one that was not. */
+  private static void assertAForgottenNodeHoldsTheClusterUp(TakeoverCluster cluster)
+      throws Exception {
+    Map<String, String> applied = FileDigests.of(cluster.data(1));
+    assertThat(cluster.launchKafka(1).awaitEnd(120)).isPresent().isNotEqualTo(OptionalInt.of(0));
+    cluster.stopInTurn();
+    assertThat(FileDigests.of(cluster.data(1))).isEqualTo(applied);
+    assertThat(cluster.launchBarnabas(3).awaitEnd(120)).hasValue(1);
+    cluster.launchBarnabas(2);
+    BrokerProcess first = cluster.launchBarnabas(1);
+    Until.holds("node 1 waits for node 3", () -> first.output().contains("do not respond yet"));
+  }
+
+  private static void assertTheWorkEnds(
+      TakeoverCluster cluster, Applications applications, Uuid recreated) throws Exception {
+    Admin admin = applications.admin();
+    Until.holds(
+        "the reassignment has ended",
+        () -> admin.listPartitionReassignments().reassignments().get().isEmpty());
+    assertThat(cluster.clients().partitions(List.of(MOVING)).getFirst().replicas())
+        .extracting(Node::id)
+        .containsExactly(3);
+    assertThat(applications.values(MOVING)).containsExactly("moved");
+    Until.holds(
+        "the commit has its marker",
+        () -> applications.values("half-committed").equals(List.of("decided")));
+    assertThat(admin.listTopics().names().get()).doesNotContain("deleted");
+    assertThat(idOf(admin, "recreated")).isEqualTo(recreated);
+    Until.holds(
+        "all are in sync",
+        () -> cluster.clients().areInSync(List.of("recreated", Applications.ORDERS)));
+    assertThat(applications.values("recreated")).isEmpty();
+    assertThat(
+            admin
+                .createTopics(List.of(new NewTopic("new", Optional.empty(), Optional.empty())))
+                .replicationFactor("new")
+                .get())
+        .as("Kafka's default")
+        .isEqualTo(1);
+  }
+
+  /**
+   * Node 1 has records of an old epoch that no other has. Node 2 has a torn end. Only node 3 has
+   * all records.
+   */
+  @ParameterizedTest
+  @EnumSource(names = {"ZOOKEEPER_2_8", "KRAFT_4_4"})
+  void afterACrashTheNewestReplicaLeadsAndOnlyCopiesAreTruncated(KafkaRelease release)
+      throws Exception {
+    try (TakeoverCluster cluster = Applications.startKafka(release, 3, directory, Map.of());
+        Applications applications = new Applications(cluster, release)) {
+      String topic = Applications.ORDERS;
+      Until.holds(
+          "all brokers are there",
+          () -> applications.admin().describeCluster().nodes().get().size() == 3);
+      applications.createTopic(topic, Map.of());
+      applications.write(topic, "first");
+      diverge(cluster, topic);
+      Until.holds("another node leads", () -> isLedWithoutNode1(cluster, topic));
+      applications.write(topic, "second");
+      applications.write(topic, "third");
+      cluster.killAll();
+      try (FileChannel torn =
+          FileChannel.open(
+              cluster.data(2).resolve(topic + "-0/" + "0".repeat(20) + ".log"),
+              StandardOpenOption.WRITE)) {
+        torn.truncate(torn.size() - 5);
+      }
+      Map<Integer, Map<String, String>> kafkas = digests(cluster);
+
+      assertAnotherPlanHoldsTheClusterUp(cluster);
+      succeeded(cluster.takeover("apply", 3));
+      cluster.launchBarnabas(3);
+      cluster.awaitReady(ALL);
+      assertThat(applications.write(topic, "fourth").offset()).isEqualTo(3);
+      assertThat(applications.values(topic)).containsExactly("first", "second", "third", "fourth");
+      Until.holds("all are in sync", () -> cluster.clients().areInSync(List.of(topic)));
+      for (int id : ALL) {
+        assertThat(
+                succeeded(
+                    cluster.command(
+                        List.of(
+                            "log",
+                            "dump",
+                            "--records",
+                            cluster.data(id).resolve(topic + "-0").toString()))))
+            .contains("first", "second", "third", "fourth")
+            .doesNotContain("diverged");
+      }
+      assertAVoterCannotBeginTwice(cluster);
+      undo(cluster, kafkas);
+    }
+  }
+
+  /** Leaves nodes 1 and 2 waiting, and node 3 as Kafka's. */
+  private static void assertAnotherPlanHoldsTheClusterUp(TakeoverCluster cluster) throws Exception {
+    cluster.plan(1);
+    Path other = Files.move(cluster.planFile(), cluster.planFile().resolveSibling("other.plan"));
+    cluster.plan(1);
+    succeeded(cluster.takeover("apply", 1));
+    succeeded(cluster.takeover("apply", 2));
+    succeeded(
+        cluster.command(
+            List.of(
+                "takeover", "apply", cluster.settings(3).toString(), "--plan", other.toString())));
+    BrokerProcess third = cluster.launchBarnabas(3);
+    cluster.launchBarnabas(2);
+    BrokerProcess first = cluster.launchBarnabas(1);
+    Until.holds("node 1 refuses", () -> first.output().contains("with one plan on all nodes"));
+    third.kill();
+    assertThat(cluster.takeover("apply", 3).output())
+        .contains("To apply another, run 'barnabas takeover undo'");
+    succeeded(cluster.takeover("undo", 3));
+  }
+
+  /** It would have forgotten its votes. */
+  private static void assertAVoterCannotBeginTwice(TakeoverCluster cluster) throws Exception {
+    cluster.node(1).stop();
+    succeeded(cluster.takeover("undo", 1, "--accept-loss"));
+    succeeded(cluster.takeover("apply", 1));
+    assertThat(cluster.launchBarnabas(1).awaitEnd(120)).hasValue(1);
+    assertThat(cluster.node(1).output()).contains("has been a voter of the cluster before");
+  }
+
+  private static void diverge(TakeoverCluster cluster, String topic) throws Exception {
+    try (var producer =
+        cluster.clients().producer(Map.of("acks", "1", "enable.idempotence", "false"))) {
+      assertThat(producer.partitionsFor(topic).getFirst().leader().id()).isEqualTo(1);
+      cluster.node(2).kill();
+      cluster.node(3).kill();
+      for (int i = 0; i < 5; i++) {
+        producer.send(Applications.record(topic, "diverged-" + i)).get();
+      }
+      cluster.killAll();
+    }
+    cluster.startKafka(List.of(2, 3));
+  }
+
+  private static boolean isLedWithoutNode1(TakeoverCluster cluster, String topic) throws Exception {
+    return cluster.clients().partitions(List.of(topic)).getFirst().isr().stream()
+        .map(Node::id)
+        .sorted()
+        .toList()
+        .equals(List.of(2, 3));
+  }
+
+  private static Map<Integer, Map<String, String>> digests(TakeoverCluster cluster)
+      throws IOException {
+    Map<Integer, Map<String, String>> digests = new TreeMap<>();
+    for (int id : ALL) {
+      digests.put(id, FileDigests.of(cluster.data(id)));
+    }
+    return digests;
+  }
+
+  private static void assertNoErrors(TakeoverCluster cluster) throws IOException {
+    for (int id : ALL) {
+      assertThat(cluster.node(id).output()).doesNotContain("ERROR");
+    }
+  }
+
+  private static void undo(TakeoverCluster cluster, Map<Integer, Map<String, String>> kafkas)
+      throws Exception {
+    cluster.killAll();
+    for (int id : ALL) {
+      succeeded(cluster.takeover("undo", id, "--accept-loss"));
+    }
+    assertThat(digests(cluster)).isEqualTo(kafkas);
+  }
+}
