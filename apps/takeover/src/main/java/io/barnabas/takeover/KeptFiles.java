@@ -193,7 +193,7 @@ public record KeptFiles(Disk disk, NodeFile file) {
     }
     if (stage == TakeoverStage.TAKEN_OVER && RestoreMark.PARTITIONS.isIn(disk, directory.path())) {
       throw new IOException(
-          "The replicas in %s are not all in sync yet. Wait until 'barnabas cluster status' shows that"
+          "The replicas in %s are not all in sync yet. See 'barnabas cluster status'"
               .formatted(directory.path()));
     }
   }

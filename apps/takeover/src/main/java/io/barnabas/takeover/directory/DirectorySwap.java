@@ -23,8 +23,8 @@ import java.util.TreeSet;
  * repeated after a crash. Kafka's files are only renamed, and only {@link #finish} deletes any.
  *
  * <pre>
- * KAFKAS --begin--> MOVING --moveAside--> BUILDING --(the node's files)--> TAKEN_OVER --finish--> OWN
- * KAFKAS <--end---- MOVING <--moveBack--- BUILDING <--------beginUndo----- TAKEN_OVER
+ * KAFKAS --begin--> MOVING --moveAside--> BUILDING --NodeBuilder--> TAKEN_OVER --finish--> OWN
+ * KAFKAS <--end---- MOVING <--moveBack--- BUILDING <--beginUndo---- TAKEN_OVER
  * </pre>
  */
 public record DirectorySwap(Disk disk, Path path) {

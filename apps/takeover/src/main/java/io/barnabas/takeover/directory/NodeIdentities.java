@@ -71,7 +71,7 @@ record NodeIdentities(Disk disk, NodeFile file, Plan plan, Findings findings) {
     }
     if (identity.isOfZooKeeper() != plan.position().isOfZooKeeper()) {
       return Optional.of(
-          "%s is in the middle of a migration from ZooKeeper to KRaft. Finalize it or revert it first."
+          "%s is in a migration from ZooKeeper to KRaft. Finalize it or revert it first."
               .formatted(path));
     }
     return Optional.of("%s is of node %s. Set node.id=%2$s.".formatted(path, identity.nodeId()))

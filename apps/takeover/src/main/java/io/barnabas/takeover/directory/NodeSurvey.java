@@ -295,7 +295,7 @@ public final class NodeSurvey {
       findings.note("The move of %s to another disk is cancelled.".formatted(original));
     } else {
       findings.obstacle(
-          "%s is a copy from a move between disks, and its original is gone. Start Kafka, and let it finish."
+          "%s was being moved here, and its original is gone. Start Kafka, and let it finish."
               .formatted(future));
     }
   }

@@ -93,7 +93,7 @@ public record NodeFile(Map<String, String> given, List<String> refusals, NodeSet
           .ifPresent(
               _ ->
                   findings.obstacle(
-                      "Barnabas ignores the setting %s. Set a default client quota in Kafka, and remove it."
+                      "Barnabas ignores %s. Replace it by a default client quota."
                           .formatted(quota)));
     }
     if (Boolean.parseBoolean(text("zookeeper.metadata.migration.enable").orElse(""))) {

@@ -1,5 +1,8 @@
 package io.barnabas.takeover.plan;
 
+import io.barnabas.metadata.partition.Elections;
+import org.apache.kafka.common.config.ConfigResource;
+import java.util.stream.Stream;
 import io.barnabas.control.identity.NewIds;
 import io.barnabas.metadata.BalancerImage;
 import io.barnabas.metadata.ClusterImage;
@@ -52,12 +55,13 @@ public final class Planner {
             });
     for (KafkaMetadata.Topic topic : kafka.topics()) {
       Uuid id = topic.id().orElseGet(() -> NewIds.draw(world.randomness()));
+      boolean isUnclean = allowsUncleanElections(topic.name(), kafka, file);
       records.add(new MetadataRecord.TopicCreated(topic.name(), id));
       topic
           .partitions()
           .forEach(
               (number, state) ->
-                  records.add(new MetadataRecord.PartitionAdded(id, number, leaderless(state))));
+                  records.add(new MetadataRecord.PartitionAdded(id, number, leaderless(state, isUnclean))));
     }
     PlannedSettings settings = new PlannedSettings(kafka, file, findings);
     records.addAll(settings.records());
@@ -79,7 +83,7 @@ public final class Planner {
             (name, level) -> {
               if (level > Features.supported(name).map(FeatureRange::maxLevel).orElse((short) 0)) {
                 findings.obstacle(
-                    "The cluster has the feature %s at level %s, which is newer than Kafka 4.4. Use a mirror."
+                    "The feature %s has level %s, which is newer than Kafka 4.4."
                         .formatted(name, level));
               }
             });
@@ -107,8 +111,22 @@ public final class Planner {
         false);
   }
 
-  private static PartitionImage leaderless(PartitionImage kafkas) {
-    List<Integer> complete = complete(kafkas).stream().filter(kafkas.replicas()::contains).toList();
+  private static boolean allowsUncleanElections(String topic, KafkaMetadata kafka, NodeFile file) {
+    return Stream.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), new ConfigResource(ConfigResource.Type.BROKER, ""))
+        .flatMap(resource -> Stream.ofNullable(kafka.configs().getOrDefault(resource, Map.of()).get(Elections.UNCLEAN)))
+        .findFirst()
+        .or(() -> file.text(Elections.UNCLEAN))
+        .filter(value -> Boolean.parseBoolean(value.strip()))
+        .isPresent();
+  }
+
+  /**
+   * A partition that waits for its ISR, or else for the comparison of all its replicas.
+   *
+   * @param isUnclean whether the first broker to start would otherwise lead, however stale it is
+   */
+  private static PartitionImage leaderless(PartitionImage kafkas, boolean isUnclean) {
+    List<Integer> complete = isUnclean ? List.of() : complete(kafkas).stream().filter(kafkas.replicas()::contains).toList();
     return new PartitionImage(
         kafkas.replicas(),
         List.of(),

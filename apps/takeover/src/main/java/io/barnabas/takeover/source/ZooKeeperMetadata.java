@@ -63,7 +63,7 @@ public final class ZooKeeperMetadata {
             .orElseThrow(
                 () ->
                     new IOException(
-                        "ZooKeeper has no Kafka cluster at %s/. Check the chroot in zookeeper.connect"
+                        "ZooKeeper has no Kafka cluster at %s/. Check zookeeper.connect"
                             .formatted(znodes.chroot())))
             .id();
     if (znodes.has("/migration")) {

@@ -38,6 +38,12 @@ class PlannerTest {
   }
 
   @Test
+  void noUncleanElectionFavoursTheFirstBrokerToStart() throws SettingsException {
+    Plan plan = plan(new PartitionImage(ALL, List.of(2), 2, 0, 0), Map.of("unclean.leader.election.enable", "true"));
+    assertThat(plan.image().partition(Uuid.ONE_UUID, 0)).get().matches(RestoredMetadata::isWaiting);
+  }
+
+  @Test
   void oldSettingsOfATopicGetTheirPresentForms() throws SettingsException {
     Map<String, String> old =
         Map.of(

@@ -85,7 +85,9 @@ final class SimulatedCopy {
     return hasCrashed;
   }
 
-  /** The contents of all files but the locks, and an empty content for each folder. */
+  /**
+   * The contents of the files, and an empty content for each folder. A crash leaves an empty lock file, so that and its note are left out.
+   */
   Map<Path, ByteBuffer> files() throws Exception {
     Map<Path, ByteBuffer> files = new TreeMap<>();
     for (Path directory : node().directories()) {
@@ -100,7 +102,7 @@ final class SimulatedCopy {
       for (Path name : disk.list(path)) {
         collect(path.resolve(name), files);
       }
-    } else if (!path.endsWith(".lock")) {
+    } else if (!path.endsWith(".lock") && !path.endsWith("barnabas.foreign")) {
       files.put(path, ByteBuffer.wrap(disk.content(path)));
     }
   }
