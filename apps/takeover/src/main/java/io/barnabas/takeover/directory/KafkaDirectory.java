@@ -30,7 +30,8 @@ public record KafkaDirectory(Disk disk, Path path, TakeoverStage stage) {
       Pattern.compile("(.+-[0-9]+)\\.[\\w-]+-(delete|future|stray)");
   private static final Pattern OTHER =
       Pattern.compile(
-          "([a-z-]+-checkpoint|bootstrap\\.checkpoint|\\.kafka_cleanshutdown)(\\.tmp)?" + "|remote-log-index-cache");
+          "([a-z-]+-checkpoint|bootstrap\\.checkpoint|\\.kafka_cleanshutdown)(\\.tmp)?"
+              + "|remote-log-index-cache");
   private static final Pattern BROKER_EPOCH =
       Pattern.compile("\"brokerEpoch\"\\s*:\\s*(-?[0-9]{1,18})");
 

@@ -1,8 +1,5 @@
 package io.barnabas.takeover.plan;
 
-import io.barnabas.metadata.partition.Elections;
-import org.apache.kafka.common.config.ConfigResource;
-import java.util.stream.Stream;
 import io.barnabas.control.identity.NewIds;
 import io.barnabas.metadata.BalancerImage;
 import io.barnabas.metadata.ClusterImage;
@@ -12,6 +9,7 @@ import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.MetadataRecord.FeatureRange;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.cluster.SkippedEpochsAndIds;
+import io.barnabas.metadata.partition.Elections;
 import io.barnabas.takeover.findings.Findings;
 import io.barnabas.takeover.source.KafkaMetadata;
 import io.barnabas.world.World;
@@ -20,7 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Makes the plan. Its image has no leader and only fenced brokers, so the usual elections decide: a
@@ -61,7 +61,8 @@ public final class Planner {
           .partitions()
           .forEach(
               (number, state) ->
-                  records.add(new MetadataRecord.PartitionAdded(id, number, leaderless(state, isUnclean))));
+                  records.add(
+                      new MetadataRecord.PartitionAdded(id, number, leaderless(state, isUnclean))));
     }
     PlannedSettings settings = new PlannedSettings(kafka, file, findings);
     records.addAll(settings.records());
@@ -112,8 +113,13 @@ public final class Planner {
   }
 
   private static boolean allowsUncleanElections(String topic, KafkaMetadata kafka, NodeFile file) {
-    return Stream.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), new ConfigResource(ConfigResource.Type.BROKER, ""))
-        .flatMap(resource -> Stream.ofNullable(kafka.configs().getOrDefault(resource, Map.of()).get(Elections.UNCLEAN)))
+    return Stream.of(
+            new ConfigResource(ConfigResource.Type.TOPIC, topic),
+            new ConfigResource(ConfigResource.Type.BROKER, ""))
+        .flatMap(
+            resource ->
+                Stream.ofNullable(
+                    kafka.configs().getOrDefault(resource, Map.of()).get(Elections.UNCLEAN)))
         .findFirst()
         .or(() -> file.text(Elections.UNCLEAN))
         .filter(value -> Boolean.parseBoolean(value.strip()))
@@ -126,7 +132,10 @@ public final class Planner {
    * @param isUnclean whether the first broker to start would otherwise lead, however stale it is
    */
   private static PartitionImage leaderless(PartitionImage kafkas, boolean isUnclean) {
-    List<Integer> complete = isUnclean ? List.of() : complete(kafkas).stream().filter(kafkas.replicas()::contains).toList();
+    List<Integer> complete =
+        isUnclean
+            ? List.of()
+            : complete(kafkas).stream().filter(kafkas.replicas()::contains).toList();
     return new PartitionImage(
         kafkas.replicas(),
         List.of(),

@@ -39,7 +39,10 @@ class PlannerTest {
 
   @Test
   void noUncleanElectionFavoursTheFirstBrokerToStart() throws SettingsException {
-    Plan plan = plan(new PartitionImage(ALL, List.of(2), 2, 0, 0), Map.of("unclean.leader.election.enable", "true"));
+    Plan plan =
+        plan(
+            new PartitionImage(ALL, List.of(2), 2, 0, 0),
+            Map.of("unclean.leader.election.enable", "true"));
     assertThat(plan.image().partition(Uuid.ONE_UUID, 0)).get().matches(RestoredMetadata::isWaiting);
   }
 

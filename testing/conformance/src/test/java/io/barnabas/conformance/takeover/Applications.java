@@ -458,7 +458,9 @@ final class Applications implements AutoCloseable {
     if (token.isEmpty()) {
       return;
     }
-    String jaas = ("org.apache.kafka.common.security.scram.ScramLoginModule required" + " username=\"%s\" password=\"%s\" tokenauth=true;")
+    String jaas =
+        ("org.apache.kafka.common.security.scram.ScramLoginModule required"
+                + " username=\"%s\" password=\"%s\" tokenauth=true;")
             .formatted(token.get().tokenInfo().tokenId(), token.get().hmacAsBase64String());
     createTopic("ordinary", Map.of());
     for (Map<String, String> login :

@@ -86,7 +86,8 @@ final class SimulatedCopy {
   }
 
   /**
-   * The contents of the files, and an empty content for each folder. A crash leaves an empty lock file, so that and its note are left out.
+   * The contents of the files, and an empty content for each folder. A crash leaves an empty lock
+   * file, so that and its note are left out.
    */
   Map<Path, ByteBuffer> files() throws Exception {
     Map<Path, ByteBuffer> files = new TreeMap<>();

@@ -113,7 +113,7 @@ class TakeoverClusterTest {
     Admin admin = applications.admin();
     applications.create(new NewTopic(MOVING, Map.of(0, List.of(1))));
     applications.write(MOVING, "moved");
-    applications.create(new NewTopic("half-committed", Map.of(0, List.of(3))));
+    applications.createTopic("half-committed", Map.of("min.insync.replicas", "3"));
     for (String topic : List.of("deleted", "recreated")) {
       applications.createTopic(topic, Map.of());
       applications.write(topic, "gone");
@@ -128,7 +128,11 @@ class TakeoverClusterTest {
       }
       cluster.node(3).stop();
       Until.holds("node 3 has left", () -> admin.describeCluster().nodes().get().size() == 2);
+      Until.holds(
+          "its replica has left the ISR",
+          () -> !cluster.clients().areInSync(List.of("half-committed")));
       producer.commitTransaction();
+      assertThat(applications.values("half-committed")).as("without its marker").isEmpty();
     }
     if (!release.hasZooKeeper()) {
       recreate(applications);
