@@ -23,6 +23,8 @@ import io.barnabas.bench.node.SearchMeasure;
 import io.barnabas.bench.node.SecurityMeasure;
 import io.barnabas.bench.node.StartMeasure;
 import io.barnabas.bench.queues.QueueMeasure;
+import io.barnabas.bench.schemas.RegistryMeasure;
+import io.barnabas.bench.schemas.ValidationMeasure;
 import io.barnabas.bench.steady.Overload;
 import io.barnabas.bench.steady.OverloadMeasure;
 import io.barnabas.bench.steady.WarmMeasure;
@@ -89,7 +91,8 @@ public final class Bench implements Runnable {
               + " failover, cluster-restart, groups, transactions, cluster-transactions,"
               + " transactional-ids, cluster-transactional-ids, queues, cluster-queues,"
               + " queue-memory, mirror-100, mirror-1000, mirror-partitions, tiering,"
-              + " remote-segments. By default all but security; tiering needs SeaweedFS's weed on"
+              + " remote-segments, schemas, schema-validation."
+              + " By default all but security; tiering needs SeaweedFS's weed on"
               + " the PATH.")
   private List<String> measures = List.of();
 
@@ -116,7 +119,8 @@ public final class Bench implements Runnable {
       names = "--many-partitions",
       description =
           "Most partitions of many-partitions, growth, crash-start, scrape and mirror-partitions."
-              + " remote-segments uploads as many segments, then ten times as many.")
+              + " remote-segments uploads as many segments, then ten times as many."
+              + " schemas stores as many schemas.")
   private int manyPartitions;
 
   @Option(names = "--cold-mib", description = "Data that cold-readers sweep through, MiB.")
@@ -272,6 +276,8 @@ public final class Bench implements Runnable {
         new MirrorMeasure(1_000),
         new MirrorPartitionsMeasure(),
         new TieringMeasure(),
-        new RemoteSegmentsMeasure());
+        new RemoteSegmentsMeasure(),
+        new RegistryMeasure(),
+        new ValidationMeasure());
   }
 }

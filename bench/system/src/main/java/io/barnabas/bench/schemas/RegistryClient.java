@@ -1,0 +1,64 @@
+package io.barnabas.bench.schemas;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.util.Map;
+import java.util.Optional;
+
+/** One connection to a registry, which costs far less than the JDK's client. */
+final class RegistryClient implements AutoCloseable {
+  private static final String LENGTH = "Content-Length: ";
+
+  private final Socket socket;
+  private final BufferedReader in;
+
+  RegistryClient(int port) throws IOException {
+    socket = new Socket(InetAddress.getLoopbackAddress(), port);
+    socket.setTcpNoDelay(true);
+    in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+  }
+
+  static Map<String, String> nodeSettings(int port) {
+    return Map.of("schema.registry.listener", "http://127.0.0.1:" + port);
+  }
+
+  /** Returns the status. Both bodies must be ASCII. */
+  int send(String line, String body) throws IOException {
+    socket
+        .getOutputStream()
+        .write(
+            (line + " HTTP/1.1\r\n" + LENGTH + body.length() + "\r\n\r\n" + body).getBytes(UTF_8));
+    int status = Integer.parseInt(line().split(" ", 3)[1]);
+    long length = 0;
+    for (String header = line(); !header.isEmpty(); header = line()) {
+      length =
+          header.startsWith(LENGTH) ? Long.parseLong(header.substring(LENGTH.length())) : length;
+    }
+    if (in.skip(length) != length) {
+      throw new EOFException("the response is incomplete");
+    }
+    return status;
+  }
+
+  void expectSuccess(String line, String body) throws IOException {
+    int status = send(line, body);
+    if (status != 200) {
+      throw new IOException(line + " got " + status);
+    }
+  }
+
+  private String line() throws IOException {
+    return Optional.ofNullable(in.readLine()).orElseThrow(EOFException::new);
+  }
+
+  @Override
+  public void close() throws IOException {
+    socket.close();
+  }
+}
