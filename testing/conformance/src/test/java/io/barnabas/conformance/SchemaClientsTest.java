@@ -3,6 +3,7 @@ package io.barnabas.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.admin.records.ShownRecord;
 import io.barnabas.harness.JavaProcess;
 import io.barnabas.world.simulated.fixtures.FreePorts;
 import java.io.File;
@@ -10,6 +11,7 @@ import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -74,8 +76,28 @@ class SchemaClientsTest {
       assertThat(outputs.get("java")).contains(AVRO).contains("versions [1, 2, 3]");
       assertThat(outputs.get("python")).contains(all).containsPattern("refused 409 .*price");
       assertThat(outputs.get("javascript")).contains(all);
+      assertThat(decoded(console, "avro"))
+          .satisfiesExactly(
+              java -> assertThat(java).contains("\"Oslo\""),
+              python -> assertThat(python).contains("\"Zürich\"", "\"count\":2"),
+              javascript -> assertThat(javascript).contains("\"Kyoto\"", "\"note\":\"new\""));
+      for (String topic : List.of("json", "protobuf")) {
+        assertThat(decoded(console, topic))
+            .satisfiesExactly(
+                python -> assertThat(python).contains("\"city\":\"Zürich\""),
+                javascript -> assertThat(javascript).contains("\"Kyoto\"", "\"note\":\"new\""));
+      }
       explainNamesAClientWithoutASerializer(console, bootstrap);
     }
+  }
+
+  /** A topic's values as the console shows them, the oldest first. */
+  private static List<String> decoded(RecordsApi console, String topic) throws Exception {
+    return console.search(topic, Map.of("valueFormat", "schema")).records().stream()
+        .sorted(Comparator.comparingLong(ShownRecord::offset))
+        .map(each -> each.value().orElseThrow().decoded().orElseThrow())
+        .map(each -> each.json().orElseGet(each::toString))
+        .toList();
   }
 
   /** The output of each. The first client that fails ends the others, which would wait for it. */

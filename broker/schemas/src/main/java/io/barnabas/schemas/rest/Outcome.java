@@ -29,6 +29,7 @@ public record Outcome(
   }
 
   Outcome after(List<SchemaRecord> written, Change.Deed deed, String what, String detail) {
+    written.forEach(each -> RestCall.read(each::readable));
     return new Outcome(
         response,
         List.copyOf(written),

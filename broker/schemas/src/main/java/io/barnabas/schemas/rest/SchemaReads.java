@@ -142,8 +142,15 @@ final class SchemaReads {
     return list(call, ids, each -> each);
   }
 
+  /** A client that may read a schema may read its references too, or it could decode nothing. */
   private static SchemaVersion named(RestCall call) {
-    return call.version(call.subject(AclOperation.DESCRIBE), call.flag("deleted"));
+    String subject = call.subject();
+    if (!call.acls().shows(subject)
+        && !call.index()
+            .isPartOf(new VersionKey(subject, call.versionNumber()), call.acls()::shows)) {
+      call.acls().require(AclOperation.DESCRIBE, subject);
+    }
+    return call.version(subject, call.flag("deleted"));
   }
 
   /** A list is refused rather than cut, because no client would notice that. */

@@ -1,11 +1,15 @@
 package io.barnabas.schemas.state;
 
 import io.barnabas.world.heap.HeapShare;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.pcollections.PSortedMap;
 import org.pcollections.PSortedSet;
@@ -97,6 +101,25 @@ public record SchemaIndex(
   /** The versions that refer to one, unless they are deleted. */
   public Stream<SchemaVersion> referringTo(VersionKey target) {
     return all(referrers.getOrDefault(target, TreePSet.empty()), false);
+  }
+
+  /**
+   * Whether a version of a wanted subject includes this one, perhaps through further references.
+   */
+  public boolean isPartOf(VersionKey part, Predicate<String> wanted) {
+    Set<VersionKey> seen = new HashSet<>();
+    Deque<VersionKey> open = new ArrayDeque<>(List.of(part));
+    while (!open.isEmpty()) {
+      for (VersionKey each : referrers.getOrDefault(open.remove(), TreePSet.empty())) {
+        if (wanted.test(each.subject())) {
+          return true;
+        }
+        if (seen.add(each)) {
+          open.add(each);
+        }
+      }
+    }
+    return false;
   }
 
   public Optional<Identified> byId(int id) {

@@ -1,5 +1,7 @@
 package io.barnabas.schemas.state;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.barnabas.reports.json.Json;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -99,6 +101,15 @@ public record SchemaRecord(String key, Optional<String> value) {
     return new SchemaRecord(
         Json.of(new NoopKey(NOOP, 0)),
         Optional.of(Json.of(new Signature(clusterId, offset, highestId))));
+  }
+
+  /** Returns this, or throws an {@link IllegalArgumentException} if it would not be read back. */
+  public SchemaRecord readable() {
+    if (!UTF_8.newEncoder().canEncode(key + value.orElse(""))) {
+      throw new IllegalArgumentException("Its text has half of a surrogate pair.");
+    }
+    value.ifPresent(JsonObject::parse);
+    return this;
   }
 
   static String keyOf(VersionKey version) {

@@ -1,5 +1,6 @@
 package io.barnabas.schemas.topic;
 
+import io.barnabas.metadata.TopicImage;
 import io.barnabas.schemas.rest.ErrorCode;
 import io.barnabas.schemas.rest.RestException;
 import io.barnabas.world.Monitor;
@@ -105,9 +106,12 @@ public final class TopicFollower {
     signal.pause(waiting.get() > 0 ? HURRY_NANOS : RETRY_NANOS);
   }
 
-  /** The state as of the last fetch. Never waits. */
+  /** The state as of the last fetch, unless that was of a topic that is gone. Never waits. */
   public Optional<Snapshot> loaded() {
-    return loaded;
+    Optional<TopicImage> topic = node.image().topicByName(SchemasTopic.NAME);
+    return topic.isEmpty()
+        ? Optional.of(Snapshot.NO_TOPIC)
+        : loaded.filter(each -> each.topicId().equals(topic.get().id()));
   }
 
   /**
@@ -115,11 +119,11 @@ public final class TopicFollower {
    * with the schemas that exist.
    */
   public Snapshot recent() {
-    Optional<Snapshot> known = loaded;
+    Optional<Snapshot> known = loaded();
     try {
       return known.isPresent() && failure.isPresent() ? known.get() : ofLeader();
     } catch (RestException e) {
-      return loaded.orElseThrow(() -> e);
+      return loaded().orElseThrow(() -> e);
     }
   }
 

@@ -123,12 +123,13 @@ class OtherRegistryTest {
           assertThat(rest.refused(42205, REGISTER, schema("'int'"))).contains("cleanup.policy");
           Rest.configure(cluster, Rest.TOPIC, "cleanup.policy", "compact");
           assertThat(rest.refused(42205, REGISTER, schema("'int'"))).contains("2 partitions");
-          for (String subject : List.of("a", "b")) {
+          for (int twice = 0; twice < 2; twice++) {
             try (TestClient client = cluster.client(1)) {
               Requests.deleteTopic(client, Rest.TOPIC);
             }
-            rest.register(subject, "'int'");
-            assertThat(rest.ok("GET /subjects")).isEqualTo("['" + subject + "']");
+            rest.refused(40403, "GET /schemas/ids/1");
+            rest.register("a", "'int'");
+            assertThat(rest.records()).hasSize(2);
           }
         });
   }

@@ -8,20 +8,33 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.api.simulated.Requests;
 import io.barnabas.api.simulated.TestClient;
 import io.barnabas.clusters.fixtures.SimulatedCluster;
+import io.barnabas.net.tls.TlsEngines;
+import io.barnabas.net.tls.TlsNetwork;
+import io.barnabas.net.tls.TlsSettings;
 import io.barnabas.reports.OperationRequest;
 import io.barnabas.reports.schemas.SchemaRequest;
 import io.barnabas.reports.tags.OperationFields;
 import io.barnabas.schemas.rest.RestRequest;
 import io.barnabas.schemas.topic.SchemaWrite;
+import io.barnabas.world.Connection;
+import io.barnabas.world.Network;
+import io.barnabas.world.simulated.fixtures.Certificates;
+import io.barnabas.world.simulated.fixtures.Page;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
 import org.apache.kafka.common.message.CreateAclsRequestData;
@@ -33,7 +46,9 @@ import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The cluster's users, ACLs and audit at the registry. */
 class RegistrySecurityTest {
@@ -98,6 +113,13 @@ class RegistrySecurityTest {
           assertThat(bob.refused(40301, "POST /subjects/orders-value/versions", schema("'long'")))
               .contains("WRITE", "'orders'");
 
+          ann.register("money", record("x"));
+          bob.refused(40301, "GET /subjects/money/versions/1");
+          ann.register(
+              "orders", "['R']", "'references':[{'name':'R','subject':'money','version':1}]");
+          bob.ok("GET /subjects/money/versions/1");
+          bob.refused(40301, "GET /subjects/money/versions/latest");
+
           allowBob(cluster, AclOperation.WRITE);
           bob.register("orders-value", "'long'");
           bob.register("orders-value", "'long'");
@@ -124,7 +146,7 @@ class RegistrySecurityTest {
               .asString()
               .contains(
                   "\"CREATE\",\"resource\":\"version 1 of the subject orders-value\"",
-                  "with the ID 3");
+                  "with the ID 4");
         });
   }
 
@@ -212,6 +234,51 @@ class RegistrySecurityTest {
                 .isEqualTo(501);
           }
         });
+  }
+
+  @Test
+  @Tag("slow")
+  void aClientCertificateAuthenticatesAtHttps(@TempDir Path directory) throws Exception {
+    Certificates certificates = new Certificates(directory);
+    Map<String, String> settings = new HashMap<>(SECURED);
+    settings.put("schema.registry.listener", "https://:" + Rest.PORT);
+    settings.put("ssl.principal.mapping.rules", "RULE:CN=([^,]*).*/$1/");
+    settings.put("listener.name.https.ssl.client.auth", "requested");
+    settings.putAll(certificates.showing("n1"));
+    settings.putAll(certificates.trustingIn("ann"));
+    Map<String, String> anonymous = new HashMap<>(certificates.trustingIn("n1"));
+    anonymous.put("ssl.endpoint.identification.algorithm", "");
+    Map<String, String> ann = new HashMap<>(anonymous);
+    ann.putAll(certificates.showing("ann"));
+    SimulatedCluster.run(
+        1,
+        1,
+        true,
+        settings,
+        cluster -> {
+          assertThat(statusLine(cluster, anonymous)).isEqualTo("HTTP/1.1 401");
+          assertThat(statusLine(cluster, ann)).isEqualTo("HTTP/1.1 200");
+        });
+  }
+
+  /** Of a change that only a super user may make. */
+  private static String statusLine(SimulatedCluster cluster, Map<String, String> tls)
+      throws Exception {
+    Map<String, Object> configs = new ConfigDef().withClientSslSupport().parse(tls);
+    configs.values().removeIf(Objects::isNull);
+    Network network =
+        new TlsNetwork(cluster.world(), TlsEngines.load(new TlsSettings("HTTPS", configs)));
+    try (Connection connection =
+        network.connect(
+            InetSocketAddress.createUnresolved("n1", Rest.PORT), TimeUnit.SECONDS.toNanos(10))) {
+      connection.write(
+          UTF_8.encode(Page.request("PUT /mode", "{\"mode\":\"READONLY\"}", "Host: n1")));
+      ByteBuffer line = ByteBuffer.allocate("HTTP/1.1 200".length());
+      while (line.hasRemaining()) {
+        assertThat(connection.read(line)).isPositive();
+      }
+      return new String(line.array(), UTF_8);
+    }
   }
 
   private static <R> Optional<R> ask(TestClient client, OperationRequest<R> request)
