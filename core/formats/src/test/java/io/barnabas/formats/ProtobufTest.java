@@ -95,6 +95,24 @@ class ProtobufTest {
   }
 
   @Test
+  void customOptionsKeepTheirValues() {
+    Schema text =
+        proto3(
+            """
+            import 'google/protobuf/descriptor.proto';
+            message R { uint64 big = 1; bytes raw = 2; string s = 3; float f = 4; }
+            extend google.protobuf.MessageOptions { R r = 50000; }
+            message M {
+              option (r).big = 18446744073709551615; option (r).raw = '\\xff';
+              option (r) = { s: 'é \\303\\251 \\u00e9', f: -inf };
+            }\
+            """);
+    assertThat(proto(text.serialized()).canonical())
+        .containsIgnoringWhitespaces(
+            "option (r) = { big: 18446744073709551615, raw: \"\\377\", s: \"é é é\", f: -inf };");
+  }
+
+  @Test
   void theDescriptorsOfProtobufsCompilerSurviveAsText() throws IOException {
     for (FileDescriptor file :
         List.of(ApiProto.getDescriptor(), StructProto.getDescriptor(), TypeProto.getDescriptor())) {

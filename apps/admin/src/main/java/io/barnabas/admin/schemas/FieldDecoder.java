@@ -64,7 +64,8 @@ public final class FieldDecoder {
     }
     int size = part == RecordPart.KEY ? record.serializedKeySize() : record.serializedValueSize();
     return format == FieldFormat.SCHEMA
-        ? frame(part, field, record.headers()).map(it -> bySchema(it, field.length >= size))
+        ? frame(part, field, record.headers())
+            .map(it -> bySchema(it, field.length, field.length >= size))
         : Optional.of(number(field));
   }
 
@@ -92,13 +93,18 @@ public final class FieldDecoder {
     }
   }
 
-  private Decoded bySchema(Frame frame, boolean isWhole) {
+  private Decoded bySchema(Frame frame, int bytes, boolean isWhole) {
     if (!isWhole) {
       return failed(
           frame, ", but is too large for a node's heap: 'barnabas consume --decode' reads it.");
     }
     return switch (schemas.get(frame.id())) {
-      case SchemaCache.Failed(String sentence) -> failed(frame, ". " + sentence);
+      case SchemaCache.Failed(String sentence) ->
+          failed(
+              frame,
+              ". "
+                  + sentence
+                  + (bytes == Long.BYTES ? " If it is a number, choose the format long." : ""));
       case SchemaCache.Found found -> decode(found.schema(), frame);
     };
   }

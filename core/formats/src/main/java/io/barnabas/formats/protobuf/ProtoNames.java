@@ -1,8 +1,13 @@
 package io.barnabas.formats.protobuf;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.ByteString;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
+import com.google.protobuf.TextFormat;
 import io.barnabas.formats.schema.InvalidSchemaException;
 import io.barnabas.formats.schema.SchemaLimits;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 /** The names and literals that Protobuf derives. */
@@ -37,6 +42,19 @@ final class ProtoNames {
   /** The message type that holds a key and a value of a map. */
   static String mapEntry(String field) {
     return json("_" + field) + "Entry";
+  }
+
+  /** The text of a string that Wire has read as bytes. */
+  static String text(String bytes) {
+    return new String(bytes.getBytes(StandardCharsets.ISO_8859_1), UTF_8);
+  }
+
+  /** The literal of a string that Wire has read as bytes, which need not be UTF-8. */
+  static String literal(String bytes) {
+    ByteString value = ByteString.copyFrom(bytes, StandardCharsets.ISO_8859_1);
+    return value.isValidUtf8()
+        ? quoted(value.toStringUtf8())
+        : "\"" + TextFormat.escapeBytes(value) + "\"";
   }
 
   static String quoted(String text) {

@@ -115,7 +115,7 @@ final class ProtoOptions {
       if (field.getNumber() != UNINTERPRETED) {
         String name = field.isExtension() ? "(" + field.getFullName() + ")" : field.getName();
         List<?> values = field.isRepeated() ? (List<?>) set.getValue() : List.of(set.getValue());
-        values.forEach(value -> texts.add(name + " = " + text(value)));
+        values.forEach(value -> texts.add(name + " = " + text(field, value)));
       }
     }
     for (UninterpretedOption option : uninterpreted(options)) {
@@ -132,14 +132,23 @@ final class ProtoOptions {
     try {
       return DynamicMessage.newBuilder(options.getDescriptorForType())
           .mergeFrom(options.toByteString(), extensions)
+          .buildPartial()
           .getAllFields();
     } catch (InvalidProtocolBufferException e) {
       throw new InvalidSchemaException("An option of the Protobuf schema is invalid", e);
     }
   }
 
-  private static String text(Object value) {
+  private static String text(FieldDescriptor of, Object value) {
+    boolean isUnsigned =
+        switch (of.getType()) {
+          case UINT32, UINT64, FIXED32, FIXED64 -> true;
+          default -> false;
+        };
     return switch (value) {
+      case Integer number when isUnsigned -> Integer.toUnsignedString(number);
+      case Long number when isUnsigned -> Long.toUnsignedString(number);
+      case Number number -> number.toString().replace("Infinity", "inf").replace("NaN", "nan");
       case String text -> ProtoNames.quoted(text);
       case ByteString bytes -> "\"" + TextFormat.escapeBytes(bytes) + "\"";
       case EnumValueDescriptor constant -> constant.getName();
@@ -148,7 +157,7 @@ final class ProtoOptions {
         message.getAllFields().forEach((field, set) -> fields.add(fieldText(field, set)));
         yield bracketed("{", fields, "}");
       }
-      case List<?> list -> bracketed("[", list.stream().map(ProtoOptions::text).toList(), "]");
+      case List<?> list -> bracketed("[", list.stream().map(it -> text(of, it)).toList(), "]");
       default -> value.toString();
     };
   }
@@ -156,7 +165,7 @@ final class ProtoOptions {
   private static String fieldText(FieldDescriptor field, Object value) {
     return (field.isExtension() ? "[" + field.getFullName() + "]" : field.getName())
         + ": "
-        + text(value);
+        + text(field, value);
   }
 
   /** A descriptor without the options that stayed text, which clients' libraries refuse. */

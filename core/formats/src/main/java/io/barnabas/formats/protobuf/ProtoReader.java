@@ -1,7 +1,5 @@
 package io.barnabas.formats.protobuf;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
 import com.google.protobuf.DescriptorProtos.EnumValueDescriptorProto;
@@ -98,12 +96,12 @@ final class ProtoReader {
     if (element.getPackageName() != null) {
       file.setPackage(SchemaLimits.name(element.getPackageName()));
     }
-    file.addAllDependency(element.getImports());
+    element.getImports().forEach(name -> file.addDependency(ProtoNames.text(name)));
     for (String name : element.getPublicImports()) {
-      file.addPublicDependency(file.getDependencyCount()).addDependency(name);
+      file.addPublicDependency(file.getDependencyCount()).addDependency(ProtoNames.text(name));
     }
     for (String name : element.getWeakImports()) {
-      file.addWeakDependency(file.getDependencyCount()).addDependency(name);
+      file.addWeakDependency(file.getDependencyCount()).addDependency(ProtoNames.text(name));
     }
     String scope = file.getPackage();
     for (TypeElement type : element.getTypes()) {
@@ -136,7 +134,7 @@ final class ProtoReader {
     message.addAllExtension(extensions(element.getExtendDeclarations(), scope));
     for (Object value : reserved(element.getReserveds())) {
       if (value instanceof String name) {
-        message.addReservedName(name);
+        message.addReservedName(ProtoNames.text(name));
       } else {
         Range range = Range.of(value);
         message.addReservedRangeBuilder().setStart(range.first()).setEnd(range.last() + 1);
@@ -223,20 +221,16 @@ final class ProtoReader {
       field.setProto3Optional(true);
     }
     if (element.getJsonName() != null) {
-      field.setJsonName(element.getJsonName());
+      field.setJsonName(ProtoNames.text(element.getJsonName()));
     }
     String value = element.getDefaultValue();
     if (value != null) {
       field.setDefaultValue(
-          field.getType() == FieldDescriptorProto.Type.TYPE_BYTES ? escapedBytes(value) : value);
+          field.getType() == FieldDescriptorProto.Type.TYPE_BYTES
+              ? TextFormat.escapeBytes(value.getBytes(StandardCharsets.ISO_8859_1))
+              : ProtoNames.text(value));
     }
     return WrittenOptions.add(field, element.getOptions());
-  }
-
-  /** Wire makes one character of each escaped byte. */
-  private static String escapedBytes(String value) {
-    boolean isLatin1 = StandardCharsets.ISO_8859_1.newEncoder().canEncode(value);
-    return TextFormat.escapeBytes(value.getBytes(isLatin1 ? StandardCharsets.ISO_8859_1 : UTF_8));
   }
 
   private List<FieldDescriptorProto> extensions(List<ExtendElement> blocks, String scope) {
@@ -262,7 +256,7 @@ final class ProtoReader {
     }
     for (Object value : reserved(element.getReserveds())) {
       if (value instanceof String name) {
-        type.addReservedName(name);
+        type.addReservedName(ProtoNames.text(name));
       } else {
         // Wire reads "max" as the largest number of a field.
         Range range = Range.of(value);

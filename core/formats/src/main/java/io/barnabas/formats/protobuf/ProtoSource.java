@@ -1,11 +1,16 @@
 package io.barnabas.formats.protobuf;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.barnabas.formats.schema.InvalidSchemaException;
 import io.barnabas.formats.schema.Steps;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Prepares a schema for Wire's parser, which bounds nothing, and whose time grows with the square
@@ -18,17 +23,21 @@ final class ProtoSource {
   private static final int MAX_BLOCKS = 5_000;
   private static final int MAX_OPTION_VALUES = 20_000;
   private static final int MAX_DEPTH = 32;
+  private static final Pattern UNICODE =
+      Pattern.compile(".(?:u\\p{XDigit}{4}|U00(?:0\\p{XDigit}|10)\\p{XDigit}{4})");
 
   private final String text;
   private final Steps declarations;
   private final Steps blocks = new Steps(MAX_BLOCKS);
   private final Steps optionValues = new Steps(MAX_OPTION_VALUES);
   private final StringBuilder kept = new StringBuilder();
+  private final Matcher unicode;
   private int next;
   private int depth;
 
   private ProtoSource(String text, Steps declarations) {
     this.text = text;
+    this.unicode = UNICODE.matcher(text);
     this.declarations = declarations;
   }
 
@@ -53,7 +62,8 @@ final class ProtoSource {
   }
 
   /**
-   * The text without its comments, with the same lines.
+   * The text without its comments, with the same lines. Wire reads each of its strings as UTF-8
+   * with one character for each byte.
    *
    * @throws InvalidSchemaException if it has too many parts
    */
@@ -87,16 +97,40 @@ final class ProtoSource {
         kept.append(text.charAt(next) == '\n' ? '\n' : ' ');
       }
     } else if (letter == '"' || letter == '\'') {
-      int end = next + 1;
-      while (end < text.length() && text.charAt(end) != letter) {
-        end += text.charAt(end) == '\\' ? 2 : 1;
-      }
-      kept.append(text, next, Math.min(end + 1, text.length()));
-      next = end + 1;
+      readString(letter);
     } else {
       count(letter);
       kept.append(letter);
       next++;
+    }
+  }
+
+  /** Wire reads no escape of Unicode, and cannot tell an escaped byte from a letter. */
+  private void readString(char quote) {
+    kept.append(quote);
+    next++;
+    while (next < text.length() && text.charAt(next) != quote) {
+      int letter = text.codePointAt(next);
+      if (letter == '\\' && unicode.region(next, text.length()).lookingAt()) {
+        appendBytes(Integer.parseInt(text, next + 2, unicode.end(), 16));
+        next = unicode.end();
+      } else if (letter > Byte.MAX_VALUE) {
+        appendBytes(letter);
+        next += Character.charCount(letter);
+      } else {
+        int end = Math.min(text.length(), next + (letter == '\\' ? 2 : 1));
+        kept.append(text, next, end);
+        next = end;
+      }
+    }
+    if (next++ < text.length()) {
+      kept.append(quote);
+    }
+  }
+
+  private void appendBytes(int letter) {
+    for (byte each : Character.toString(letter).getBytes(UTF_8)) {
+      kept.append("\\x").append(HexFormat.of().toHexDigits(each));
     }
   }
 

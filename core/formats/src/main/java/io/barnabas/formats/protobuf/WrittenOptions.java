@@ -56,7 +56,7 @@ final class WrittenOptions {
 
   private static String value(Object value) {
     return switch (value) {
-      case String text -> ProtoNames.quoted(text);
+      case String text -> ProtoNames.literal(text);
       case OptionElement.OptionPrimitive word -> word.getValue().toString();
       case List<?> list ->
           ProtoOptions.bracketed("[", list.stream().map(WrittenOptions::value).toList(), "]");

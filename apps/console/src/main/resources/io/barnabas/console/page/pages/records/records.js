@@ -11,7 +11,7 @@ const ORDERS = { newest: 'NEWEST_FIRST', oldest: 'OLDEST_FIRST', live: 'FOLLOW' 
 const FILTERS = ['contains', 'key', 'header', 'field'];
 const FIELDS = [...FILTERS, 'partition', 'from', 'until', 'committed'];
 
-const FORMATS = [['schema', 'By schema, if any'], ['bytes', 'Bytes'], ...FIXED_FORMATS];
+const FORMATS = [['schema', 'Auto'], ['bytes', 'Bytes'], ...FIXED_FORMATS];
 const formatOf = (name) => (FORMATS.find(([each]) => each === name) ?? FORMATS[0])[0];
 
 const COLUMNS = [
