@@ -198,9 +198,11 @@ class SchemaCommandsTest {
     Path lines =
         file(
             "lines",
-            "-1|{'order':{'id':9007199254740992}}\r\n"
-                + "9223372036854775807|{'order':{'id':9007199254740993}}\n"
-                + "3|{'order':{'id':'x'}}\n");
+            """
+            -1|{'order':{'id':9007199254740992}}\r
+            9223372036854775807|{'order':{'id':9007199254740993}}
+            3|{'order':{'id':'x'}}
+            """);
     String quote = type == SchemaType.PROTOBUF ? "\"" : "";
     String json = "{\"order\":{\"id\":" + quote + "9007199254740993" + quote + "}}";
     for (Terminal root : List.of(own.root(), other.root())) {
@@ -258,8 +260,9 @@ class SchemaCommandsTest {
         .endsWith("null\tnull\n");
     assertThat(read.errors().lines())
         .containsExactly(
-            "Offset 2 of partition 0 stays bytes. The value names the schema %s, but it is malformed, or was written with another schema."
-                .formatted(id),
+            "Offset 2 of partition 0 stays bytes. The value names the schema "
+                + id
+                + ", but it is malformed, or was written with another schema.",
             "Offset 3 of partition 0 stays bytes. The value names the schema 65535. Schema 65535"
                 + " not found.");
 

@@ -109,7 +109,8 @@ class ProtobufTest {
             """);
     assertThat(proto(text.serialized()).canonical())
         .containsIgnoringWhitespaces(
-            "option (r) = { big: 18446744073709551615, raw: \"\\377\", s: \"é é é\", f: -inf };");
+            "option (r) = { big: 18446744073709551615,",
+            "raw: \"\\377\", s: \"é é é\", f: -inf };");
   }
 
   @Test

@@ -38,22 +38,22 @@ public final class Subjects {
 
   private record Text(SchemaText body) {}
 
-  private record Version(Fields body) {
-    record Fields(
-        int version,
-        int id,
-        String schema,
-        Optional<SchemaType> schemaType,
-        List<SchemaText.Reference> references) {}
-  }
+  private record Version(VersionFields body) {}
 
-  private record Config(Fields body) {
-    record Fields(String compatibilityLevel) {}
-  }
+  private record VersionFields(
+      int version,
+      int id,
+      String schema,
+      Optional<SchemaType> schemaType,
+      List<SchemaText.Reference> references) {}
 
-  private record Check(Fields body) {
-    record Fields(boolean is_compatible, List<String> messages) {}
-  }
+  private record Config(ConfigFields body) {}
+
+  private record ConfigFields(String compatibilityLevel) {}
+
+  private record Check(CheckFields body) {}
+
+  private record CheckFields(boolean is_compatible, List<String> messages) {}
 
   private record Ignored() {}
 
@@ -110,7 +110,7 @@ public final class Subjects {
   }
 
   private static SubjectVersion versionOf(String subject, Version response) {
-    Version.Fields fields = response.body();
+    VersionFields fields = response.body();
     return new SubjectVersion(
         subject,
         fields.version(),

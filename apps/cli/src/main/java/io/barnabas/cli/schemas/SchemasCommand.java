@@ -85,7 +85,7 @@ public final class SchemasCommand extends CommandGroup {
       name = "describe",
       description = "Show a subject's versions and its compatibility level.")
   static final class Describe extends WithRegistry {
-    private record View(String subject, String level, List<SubjectVersion> versions) {}
+    private record Description(String subject, String level, List<SubjectVersion> versions) {}
 
     @Parameters(paramLabel = "SUBJECT", description = "The subject.")
     private String subject = "";
@@ -96,7 +96,7 @@ public final class SchemasCommand extends CommandGroup {
           registry.versions(subject).stream()
               .map(each -> registry.version(subject, OptionalInt.of(each)))
               .toList();
-      View view = new View(subject, registry.level(Optional.of(subject)), versions);
+      Description view = new Description(subject, registry.level(Optional.of(subject)), versions);
       Table table = new Table(">VERSION", ">ID", "TYPE", "REFERENCES");
       for (SubjectVersion each : versions) {
         List<String> references =
@@ -150,7 +150,7 @@ public final class SchemasCommand extends CommandGroup {
 
   @Command(name = "diff", description = "Show how two versions of a subject differ.")
   static final class Diff extends WithRegistry {
-    private record View(String subject, int from, int to, List<SchemaDiff.Line> changes) {}
+    private record Difference(String subject, int from, int to, List<SchemaDiff.Line> changes) {}
 
     @Parameters(paramLabel = "SUBJECT", description = "The subject.")
     private String subject = "";
@@ -171,11 +171,11 @@ public final class SchemasCommand extends CommandGroup {
               .orElseThrow(
                   () ->
                       new AdminException("%s has no version before %s.".formatted(subject, later)));
-      View view = new View(subject, earlier, later, found.changes());
+      Difference view = new Difference(subject, earlier, later, found.changes());
       out.show(view, () -> print(view, out));
     }
 
-    private static void print(View view, Output out) {
+    private static void print(Difference view, Output out) {
       out.line(
           (view.changes().isEmpty() ? "Versions %s and %s are the same." : "From version %s to %s:")
               .formatted(view.from(), view.to()));
@@ -244,7 +244,7 @@ public final class SchemasCommand extends CommandGroup {
       name = "compatibility",
       description = "Show or set the compatibility level of a subject, or the default of all.")
   static final class Compatibility extends WithRegistry {
-    private record View(Optional<String> subject, String level) {}
+    private record Level(Optional<String> subject, String level) {}
 
     @Parameters(arity = "0..1", paramLabel = "SUBJECT", description = "The subject.")
     private @Nullable String subject;
@@ -261,7 +261,7 @@ public final class SchemasCommand extends CommandGroup {
       if (level != null) {
         registry.setLevel(chosen, level.toUpperCase(Locale.ROOT));
       }
-      View view = new View(chosen, registry.level(chosen));
+      Level view = new Level(chosen, registry.level(chosen));
       out.show(
           view,
           "The %s is %s."
@@ -275,7 +275,7 @@ public final class SchemasCommand extends CommandGroup {
           "Delete a subject, or one of its versions. Records with its schemas stay readable until"
               + " it is deleted again, with --permanent.")
   static final class Delete extends WithRegistry {
-    private record View(String subject, List<Integer> versions, boolean isPermanent) {}
+    private record Deletion(String subject, List<Integer> versions, boolean isPermanent) {}
 
     @Parameters(paramLabel = "SUBJECT", description = "The subject.")
     private String subject = "";
@@ -298,7 +298,7 @@ public final class SchemasCommand extends CommandGroup {
         throw new AdminException(ErrorMessages.of(e).replace("permanent=true", "--permanent"), e);
       }
       out.show(
-          new View(subject, deleted, isPermanent),
+          new Deletion(subject, deleted, isPermanent),
           "Deleted %s of %s%s."
               .formatted(
                   (deleted.size() == 1 ? "version " : "the versions ") + Amounts.some(deleted),

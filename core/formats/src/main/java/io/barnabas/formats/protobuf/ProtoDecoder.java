@@ -65,7 +65,7 @@ final class ProtoDecoder {
   /** The occurrences of each field, by its number. */
   private SortedMap<Integer, List<Raw>> read(Descriptor type, ByteString bytes) throws IOException {
     SortedMap<Integer, List<Raw>> fields = new TreeMap<>();
-    Map<OneofDescriptor, Integer> chosen = new IdentityHashMap<>(2);
+    IdentityHashMap<OneofDescriptor, Integer> chosen = new IdentityHashMap<>(2);
     CodedInputStream in = bytes.newCodedInput();
     in.enableAliasing(true);
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
