@@ -158,6 +158,7 @@ class SchemaCommandsTest {
         .contains("without --permanent first");
     assertThat(root.output("schemas delete a/b+c --version 1"))
         .isEqualTo("Deleted version 1 of a/b+c.\n");
+    assertThat(root.errors(2, "schemas delete a/b+c --version -1")).contains("from 1");
     assertThat(root.output("schemas describe a/b+c")).contains("level FULL").hasLineCount(3);
     assertThat(root.output("schemas get --id " + id)).startsWith("{\n  \"type\": \"record\",");
     assertThat(other.root().errors(1, "schemas delete a/b+c")).contains("only reads the registry");
@@ -290,7 +291,11 @@ class SchemaCommandsTest {
 
   @Test
   void aUserSeesOnlyTheSchemasOfHerTopics() throws Exception {
-    register("allowed-value", "a.avsc", "'string'");
+    register("shared", "s.avsc", "{'type':'enum','name':'Shared','symbols':['seen']}");
+    own.root()
+        .output(
+            "schemas register allowed-value --reference Shared=shared:1 "
+                + file("a.avsc", "['null','Shared']"));
     String hidden = register("hidden-value", "h.avsc", "'int'");
     for (Cluster cluster : List.of(own, other)) {
       cluster.root().output("produce allowed --encode " + file("a", "'seen'"));
@@ -302,6 +307,8 @@ class SchemaCommandsTest {
       assertThat(ann.output("schemas list")).contains("allowed-value").hasLineCount(2);
       assertThat(ann.errors(1, "schemas get hidden-value"))
           .contains("DESCRIBE on the topic 'hidden'");
+      assertThat(ann.errors(1, "schemas get :.:hidden-value")).contains("the topic 'hidden'");
+      assertThat(ann.errors(1, "schemas describe shared")).contains("the topic 'shared'");
       assertThat(ann.errors(1, "schemas get --id " + hidden)).contains("needs an ACL");
     }
     assertThat(own.ann().errors(1, "schemas register allowed-value " + file("a.avsc", "'bytes'")))

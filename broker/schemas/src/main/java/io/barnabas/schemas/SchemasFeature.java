@@ -81,7 +81,7 @@ public final class SchemasFeature implements Feature, ProduceChecks {
 
   private CompletableFuture<SchemaResponse> serve(SchemaRequest request, Call call) {
     if (outside.isPresent()) {
-      return outside.get().serve(request, call.access());
+      return outside.get().serve(request, call.client().principal(), call.access());
     }
     return registry.isEmpty()
         ? CompletableFuture.completedFuture(OFF)

@@ -20,6 +20,8 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.avro.Schema.Parser;
 import org.apache.avro.SchemaCompatibility;
 import org.apache.avro.generic.GenericDatumReader;
@@ -138,6 +140,24 @@ class AvroTest {
     assertThat(problems(schema, avro(doubling("long")))).matches("TYPE_MISMATCH T30(\\.a)+\\.x");
     assertThatThrownBy(() -> encode(schema, "{}")).hasMessageContaining("too many steps");
     assertThatThrownBy(() -> decode(schema, new byte[1 << 20])).hasMessageContaining("exceed");
+  }
+
+  @Test
+  void whatCouldNotBeParsedAgainOrWouldFillTheHeapIsRefused() {
+    String link = "{'type':'record','name':'T%s','fields':[{'name':'f','type':'T%s'}]},";
+    String chain =
+        IntStream.range(0, 40)
+            .mapToObj(i -> link.formatted(i, i + 1))
+            .collect(Collectors.joining());
+    assertThatThrownBy(() -> avro("[" + chain + "{'type':'fixed','name':'T40','size':1}]"))
+        .hasMessageContaining("100 levels");
+    assertThatThrownBy(
+            () ->
+                avro(
+                    "{'type':'fixed','name':'F','size':1,'aliases':['a'"
+                        + ",'a'".repeat(10_000)
+                        + "]}"))
+        .hasMessageContaining("10000 named types and aliases");
   }
 
   @Test

@@ -128,6 +128,27 @@ class JsonSchemaTest {
   }
 
   @Test
+  void aSchemaAndItsReferencesShareOneLimitOfValues() {
+    String many = "{'examples':[" + "{},".repeat(60_000) + "{}]}";
+    assertThat(json(many).canonical()).hasSameSizeAs(many);
+    assertThatThrownBy(() -> json(many, new Referenced("a", many)))
+        .hasMessageContaining("more than 100000 values");
+  }
+
+  @Test
+  void aPairThatCountedOnAFailedOneIsComparedAgain() {
+    String text =
+        """
+        {P:{'first':{'anyOf':[{'$ref':'#/a'}%s]},'second':{'$ref':'#/b'}},
+         'a':{P:{'b':{'$ref':'#/b'},'n':%s}},'b':{P:{'a':{'$ref':'#/a'}}}}\
+        """;
+    assertThat(
+            problems(
+                json(expand(text.formatted(",{}", "N"))), json(expand(text.formatted("", "S")))))
+        .startsWith("TYPE_CHANGED #/properties/");
+  }
+
+  @Test
   void checkingAValueIsBounded() {
     assertThatThrownBy(() -> encode(json("{'pattern':'^(a+)+$'}"), "'" + "a".repeat(99) + "b'"))
         .hasMessageContaining("does not match");
@@ -147,6 +168,10 @@ class JsonSchemaTest {
       assertThatThrownBy(() -> encode(json(text), "1")).hasMessageContaining("too many steps");
       assertThat(problems(json(text), json(text))).isEmpty();
     }
+    String numbers = IntStream.range(0, 5_000).boxed().toList().toString();
+    String unique = doubling.replace("':{}}}", "':{'uniqueItems':true}}}");
+    assertThatThrownBy(() -> encode(json(unique), numbers)).hasMessageContaining("too many steps");
+    assertThat(encode(json("{'uniqueItems':true,'items':{'minimum':0}}"), numbers)).isNotEmpty();
     String choices = "{'allOf':[" + "{'anyOf':[{'minimum':1},{'minimum':2}]},".repeat(40) + "{}]}";
     assertThat(problems(json("{'maximum':1}"), json(choices))).isEqualTo("TOO_COMPLEX the top");
   }

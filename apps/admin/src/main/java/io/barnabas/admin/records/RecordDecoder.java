@@ -35,7 +35,7 @@ public record RecordDecoder(Optional<FieldDecoder> keys, Optional<FieldDecoder> 
         + values.map(FieldDecoder::lookups).orElse(0L);
   }
 
-  /** Why the registry could not be asked at the last attempt; empty if it could. */
+  /** Why a schema that may well exist could not be had; empty if that has not happened. */
   Optional<String> outage() {
     return values.flatMap(FieldDecoder::outage).or(() -> keys.flatMap(FieldDecoder::outage));
   }

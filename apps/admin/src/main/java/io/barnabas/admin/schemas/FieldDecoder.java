@@ -40,7 +40,7 @@ public final class FieldDecoder {
         : Optional.of(new FieldDecoder(part, format, registry, memoryBytes));
   }
 
-  /** Why the registry could not be asked at the last attempt; empty if it could. */
+  /** Why a schema that may well exist could not be had; empty if that has not happened. */
   public Optional<String> outage() {
     return schemas.outage();
   }

@@ -17,6 +17,7 @@ import io.barnabas.reports.schemas.SchemaResponse;
 import java.net.URLEncoder;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
@@ -39,7 +40,10 @@ final class RegistryClient {
 
   private static final long PAUSE_MS = 200;
 
-  private record Failure(Optional<String> message) {}
+  /** The registry is unavailable, and has changed nothing. */
+  private static final int UNCHANGED = 50301;
+
+  private record Failure(OptionalInt error_code, Optional<String> message) {}
 
   /** No broker has a registry. */
   static final class NoRegistryException extends RuntimeException {}
@@ -75,7 +79,7 @@ final class RegistryClient {
     }
     int attempts = method.equals("GET") ? READ_ATTEMPTS : OTHER_ATTEMPTS;
     SchemaResponse response = ask(request);
-    for (int attempt = 1; attempt < attempts && response.status() == UNAVAILABLE; attempt++) {
+    for (int attempt = 1; attempt < attempts && mayRepeat(request, response); attempt++) {
       Blocking.sleep(PAUSE_MS);
       response = ask(request);
     }
@@ -87,6 +91,16 @@ final class RegistryClient {
     } catch (InvalidJsonException e) {
       throw new AdminException("The registry's response cannot be read. " + e.getMessage(), e);
     }
+  }
+
+  /** A deletion that has arrived twice reports a failure. */
+  private static boolean mayRepeat(SchemaRequest request, SchemaResponse response) {
+    return response.status() == UNAVAILABLE
+        && (!isDeletion(request) || failureIn(response).error_code().orElse(0) == UNCHANGED);
+  }
+
+  private static boolean isDeletion(SchemaRequest request) {
+    return request.method().equals("DELETE");
   }
 
   /**
@@ -111,6 +125,10 @@ final class RegistryClient {
         return response.get();
       } else if (missing.isEmpty()) {
         isOff = true;
+      } else if (isDeletion(request)) {
+        throw new AdminException(
+            missing.get().message()
+                + " The deletion may or may not have been made: see 'barnabas schemas describe'.");
       } else if (!(isOff && broker.isFenced())) {
         failed = failed.or(() -> missing);
       }
@@ -118,7 +136,8 @@ final class RegistryClient {
     MissingNode node = failed.orElseThrow(RegistryClient::off);
     boolean mayPass = node.isSilent() || node.error().equals(Errors.REQUEST_TIMED_OUT.name());
     return new SchemaResponse(
-        mayPass ? UNAVAILABLE : REFUSED, Json.of(new Failure(Optional.of(node.message()))));
+        mayPass ? UNAVAILABLE : REFUSED,
+        Json.of(new Failure(OptionalInt.empty(), Optional.of(node.message()))));
   }
 
   private static AdminException off() {
@@ -128,16 +147,20 @@ final class RegistryClient {
         new NoRegistryException());
   }
 
-  private static RuntimeException failure(SchemaResponse response) {
-    Optional<String> given;
+  private static Failure failureIn(SchemaResponse response) {
     try {
-      given = Json.read(response.body(), Failure.class).message();
+      return Json.read(response.body(), Failure.class);
     } catch (InvalidJsonException e) {
-      given = Optional.empty();
+      return new Failure(OptionalInt.empty(), Optional.empty());
     }
+  }
+
+  private static RuntimeException failure(SchemaResponse response) {
     String message =
         ErrorMessages.sentence(
-            given.orElse("The registry responds with the status " + response.status()));
+            failureIn(response)
+                .message()
+                .orElse("The registry responds with the status " + response.status()));
     return switch (response.status()) {
       case NOT_FOUND -> new AdminException(message, new ResourceNotFoundException(message));
       case DENIED -> new AdminException(message, new AuthorizationException(message));

@@ -42,6 +42,7 @@ final class SchemaCache {
   private long characters;
   private long failedNanos;
   private long lookups;
+  private Optional<String> outage = Optional.empty();
 
   /** Why no schema can be had at present. */
   private Optional<AdminException> general = Optional.empty();
@@ -52,9 +53,9 @@ final class SchemaCache {
     this.maxCharacters = maxCharacters;
   }
 
-  /** Why the registry could not be asked, if there is one. */
+  /** Why the last schema that may well exist could not be had. A missing registry is no reason. */
   Optional<String> outage() {
-    return general.filter(it -> !RegistryClient.isOff(it)).map(ErrorMessages::of);
+    return outage;
   }
 
   /** How often the registry was asked. */
@@ -76,7 +77,11 @@ final class SchemaCache {
     } else if (failures.containsKey(id)) {
       return failures.get(id);
     } else if (failures.size() >= MAX_FAILURES) {
-      return new Failed("Many other IDs were unknown, so this one was not looked up.");
+      outage =
+          Optional.of(
+              "Many IDs were unknown, so further ones were not looked up. If these are no schema"
+                  + " IDs, choose another format.");
+      return new Failed(outage.get());
     }
     return load(id);
   }
@@ -101,6 +106,10 @@ final class SchemaCache {
         general =
             Optional.of(
                 e instanceof AdminException own ? own : new AdminException(ErrorMessages.of(e), e));
+      }
+      if (!(e instanceof AdminException own
+          && (RegistryClient.isOff(own) || RegistryClient.isMissing(own)))) {
+        outage = Optional.of(ErrorMessages.of(e));
       }
       return fail(id, ErrorMessages.of(e));
     }

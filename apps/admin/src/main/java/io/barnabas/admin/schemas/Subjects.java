@@ -209,6 +209,11 @@ public final class Subjects {
    * @param isPermanent whether to remove versions that are deleted already, with their schemas
    */
   public List<Integer> delete(String subject, OptionalInt version, boolean isPermanent) {
+    if (version.orElse(1) < 1) {
+      throw new InvalidArgumentException("Name the version to delete by its number, from 1.");
+    }
+    // A deletion is sent only once, so this finds a broker that responds.
+    var _ = level(Optional.empty());
     String query = "?permanent=" + isPermanent;
     if (version.isEmpty()) {
       return client.send("DELETE", path(subject) + query, "", Numbers.class).body();

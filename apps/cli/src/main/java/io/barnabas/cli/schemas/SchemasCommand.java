@@ -293,6 +293,8 @@ public final class SchemasCommand extends CommandGroup {
       List<Integer> deleted;
       try {
         deleted = registry.delete(subject, number(version), isPermanent);
+      } catch (InvalidArgumentException e) {
+        throw e;
       } catch (AdminException e) {
         // The registry names its own parameter.
         throw new AdminException(ErrorMessages.of(e).replace("permanent=true", "--permanent"), e);

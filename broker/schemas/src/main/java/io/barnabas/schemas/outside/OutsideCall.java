@@ -19,12 +19,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
  * One user's request for the outside registry. Its path and its body are built anew from what was
  * checked, so the registry cannot read them in another way.
  */
-record OutsideCall(OutsideClient client, Access access, long deadlineNanos) {
+record OutsideCall(
+    OutsideClient client,
+    KnownReferences known,
+    KafkaPrincipal user,
+    Access access,
+    long deadlineNanos) {
+  private static final String DEFAULT_CONTEXT = ":.:";
   private static final int DENIED = 403;
   private static final int NOT_ALLOWED = 405;
   private static final int INVALID = 422;
@@ -53,6 +60,8 @@ record OutsideCall(OutsideClient client, Access access, long deadlineNanos) {
   private record Ids(List<Id> body) {}
 
   private record Reference(String name, String subject, int version) {}
+
+  private record Referring(List<Reference> references) {}
 
   private record Trial(
       String schema, @Json.OmitEmpty Optional<String> schemaType, List<Reference> references) {}
@@ -98,14 +107,31 @@ record OutsideCall(OutsideClient client, Access access, long deadlineNanos) {
   private String ofSubject(Matcher parts, String body) {
     String[] start = parts.group(1).split(" ", 2);
     String subject = decoded(parts.group(2));
-    require(subject);
+    String versions = Objects.requireNonNullElse(parts.group(3), "");
     String path =
         start[1]
             + "/"
             + URLEncoder.encode(subject, UTF_8).replace("+", "%20")
-            + Objects.requireNonNullElse(parts.group(3), "")
+            + versions
             + Objects.requireNonNullElse(parts.group(4), "");
+    if (start[1].equals("/subjects") && versions.startsWith("/versions/")) {
+      String version = versions.substring("/versions/".length());
+      String readable = known.referrer(user, subject, version).filter(this::shows).orElse(subject);
+      require(readable);
+      return withReferences(get(path), readable);
+    }
+    require(subject);
     return start[0].equals("GET") ? get(path) : client.send(path, trial(body), deadlineNanos);
+  }
+
+  /** Returns a schema's JSON, and lets the user read its references. */
+  private String withReferences(String schema, String readable) {
+    if (!access.equals(Access.UNLIMITED)) {
+      for (Reference each : parse(schema, Referring.class).references()) {
+        known.add(user, each.subject(), each.version(), readable);
+      }
+    }
+    return schema;
   }
 
   /** A proxy in front of the registry may resolve dots between slashes, even escaped ones. */
@@ -137,25 +163,50 @@ record OutsideCall(OutsideClient client, Access access, long deadlineNanos) {
   }
 
   private String schema(String path, Supplier<List<String>> ids) {
-    boolean isAllowed =
-        access.equals(Access.UNLIMITED)
-            || ids.get().stream()
-                .map(id -> read("/schemas/ids/" + id + "/versions?deleted=true", Uses.class))
-                .anyMatch(uses -> uses.body().stream().map(Use::subject).anyMatch(this::shows));
-    if (!isAllowed) {
-      throw new Refusal(
-          DENIED,
-          "This schema needs an ACL that allows DESCRIBE on the topic of one of its subjects.");
+    if (access.equals(Access.UNLIMITED)) {
+      return get(path);
     }
-    return get(path);
+    String readable =
+        ids.get().stream()
+            .flatMap(
+                id ->
+                    read("/schemas/ids/" + id + "/versions?deleted=true", Uses.class)
+                        .body()
+                        .stream())
+            .map(Use::subject)
+            .filter(this::shows)
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new Refusal(
+                        DENIED,
+                        "This schema needs an ACL that allows DESCRIBE on the topic of one of its"
+                            + " subjects."));
+    return withReferences(get(path), readable);
+  }
+
+  /** Empty for a subject of another context, whose topic is not known. */
+  private static Optional<String> topicOf(String subject) {
+    String plain =
+        subject.startsWith(DEFAULT_CONTEXT) ? subject.substring(DEFAULT_CONTEXT.length()) : subject;
+    return Optional.of(plain).filter(it -> !it.startsWith(":")).map(SubjectAcls::topicOf);
   }
 
   private boolean shows(String subject) {
-    return AccessChecks.showsTopic(access, SubjectAcls.topicOf(subject));
+    return access.equals(Access.UNLIMITED)
+        || topicOf(subject).filter(topic -> AccessChecks.showsTopic(access, topic)).isPresent();
   }
 
   private void require(String subject) {
-    String topic = SubjectAcls.topicOf(subject);
+    if (access.equals(Access.UNLIMITED)) {
+      return;
+    }
+    String topic =
+        topicOf(subject)
+            .orElseThrow(
+                () ->
+                    new Refusal(
+                        DENIED, "The ACLs cover only the subjects of the default context."));
     if (!access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic)) {
       throw new Refusal(
           DENIED,
@@ -170,8 +221,12 @@ record OutsideCall(OutsideClient client, Access access, long deadlineNanos) {
 
   /** The type is a record whose component {@code body} takes the response. */
   private <T> T read(String path, Class<T> type) {
+    return parse("{\"body\":" + get(path) + "}", type);
+  }
+
+  private static <T> T parse(String json, Class<T> type) {
     try {
-      return Json.read("{\"body\":" + get(path) + "}", type);
+      return Json.read(json, type);
     } catch (InvalidJsonException e) {
       throw new Refusal(
           502, "The server of schema.registry.url does not respond as a schema registry.");

@@ -7,6 +7,7 @@ import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +23,7 @@ public final class OutsideRegistry implements AutoCloseable {
 
   private final World world;
   private final OutsideClient client;
+  private final KnownReferences known = new KnownReferences();
   private final Monitor lock;
   private int requests;
 
@@ -32,23 +34,22 @@ public final class OutsideRegistry implements AutoCloseable {
     lock = world.threads().newMonitor();
   }
 
-  public CompletableFuture<SchemaResponse> serve(SchemaRequest request, Access access) {
-    long deadlineNanos = world.clock().nanoTime() + LIMIT_NANOS;
+  public CompletableFuture<SchemaResponse> serve(
+      SchemaRequest request, KafkaPrincipal user, Access access) {
+    OutsideCall call =
+        new OutsideCall(client, known, user, access, world.clock().nanoTime() + LIMIT_NANOS);
     CompletableFuture<SchemaResponse> response = new CompletableFuture<>();
     world
         .threads()
-        .startVirtual(
-            "barnabas-schemas-outside",
-            () -> response.complete(respond(request, access, deadlineNanos)));
+        .startVirtual("barnabas-schemas-outside", () -> response.complete(respond(request, call)));
     return response;
   }
 
-  private SchemaResponse respond(SchemaRequest request, Access access, long deadlineNanos) {
+  private SchemaResponse respond(SchemaRequest request, OutsideCall call) {
     try {
-      lock.runLocked(() -> awaitTurn(deadlineNanos - LIMIT_NANOS / 2));
+      lock.runLocked(() -> awaitTurn(call.deadlineNanos() - LIMIT_NANOS / 2));
       try {
-        return new SchemaResponse(
-            OutsideClient.OK, new OutsideCall(client, access, deadlineNanos).respond(request));
+        return new SchemaResponse(OutsideClient.OK, call.respond(request));
       } finally {
         lock.update(() -> requests--);
       }

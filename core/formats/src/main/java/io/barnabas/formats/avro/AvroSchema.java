@@ -13,10 +13,12 @@ import io.barnabas.formats.schema.Referenced;
 import io.barnabas.formats.schema.Schema;
 import io.barnabas.formats.schema.SchemaLimits;
 import io.barnabas.formats.schema.SchemaType;
+import io.barnabas.formats.schema.Steps;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.avro.NameValidator;
 import org.apache.avro.Schema.Parser;
 
@@ -38,6 +40,8 @@ public final class AvroSchema implements Schema {
           "order",
           "aliases");
 
+  private static final int MAX_NAMES = 10_000;
+
   private final org.apache.avro.Schema root;
   private final String canonical;
 
@@ -54,29 +58,51 @@ public final class AvroSchema implements Schema {
   @SuppressWarnings("deprecation") // No other method prints referenced types by their names.
   public static Schema parse(String text, List<Referenced> references, boolean isStrict) {
     List<String> used = references.stream().map(Referenced::text).distinct().toList();
-    used.forEach(each -> checkNames(JsonTrees.schema(each, true)));
-    checkNames(JsonTrees.schema(text, true));
+    checkSize(text, used);
     Parser parser =
         new Parser(isStrict ? NameValidator.UTF_VALIDATOR : NameValidator.NO_VALIDATION)
             .setValidateDefaults(false);
+    org.apache.avro.Schema root;
+    String canonical;
     try {
       for (String each : used) {
         var _ = parser.parse(each);
       }
       List<org.apache.avro.Schema> known = List.copyOf(parser.getTypes().values());
-      org.apache.avro.Schema root = parser.parse(text);
-      return new AvroSchema(root, root.toString(known, false));
+      root = parser.parse(text);
+      canonical = root.toString(known, false);
     } catch (RuntimeException e) {
       throw new InvalidSchemaException("The Avro schema is invalid", e);
     }
+    if (!canonical.equals(text)) {
+      // A type that was used before its declaration is now nested there, and what is stored must
+      // parse.
+      checkSize(canonical, used);
+    }
+    return new AvroSchema(root, canonical);
   }
 
-  /** Each type has a copy of its namespace. */
-  private static void checkNames(JsonNode tree) {
+  private static void checkSize(String text, List<String> used) {
+    Steps values = JsonTrees.newBudget();
+    Steps names = new Steps(MAX_NAMES);
+    try {
+      Stream.concat(used.stream(), Stream.of(text))
+          .forEach(each -> checkNames(JsonTrees.schema(each, true, values), names));
+    } catch (Steps.ExhaustedException e) {
+      throw new InvalidSchemaException(
+          "An Avro schema and its references may have %s named types and aliases."
+              .formatted(MAX_NAMES));
+    }
+  }
+
+  /** Each named type and each alias has a copy of its namespace. */
+  private static void checkNames(JsonNode tree, Steps names) {
     if (tree.has("type")) {
+      boolean isNamed = tree.has("fields") || tree.has("symbols") || tree.has("size");
+      names.take((isNamed ? 1L : 0) + tree.path("aliases").size());
       var _ = SchemaLimits.name(tree.path("namespace").asText() + tree.path("name").asText());
     }
-    tree.forEach(AvroSchema::checkNames);
+    tree.forEach(child -> checkNames(child, names));
   }
 
   @Override
@@ -94,7 +120,8 @@ public final class AvroSchema implements Schema {
     Comparator<String> order =
         Comparator.<String>comparingInt(key -> KEYS.contains(key) ? KEYS.indexOf(key) : KEYS.size())
             .thenComparing(Comparator.naturalOrder());
-    JsonNode tree = JsonTrees.sorted(JsonTrees.schema(canonical, false), order);
+    JsonNode tree =
+        JsonTrees.sorted(JsonTrees.schema(canonical, false, JsonTrees.newBudget()), order);
     tidy(tree);
     return tree.toString();
   }

@@ -101,7 +101,7 @@ public final class JsonOutput {
   static MismatchException malformed(IOException failure) {
     if (failure instanceof StreamConstraintsException) {
       return new MismatchException(
-          "it is nested more than %s levels deep, or has a huge name or number"
+          "it is nested more than %s levels deep, has too many values, or a huge name or number"
               .formatted(SchemaLimits.MAX_DEPTH));
     }
     JsonLocation place = failure instanceof JsonProcessingException e ? e.getLocation() : null;

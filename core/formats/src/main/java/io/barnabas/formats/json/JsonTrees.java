@@ -18,6 +18,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.barnabas.formats.schema.InvalidSchemaException;
 import io.barnabas.formats.schema.MismatchException;
 import io.barnabas.formats.schema.SchemaLimits;
+import io.barnabas.formats.schema.Steps;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.Base64;
@@ -38,6 +39,8 @@ public final class JsonTrees {
                   .streamReadConstraints(
                       StreamReadConstraints.builder()
                           .maxNestingDepth(SchemaLimits.MAX_DEPTH)
+                          // A value has a name, and perhaps two brackets.
+                          .maxTokenCount(3L * SchemaLimits.MAX_JSON_VALUES)
                           .maxStringLength(SchemaLimits.MAX_ENCODED_BYTES)
                           .build())
                   .build())
@@ -54,7 +57,12 @@ public final class JsonTrees {
    * @throws MismatchException if it is malformed
    */
   public static JsonNode value(String text) {
-    return read(text, false);
+    return read(text, false, newBudget());
+  }
+
+  /** The values that one schema and its references may have. */
+  public static Steps newBudget() {
+    return new Steps(SchemaLimits.MAX_JSON_VALUES);
   }
 
   /**
@@ -62,23 +70,26 @@ public final class JsonTrees {
    *
    * @throws InvalidSchemaException if it is malformed
    */
-  public static JsonNode schema(String text, boolean allowsComments) {
+  public static JsonNode schema(String text, boolean allowsComments, Steps values) {
     try {
-      return read(text, allowsComments);
+      return read(text, allowsComments, values);
     } catch (MismatchException e) {
       throw new InvalidSchemaException("The schema cannot be read", e);
     }
   }
 
-  private static JsonNode read(String text, boolean allowsComments) {
+  private static JsonNode read(String text, boolean allowsComments, Steps values) {
     try (JsonParser parser = MAPPER.createParser(text)) {
       parser.configure(JsonParser.Feature.ALLOW_COMMENTS, allowsComments);
       JsonNode tree = MAPPER.readTree(parser);
       if (tree == null) {
         throw new MismatchException("it is empty");
       }
-      checkNumbers(tree);
+      check(tree, values);
       return tree;
+    } catch (Steps.ExhaustedException e) {
+      throw new MismatchException(
+          "it has more than %s values".formatted(SchemaLimits.MAX_JSON_VALUES));
     } catch (IOException e) {
       throw JsonOutput.malformed(e);
     } catch (NumberFormatException e) {
@@ -86,11 +97,12 @@ public final class JsonTrees {
     }
   }
 
-  private static void checkNumbers(JsonNode tree) {
+  private static void check(JsonNode tree, Steps values) {
+    values.take(1);
     if (tree.isBigDecimal() && !isModest(tree.decimalValue())) {
       throw hugeExponent();
     }
-    tree.forEach(JsonTrees::checkNumbers);
+    tree.forEach(child -> check(child, values));
   }
 
   private static boolean isModest(BigDecimal number) {

@@ -11,6 +11,7 @@ import io.barnabas.formats.json.JsonTrees;
 import io.barnabas.formats.schema.InvalidSchemaException;
 import io.barnabas.formats.schema.Referenced;
 import io.barnabas.formats.schema.SchemaLimits;
+import io.barnabas.formats.schema.Steps;
 import io.barnabas.world.Printable;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -32,7 +33,6 @@ final class Bundle {
   private static final String TARGETS = "x-targets";
 
   private static final URI BASE = URI.create("schema://registry/");
-  private static final int MAX_SUBSCHEMAS = 100_000;
 
   private static final List<String> REFS = List.of("$ref", "$dynamicRef", "$recursiveRef");
   private static final List<String> IDS =
@@ -84,12 +84,13 @@ final class Bundle {
   /**
    * Takes the tree for itself.
    *
+   * @param values that the references may have
    * @param isStrict whether a {@code $ref} without a target is refused, or takes any value
    */
-  Bundle(JsonNode root, List<Referenced> references, boolean isStrict) {
+  Bundle(JsonNode root, List<Referenced> references, Steps values, boolean isStrict) {
     this.draft = Draft.of(root);
     this.root = root;
-    Resolver resolver = new Resolver(root, references);
+    Resolver resolver = new Resolver(root, references, values);
     ArrayNode list = document.put("$ref", "#/" + TARGETS + "/0").putArray(TARGETS).add(root);
     IdentityHashMap<JsonNode, TextNode> pointers = new IdentityHashMap<>();
     for (Map.Entry<ObjectNode, Optional<JsonNode>> link : resolver.links(isStrict)) {
@@ -100,7 +101,7 @@ final class Bundle {
       link.getKey().remove(REFS).set("$ref", pointer);
       targets.put(pointer, target);
     }
-    resolver.removeIgnored();
+    resolver.finish();
   }
 
   Draft draft() {
@@ -128,10 +129,10 @@ final class Bundle {
     private final IdentityHashMap<JsonNode, Place> seen = new IdentityHashMap<>();
     private final List<Place> places = new ArrayList<>();
 
-    Resolver(JsonNode root, List<Referenced> references) {
+    Resolver(JsonNode root, List<Referenced> references, Steps values) {
       URI base = visit(new Place(root, root, BASE, Draft.of(root))).base();
       for (Referenced each : references) {
-        JsonNode tree = JsonTrees.schema(each.text(), false);
+        JsonNode tree = JsonTrees.schema(each.text(), false, values);
         URI address = resolve(base, each.name()).orElse(BASE);
         Place place = visit(new Place(tree, tree, address, Draft.of(tree)));
         byName.put(each.name(), place);
@@ -154,10 +155,7 @@ final class Bundle {
       if (!schema.isObject() || seen.containsKey(schema)) {
         return seen.getOrDefault(schema, given);
       }
-      if (places.size() >= MAX_SUBSCHEMAS) {
-        throw new InvalidSchemaException(
-            "A JSON Schema may have at most %s subschemas.".formatted(MAX_SUBSCHEMAS));
-      }
+
       Place place = identify(given);
       seen.put(schema, place);
       places.add(place);
@@ -239,13 +237,17 @@ final class Bundle {
       }
     }
 
-    /** Leaves the keywords that constrain a value, and annotations. */
-    void removeIgnored() {
+    /** Removes the keywords that have done their job or have none, and adds the counting one. */
+    void finish() {
       for (Place place : places) {
         ObjectNode schema = (ObjectNode) place.schema();
         schema.remove(IDS).remove(List.of("definitions", "$defs"));
         if (schema.has("$ref") && place.draft().ignoresKeywordsBesideRef()) {
           schema.retain("$ref", "default");
+        }
+        if (JsonKeywords.constrains(schema)) {
+          ObjectNode rest = schema.objectNode().setAll(schema);
+          schema.removeAll().put(CountingKeyword.NAME, true).setAll(rest);
         }
       }
     }

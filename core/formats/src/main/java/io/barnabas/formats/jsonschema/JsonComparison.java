@@ -26,9 +26,19 @@ final class JsonComparison {
   private final Conjunction conjunction;
   private final JsonKeywords keywords;
 
-  /** By the reader's and the writer's schema. A pair that is being compared counts as fitting. */
-  private final IdentityHashMap<JsonNode, IdentityHashMap<JsonNode, List<Incompatibility>>>
-      results = new IdentityHashMap<>();
+  /** The outcome for a pair of schemas. While they are being compared, they count as fitting. */
+  private static final class Result {
+    private List<Incompatibility> problems = List.of();
+    private boolean wasReused;
+    private boolean isVoid;
+  }
+
+  /** By the reader's and the writer's schema. */
+  private final IdentityHashMap<JsonNode, IdentityHashMap<JsonNode, Result>> results =
+      new IdentityHashMap<>();
+
+  /** The results without problems, in the order in which they were reached. */
+  private final List<Result> fitting = new ArrayList<>();
 
   /** The alternative that fitted last. Versions mostly keep their order, so the next is likely. */
   private final IdentityHashMap<JsonNode, Integer> lastFitting = new IdentityHashMap<>();
@@ -54,24 +64,30 @@ final class JsonComparison {
     steps.take(PAIR_STEPS);
     JsonNode reader = conjunction.followed(read);
     JsonNode writer = conjunction.followed(written);
-    List<Incompatibility> known = resultsOf(reader).get(writer);
-    if (known != null) {
-      return known;
-    }
     // A missing keyword, true and false are shared nodes, so their results have no one path.
-    boolean isRemembered = reader.isObject() && writer.isObject();
-    if (isRemembered) {
-      resultsOf(reader).put(writer, List.of());
+    if (!reader.isObject() || !writer.isObject()) {
+      return compareAll(reader, conjunction.parts(writer), path);
     }
-    List<Incompatibility> problems = compareAll(reader, conjunction.parts(writer), path);
-    if (isRemembered) {
-      resultsOf(reader).put(writer, problems);
+    IdentityHashMap<JsonNode, Result> byWriter =
+        results.computeIfAbsent(reader, _ -> new IdentityHashMap<>(2));
+    Result known = byWriter.get(writer);
+    if (known != null && !known.isVoid) {
+      known.wasReused = true;
+      return known.problems;
     }
-    return problems;
-  }
-
-  private IdentityHashMap<JsonNode, List<Incompatibility>> resultsOf(JsonNode reader) {
-    return results.computeIfAbsent(reader, _ -> new IdentityHashMap<>(2));
+    Result result = new Result();
+    byWriter.put(writer, result);
+    int earlier = fitting.size();
+    result.problems = compareAll(reader, conjunction.parts(writer), path);
+    if (result.problems.isEmpty()) {
+      fitting.add(result);
+    } else if (result.wasReused) {
+      // These may have counted on this pair.
+      while (fitting.size() > earlier) {
+        fitting.removeLast().isVoid = true;
+      }
+    }
+    return result.problems;
   }
 
   private List<Incompatibility> compareAll(JsonNode reader, List<JsonNode> written, String path) {

@@ -11,6 +11,7 @@ import io.barnabas.formats.schema.MismatchException;
 import io.barnabas.formats.schema.Referenced;
 import io.barnabas.formats.schema.Schema;
 import io.barnabas.formats.schema.SchemaType;
+import io.barnabas.formats.schema.Steps;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +34,8 @@ public final class JsonSchema implements Schema {
    * @param isStrict whether it must fit its draft's meta-schema, and each {@code $ref} must resolve
    */
   public static Schema parse(String text, List<Referenced> references, boolean isStrict) {
-    JsonNode root = JsonTrees.schema(text, false);
+    Steps values = JsonTrees.newBudget();
+    JsonNode root = JsonTrees.schema(text, false, values);
     if (!root.isObject() && !root.isBoolean()) {
       throw new InvalidSchemaException("A JSON Schema must be an object, true or false.");
     }
@@ -41,7 +43,7 @@ public final class JsonSchema implements Schema {
       JsonValidator.checkSchema(root);
     }
     String canonical = root.toString();
-    return new JsonSchema(canonical, new Bundle(root, references, isStrict));
+    return new JsonSchema(canonical, new Bundle(root, references, values, isStrict));
   }
 
   @Override
@@ -56,7 +58,9 @@ public final class JsonSchema implements Schema {
 
   @Override
   public String normalized() {
-    return JsonTrees.sorted(JsonTrees.schema(canonical, false), String::compareTo).toString();
+    return JsonTrees.sorted(
+            JsonTrees.schema(canonical, false, JsonTrees.newBudget()), String::compareTo)
+        .toString();
   }
 
   @Override

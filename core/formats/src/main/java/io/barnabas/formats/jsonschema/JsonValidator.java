@@ -7,7 +7,9 @@ import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SchemaRegistryConfig;
+import com.networknt.schema.Specification;
 import com.networknt.schema.SpecificationVersion;
+import com.networknt.schema.dialect.Dialect;
 import com.networknt.schema.path.PathType;
 import com.networknt.schema.regex.RegularExpressionFactory;
 import io.barnabas.formats.schema.InvalidSchemaException;
@@ -76,7 +78,7 @@ final class JsonValidator {
     Steps steps = new Steps(MAX_STEPS + (long) STEPS_PER_CHARACTER * characters);
     Optional<String> error;
     try {
-      error = firstError(compile(new Patterns(steps)), value, steps);
+      error = firstError(compile(steps), value, steps);
     } catch (Steps.ExhaustedException | StackOverflowError e) {
       throw new MismatchException("it takes too many steps to check against its schema");
     } catch (MismatchException e) {
@@ -90,7 +92,8 @@ final class JsonValidator {
   }
 
   /** The library compiles only the parts that a value reaches. */
-  private Schema compile(Patterns patterns) {
+  private Schema compile(Steps steps) {
+    Patterns patterns = new Patterns(steps);
     RegularExpressionFactory expressions =
         regex ->
             text ->
@@ -100,8 +103,10 @@ final class JsonValidator {
                         () ->
                             new MismatchException(
                                 "its schema has a pattern that RE2 cannot run: " + regex));
-    return SchemaRegistry.withDefaultDialect(
-            version(bundle.draft()),
+    return SchemaRegistry.withDialect(
+            Dialect.builder(Specification.getDialect(version(bundle.draft())))
+                .keyword(new CountingKeyword(steps))
+                .build(),
             it ->
                 it.schemaLoader(loader -> loader.allow(_ -> false))
                     .schemaRegistryConfig(config().regularExpressionFactory(expressions).build()))
@@ -127,7 +132,8 @@ final class JsonValidator {
     /** The library calls this before each keyword. */
     @Override
     public void evaluationPathAddLast(String token) {
-      steps.take(1);
+      Schema current = getEvaluationSchema().peekLast();
+      steps.take(1L + (current == null ? 0 : current.getSchemaNode().path(token).size() / 4));
       super.evaluationPathAddLast(token);
     }
 

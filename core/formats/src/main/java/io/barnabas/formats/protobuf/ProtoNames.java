@@ -8,6 +8,7 @@ import com.google.protobuf.TextFormat;
 import io.barnabas.formats.schema.InvalidSchemaException;
 import io.barnabas.formats.schema.SchemaLimits;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.Locale;
 
 /** The names and literals that Protobuf derives. */
@@ -64,7 +65,9 @@ final class ProtoNames {
       switch (letter) {
         case '"', '\\' -> literal.append('\\').append(letter);
         case '\n' -> literal.append("\\n");
-        default -> literal.append(letter < ' ' ? "\\%03o".formatted((int) letter) : letter);
+        default ->
+            literal.append(
+                letter < ' ' ? "\\x" + HexFormat.of().toHexDigits((byte) letter) : letter);
       }
     }
     return literal.append('"').toString();

@@ -14,6 +14,9 @@ public final class SchemaLimits {
   /** Counts the references of references, too. */
   public static final int MAX_REFERENCES = 200;
 
+  /** For the JSON of a schema with its references, or of a record to encode. Each takes heap. */
+  public static final int MAX_JSON_VALUES = 100_000;
+
   /** For a name with its namespace or package. */
   public static final int MAX_NAME_CHARACTERS = 512;
 
