@@ -11,6 +11,7 @@ import io.barnabas.reports.schemas.SchemaRequest;
 import io.barnabas.server.Node;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.real.RealWorld;
+import io.barnabas.world.simulated.fixtures.Certificates;
 import io.barnabas.world.simulated.fixtures.FreePorts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -48,6 +49,9 @@ class SchemaCommandsTest {
   private static Cluster own;
   private static Cluster other;
   private static String url;
+
+  /** Names the outside registry and its certificate, but no credentials. */
+  private static Map<String, String> trusting;
 
   private record Cluster(Node node, Terminal root, Terminal ann) {
     static Cluster start(String name, Map<String, String> more) throws Exception {
@@ -93,16 +97,20 @@ class SchemaCommandsTest {
 
   @BeforeAll
   static void start() throws Exception {
-    url = "http://127.0.0.1:" + FreePorts.one();
-    own = Cluster.start("own", Map.of("schema.registry.listener", url));
-    other =
-        Cluster.start(
-            "other",
+    url = "https://127.0.0.1:" + FreePorts.one();
+    Map<String, String> keys = new Certificates(directory).showing("node");
+    keys.put("schema.registry.listener", url);
+    own = Cluster.start("own", keys);
+    trusting =
+        new HashMap<>(
             Map.of(
-                "schema.registry.url",
-                "http://127.0.0.1:%s,%s/".formatted(FreePorts.one(), url),
-                "schema.registry.basic.auth.user.info",
-                "root:secret"));
+                "schema.registry.url", "http://127.0.0.1:%s,%s/".formatted(FreePorts.one(), url)));
+    for (String name : List.of("location", "type", "password")) {
+      trusting.put("schema.registry.ssl.truststore." + name, keys.get("ssl.keystore." + name));
+    }
+    Map<String, String> signedIn = new HashMap<>(trusting);
+    signedIn.put("schema.registry.basic.auth.user.info", "root:secret");
+    other = Cluster.start("other", signedIn);
   }
 
   @AfterAll
@@ -291,11 +299,7 @@ class SchemaCommandsTest {
 
   @Test
   void aUserSeesOnlyTheSchemasOfHerTopics() throws Exception {
-    register("shared", "s.avsc", "{'type':'enum','name':'Shared','symbols':['seen']}");
-    own.root()
-        .output(
-            "schemas register allowed-value --reference Shared=shared:1 "
-                + file("a.avsc", "['null','Shared']"));
+    register("allowed-value", "a.avsc", "'string'");
     String hidden = register("hidden-value", "h.avsc", "'int'");
     for (Cluster cluster : List.of(own, other)) {
       cluster.root().output("produce allowed --encode " + file("a", "'seen'"));
@@ -304,11 +308,11 @@ class SchemaCommandsTest {
       Terminal.Result read = ann.run("consume allowed --decode");
       assertThat(read.output()).startsWith("\"seen\"\n\0");
       assertThat(read.errors()).contains("names the schema " + hidden, "needs an ACL");
-      assertThat(ann.output("schemas list")).contains("allowed-value").hasLineCount(2);
+      assertThat(ann.output("schemas list")).contains("allowed-value").doesNotContain("hidden");
       assertThat(ann.errors(1, "schemas get hidden-value"))
           .contains("DESCRIBE on the topic 'hidden'");
       assertThat(ann.errors(1, "schemas get :.:hidden-value")).contains("the topic 'hidden'");
-      assertThat(ann.errors(1, "schemas describe shared")).contains("the topic 'shared'");
+
       assertThat(ann.errors(1, "schemas get --id " + hidden)).contains("needs an ACL");
     }
     assertThat(own.ann().errors(1, "schemas register allowed-value " + file("a.avsc", "'bytes'")))
@@ -324,11 +328,29 @@ class SchemaCommandsTest {
   }
 
   @Test
+  void anOutsideSchemaBringsItsReferences() throws Exception {
+    register("shared", "s.avsc", "{'type':'enum','name':'Shared','symbols':['A']}");
+    own.root()
+        .output(
+            "schemas register allowed-key --reference Shared=shared:1 "
+                + file("k.avsc", "['null','Shared']"));
+    Terminal ann = other.ann();
+    assertThat(ann.errors(1, "schemas get shared --version 1")).contains("the topic 'shared'");
+    ann.output("schemas get allowed-key");
+    assertThat(ann.output("schemas get shared --version 1")).contains("symbols");
+    assertThat(ann.errors(1, "schemas describe shared")).contains("the topic 'shared'");
+  }
+
+  @Test
   void aNodeWithoutAUsableRegistrySaysWhatToSet() throws Exception {
     Map<Map<String, String>, String> advice =
         Map.of(
-            Map.of(), "This cluster has no schema registry. Set schema.registry.listener",
-            Map.of("schema.registry.url", url), "Check schema.registry.basic.auth.user.info");
+            Map.of(),
+            "This cluster has no schema registry. Set schema.registry.listener",
+            Map.of("schema.registry.url", url),
+            "TLS fails (see schema.registry.ssl.truststore.location)",
+            trusting,
+            "Check schema.registry.basic.auth.user.info");
     for (var each : advice.entrySet()) {
       Cluster cluster = Cluster.start("without-" + each.getKey().size(), each.getKey());
       try (var _ = cluster.node()) {

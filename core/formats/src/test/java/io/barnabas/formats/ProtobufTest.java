@@ -202,6 +202,9 @@ class ProtobufTest {
     assertThatThrownBy(() -> proto("message M {}".repeat(50_000))).hasMessageContaining("blocks");
     assertThatThrownBy(() -> proto("package " + "a.".repeat(400_000) + "a;"))
         .hasMessageContaining("512 characters");
+    String fields = "optional bool b = 1;".repeat(5_000);
+    assertThatThrownBy(() -> proto("message " + "M".repeat(400) + "{" + fields + "}"))
+        .hasMessageContaining("names are long");
     assertThat(proto("//\n".repeat(300_000) + "message M {}").canonical())
         .isEqualTo("message M {\n}\n");
   }

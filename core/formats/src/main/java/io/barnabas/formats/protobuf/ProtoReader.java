@@ -41,6 +41,8 @@ import java.util.stream.Collectors;
 final class ProtoReader {
   static final int MAX_FIELD_NUMBER = (1 << 29) - 1;
 
+  private static final int CHARACTERS_PER_DECLARATION = 100;
+
   private static final Map<String, FieldDescriptorProto.Type> SCALARS =
       EnumSet.complementOf(
               EnumSet.of(
@@ -60,8 +62,10 @@ final class ProtoReader {
   }
 
   private final boolean isProto3;
+  private final Steps declarations;
 
-  private ProtoReader(boolean isProto3) {
+  private ProtoReader(boolean isProto3, Steps declarations) {
+    this.declarations = declarations;
     this.isProto3 = isProto3;
   }
 
@@ -85,7 +89,18 @@ final class ProtoReader {
     } catch (RuntimeException e) {
       throw new InvalidSchemaException("The Protobuf schema is invalid", e);
     }
-    return new ProtoReader(file.getSyntax() == Syntax.PROTO_3).file(file);
+    try {
+      return new ProtoReader(file.getSyntax() == Syntax.PROTO_3, declarations).file(file);
+    } catch (Steps.ExhaustedException e) {
+      throw ProtoSource.tooManyParts();
+    }
+  }
+
+  /** Each declaration keeps its full name, so a long one counts as several. */
+  private String fullName(String scope, String name) {
+    String full = ProtoNames.within(scope, name);
+    declarations.take(full.length() / CHARACTERS_PER_DECLARATION);
+    return full;
   }
 
   private FileDescriptorProto file(ProtoFileElement element) {
@@ -206,7 +221,7 @@ final class ProtoReader {
   }
 
   private FieldDescriptorProto.Builder field(FieldElement element, String scope) {
-    String name = ProtoNames.within(scope, element.getName());
+    String name = fullName(scope, element.getName());
     if (element.getTag() < 1 || element.getTag() > MAX_FIELD_NUMBER) {
       throw new InvalidSchemaException(
           "The number of %s must be from 1 to %s.".formatted(name, MAX_FIELD_NUMBER));
@@ -242,11 +257,11 @@ final class ProtoReader {
     return fields;
   }
 
-  private static EnumDescriptorProto.Builder enumeration(EnumElement element, String outer) {
+  private EnumDescriptorProto.Builder enumeration(EnumElement element, String outer) {
     String scope = ProtoNames.within(outer, element.getName());
     EnumDescriptorProto.Builder type = EnumDescriptorProto.newBuilder().setName(element.getName());
     for (EnumConstantElement each : element.getConstants()) {
-      var _ = ProtoNames.within(scope, each.getName());
+      var _ = fullName(scope, each.getName());
       type.addValue(
           WrittenOptions.add(
               EnumValueDescriptorProto.newBuilder()

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  */
 final class ProtoSource {
   /** For a file with all its imports. */
-  static final int MAX_DECLARATIONS = 30_000;
+  static final int MAX_DECLARATIONS = 20_000;
 
   private static final int MAX_BLOCKS = 5_000;
   private static final int MAX_OPTION_VALUES = 20_000;
@@ -75,12 +75,16 @@ final class ProtoSource {
         source.readOne();
       }
     } catch (Steps.ExhaustedException e) {
-      throw new InvalidSchemaException(
-          ("A Protobuf file may have %s blocks and %s values of options, and %s declarations with"
-                  + " its imports.")
-              .formatted(MAX_BLOCKS, MAX_OPTION_VALUES, MAX_DECLARATIONS));
+      throw tooManyParts();
     }
     return source.kept.toString();
+  }
+
+  static InvalidSchemaException tooManyParts() {
+    return new InvalidSchemaException(
+        ("A Protobuf file may have %s blocks and %s values of options, and %s declarations with"
+                + " its imports; fewer if their names are long.")
+            .formatted(MAX_BLOCKS, MAX_OPTION_VALUES, MAX_DECLARATIONS));
   }
 
   private void readOne() {
