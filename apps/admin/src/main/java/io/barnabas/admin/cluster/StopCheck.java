@@ -110,7 +110,7 @@ public final class StopCheck {
     int needed = all.size() / 2 + 1;
     if (all.stream().noneMatch(each -> each.id() == node)
         || left >= needed
-        || (harm == Harm.AVOIDABLE && all.size() == needed)) {
+        || (harm == Harm.AVOIDABLE && all.size() == needed && view.quorum().isComplete())) {
       return;
     }
     obstacles.add(

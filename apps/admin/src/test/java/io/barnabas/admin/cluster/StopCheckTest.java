@@ -41,6 +41,11 @@ class StopCheckTest {
   }
 
   private static ClusterView view(List<Node> replicas, List<Node> isr, Member... members) {
+    return view(IntendedVoters.UNKNOWN, replicas, isr, members);
+  }
+
+  private static ClusterView view(
+      IntendedVoters intended, List<Node> replicas, List<Node> isr, Member... members) {
     List<Controller> voters =
         Stream.of(members)
             .map(each -> new Controller(each.id(), Optional.empty(), OptionalLong.of(1), false))
@@ -54,7 +59,7 @@ class StopCheckTest {
             voters,
             List.of(),
             Optional.empty(),
-            IntendedVoters.UNKNOWN,
+            intended,
             Optional.empty());
     ClusterView.Topic topic =
         new ClusterView.Topic(
@@ -142,6 +147,15 @@ class StopCheckTest {
         .contains("would have no leader");
     assertThat(avoidable(three(nodes(1, 2), nodes(1, 2), Member.State.FENCED)))
         .containsExactly("2 of the 3 controllers must run, and only 1 would.");
+  }
+
+  @Test
+  void twoVotersWaitForAThirdOnlyIfOneIsIntended() {
+    Member[] two = {member(1, Member.State.OK), member(STOPPED, Member.State.OK)};
+    assertThat(avoidable(view(nodes(1), nodes(1), two))).isEmpty();
+    IntendedVoters three = new IntendedVoters(List.of(1, 2, 3), List.of(1, 2, 3), 0);
+    assertThat(avoidable(view(three, nodes(1), nodes(1), two)))
+        .containsExactly("2 of the 2 controllers must run, and only 1 would.");
   }
 
   @Test

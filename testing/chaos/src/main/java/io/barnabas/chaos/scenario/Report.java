@@ -62,7 +62,7 @@ public final class Report {
   }
 
   /** Adds the verdict, and returns the whole text. */
-  String conclude(String shown, Path directory) {
+  public String conclude(String shown, Path directory) {
     tell("%n%s", isGood() ? shown : "FAILED, see " + directory);
     complaints.forEach(complaint -> tell("- %s", complaint));
     return text.toString();

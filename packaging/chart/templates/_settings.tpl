@@ -1,0 +1,57 @@
+{{/* The settings that all nodes share. They do not depend on the number of nodes, so scaling restarts no pod. */}}
+{{- define "barnabas.settings" -}}
+{{- $voters := list -}}
+{{- range until (int .Values.voters) -}}
+{{- $voters = append $voters (printf "%d@%s-%d.%s.svc:9093" . (include "barnabas.name" $) . $.Release.Namespace) -}}
+{{- end -}}
+{{- $internal := include "barnabas.internalProtocol" . -}}
+controller.quorum.voters={{ join "," $voters }}
+listener.security.protocol.map=CLIENT:{{ include "barnabas.protocol" .Values.clients }},INTERNAL:{{ $internal }},CONTROLLER:{{ $internal }}
+{{- if .Values.external.enabled }},EXTERNAL:{{ include "barnabas.protocol" .Values.external }}{{ end }}
+inter.broker.listener.name=INTERNAL
+sasl.enabled.mechanisms=SCRAM-SHA-512,SCRAM-SHA-256
+{{- /* With SCRAM, every user of the cluster could authenticate as a node. PLAIN knows only the user in the node's settings. */}}
+listener.name.internal.sasl.enabled.mechanisms=PLAIN
+listener.name.controller.sasl.enabled.mechanisms=PLAIN
+sasl.mechanism.inter.broker.protocol=PLAIN
+sasl.mechanism.controller.protocol=PLAIN
+http.listener=http://:9404
+{{- if .Values.console.enabled }}
+console.http.listener=http://127.0.0.1:9405
+{{- else }}
+console.enable=false
+{{- end }}
+{{- if .Values.schemaRegistry.enabled }}
+schema.registry.listener={{ .Values.clients.tls | ternary "https" "http" }}://:8081
+{{- end }}
+{{- if include "barnabas.tlsSecret" . }}
+ssl.keystore.type=PEM
+ssl.keystore.location=/tmp/keys.pem
+{{- end }}
+{{- if .Values.internal.tls }}
+ssl.truststore.type=PEM
+ssl.truststore.location=/etc/barnabas/tls/ca.crt
+{{- end }}
+{{- if .Values.acls.enabled }}
+authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+super.users=User:node{{ range .Values.acls.superUsers }};User:{{ . }}{{ end }}
+{{- end }}
+{{- with .Values.tieredStorage }}
+{{- if .bucket }}
+remote.log.storage.system.enable=true
+{{- range $name, $value := omit . "secretName" }}
+{{- if $value }}
+remote.storage.s3.{{ $name }}={{ $value }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- range $name, $value := .Values.settings }}
+{{- if kindIs "string" $value }}
+{{ $name }}={{ $value | replace "\\" "\\\\" | replace "\n" "\\n" | replace "\r" "\\r" }}
+{{- else }}
+{{- /* Helm would print a large number with an exponent. */}}
+{{ $name }}={{ toJson $value }}
+{{- end }}
+{{- end }}
+{{- end }}
