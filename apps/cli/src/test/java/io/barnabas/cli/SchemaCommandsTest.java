@@ -87,6 +87,8 @@ class SchemaCommandsTest {
     Map<String, String> settings = new HashMap<>(more);
     settings.put("listeners", "PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0");
     settings.put("log.dirs", directory.resolve(name).toString());
+    settings.put("offsets.topic.num.partitions", "1");
+    settings.put("group.initial.rebalance.delay.ms", "0");
     settings.put("sasl.enabled.mechanisms", "SCRAM-SHA-256");
     settings.put("initial.scram.users", "root=secret;ann=secret");
     settings.put(
@@ -145,6 +147,8 @@ class SchemaCommandsTest {
               "Order.note",
               "Give the field a default");
     }
+    assertThat(root.output("schemas check typo --type avro " + bad))
+        .contains("nothing was compared");
     assertThat(root.errors(1, "schemas register a/b+c " + bad)).contains("Order.note");
     Path good =
         Files.writeString(
@@ -250,7 +254,11 @@ class SchemaCommandsTest {
         .headers()
         .add("__value_schema_id", HexFormat.of().parseHex("01" + guid.replace("-", "") + "0202"));
     own.send(record);
-    own.root().output("produce headed %s --value-message B".formatted(file("b", "{'s':'y'}")));
+    Path line =
+        file(
+            "b",
+            "{'value':'{\\'s\\':\\'y\\'}','headers':[{'name':'__value_schema_id','value':''}]}");
+    own.root().output("produce headed --format json --value-message B " + line);
     own.send(
         new ProducerRecord<>(
             "headed",
@@ -308,6 +316,8 @@ class SchemaCommandsTest {
       Terminal.Result read = ann.run("consume allowed --decode");
       assertThat(read.output()).startsWith("\"seen\"\n\0");
       assertThat(read.errors()).contains("names the schema " + hidden, "needs an ACL");
+      assertThat(ann.errors(1, "consume allowed --decode --contains 7"))
+          .contains("may have missed");
       assertThat(ann.output("schemas list")).contains("allowed-value").doesNotContain("hidden");
       assertThat(ann.errors(1, "schemas get hidden-value"))
           .contains("DESCRIBE on the topic 'hidden'");
@@ -358,6 +368,11 @@ class SchemaCommandsTest {
         Terminal.Result read = cluster.root().run("consume t --decode");
         assertThat(read.output()).isEqualTo("\0\0\0\0\7A\n");
         assertThat(read.errors()).contains("names the schema 7", each.getValue());
+        if (each.getKey().equals(trusting)) {
+          assertThat(cluster.root().errors(1, "consume t --decode -g g"))
+              .contains("the group does not consume it");
+          assertThat(cluster.root().output("consume t -g g")).endsWith("A\n");
+        }
         assertThat(cluster.root().errors(1, "produce t --encode pom.xml"))
             .contains(each.getValue());
       }

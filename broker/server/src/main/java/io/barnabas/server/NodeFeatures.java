@@ -103,8 +103,7 @@ record NodeFeatures(
         new TieringFeature(
             world, live, controller, replicas, client, groups::loadedOffsets, pipeline::topic);
     MirrorFeature mirror = new MirrorFeature(world, live, controller, replicas, client);
-    SchemasFeature schemas =
-        new SchemasFeature(world, live.atStart(), images, registry(client, lifecycle));
+    var schemas = new SchemasFeature(world, settings, images, registry(client, lifecycle));
     List<Feature> features =
         List.of(
             new RecordsFeature(world, images, replicas, quotas, verifier, fetchLimits, schemas),

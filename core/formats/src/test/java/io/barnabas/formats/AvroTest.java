@@ -144,10 +144,12 @@ class AvroTest {
 
   @Test
   void whatCouldNotBeParsedAgainOrWouldFillTheHeapIsRefused() {
-    String link = "{'type':'record','name':'T%s','fields':[{'name':'f','type':'T%s'}]},";
     String chain =
         IntStream.range(0, 40)
-            .mapToObj(i -> link.formatted(i, i + 1))
+            .mapToObj(
+                i ->
+                    "{'type':'record','name':'T%s','fields':[{'name':'f','type':'T%s'}]},"
+                        .formatted(i, i + 1))
             .collect(Collectors.joining());
     assertThatThrownBy(() -> avro("[" + chain + "{'type':'fixed','name':'T40','size':1}]"))
         .hasMessageContaining("100 levels");

@@ -205,6 +205,14 @@ class JsonSchemaTest {
           {'patternProperties':{'^a':S}} | {P:{'ab':S}}           |
           {P:{'a':{'$ref':'#'},'b':S}} | {P:{'a':{'$ref':'#'},'b':N}} | TYPE_CHANGED #/properties/b
           {'allOf':[{P:{'a':S}},{P:{'b':N}}]} | {P:{'a':S,'b':N}} |
+          {P:{'a':S},SEALED}        | {P:{'a':S,'b':N},SEALED}    |
+          {P:{'a':S},SEALED} | {SEALED} | PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL #/properties/a
+          {'allOf':[{P:{'a':S}}],SEALED} | {'allOf':[{P:{'a':S}}],SEALED} |
+          {'allOf':[{P:{'a':S}}],SEALED}|{'allOf':[{}],SEALED}|EVALUATED_PART_REMOVED #/properties/a
+          {R:{'^a':S},CLOSED} | {R:{'^a':S,'^b':N},CLOSED}        |
+          {R:{'^a':S},CLOSED} | {R:{'^a':S,'^ab':N},CLOSED} | TYPE_CHANGED #/patternProperties/^ab
+          {'anyOf':[S,N]}           | {'oneOf':[S,N]}             |
+          {'anyOf':[N,{'const':1}]} | {'oneOf':[N,{'const':1}]}   | COMBINED_TYPE_CHANGED #
           """)
   void theRulesOfCompatibility(String before, String after, @Nullable String expected) {
     assertThat(problems(json(expand(after)), json(expand(before))))
@@ -215,6 +223,11 @@ class JsonSchemaTest {
     return text.replace("CLOSED", "'additionalProperties':false")
         .replaceAll("\\bS\\b", "{'type':'string'}")
         .replaceAll("\\bN\\b", "{'type':'number'}")
+        .replace(
+            "SEALED",
+            "'unevaluatedProperties':false,"
+                + "'$schema':'https://json-schema.org/draft/2020-12/schema'")
+        .replace("R:", "'patternProperties':")
         .replace("P:", "'properties':");
   }
 
@@ -270,7 +283,9 @@ class JsonSchemaTest {
             "'not':@",
             "'contains':@",
             "'if':@,'then':@",
-            "'patternProperties':{'a':@}");
+            "'patternProperties':{'a':@}",
+            "'patternProperties':{'[ab]':@},'additionalProperties':false",
+            "'items':[@],'additionalItems':false");
     String form = forms.get(random.nextInt(depth < 2 ? forms.size() : 14));
     return Pattern.compile("[#@]")
         .matcher(form)

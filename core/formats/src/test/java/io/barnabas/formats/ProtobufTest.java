@@ -149,6 +149,35 @@ class ProtobufTest {
   }
 
   @Test
+  void formsWhoseIndexesNameOtherMessagesAreOtherSchemas() throws IOException {
+    for (String second : List.of("", "message B {}")) {
+      Schema text = proto3("message M { map<bool, bool> m = 1; message A {} " + second + "}");
+      FileDescriptorProto.Builder file = descriptor(text).toBuilder();
+      DescriptorProto.Builder outer = file.getMessageTypeBuilder(0);
+      int last = outer.getNestedTypeCount() - 1;
+      outer.addNestedType(0, outer.getNestedType(last)).removeNestedType(last + 1);
+      assertThat(proto(base64(file.build())).normalized().equals(text.normalized()))
+          .isEqualTo(second.isEmpty());
+      assertThat(decodeHex(text, "040002")).isEqualTo("{}");
+    }
+  }
+
+  @Test
+  void whatGeneratedCodeCouldNotReadIsNotEncoded() {
+    Schema schema =
+        proto(
+            """
+            import 'google/protobuf/timestamp.proto'; import 'google/protobuf/duration.proto';
+            message M { enum E { A = 1; } optional E e = 1;
+              optional google.protobuf.Timestamp t = 2; optional google.protobuf.Duration d = 3; }\
+            """);
+    for (String json :
+        List.of("{'e':2}", "{'t':'0000-01-01T00:00:00Z'}", "{'d':'315576000001s'}")) {
+      assertThatThrownBy(() -> encode(schema, json)).hasMessageContaining(" must be ");
+    }
+  }
+
+  @Test
   void importsAreBuiltInOrReferenced() {
     String imports =
         Stream.of(

@@ -89,10 +89,12 @@ public record NewRecord(
     byte[] keyBytes = bytes("key", key, keyBase64);
     if (keyBytes != null && keyEncoding.isPresent()) {
       keyBytes = keyEncoding.get().encoder(topic, RecordPart.KEY, registry).encode(keyBytes);
+      keyEncoding.get().removeSchemaHeader(RecordPart.KEY, all);
     }
     if (valueBytes != null && valueEncoding.isPresent()) {
       valueBytes =
           valueEncoding.get().encoder(topic, RecordPart.VALUE, registry).encode(valueBytes);
+      valueEncoding.get().removeSchemaHeader(RecordPart.VALUE, all);
     }
     return new ProducerRecord<>(topic, partition.orElse(null), keyBytes, valueBytes, all);
   }

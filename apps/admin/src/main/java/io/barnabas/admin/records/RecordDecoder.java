@@ -36,7 +36,7 @@ public record RecordDecoder(Optional<FieldDecoder> keys, Optional<FieldDecoder> 
   }
 
   /** Why a schema that may well exist could not be had; empty if that has not happened. */
-  Optional<String> outage() {
+  public Optional<String> outage() {
     return values.flatMap(FieldDecoder::outage).or(() -> keys.flatMap(FieldDecoder::outage));
   }
 }

@@ -13,6 +13,7 @@ import java.nio.charset.CharacterCodingException;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
+import org.apache.kafka.common.header.Headers;
 
 /**
  * How the text of a key or a value becomes its bytes.
@@ -55,6 +56,13 @@ public record FieldEncoding(
           bySchema(registry.version(subject.orElse(topic + "-" + part), version), part, registry);
       default -> checked(format::encode, "The %s cannot be encoded".formatted(part));
     };
+  }
+
+  /** Removes a header that names another schema: readers would prefer it to the new first bytes. */
+  public void removeSchemaHeader(RecordPart part, Headers headers) {
+    if (format == FieldFormat.SCHEMA) {
+      headers.remove(part.header());
+    }
   }
 
   private Encoder bySchema(SubjectVersion chosen, RecordPart part, Subjects registry) {

@@ -28,9 +28,11 @@ public final class Subjects {
   /**
    * The outcome of a trial.
    *
+   * @param hasVersions whether there was anything to compare with
    * @param problems each names the rule, the field and the remedy
    */
-  public record Verdict(boolean isCompatible, String level, List<String> problems) {}
+  public record Verdict(
+      boolean isCompatible, boolean hasVersions, String level, List<String> problems) {}
 
   private record Names(List<String> body) {}
 
@@ -192,7 +194,10 @@ public final class Subjects {
       check = client.send("POST", path + "/latest?verbose=true", Json.of(schema), Check.class);
     }
     return new Verdict(
-        check.body().is_compatible(), level(Optional.of(subject)), check.body().messages());
+        check.body().is_compatible(),
+        latest(subject).isPresent(),
+        level(Optional.of(subject)),
+        check.body().messages());
   }
 
   /** Returns the new version, or the one that has this schema already. */

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
@@ -145,7 +146,14 @@ public final class ConsumeCommand extends ClientCommand {
     try (Reports reports = cluster.uncheckedReports()) {
       RecordPrinter printer =
           new RecordPrinter(
-              offsets, timestamps, headers, keys, formats.decoder(reports), warnings, out);
+              offsets,
+              timestamps,
+              headers,
+              keys,
+              formats.decoder(reports),
+              warnings,
+              group != null,
+              out);
       if (share || ack != null) {
         queueWorker().run(cluster, printer);
       } else {
@@ -197,6 +205,10 @@ public final class ConsumeCommand extends ClientCommand {
     }
     if (until != null || !filter.isEmpty()) {
       search.report(out);
+    }
+    Optional<String> outage = printer.decoder().outage();
+    if (!filter.isEmpty() && outage.isPresent()) {
+      throw new AdminException("The search may have missed records. " + outage.get());
     }
   }
 

@@ -64,8 +64,14 @@ final class EncodeOptions {
   private @Nullable String keyMessage;
 
   /** Encodes the keys and values of lines. Null stays null. */
-  record Encoders(FieldEncoding.Encoder keys, FieldEncoding.Encoder values) {
+  record Encoders(
+      FieldEncoding ofKeys,
+      FieldEncoding.Encoder keys,
+      FieldEncoding ofValues,
+      FieldEncoding.Encoder values) {
     ProducerRecord<byte[], byte[]> encode(ProducerRecord<byte[], byte[]> record, long line) {
+      ofKeys.removeSchemaHeader(RecordPart.KEY, record.headers());
+      ofValues.removeSchemaHeader(RecordPart.VALUE, record.headers());
       try {
         return new ProducerRecord<>(
             record.topic(),
@@ -93,12 +99,14 @@ final class EncodeOptions {
       throw new InvalidArgumentException("The lines have no keys: give -k, or --format json.");
     }
     if (keys.format() == FieldFormat.BYTES && values.format() == FieldFormat.BYTES) {
-      return new Encoders(key -> key, value -> value);
+      return new Encoders(keys, key -> key, values, value -> value);
     }
     try (Reports reports = cluster.reports()) {
       Subjects registry = new Subjects(reports);
       return new Encoders(
+          keys,
           keys.encoder(topic, RecordPart.KEY, registry),
+          values,
           values.encoder(topic, RecordPart.VALUE, registry));
     }
   }

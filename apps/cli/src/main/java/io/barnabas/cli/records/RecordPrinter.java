@@ -1,5 +1,6 @@
 package io.barnabas.cli.records;
 
+import io.barnabas.admin.AdminException;
 import io.barnabas.admin.records.ReadableRecord;
 import io.barnabas.admin.records.RecordDecoder;
 import io.barnabas.admin.records.RecordLine;
@@ -9,6 +10,7 @@ import io.barnabas.cli.text.Output;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * unchanged bytes, separated by tabs. For programs, it prints one JSON object in each line.
  *
  * @param withPlace whether to print partition and offset
+ * @param isConsumed whether a group will not get a printed record again
  */
 record RecordPrinter(
     boolean withPlace,
@@ -26,6 +29,7 @@ record RecordPrinter(
     boolean withKey,
     RecordDecoder decoder,
     DecodeWarnings warnings,
+    boolean isConsumed,
     Output out) {
   private static final byte[] TAB = {'\t'};
   private static final byte[] NEW_LINE = {'\n'};
@@ -34,12 +38,26 @@ record RecordPrinter(
   /** Prints a record if it is wanted, and says whether it was. */
   boolean printIf(ConsumerRecord<byte[], byte[]> record, Predicate<ReadableRecord> wanted) {
     ReadableRecord readable = decoder.read(record);
+    if (isConsumed) {
+      requireSchemas(readable);
+    }
     boolean isWanted = wanted.test(readable);
     if (isWanted) {
       print(readable);
     }
     warnings.note(readable);
     return isWanted;
+  }
+
+  private void requireSchemas(ReadableRecord record) {
+    boolean hasFailed =
+        Stream.of(record.key(), record.value())
+            .anyMatch(part -> part.flatMap(Decoded::problem).isPresent());
+    if (hasFailed && decoder.outage().isPresent()) {
+      throw new AdminException(
+          "Offset %s of partition %s cannot be decoded now, so the group does not consume it. %s"
+              .formatted(record.raw().offset(), record.raw().partition(), decoder.outage().get()));
+    }
   }
 
   private void print(ReadableRecord readable) {

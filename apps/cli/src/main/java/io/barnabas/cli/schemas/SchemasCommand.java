@@ -213,6 +213,9 @@ public final class SchemasCommand extends CommandGroup {
                         isCompatible ? "compatible" : "not compatible",
                         file.subject(),
                         verdict.level()));
+            if (!verdict.hasVersions()) {
+              out.line("That subject has no versions, so nothing was compared. Is its name right?");
+            }
             verdict.problems().forEach(problem -> out.line("- " + problem));
           });
     }

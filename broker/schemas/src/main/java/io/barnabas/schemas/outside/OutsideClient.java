@@ -36,6 +36,10 @@ final class OutsideClient implements AutoCloseable {
   static final int OK = 200;
 
   private static final int BAD_GATEWAY = 502;
+
+  /** For a failure that may pass, so that the client tries again. */
+  private static final int UNAVAILABLE = 503;
+
   private static final int MAX_BODY_BYTES = 4 << 20;
   private static final String CONTENT_TYPE = "application/vnd.schemaregistry.v1+json";
 
@@ -84,7 +88,7 @@ final class OutsideClient implements AutoCloseable {
       }
     }
     throw new Refusal(
-        BAD_GATEWAY,
+        UNAVAILABLE,
         "The node cannot use the registry of schema.registry.url. %s."
             .formatted(String.join("; ", failures)));
   }

@@ -245,6 +245,9 @@ final class Bundle {
         if (schema.has("$ref") && place.draft().ignoresKeywordsBesideRef()) {
           schema.retain("$ref", "default");
         }
+        if (place.draft().compareTo(Draft.DRAFT_2019_09) < 0) {
+          schema.remove(List.of("unevaluatedProperties", "unevaluatedItems"));
+        }
         if (JsonKeywords.constrains(schema)) {
           ObjectNode rest = schema.objectNode().setAll(schema);
           schema.removeAll().put(CountingKeyword.NAME, true).setAll(rest);

@@ -8,10 +8,11 @@ import io.barnabas.formats.schema.Steps;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Decides whether a reader's schema takes every value that a writer's takes. Where it cannot tell,
- * it refuses. It reads {@code oneOf} as {@code anyOf}. For one use.
+ * it refuses. But as in other registries, a {@code oneOf} may gain alternatives. For one use.
  */
 final class JsonComparison {
   private static final int MAX_STEPS = 1_000_000;
@@ -94,8 +95,34 @@ final class JsonComparison {
     Problems problems = new Problems();
     for (JsonNode part : conjunction.parts(reader)) {
       problems.addAll(comparePart(part, written, path));
+      if (becomesExclusive(part, written)) {
+        problems.add(
+            new Incompatibility(
+                "COMBINED_TYPE_CHANGED",
+                path,
+                "%s may write a value that fits several alternatives, which oneOf in %s refuses"
+                    .formatted(direction.writer(), direction.reader()),
+                "Keep anyOf or oneOf as it was."));
+      }
     }
     return problems.list();
+  }
+
+  /** Whether an anyOf has become a oneOf, of whose alternatives several take the same type. */
+  private boolean becomesExclusive(JsonNode read, List<JsonNode> written) {
+    if (!conjunction.isExclusive(read)
+        || written.stream().noneMatch(JsonNode::isArray)
+        || written.stream().anyMatch(conjunction::isExclusive)) {
+      return false;
+    }
+    List<String> types =
+        read.valueStream()
+            .map(
+                alternative ->
+                    keywords.writtenTypes(conjunction.merge(conjunction.parts(alternative))))
+            .flatMap(own -> own.stream().map(type -> type.replace("integer", "number")).distinct())
+            .toList();
+    return Set.copyOf(types).size() < types.size();
   }
 
   private List<Incompatibility> comparePart(JsonNode read, List<JsonNode> written, String path) {

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -214,6 +215,15 @@ final class JsonKeywords {
     }
 
     void compareConditions() {
+      JsonNode evaluated = read.path(Conjunction.EVALUATED);
+      steps.take(written.path(Conjunction.EVALUATED).size());
+      written
+          .path(Conjunction.EVALUATED)
+          .propertyStream()
+          .map(Map.Entry::getKey)
+          .filter(place -> !evaluated.isMissingNode() && !evaluated.has(place))
+          .findFirst()
+          .ifPresent(place -> refuse("EVALUATED_PART_REMOVED", place));
       if (read.has("not") && (!written.has("not") || !fits(written, read, "not"))) {
         refuse("NOT_TYPE_EXTENDED", "not");
       }

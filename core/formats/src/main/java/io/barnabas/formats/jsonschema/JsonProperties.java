@@ -12,12 +12,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The rules for the properties of objects. */
 final class JsonProperties {
   private static final String ADDITIONAL = "additionalProperties";
   private static final String PATTERNS = "patternProperties";
+
+  private static final Pattern START = Pattern.compile("\\^[\\w-]{1,64}(?![?*{])");
 
   private final Subschemas subschemas;
   private final Direction direction;
@@ -118,6 +122,7 @@ final class JsonProperties {
               ofPattern(written, regex),
               SchemaLimits.path(path, "/" + PATTERNS + "/", regex)));
     }
+    compareNewPatterns(read, written, path, problems);
     String place = SchemaLimits.path(path, "/", ADDITIONAL);
     if (!subschemas.compare(read.path(ADDITIONAL), written.path(ADDITIONAL), place).isEmpty()) {
       problems.add(
@@ -131,6 +136,29 @@ final class JsonProperties {
               "Keep the keyword. If no record has such properties, register this version with the"
                   + " level NONE."));
     }
+  }
+
+  /** A new pattern also applies to names that the writer's patterns match. */
+  private void compareNewPatterns(JsonNode read, JsonNode written, String path, Problems problems) {
+    for (Map.Entry<String, JsonNode> added : read.path(PATTERNS).properties()) {
+      if (!written.path(PATTERNS).has(added.getKey())) {
+        String place = SchemaLimits.path(path, "/" + PATTERNS + "/", added.getKey());
+        String start = start(added.getKey());
+        for (Map.Entry<String, JsonNode> earlier : written.path(PATTERNS).properties()) {
+          steps.take(1 + earlier.getKey().length() / 64);
+          String other = start(earlier.getKey());
+          if (start.startsWith(other) || other.startsWith(start)) {
+            problems.addAll(subschemas.compare(added.getValue(), earlier.getValue(), place));
+          }
+        }
+      }
+    }
+  }
+
+  /** Letters with which each name that an expression matches begins; perhaps none. */
+  private static String start(String regex) {
+    Matcher literal = START.matcher(regex);
+    return regex.indexOf('|') < 0 && literal.lookingAt() ? literal.group() : "";
   }
 
   private static JsonNode ofPattern(JsonNode object, String regex) {

@@ -44,9 +44,11 @@ final class MessageIndexes {
     if (index < 0 || index >= types.size()) {
       throw new MismatchException("it names a message type that the schema does not have");
     }
-    return isEntry(types.get(index))
-        ? at(types.stream().filter(type -> !isEntry(type)).toList(), index)
-        : types.get(index);
+    if (!isEntry(types.get(index))) {
+      return types.get(index);
+    }
+    List<Descriptor> declared = types.stream().filter(type -> !isEntry(type)).toList();
+    return at(declared, declared.size() == 1 ? 0 : index);
   }
 
   private static boolean isEntry(Descriptor type) {

@@ -34,7 +34,6 @@ final class ProtoDecoder {
   /** A value takes this many steps, which bounds the memory for the values of one record. */
   private static final int VALUE_STEPS = 8;
 
-  private static final long MAX_SECONDS = 253_402_300_799L;
   private static final int NANOS = 1_000_000_000;
 
   /** One occurrence of a field: a number, or bytes. */
@@ -130,7 +129,12 @@ final class ProtoDecoder {
   private static Optional<String> time(ProtoValues.Shape shape, Map<Integer, List<Raw>> fields) {
     long seconds = last(fields.getOrDefault(1, List.of())).bits();
     long nanos = last(fields.getOrDefault(2, List.of())).bits();
-    if (seconds < -MAX_SECONDS || seconds > MAX_SECONDS || nanos <= -NANOS || nanos >= NANOS) {
+    boolean isInRange =
+        shape == ProtoValues.Shape.TIMESTAMP
+            ? ProtoValues.isTimestamp(seconds)
+            : seconds >= -ProtoValues.MAX_DURATION_SECONDS
+                && seconds <= ProtoValues.MAX_DURATION_SECONDS;
+    if (!isInRange || nanos <= -NANOS || nanos >= NANOS) {
       return Optional.empty();
     }
     return switch (shape) {

@@ -105,6 +105,9 @@ final class ProtoEncoder {
       throws IOException {
     try {
       Instant time = Instant.parse(json.asText());
+      if (!ProtoValues.isTimestamp(time.getEpochSecond())) {
+        throw MismatchException.expected(path, "in the years 1 to 9999");
+      }
       time(time.getEpochSecond(), time.getNano(), out);
     } catch (DateTimeException e) {
       throw MismatchException.expected(path, "a time such as \"2026-11-21T13:00:00Z\"");
@@ -117,6 +120,9 @@ final class ProtoEncoder {
       throw MismatchException.expected(path, "a duration such as \"1.5s\"");
     }
     BigDecimal seconds = new BigDecimal(json.asText().replace("s", ""));
+    if (Math.abs(seconds.longValue()) > ProtoValues.MAX_DURATION_SECONDS) {
+      throw MismatchException.expected(path, "at most 10,000 years long");
+    }
     time(seconds.longValue(), seconds.remainder(BigDecimal.ONE).movePointRight(9).intValue(), out);
   }
 
@@ -276,7 +282,7 @@ final class ProtoEncoder {
   }
 
   private static int constant(EnumDescriptor type, JsonNode json, String path) {
-    if (json.isInt()) {
+    if (json.isInt() && (!type.isClosed() || type.findValueByNumber(json.intValue()) != null)) {
       return json.intValue();
     }
     EnumValueDescriptor constant = json.isTextual() ? type.findValueByName(json.asText()) : null;

@@ -120,7 +120,8 @@ final class ProtoPrinter {
 
   /**
    * The entry types that are printed as maps, by name. An entry before another nested message stays
-   * a message, so that the other one keeps the index by which a client's records name it.
+   * a message, so that the other one keeps the index by which a client's records name it. The
+   * normal form gives that up only for a single nested message, which cannot be taken for another.
    */
   private Map<String, DescriptorProto> maps(DescriptorProto message) {
     Set<String> used =
@@ -128,13 +129,19 @@ final class ProtoPrinter {
             .filter(it -> it.getLabel() == Label.LABEL_REPEATED && namesItsEntry(it))
             .map(it -> ProtoNames.mapEntry(it.getName()))
             .collect(Collectors.toSet());
+    boolean keepsIndexes =
+        !sorts
+            || message.getNestedTypeList().stream()
+                    .filter(it -> !it.getOptions().getMapEntry())
+                    .count()
+                > 1;
     Map<String, DescriptorProto> maps = new HashMap<>();
     for (DescriptorProto nested : message.getNestedTypeList()) {
       if (nested.getOptions().getMapEntry()
           && nested.getFieldCount() == 2
           && used.contains(nested.getName())) {
         maps.put(nested.getName(), nested);
-      } else if (!sorts) {
+      } else if (keepsIndexes) {
         maps.clear();
       }
     }

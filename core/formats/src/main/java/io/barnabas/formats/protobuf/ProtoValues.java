@@ -5,6 +5,8 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 
 /** The fields and messages that JSON shows in a shape of their own. */
 final class ProtoValues {
+  static final long MAX_DURATION_SECONDS = 315_576_000_000L;
+
   /** How JSON shows a message type. */
   enum Shape {
     OBJECT,
@@ -17,6 +19,11 @@ final class ProtoValues {
   }
 
   private ProtoValues() {}
+
+  /** Whether these seconds since 1970 are in the years 1 to 9999. */
+  static boolean isTimestamp(long seconds) {
+    return seconds >= -62_135_596_800L && seconds <= 253_402_300_799L;
+  }
 
   static Shape shape(Descriptor type) {
     return switch (type.getFile().getName()) {
