@@ -1,5 +1,6 @@
 # Three nodes for trying and for development, without authentication: docker compose up
 # Clients on this machine connect to 127.0.0.1:9092, and other containers to node1:9092. The console is at http://127.0.0.1:9404/.
+# SCHEMA_REGISTRY_PORT=8081 docker compose up also serves the schema registry, at that port of 127.0.0.1 and at node1:8081.
 name: barnabas
 
 x-node: &node
@@ -16,6 +17,7 @@ x-settings: &settings
   KAFKA_INTER_BROKER_LISTENER_NAME: INTERNAL
   KAFKA_CONSOLE_LISTENER_NAME: INTERNAL
   KAFKA_CONSOLE_ANONYMOUS_ACCESS: changes
+  KAFKA_SCHEMA_REGISTRY_LISTENER: ${SCHEMA_REGISTRY_PORT:+http://:8081}
 
 services:
   node1:
@@ -25,7 +27,7 @@ services:
       <<: *settings
       KAFKA_NODE_ID: 1
       KAFKA_ADVERTISED_LISTENERS: INTERNAL://node1:9092,HOST://127.0.0.1:9092
-    ports: ["127.0.0.1:9092:19092", "127.0.0.1:9404:9404"]
+    ports: ["127.0.0.1:9092:19092", "127.0.0.1:9404:9404", "127.0.0.1:${SCHEMA_REGISTRY_PORT:-0}:8081"]
     volumes: ["node1:/var/lib/kafka/data"]
   node2:
     <<: *node
