@@ -361,6 +361,14 @@ class ImageScriptsTest {
     assertThat(configure(variables)).doesNotContainKey("cluster.id");
   }
 
+  @ParameterizedTest
+  @CsvSource({"/tmp/kafka-logs", "/tmp/kraft-combined-logs"})
+  void dataInADefaultDirectoryOfKafkaIsNotPassedOver(String directory) throws Exception {
+    write(directory.substring(1) + "/meta.properties", "");
+    assertThat(configure(Map.of())).containsEntry("log.dirs", directory);
+    assertThat(configure(Map.of("KAFKA_LOG_DIRS", "/own"))).containsEntry("log.dirs", "/own");
+  }
+
   @Test
   void dataDirectoriesMayHaveBlanksInTheirNames() throws Exception {
     write("my data/meta.properties", "");
