@@ -29,7 +29,7 @@ class CatchUpTest {
   private static final Page CAUGHT_UP =
       new Page(200, "The node serves clients, and has caught up.\n");
   private static final Page BEHIND =
-      new Page(503, "Replicas of this node that are not in the ISR yet: 1.\n");
+      new Page(503, "Replicas of this node that are not in the ISR yet: 1, such as t-0.\n");
   private static final DelayRange SLOW = DelayRange.ofMicros(100_000, 100_000);
   private static final Map<String, String> LEADER = Map.of("min.insync.replicas", "1");
 
@@ -145,16 +145,23 @@ class CatchUpTest {
   }
 
   @Test
-  void aPartitionWithoutALeaderIsNotWaitedFor() {
+  void aPartitionIsWaitedForOnlyWhileItHasALeaderAndOnlyOnce() {
     withLeader(
         leader -> {
           withFollower(_ -> addFollower(leader));
           ClusterImage image = leader.parts().controller().image();
-          assertThat(CatchUp.replicasBehind(image, 2)).isEqualTo(1);
-          var none = new LeaderAndIsr(0, -1, List.of(1), List.of(), 100, 100, false);
-          var change = new LeadersChanged(StartedNode.TOPIC_ID, List.of(none), Causes.UNRECORDED);
-          assertThat(CatchUp.replicasBehind(image.apply(List.of(change)), 2)).isZero();
+          CatchUp second = new CatchUp(ConsoleSettings.CATALOG.parse(Map.of("node.id", "2")));
+          assertThat(second.behind(led(image, -1, 1))).isEmpty();
+          assertThat(second.behind(led(image, 1, 1))).hasSize(1);
+          assertThat(second.behind(led(image, 1, 1, 2))).isEmpty();
+          assertThat(second.behind(led(image, 1, 1))).isEmpty();
         });
+  }
+
+  private static ClusterImage led(ClusterImage image, int leader, Integer... isr) {
+    var state = new LeaderAndIsr(0, leader, List.of(isr), List.of(), 100, 100, false);
+    return image.apply(
+        List.of(new LeadersChanged(StartedNode.TOPIC_ID, List.of(state), Causes.UNRECORDED)));
   }
 
   @Test
