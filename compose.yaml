@@ -4,7 +4,7 @@
 name: barnabas
 
 x-node: &node
-  image: barnabas
+  image: barnabas:compose
   pull_policy: never
   read_only: true
   tmpfs: ["/tmp:exec,mode=1777"]

@@ -92,12 +92,22 @@ class ImageLimitsTest {
   void theOperatorsSizesComeFirst() throws Exception {
     write(VERSION_2, (256 << 20) + "\n");
     assertThat(run("KAFKA_HEAP_OPTS=-Xms150m", "KAFKA_SOCKET_REQUEST_MAX_BYTES=104857600"))
-        .isEqualTo("-XX:MaxDirectMemorySize=32m -Xms150m");
+        .startsWith(
+            "The container has 256 MiB of memory, but the node may need 348 MiB under load.")
+        .endsWith("\n-XX:MaxDirectMemorySize=124m -Xms150m");
     assertThat(settings())
         .containsEntry("socket.request.max.bytes", "104857600")
         .containsEntry("queued.max.request.bytes", String.valueOf(108 << 20));
     assertThat(run("KAFKA_OPTS=-XX:MaxDirectMemorySize=64m")).containsOnlyOnce("Direct");
     assertThat(settings()).doesNotContainKey("queued.max.request.bytes");
+  }
+
+  @Test
+  void theLongestRequestHoldsTheLongestBatch() throws Exception {
+    write(VERSION_2, (512 << 20) + "\n");
+    assertThat(run("KAFKA_MESSAGE_MAX_BYTES=" + (50 << 20)))
+        .isEqualTo("-Xmx256m -XX:NewSize=48m -XX:MaxDirectMemorySize=123m");
+    assertThat(settings()).containsEntry("socket.request.max.bytes", String.valueOf(51 << 20));
   }
 
   @Test
