@@ -1,6 +1,7 @@
 package io.barnabas.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.cli.options.PropertiesFile;
 import io.barnabas.console.ConsoleSettings;
@@ -114,6 +115,15 @@ class ImageLimitsTest {
   void aLimitThatIsTooSmallIsNamed() throws Exception {
     write(VERSION_2, (200 << 20) + "\n");
     assertThat(run()).startsWith("The container has 200 MiB of memory");
+  }
+
+  @Test
+  void aTakeOverNeedsData() throws Exception {
+    String[] variables = {"BARNABAS_TAKE_OVER=true", "KAFKA_LOG_DIRS=/none," + root + "/my data"};
+    assertThatThrownBy(() -> run(variables)).hasMessageContaining("There is no data to take over");
+    write("my data/meta.properties", "");
+    write("opt/barnabas/barnabas", "#!/bin/sh\necho $*\n");
+    assertThat(run(variables)).isEqualTo("start --take-over %s/tmp/server.properties", root);
   }
 
   @Test
