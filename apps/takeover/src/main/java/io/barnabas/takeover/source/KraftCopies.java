@@ -88,10 +88,9 @@ public final class KraftCopies {
     present.retainAll(copies.stream().map(copy -> copy.identity().nodeId()).toList());
     if (2 * present.size() <= voters.size()) {
       findings.obstacle(
-          ("The metadata of a majority of the controllers %s is needed, and only that of %s is"
-                  + " here. Copy the others' metadata directories, and name each with"
-                  + " 'barnabas takeover plan --controller-data DIR'.")
-              .formatted(voters, present));
+          ("The plan needs the metadata of a majority of the controllers %s, and has that of %s."
+ + " Copy the others' metadata directories, and name each with"
+ + " 'barnabas takeover plan --controller-data DIR'.").formatted(voters, present.isEmpty() ? "none" : present));
     }
   }
 }

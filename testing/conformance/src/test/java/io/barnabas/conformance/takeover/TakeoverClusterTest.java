@@ -1,5 +1,7 @@
 package io.barnabas.conformance.takeover;
 
+import org.apache.kafka.common.config.ConfigResource;
+import io.barnabas.harness.Configs;
 import static io.barnabas.harness.TakeoverCluster.succeeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -36,6 +38,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 class TakeoverClusterTest {
   private static final List<Integer> ALL = List.of(1, 2, 3);
   private static final String MOVING = "moving";
+  private static final int MOVED_RECORDS = 5;
+  private static final String THROTTLE = "follower.replication.throttled.rate";
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path directory;
@@ -112,7 +116,7 @@ class TakeoverClusterTest {
       TakeoverCluster cluster, Applications applications, KafkaRelease release) throws Exception {
     Admin admin = applications.admin();
     applications.create(new NewTopic(MOVING, Map.of(0, List.of(1))));
-    applications.write(MOVING, "moved");
+    beginSlowMove(applications);
     applications.createTopic("half-committed", Map.of("min.insync.replicas", "3"));
     for (String topic : List.of("deleted", "recreated")) {
       applications.createTopic(topic, Map.of());
@@ -146,9 +150,19 @@ class TakeoverClusterTest {
       Until.holds(
           "the topic is deleted", () -> !admin.listTopics().names().get().contains("deleted"));
     }
+    assertThat(admin.listPartitionReassignments().reassignments().get()).hasSize(1);
+    return idOf(admin, "recreated");
+  }
+
+  private static void beginSlowMove(Applications applications) throws Exception {
+    Admin admin = applications.admin();
+    Configs.set(admin, ConfigResource.Type.BROKER, "3", Map.of(THROTTLE, "1"));
+    Configs.set(admin, ConfigResource.Type.TOPIC, MOVING, Map.of("follower.replication.throttled.replicas", "*"));
+    for (int i = 0; i < MOVED_RECORDS; i++) {
+      applications.write(MOVING, "x".repeat(400_000));
+    }
     var target = Optional.of(new NewPartitionReassignment(List.of(3)));
     admin.alterPartitionReassignments(Map.of(new TopicPartition(MOVING, 0), target)).all().get();
-    return idOf(admin, "recreated");
   }
 
   private static void recreate(Applications applications) throws Exception {
@@ -183,13 +197,14 @@ class TakeoverClusterTest {
   private static void assertTheWorkEnds(
       TakeoverCluster cluster, Applications applications, Uuid recreated) throws Exception {
     Admin admin = applications.admin();
+    Configs.set(admin, ConfigResource.Type.BROKER, "3", Map.of(THROTTLE, "1000000000"));
     Until.holds(
         "the reassignment has ended",
         () -> admin.listPartitionReassignments().reassignments().get().isEmpty());
     assertThat(cluster.clients().partitions(List.of(MOVING)).getFirst().replicas())
         .extracting(Node::id)
         .containsExactly(3);
-    assertThat(applications.values(MOVING)).containsExactly("moved");
+    assertThat(applications.read(MOVING)).hasSize(MOVED_RECORDS);
     Until.holds(
         "the commit has its marker",
         () -> applications.values("half-committed").equals(List.of("decided")));
@@ -256,7 +271,9 @@ class TakeoverClusterTest {
             .contains("first", "second", "third", "fourth")
             .doesNotContain("diverged");
       }
-      assertAVoterCannotBeginTwice(cluster);
+      if (!release.hasZooKeeper()) {
+        assertAVoterCannotBeginTwice(cluster);
+      }
       undo(cluster, kafkas);
     }
   }
@@ -282,7 +299,7 @@ class TakeoverClusterTest {
     succeeded(cluster.takeover("undo", 3));
   }
 
-  /** It would have forgotten its votes. */
+  /** It would have forgotten its votes. Without Kafka's directory ID it joins as a new member. */
   private static void assertAVoterCannotBeginTwice(TakeoverCluster cluster) throws Exception {
     cluster.node(1).stop();
     succeeded(cluster.takeover("undo", 1, "--accept-loss"));
