@@ -31,7 +31,7 @@ public enum KafkaRelease {
           <dependency>
             <groupId>org.apache.kafka</groupId>
             <artifactId>kafka_2.13</artifactId>
-            <version>%s</version>
+            <version>{version}</version>
           </dependency>
         </dependencies>
       </project>
@@ -55,7 +55,7 @@ public enum KafkaRelease {
     Path home = Files.createDirectories(ClassPaths.target().resolve("kafka-" + version));
     Path jars = home.resolve("kafka.classpath");
     if (!Files.exists(jars)) {
-      Path pom = Files.writeString(home.resolve("pom.xml"), POM.formatted(version));
+      Path pom = Files.writeString(home.resolve("pom.xml"), POM.replace("{version}", version));
       Commands.run(
           List.of(
               "mvn",

@@ -89,8 +89,9 @@ public final class KraftCopies {
     if (2 * present.size() <= voters.size()) {
       findings.obstacle(
           ("The plan needs the metadata of a majority of the controllers %s, and has that of %s."
- + " Copy the others' metadata directories, and name each with"
- + " 'barnabas takeover plan --controller-data DIR'.").formatted(voters, present.isEmpty() ? "none" : present));
+                  + " Copy the others' metadata directories, and name each with"
+                  + " 'barnabas takeover plan --controller-data DIR'.")
+              .formatted(voters, present.isEmpty() ? "none" : present));
     }
   }
 }

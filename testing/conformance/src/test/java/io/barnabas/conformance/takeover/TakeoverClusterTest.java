@@ -1,11 +1,10 @@
 package io.barnabas.conformance.takeover;
 
-import org.apache.kafka.common.config.ConfigResource;
-import io.barnabas.harness.Configs;
 import static io.barnabas.harness.TakeoverCluster.succeeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.Configs;
 import io.barnabas.harness.KafkaRelease;
 import io.barnabas.harness.TakeoverCluster;
 import io.barnabas.harness.Until;
@@ -27,6 +26,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -157,7 +157,11 @@ class TakeoverClusterTest {
   private static void beginSlowMove(Applications applications) throws Exception {
     Admin admin = applications.admin();
     Configs.set(admin, ConfigResource.Type.BROKER, "3", Map.of(THROTTLE, "1"));
-    Configs.set(admin, ConfigResource.Type.TOPIC, MOVING, Map.of("follower.replication.throttled.replicas", "*"));
+    Configs.set(
+        admin,
+        ConfigResource.Type.TOPIC,
+        MOVING,
+        Map.of("follower.replication.throttled.replicas", "*"));
     for (int i = 0; i < MOVED_RECORDS; i++) {
       applications.write(MOVING, "x".repeat(400_000));
     }
