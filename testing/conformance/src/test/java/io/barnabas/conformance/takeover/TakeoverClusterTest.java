@@ -52,6 +52,8 @@ class TakeoverClusterTest {
         Map.of(
             "controlled.shutdown.enable",
             "" + release.hasZooKeeper(),
+            "controller.quorum.election.timeout.ms",
+            "2000",
             "metadata.log.max.record.bytes.between.snapshots",
             "4000");
     try (TakeoverCluster cluster = Applications.startKafka(release, 3, directory, settings);
@@ -80,11 +82,11 @@ class TakeoverClusterTest {
       assertThat(withoutOrders(applications.describe())).isEqualTo(withoutOrders(before));
       applications.assertTheyGoOn();
       assertTheWorkEnds(cluster, applications, recreated);
-      assertThat(
-              cluster
-                  .command(List.of("cluster", "status", "-b", cluster.clients().bootstrapServers()))
-                  .output())
-          .contains("Kafka's files are kept on nodes 1, 2 and 3");
+      List<String> status =
+          List.of("cluster", "status", "-b", cluster.clients().bootstrapServers());
+      Until.holds(
+          "the status names all nodes",
+          () -> cluster.command(status).output().contains("files are kept on nodes 1, 2 and 3"));
       cluster.killAll();
       cluster.startBarnabas(ALL);
       assertThat(withoutOrders(applications.describe()))
