@@ -352,6 +352,7 @@ class SchemaCommandsTest {
   }
 
   @Test
+  @Tag("soak")
   void aNodeWithoutAUsableRegistrySaysWhatToSet() throws Exception {
     Map<Map<String, String>, String> advice =
         Map.of(
