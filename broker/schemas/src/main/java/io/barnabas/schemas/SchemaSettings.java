@@ -22,6 +22,13 @@ public final class SchemaSettings {
                   + " it to all brokers. Empty means no registry. https takes the same settings as"
                   + " in http.listener.");
 
+  public static final Setting<Boolean> PLAINTEXT_SIGN_IN =
+      DECLARE
+          .ofBoolean("schema.registry.plaintext.sign.in.enable", false)
+          .doc(
+              "Let the schema registry take passwords and tokens over http from other machines,"
+                  + " such as a proxy that terminates TLS, although all SASL listeners have TLS.");
+
   /** For the node's catalog. */
   public static final Declarations ALL = DECLARE.build();
 

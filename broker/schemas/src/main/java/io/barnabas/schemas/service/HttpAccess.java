@@ -10,12 +10,14 @@ import java.util.function.BooleanSupplier;
  * The registry's bound listener, and how its clients authenticate.
  *
  * @param needsAuthentication whether any listener of the cluster has authentication
+ * @param needsTls whether the listener lacks TLS, although the cluster takes no password without it
  */
 public record HttpAccess(
     ListenerAddress address,
     Listener listener,
     SaslLogins logins,
-    BooleanSupplier needsAuthentication) {
+    BooleanSupplier needsAuthentication,
+    boolean needsTls) {
   /** With the real port. */
   public String url() {
     String host = address.isAnyAddress() ? "localhost" : address.host();

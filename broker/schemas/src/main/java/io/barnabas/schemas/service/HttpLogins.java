@@ -9,11 +9,13 @@ import io.barnabas.api.login.SignInLimit;
 import io.barnabas.net.http.Reply;
 import io.barnabas.net.http.Request;
 import io.barnabas.net.http.Workers;
+import io.barnabas.net.tls.TlsException;
 import io.barnabas.schemas.rest.ErrorCode;
 import io.barnabas.world.World;
 import io.barnabas.world.concurrent.Mutex;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -28,7 +30,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
  * checking it takes milliseconds, so accepted ones are remembered until they change. Thread-safe.
  */
 final class HttpLogins {
-  private static final int MAX_REMEMBERED = 256;
+  private static final int MAX_REMEMBERED = 512;
 
   private final HttpAccess http;
   private final SignInLimit attempts;
@@ -37,6 +39,9 @@ final class HttpLogins {
 
   /** By the header's SHA-256, so that no comparison's time tells of a secret. Under the lock. */
   private final LinkedHashMap<ByteBuffer, Login> accepted = new LinkedHashMap<>();
+
+  /** The header that each connection's last request was accepted with. Under the lock. */
+  private final LinkedHashMap<InetSocketAddress, ByteBuffer> ofConnections = new LinkedHashMap<>();
 
   HttpLogins(World world, HttpAccess http) {
     this.http = http;
@@ -48,16 +53,21 @@ final class HttpLogins {
   KafkaPrincipal principal(Request request, Reply reply) throws IOException {
     Optional<String> header = request.head().header("authorization");
     boolean takesLogins = !http.logins().listeners().isEmpty();
+    if (takesLogins && http.needsTls() && !request.peer().isLoopbackAddress()) {
+      throw ErrorCode.DENIED.because(
+          "The cluster takes passwords only over TLS. Use https in schema.registry.listener, or set"
+              + " schema.registry.plaintext.sign.in.enable=true behind a proxy that has TLS.");
+    }
     if (header.isPresent() && takesLogins) {
       try {
         return new KafkaPrincipal(
-            KafkaPrincipal.USER_TYPE, login(header.get(), request.peer(), reply).user());
+            KafkaPrincipal.USER_TYPE, login(header.get(), request, reply).user());
       } catch (SignInException e) {
         throw (e.isLimited() ? ErrorCode.TOO_MANY_REQUESTS : ErrorCode.UNAUTHENTICATED)
             .because("%s", String.valueOf(e.getMessage()));
       }
     }
-    KafkaPrincipal ofCertificate = request.principal();
+    KafkaPrincipal ofCertificate = ofCertificate(request);
     if (ofCertificate.equals(KafkaPrincipal.ANONYMOUS)
         && http.needsAuthentication().getAsBoolean()) {
       throw takesLogins
@@ -70,29 +80,49 @@ final class HttpLogins {
     return ofCertificate;
   }
 
-  private Login login(String header, InetAddress peer, Reply reply) throws IOException {
-    Credentials credentials = Credentials.ofHeader(header);
+  private static KafkaPrincipal ofCertificate(Request request) throws IOException {
+    try {
+      return request.principal();
+    } catch (TlsException e) {
+      throw ErrorCode.UNAUTHENTICATED.because(
+          "The client is refused: %s.", String.valueOf(e.getMessage()));
+    }
+  }
+
+  private Login login(String header, Request request, Reply reply) throws IOException {
     ByteBuffer key = digest(header);
-    // Paid first, or a remembered password could be guessed without a limit.
-    attempts.pay(peer, credentials);
-    attempts.refund(peer, credentials);
+    // Any other header ends the connection's standing, so a proxy's clients cannot guess through
+    // it.
+    boolean goesOn = lock.locked(() -> key.equals(ofConnections.remove(request.remoteAddress())));
+    Credentials credentials = Credentials.ofHeader(header);
+    if (!goesOn) {
+      // Or a remembered password could be guessed without a limit.
+      attempts.pay(request.peer(), credentials);
+      attempts.refund(request.peer(), credentials);
+    }
     Optional<Login> known =
         lock.locked(() -> Optional.ofNullable(accepted.get(key))).filter(http.logins()::isCurrent);
-    if (known.isPresent()) {
-      return known.get();
-    }
-    List<Login> checked = new ArrayList<>();
-    if (!checks.run(peer.getHostAddress(), reply, () -> checked.add(check(credentials, peer)))) {
+    List<Login> found = new ArrayList<>(known.stream().toList());
+    if (found.isEmpty()
+        && !checks.run(
+            request.peer().getHostAddress(),
+            reply,
+            () -> found.add(check(credentials, request.peer())))) {
       throw ErrorCode.UNAVAILABLE.because("Too many sign-ins are running. Try again.");
     }
     lock.runLocked(
         () -> {
-          accepted.putLast(key, checked.getFirst());
-          if (accepted.size() > MAX_REMEMBERED) {
-            accepted.pollFirstEntry();
-          }
+          remember(accepted, key, found.getFirst());
+          remember(ofConnections, request.remoteAddress(), key);
         });
-    return checked.getFirst();
+    return found.getFirst();
+  }
+
+  private static <K, V> void remember(LinkedHashMap<K, V> recent, K key, V value) {
+    recent.putLast(key, value);
+    if (recent.size() > MAX_REMEMBERED) {
+      recent.pollFirstEntry();
+    }
   }
 
   private Login check(Credentials credentials, InetAddress peer) {

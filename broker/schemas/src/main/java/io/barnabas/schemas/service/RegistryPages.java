@@ -29,6 +29,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /** Serves the REST API on the registry's listener. Thread-safe. */
 public final class RegistryPages implements HttpServer.Pages {
@@ -68,7 +69,6 @@ public final class RegistryPages implements HttpServer.Pages {
   public void respond(Request request, Reply reply) throws IOException {
     reply.keepAlive();
     try {
-      refuseBrowsers(request.head());
       InetSocketAddress local = http.listener().localAddress();
       Client client =
           new Client(
@@ -77,6 +77,7 @@ public final class RegistryPages implements HttpServer.Pages {
               local,
               new InetSocketAddress(request.peer(), 0),
               logins.principal(request, reply));
+      refuseWebPages(request.head(), client);
       SchemaResponse response =
           counting(COPIES * bodyBytes(request.head()), () -> serve(request, reply, client));
       var _ = counting(2L * response.body().length(), () -> send(response, request, reply));
@@ -113,19 +114,22 @@ public final class RegistryPages implements HttpServer.Pages {
   }
 
   /**
-   * Without authentication, any web page could otherwise use the registry on a developer's machine.
+   * Without authentication, any web page could otherwise use the registry on a developer's machine,
+   * by DNS rebinding under its own name. Programs reach other than loopback addresses by any name.
    */
-  private void refuseBrowsers(RequestHead head) {
+  private void refuseWebPages(RequestHead head, Client client) {
     if (head.header("origin").isPresent() && !head.isReading()) {
       throw ErrorCode.DENIED.because("The registry takes no changes from web pages.");
     }
     InetAddress bound = http.listener().localAddress().getAddress();
-    if (bound != null
-        && bound.isLoopbackAddress()
+    boolean isBrowser =
+        head.header("accept-language").isPresent() || head.mentions("user-agent", "mozilla/");
+    if (client.principal().equals(KafkaPrincipal.ANONYMOUS)
+        && (isBrowser || (bound != null && bound.isLoopbackAddress()))
         && head.hasPublicHostName()
         && !head.hostName().equalsIgnoreCase(http.address().host())) {
       throw ErrorCode.MISDIRECTED.because(
-          "This listener is on a loopback address. Use localhost or the address as the host.");
+          "Without authentication, use localhost or an IP address as the registry's host.");
     }
   }
 

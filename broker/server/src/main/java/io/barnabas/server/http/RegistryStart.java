@@ -13,15 +13,10 @@ import io.barnabas.settings.ListenerAddress;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.Listener;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Gives the schema registry its listener, and the node's users. */
 public final class RegistryStart {
-  private static final Logger LOG = LoggerFactory.getLogger(RegistryStart.class);
-
   private RegistryStart() {}
 
   public static SchemaRegistry build(
@@ -43,17 +38,14 @@ public final class RegistryStart {
             .map(ListenerAddress::name)
             .filter(rules::takesLogins)
             .toList();
-    InetAddress bound = listener.localAddress().getAddress();
-    if (!withLogins.isEmpty()
-        && address.name().equals("HTTP")
-        && (bound == null || !bound.isLoopbackAddress())) {
-      LOG.warn(
-          "The schema registry takes passwords without TLS. Use https in {}",
-          SchemaSettings.LISTENER);
-    }
+    boolean needsTls =
+        address.name().equals("HTTP")
+            && !settings.get(SchemaSettings.PLAINTEXT_SIGN_IN)
+            && withLogins.stream().allMatch(name -> rules.tls(name).isPresent());
     SaslLogins logins = security.logins(withLogins, "the schema registry", node::image);
     return new SchemaRegistry(
         node,
-        new HttpAccess(address, listener, logins, () -> rules.hasAuthentication(node.image())));
+        new HttpAccess(
+            address, listener, logins, () -> rules.hasAuthentication(node.image()), needsTls));
   }
 }

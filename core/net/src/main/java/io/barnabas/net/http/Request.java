@@ -8,6 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -41,6 +42,11 @@ public final class Request {
   /** The other end of the connection, which may be a proxy. */
   public InetAddress peer() {
     return connection.remoteAddress().getAddress();
+  }
+
+  /** The same with its port, which tells a connection from others. */
+  public InetSocketAddress remoteAddress() {
+    return connection.remoteAddress();
   }
 
   /** The name in the client's certificate; anonymous if it has shown none. */

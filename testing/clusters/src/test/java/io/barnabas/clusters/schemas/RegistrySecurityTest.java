@@ -168,11 +168,18 @@ class RegistrySecurityTest {
           Rest anonymous = new Rest(cluster, 1);
           anonymous.refused(40101, "GET /subjects");
           anonymous.with("Authorization: Basic !").refused(40101, "GET /subjects");
-          as(anonymous, "bob:b").ok("GET /subjects");
+          InetSocketAddress address = InetSocketAddress.createUnresolved("n1", Rest.PORT);
+          Connection running =
+              cluster.world().network().connect(address, TimeUnit.SECONDS.toNanos(1));
+          assertThat(headAs(running, "bob:b")).startsWith("HTTP/1.1 200");
           for (int guess = 0; guess < 10; guess++) {
             as(anonymous, "bob:" + guess).refused(40101, "GET /subjects");
           }
           as(anonymous, "bob:b").refused(429, "GET /subjects");
+          assertThat(headAs(running, "bob:b")).startsWith("HTTP/1.1 200");
+          assertThat(headAs(running, "bob:c")).startsWith("HTTP/1.1 429");
+          assertThat(headAs(running, "bob:b")).startsWith("HTTP/1.1 429");
+          running.close();
 
           as(anonymous, "ann:a").ok("GET /subjects");
           var deletion =
@@ -192,6 +199,17 @@ class RegistrySecurityTest {
           }
           as(anonymous, "ann:a").refused(40101, "GET /subjects");
         });
+  }
+
+  /** The response to a HEAD request, which leaves the connection open. */
+  private static String headAs(Connection connection, String pair) throws IOException {
+    String login = Base64.getEncoder().encodeToString(pair.getBytes(UTF_8));
+    connection.write(UTF_8.encode("HEAD / HTTP/1.1\r\nAuthorization: Basic " + login + "\r\n\r\n"));
+    ByteBuffer head = ByteBuffer.allocate(1_000);
+    while (!new String(head.array(), UTF_8).contains("\r\n\r\n")) {
+      assertThat(connection.read(head)).isPositive();
+    }
+    return new String(head.array(), UTF_8);
   }
 
   @Test
@@ -258,7 +276,25 @@ class RegistrySecurityTest {
         cluster -> {
           assertThat(statusLine(cluster, anonymous)).isEqualTo("HTTP/1.1 401");
           assertThat(statusLine(cluster, ann)).isEqualTo("HTTP/1.1 200");
+
+          restart(cluster, "ssl.principal.mapping.rules", "RULE:OU=(.*)/$1/");
+          assertThat(statusLine(cluster, ann)).isEqualTo("HTTP/1.1 401");
+
+          cluster.change(
+              "listener.security.protocol.map",
+              "PLAINTEXT:SASL_SSL,CONTROLLER:PLAINTEXT,NODES:PLAINTEXT");
+          restart(cluster, "schema.registry.listener", "http://:" + Rest.PORT);
+          Rest inTheClear = as(new Rest(cluster, 1), "bob:b");
+          assertThat(inTheClear.refused(40301, "GET /subjects")).contains("only over TLS");
+          restart(cluster, "schema.registry.plaintext.sign.in.enable", "true");
+          inTheClear.ok("GET /subjects");
         });
+  }
+
+  private static void restart(SimulatedCluster cluster, String setting, String value) {
+    cluster.change(setting, value);
+    cluster.kill(1);
+    cluster.startAll();
   }
 
   /** Of a change that only a super user may make. */

@@ -73,7 +73,8 @@ class RegistrySimulationTest {
     private final List<Kept> kept = new ArrayList<>();
 
     private int drawn;
-    private int acknowledged;
+    private boolean hasFault;
+    private int addedDuringFaults;
     private boolean isOver;
 
     private record Kept(String subject, String text, int id) {}
@@ -117,7 +118,7 @@ class RegistrySimulationTest {
         }
         assertThat(rest.ok("GET /schemas?deleted=true&offset=" + node)).isEqualTo(before);
       }
-      assertThat(acknowledged).isGreaterThan(10);
+      assertThat(addedDuringFaults).as("new IDs while a node was away").isGreaterThan(FAULTS);
       assertThat(highest).isGreaterThan(Collections.max(schemas.keySet()));
     }
 
@@ -137,7 +138,9 @@ class RegistrySimulationTest {
         case 2 -> cluster.kill(node);
         default -> cluster.stop(node);
       }
+      hasFault = true;
       pause(12_000);
+      hasFault = false;
       if (kind == 0) {
         cluster.heal(node);
       } else {
@@ -209,8 +212,8 @@ class RegistrySimulationTest {
       }
       assertThat(page.status()).as(page.body()).isEqualTo(200);
       int id = JsonObject.parse(page.body()).integer("id").orElseThrow();
+      addedDuringFaults += hasFault && !schemas.containsKey(id) ? 1 : 0;
       note(id, Rest.json(text));
-      acknowledged++;
       return Optional.of(id);
     }
 

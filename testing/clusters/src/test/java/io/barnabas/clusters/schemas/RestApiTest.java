@@ -75,6 +75,9 @@ class RestApiTest {
           rest.refused(42208, "PUT /config//", "{'compatibility':'NONE'}");
           rest.refused(413, REGISTER, " ".repeat(3 << 20));
           rest.with("Content-Type: text/plain").refused(415, REGISTER, schema("'int'"));
+          Rest byName = new Rest(rest.cluster(), 1, List.of("Host: registry.example.org"));
+          byName.ok("GET /subjects");
+          byName.with("Accept-Language: en").refused(421, "GET /subjects");
           rest.with("Origin: http://example.org").refused(40301, "DELETE /subjects/a");
         });
   }
