@@ -29,8 +29,8 @@ public final class RegistryMeasure implements FreshMeasure {
   private static final String TOPIC = "_schemas";
   private static final int VERSIONS = 10;
   private static final int CONNECTIONS = 4;
-  private static final int LOOK_UPS = 20_000;
-  private static final int REGISTRATIONS = 1_000;
+  private static final int LOOK_UPS = 5_000;
+  private static final int REGISTRATIONS = 200;
 
   private interface Step {
     void run(RegistryClient client, int number) throws IOException;

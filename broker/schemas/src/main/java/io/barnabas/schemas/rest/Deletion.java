@@ -39,7 +39,7 @@ final class Deletion {
           "Delete version %s of the subject '%s' without permanent=true first.",
           version.version(), subject);
     }
-    requireUnreferenced(call, List.of(version));
+    requireUnreferenced(call, List.of(version), isPermanent);
     List<SchemaRecord> records = new ArrayList<>();
     records.add(
         isPermanent ? SchemaRecord.tombstone(version.key()) : SchemaRecord.of(version.asDeleted()));
@@ -65,7 +65,7 @@ final class Deletion {
           "Delete the subject '%s' without permanent=true first.", subject);
     }
     List<SchemaVersion> versions = call.index().newestOf(subject, isPermanent).toList().reversed();
-    requireUnreferenced(call, versions);
+    requireUnreferenced(call, versions, isPermanent);
     List<SchemaRecord> records = new ArrayList<>();
     if (isPermanent) {
       versions.forEach(each -> records.add(SchemaRecord.tombstone(each.key())));
@@ -97,12 +97,14 @@ final class Deletion {
         .toList();
   }
 
-  private static void requireUnreferenced(RestCall call, List<SchemaVersion> deleted) {
+  /** A soft-deleted referrer's ID is still read, and a freed version may get another schema. */
+  private static void requireUnreferenced(
+      RestCall call, List<SchemaVersion> deleted, boolean isPermanent) {
     Set<VersionKey> keys = deleted.stream().map(SchemaVersion::key).collect(Collectors.toSet());
     for (SchemaVersion version : deleted) {
       List<String> referrers =
           call.index()
-              .referringTo(version.key())
+              .referringTo(version.key(), isPermanent)
               .filter(each -> !keys.contains(each.key()))
               .map(
                   each ->
@@ -114,8 +116,8 @@ final class Deletion {
               .toList();
       if (!referrers.isEmpty()) {
         throw ErrorCode.STILL_REFERENCED.because(
-            "Other schemas refer to %s. Delete them first: %s.",
-            Registration.described(version), String.join(", ", referrers));
+            "Other schemas refer to %s. Delete them%s first: %s.",
+            Registration.described(version), detail(isPermanent), String.join(", ", referrers));
       }
     }
   }

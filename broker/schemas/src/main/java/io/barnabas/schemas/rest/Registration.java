@@ -28,6 +28,7 @@ import org.apache.kafka.common.acl.AclOperation;
  */
 final class Registration {
   private static final int MAX_MESSAGES = 20;
+  private static final int MAX_IMPORTED_ID = 2_000_000_000;
 
   private final RestCall call;
   private final String subject;
@@ -187,6 +188,12 @@ final class Registration {
 
   /** An import keeps its source's history, so no compatibility is checked. */
   private SchemaVersion imported(int id, int version) {
+    // All subjects share the IDs.
+    call.acls().requireClusterConfigs();
+    if (id > MAX_IMPORTED_ID) {
+      throw ErrorCode.NOT_PERMITTED.because(
+          "Import IDs up to %s, so that some are left for new schemas.", MAX_IMPORTED_ID);
+    }
     Schema parsed = call.parser().stored(given);
     SchemaContent content = toStore(parsed);
     Optional<SchemaContent> known = call.index().byId(id).map(Identified::content);
@@ -245,6 +252,7 @@ final class Registration {
   private List<String> problems(Schema parsed, Stream<SchemaVersion> newestFirst) {
     Level level = Configs.level(call.registry(), subject);
     for (SchemaVersion earlier : newestFirst.limit(level.versions()).toList()) {
+      call.parser().charge(given.text().length());
       List<Incompatibility> problems = level.problems(parsed, parseEarlier(earlier));
       if (!problems.isEmpty()) {
         return problems.stream()

@@ -10,11 +10,13 @@ import io.barnabas.schemas.state.SchemaContent;
 import io.barnabas.schemas.state.SchemaIndex;
 import io.barnabas.schemas.state.SchemaVersion;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
@@ -29,6 +31,7 @@ public final class SchemaParser {
 
   private final SchemaIndex index;
   private final NormalForms normalForms;
+  private final Map<SchemaContent, UUID> hashes = new HashMap<>();
   private long parsedCharacters;
 
   public SchemaParser(SchemaIndex index, NormalForms normalForms) {
@@ -56,9 +59,25 @@ public final class SchemaParser {
     try {
       return normalForms
           .of(version, () -> normalized(content, stored(content)).hash())
-          .equals(normalized.hash());
+          .equals(hashes.computeIfAbsent(normalized, this::chargedHash));
     } catch (RestException _) {
       return false;
+    }
+  }
+
+  private UUID chargedHash(SchemaContent content) {
+    parsedCharacters += content.text().length();
+    return content.hash();
+  }
+
+  /** Counts work on so much text, and refuses the request once it has had its share. */
+  void charge(long characters) {
+    parsedCharacters += characters;
+    if (parsedCharacters > MAX_CHARACTERS) {
+      throw ErrorCode.INVALID_REQUEST.because(
+          "This request would parse more than %s characters of schemas. Delete old versions, or set"
+              + " a compatibility level that is not transitive.",
+          MAX_CHARACTERS);
     }
   }
 
@@ -72,16 +91,10 @@ public final class SchemaParser {
     Map<String, Referenced> resolved = new LinkedHashMap<>();
     resolve(content, new HashSet<>(), resolved);
     List<Referenced> references = List.copyOf(resolved.values());
-    parsedCharacters +=
+    charge(
         MIN_CHARACTERS
             + content.text().length()
-            + references.stream().mapToLong(each -> each.text().length()).sum();
-    if (parsedCharacters > MAX_CHARACTERS) {
-      throw ErrorCode.INVALID_REQUEST.because(
-          "This request would parse more than %s characters of schemas. Delete old versions, or set"
-              + " a compatibility level that is not transitive.",
-          MAX_CHARACTERS);
-    }
+            + references.stream().mapToLong(each -> each.text().length()).sum());
     return valid(
         () ->
             isStrict

@@ -134,7 +134,7 @@ final class SchemaReads {
     VersionKey target = call.version(call.subject(AclOperation.DESCRIBE), true).key();
     Stream<Integer> ids =
         call.index()
-            .referringTo(target)
+            .referringTo(target, false)
             .filter(each -> call.acls().shows(each.subject()))
             .map(SchemaVersion::id)
             .distinct()

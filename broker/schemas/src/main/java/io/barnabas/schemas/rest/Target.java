@@ -20,6 +20,11 @@ public record Target(
     return (variables.containsKey("id") || variables.containsKey("guid")) && !isSerialized();
   }
 
+  /** Whether the version that this means depends on when it is decided. */
+  public boolean namesLatest() {
+    return variables.containsKey("version") && natural(variables.get("version")).isEmpty();
+  }
+
   boolean isSerialized() {
     return parameter("format").filter("serialized"::equals).isPresent();
   }

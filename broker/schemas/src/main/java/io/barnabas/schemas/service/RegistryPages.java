@@ -18,6 +18,7 @@ import io.barnabas.schemas.topic.RegistryNode;
 import io.barnabas.world.Counters;
 import io.barnabas.world.heap.HeapAllowance;
 import io.barnabas.world.heap.HeapShare;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -78,39 +79,34 @@ public final class RegistryPages implements HttpServer.Pages {
               new InetSocketAddress(request.peer(), 0),
               logins.principal(request, reply));
       refuseWebPages(request.head(), client);
-      SchemaResponse response =
-          counting(COPIES * bodyBytes(request.head()), () -> serve(request, reply, client));
-      var _ = counting(2L * response.body().length(), () -> send(response, request, reply));
+      try (Held held = new Held()) {
+        SchemaResponse response = serve(request, body(request, held), reply, client);
+        held.growTo(2L * response.body().length());
+        send(response, request, reply);
+      }
     } catch (RestException e) {
-      var _ = send(e.response(), request, reply);
+      send(e.response(), request, reply);
     }
   }
 
-  private interface Step {
-    SchemaResponse run() throws IOException;
-  }
+  /** The bytes that one request holds of the heap's share. */
+  private final class Held implements AutoCloseable {
+    private long counted;
 
-  private SchemaResponse counting(long bytes, Step step) throws IOException {
-    long counted = bytes > (long) COPIES * SHORT_BYTES ? bytes : 0;
-    if (!heap.tryTake(counted)) {
-      heap.refused();
-      throw ErrorCode.UNAVAILABLE.because("Too many large requests are running. Try again.");
+    void growTo(long bytes) {
+      if (bytes > Math.max(counted, (long) COPIES * SHORT_BYTES)) {
+        if (!heap.tryTake(bytes - counted)) {
+          heap.refused();
+          throw ErrorCode.UNAVAILABLE.because("Too many large requests are running. Try again.");
+        }
+        counted = bytes;
+      }
     }
-    try {
-      return step.run();
-    } finally {
+
+    @Override
+    public void close() {
       heap.add(-counted);
     }
-  }
-
-  /** At most the limit. A body in chunks may have any length. */
-  private static long bodyBytes(RequestHead head) {
-    String length =
-        head.header("content-length")
-            .orElse(head.header("transfer-encoding").isPresent() ? "" : "0");
-    return length.matches("[0-9]{1,9}")
-        ? Math.min(Long.parseLong(length), MAX_BODY_BYTES)
-        : MAX_BODY_BYTES;
   }
 
   /**
@@ -133,9 +129,9 @@ public final class RegistryPages implements HttpServer.Pages {
     }
   }
 
-  private SchemaResponse serve(Request request, Reply reply, Client client) throws IOException {
+  private SchemaResponse serve(Request request, String body, Reply reply, Client client)
+      throws IOException {
     RequestHead head = request.head();
-    String body = body(request);
     Optional<String> type = head.header("content-type").map(RegistryPages::mediaType);
     if (!body.isEmpty()
         && type.filter(each -> !TYPES.contains(each) && !each.equals("application/octet-stream"))
@@ -157,9 +153,19 @@ public final class RegistryPages implements HttpServer.Pages {
                 PATIENCE_NANOS));
   }
 
-  private static String body(Request request) throws IOException {
+  /** Counts only what has arrived, so that a length which is merely announced holds nothing. */
+  private static String body(Request request, Held held) throws IOException {
+    ByteArrayOutputStream body =
+        new ByteArrayOutputStream() {
+          @Override
+          public void write(byte[] bytes, int offset, int length) {
+            held.growTo((long) COPIES * (size() + length));
+            super.write(bytes, offset, length);
+          }
+        };
     try {
-      return UTF_8.newDecoder().decode(ByteBuffer.wrap(request.body(MAX_BODY_BYTES))).toString();
+      request.copyBody(MAX_BODY_BYTES, body);
+      return UTF_8.newDecoder().decode(ByteBuffer.wrap(body.toByteArray())).toString();
     } catch (CharacterCodingException _) {
       throw ErrorCode.BAD_REQUEST.because("The body must be UTF-8.");
     } catch (BadBodyException e) {
@@ -168,8 +174,7 @@ public final class RegistryPages implements HttpServer.Pages {
     }
   }
 
-  private SchemaResponse send(SchemaResponse response, Request request, Reply reply)
-      throws IOException {
+  private void send(SchemaResponse response, Request request, Reply reply) throws IOException {
     counters.count(SchemaStats.RESPONSES, Integer.toString(response.status())).increment();
     if (response.status() == ErrorCode.UNAUTHENTICATED.status()) {
       reply.header("WWW-Authenticate", "Basic realm=\"Barnabas\"");
@@ -183,7 +188,6 @@ public final class RegistryPages implements HttpServer.Pages {
         response.status(),
         TYPES.stream().filter(accepted::contains).findFirst().orElse(V1),
         response.body().getBytes(UTF_8));
-    return response;
   }
 
   private static String mediaType(String header) {

@@ -36,6 +36,9 @@ public final class RestService {
   private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(640);
 
+  /** Less than a request on Kafka's port may take, so that none begins after it has timed out. */
+  private static final long MAX_QUEUED_NANOS = TimeUnit.SECONDS.toNanos(3);
+
   /** The ACLs and the audit want one of Kafka's APIs. This one carries the registry's operation. */
   private static final ApiKeys API = ApiKeys.DESCRIBE_CLUSTER;
 
@@ -89,6 +92,10 @@ public final class RestService {
       } catch (RestException e) {
         if (e.code() == ErrorCode.OUTCOME_UNKNOWN && isIdempotent) {
           inDoubt = Optional.of(e);
+        } else if (e.code() == ErrorCode.OUTCOME_UNKNOWN && target.namesLatest()) {
+          // Clients repeat a request after status 503.
+          throw ErrorCode.INVALID_REQUEST.because(
+              "The latest version may or may not be deleted. Look, and delete by its number.");
         } else if (e.code() != ErrorCode.UNAVAILABLE) {
           throw e;
         }
@@ -136,7 +143,7 @@ public final class RestService {
   private Outcome decide(Target target, Access access) {
     Snapshot recent = follower.recent();
     try {
-      return lane.call(() -> decider.decide(target, recent, access));
+      return inLane(target, recent, access);
     } catch (RestException e) {
       if (!e.code().dependsOnState()) {
         throw e;
@@ -147,8 +154,19 @@ public final class RestService {
           && confirmed.offset() == recent.offset()) {
         throw e;
       }
-      return lane.call(() -> decider.decide(target, confirmed, access));
+      return inLane(target, confirmed, access);
     }
+  }
+
+  private Outcome inLane(Target target, Snapshot state, Access access) {
+    long deadlineNanos = nanoTime() + MAX_QUEUED_NANOS;
+    return lane.call(
+        () -> {
+          if (nanoTime() - deadlineNanos > 0) {
+            throw ErrorCode.UNAVAILABLE.because("Too many requests wait. Try again.");
+          }
+          return decider.decide(target, state, access);
+        });
   }
 
   private void audit(Client client, Change change, Errors outcome) {

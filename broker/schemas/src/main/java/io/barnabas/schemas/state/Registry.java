@@ -88,6 +88,11 @@ public record Registry(
     return EMPTY.signed(highestId, Optional.empty());
   }
 
+  /** The same state, which leaves out so many IDs. */
+  public Registry withGap(int ids) {
+    return signed((int) Math.min((long) highestId + ids, Integer.MAX_VALUE), signedBy);
+  }
+
   /** The records, and a tombstone for each other spelling of a key that they delete. */
   public List<SchemaRecord> withOtherKeys(List<SchemaRecord> records) {
     List<SchemaRecord> all = new ArrayList<>(records);

@@ -98,9 +98,9 @@ public record SchemaIndex(
         .filter(each -> withDeleted || !each.isDeleted());
   }
 
-  /** The versions that refer to one, unless they are deleted. */
-  public Stream<SchemaVersion> referringTo(VersionKey target) {
-    return all(referrers.getOrDefault(target, TreePSet.empty()), false);
+  /** The versions that refer to one. */
+  public Stream<SchemaVersion> referringTo(VersionKey target, boolean withDeleted) {
+    return all(referrers.getOrDefault(target, TreePSet.empty()), withDeleted);
   }
 
   /**

@@ -13,7 +13,7 @@ import io.barnabas.schemas.state.Registry;
 public record Decider(WriteGuard guard, NormalForms normalForms) {
   /** Throws a {@link RestException} if the request is refused. May compute for seconds. */
   public Outcome decide(Target target, Snapshot state, Access access) {
-    Registry registry = state.registry();
+    Registry registry = guard.registryOf(state);
     boolean isWritable = guard.whyReadOnly(state).isEmpty();
     SchemaParser parser = new SchemaParser(registry.index(), normalForms);
     return target

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 
 /**
  * Runs tasks in their order on a few platform threads, which exist only while there is work. A
- * virtual thread that computes would hold up Kafka's clients. The callers bound the queue.
+ * virtual thread that computes would hold up Kafka's clients. Late tasks must fail at once.
  * Thread-safe.
  */
 public final class Lane {

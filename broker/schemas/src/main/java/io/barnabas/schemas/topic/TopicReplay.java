@@ -6,6 +6,7 @@ import io.barnabas.world.Printable;
 import io.barnabas.world.RareLog;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.Utils;
@@ -47,12 +48,12 @@ final class TopicReplay {
   boolean advance() {
     Optional<SchemasTopic> found = SchemasTopic.in(node.image());
     if (found.isEmpty()) {
-      state = Snapshot.NO_TOPIC;
+      state = new Snapshot(Uuid.ZERO_UUID, -1, 0, -1, afterDeletion(), 0);
       return true;
     }
     SchemasTopic topic = found.get();
     if (!topic.id().equals(state.topicId())) {
-      begin(topic, Registry.EMPTY);
+      begin(topic, afterDeletion());
     }
     TopicClient.Fetched fetched = client.fetch(topic, state);
     if (fetched.hasDiverged()
@@ -80,6 +81,19 @@ final class TopicReplay {
       throw TopicClient.unavailable("its leader sends no records at offset " + before);
     }
     return state.offset() >= fetched.highWatermark();
+  }
+
+  /** Records in other topics still have the old IDs. */
+  private Registry afterDeletion() {
+    int schemas = state.registry().index().ids().size();
+    if (schemas > 0) {
+      LOG.warn(
+          "The topic {} was deleted with {} schemas. Import them again with their IDs, or records"
+              + " that have those IDs cannot be read",
+          SchemasTopic.NAME,
+          schemas);
+    }
+    return state.registry().forReload();
   }
 
   private void begin(SchemasTopic topic, Registry empty) {

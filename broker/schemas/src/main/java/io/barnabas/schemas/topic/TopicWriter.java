@@ -94,7 +94,7 @@ public final class TopicWriter {
 
   private MemoryRecords batch(Snapshot state, Outcome outcome) {
     List<SchemaRecord> records = new ArrayList<>(state.registry().withOtherKeys(outcome.records()));
-    Registry after = state.registry();
+    Registry after = guard.registryOf(state);
     for (SchemaRecord each : records) {
       after = after.replay(each, -1);
     }

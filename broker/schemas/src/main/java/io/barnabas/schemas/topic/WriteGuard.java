@@ -2,6 +2,7 @@ package io.barnabas.schemas.topic;
 
 import io.barnabas.metadata.MirrorTopic;
 import io.barnabas.schemas.rest.ErrorCode;
+import io.barnabas.schemas.state.Registry;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,6 +15,8 @@ public record WriteGuard(RegistryNode node, TopicClient client) {
   private static final String GROUP = "schema-registry";
 
   private static final String PROTOCOL_TYPE = "sr";
+
+  private static final int PROMOTION_GAP = 10_000;
 
   /** As sentences; empty if this cluster has written last, or nothing else has. */
   public Optional<String> whyReadOnly(Snapshot state) {
@@ -32,16 +35,22 @@ public record WriteGuard(RegistryNode node, TopicClient client) {
   }
 
   private Optional<String> whyForeign(Snapshot state) {
-    MirrorTopic promoted = node.image().mirrors().topics().get(state.topicId());
-    boolean isUnused =
-        state.offset() == 0
-            || (promoted != null && promoted.endOffsets().equals(List.of(state.offset())));
-    return isUnused || isOwn(state)
+    return state.offset() == 0 || endsAtPromotion(state) || isOwn(state)
         ? Optional.empty()
         : Optional.of(
             ("The registry is read-only, because another one has written %s last. Stop that one,"
                     + " and then take over: PUT /mode?force=true with the mode READWRITE.")
                 .formatted(SchemasTopic.NAME));
+  }
+
+  private boolean endsAtPromotion(Snapshot state) {
+    MirrorTopic promoted = node.image().mirrors().topics().get(state.topicId());
+    return promoted != null && promoted.endOffsets().equals(List.of(state.offset()));
+  }
+
+  /** What a change builds on. Copied records may have IDs that the mirror had yet to copy. */
+  Registry registryOf(Snapshot state) {
+    return endsAtPromotion(state) ? state.registry().withGap(PROMOTION_GAP) : state.registry();
   }
 
   private boolean isOwn(Snapshot state) {

@@ -100,6 +100,8 @@ public final class SchemaIdCheck implements ProduceChecks.Batch {
     Optional<String> ofKey = keys == null ? Optional.empty() : keys.problem();
     Optional<String> ofValue = values == null ? Optional.empty() : values.problem();
     if (ofKey.isEmpty() && ofValue.isEmpty()) {
+      // Without a registry no ID is confirmed, and the metric must not say that all is well.
+      countedRecords += known.isEmpty() && counted.isPresent() ? 1 : 0;
       return Optional.empty();
     }
     Optional<String> refusal =

@@ -83,7 +83,8 @@ public final class Request {
     }
   }
 
-  private void copyBody(int maxBytes, OutputStream target) throws IOException {
+  /** Like {@link #body}, for a target that sees the bytes as they arrive. */
+  public void copyBody(int maxBytes, OutputStream target) throws IOException {
     if (isRead) {
       return;
     }

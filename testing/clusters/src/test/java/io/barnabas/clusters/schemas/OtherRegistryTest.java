@@ -128,7 +128,7 @@ class OtherRegistryTest {
               Requests.deleteTopic(client, Rest.TOPIC);
             }
             rest.refused(40403, "GET /schemas/ids/1");
-            rest.register("a", "'int'");
+            assertThat(rest.register("a", "'int'")).isEqualTo(twice + 1);
             assertThat(rest.records()).hasSize(2);
           }
         });
@@ -161,7 +161,8 @@ class OtherRegistryTest {
               () ->
                   target.newest().mirrors().topics().values().stream()
                       .noneMatch(MirrorTopic::isReadOnly));
-          assertThat(copy.register("c", "'bytes'")).isEqualTo(3);
+          assertThat(copy.register("c", "'bytes'")).isEqualTo(10_003);
+          assertThat(copy.register("d", "'float'")).isEqualTo(10_004);
         });
   }
 

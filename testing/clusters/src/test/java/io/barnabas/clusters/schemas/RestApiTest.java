@@ -102,6 +102,7 @@ class RestApiTest {
           rest.refused(40407, "DELETE /subjects/r/versions/1?permanent=true");
           rest.ok("DELETE /subjects/r/versions/1");
           rest.refused(40406, "DELETE /subjects/r/versions/1");
+          rest.refused(42206, "DELETE /subjects/r/versions/1?permanent=true");
           rest.refused(40408, "GET /config/r");
           rest.refused(
               42201,
@@ -126,6 +127,7 @@ class RestApiTest {
           }
           assertThat(rest.refused(42205, REGISTER, schema("'bytes'", "'id':1")))
               .contains("never changes");
+          rest.refused(42205, REGISTER, schema("'bytes'", "'id':2147483647"));
           rest.refused(42205, REGISTER, schema("'bytes'", "'id':60,'version':4"));
           assertThat(rest.ok("GET /subjects/a/versions")).isEqualTo("[2,4]");
 
