@@ -9,6 +9,7 @@ import io.barnabas.bench.trial.ContenderTurn;
 import io.barnabas.bench.trial.FreshMeasure;
 import io.barnabas.bench.trial.Results;
 import io.barnabas.bench.trial.Trial;
+import io.barnabas.harness.Until;
 import io.barnabas.world.simulated.fixtures.FreePorts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -54,8 +55,10 @@ public final class ValidationMeasure implements FreshMeasure {
     int port = FreePorts.one();
     try (Trial trial = Trial.start(turn, "node", RegistryClient.nodeSettings(port))) {
       try (RegistryClient client = new RegistryClient(port)) {
-        client.expectSuccess(
-            "POST /subjects/refuse-value/versions", "{\"schema\":\"\\\"bytes\\\"\"}");
+        String body = "{\"schema\":\"\\\"bytes\\\"\"}";
+        Until.holds(
+            "the schema is registered",
+            () -> client.send("POST /subjects/refuse-value/versions", body) == 200);
       }
       for (String mode : MODES) {
         Map<String, String> configs = Map.of("value.schema.validation", mode);

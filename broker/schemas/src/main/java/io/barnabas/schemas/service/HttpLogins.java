@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
@@ -118,7 +119,7 @@ final class HttpLogins {
     return found.getFirst();
   }
 
-  private static <K, V> void remember(LinkedHashMap<K, V> recent, K key, V value) {
+  private static <K, V> void remember(SequencedMap<K, V> recent, K key, V value) {
     recent.putLast(key, value);
     if (recent.size() > MAX_REMEMBERED) {
       recent.pollFirstEntry();

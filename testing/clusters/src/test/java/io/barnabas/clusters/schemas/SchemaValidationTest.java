@@ -119,6 +119,8 @@ class SchemaValidationTest {
     run(
         Map.of(VALUES, "count"),
         fixture -> {
+          // Counting never waits for a broker to load the schemas.
+          new Rest(fixture.rest().cluster(), 2).ok("GET /subjects");
           assertThat(fixture.outcome(framed(fixture.rest().register("orders-value", "'int'"))))
               .isEqualTo(Errors.NONE);
           assertThat(fixture.counted("counted")).isZero();
