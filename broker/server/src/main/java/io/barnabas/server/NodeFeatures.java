@@ -90,10 +90,9 @@ record NodeFeatures(
     TransactionCoordinators coordinators = new TransactionCoordinators(images, client);
     lifecycle.add("The connections to coordinators", coordinators);
     TransactionVerifier verifier = new TransactionVerifier(world, coordinators);
-    FetchLimits fetchLimits = FetchLimits.of(settings, security.listenersForNodes());
+    FetchLimits limits = FetchLimits.of(settings, security.listenersForNodes());
     QueuesFeature queues =
-        new QueuesFeature(
-            world, live, images, replicas, client, quotas, fetchLimits.fetchMaxBytes());
+        new QueuesFeature(world, live, images, replicas, client, quotas, limits.fetchMaxBytes());
     var shareGroups = new ShareGroupExtension(world, settings, queues.store());
     GroupsFeature groups =
         new GroupsFeature(
@@ -106,7 +105,7 @@ record NodeFeatures(
     var schemas = new SchemasFeature(world, settings, images, registry(client, lifecycle));
     List<Feature> features =
         List.of(
-            new RecordsFeature(world, images, replicas, quotas, verifier, fetchLimits, schemas),
+            new RecordsFeature(world, images, replicas, quotas, verifier, limits, schemas),
             new DiscoveryFeature(settings, images, replicas, client, SharePartitionKey::canonical),
             new TopicsFeature(world.randomness(), live, images, writer, quotas),
             new PartitionsFeature(

@@ -28,9 +28,11 @@ class RestFuzzTest {
       List.of(
           "'schema':'\\'int\\''",
           "'schema':'{\\'type\\':\\'long\\'}','metadata':{'tags':{'a':[1.5,null]}}",
-          "'schema':'{\\'type\\':\\'fixed\\',\\'name\\':\\'F\\',\\'size\\':$N}','id':$N,'version':$N",
+          "'schema':'{\\'type\\':\\'fixed\\',\\'name\\':\\'F\\',\\'size\\':$N}',"
+              + "'id':$N,'version':$N",
           "'schema':'{\\'type\\':\\'fixed\\',\\'name\\':\\'F\\',\\'size\\':$N}'",
-          "'schema':'[\\'null\\',\\'F\\']','references':[{'name':'F','subject':'$S','version':$N}]");
+          "'schema':'[\\'null\\',\\'F\\']',"
+              + "'references':[{'name':'F','subject':'$S','version':$N}]");
 
   /** The method, the path and the body. */
   private static final List<String> REQUESTS =

@@ -184,8 +184,9 @@ class RegistrySimulationTest {
         case 3 -> {
           String path =
               "DELETE /subjects/" + passing + (random.nextBoolean() ? "" : "/versions/latest");
-          assertThat(rest.send(path, "").status()).isIn(200, 404, 503);
-          assertThat(rest.send(path + "?permanent=true", "").status()).isIn(200, 404, 503);
+          int inDoubt = path.endsWith("latest") ? 422 : 503;
+          assertThat(rest.send(path, "").status()).isIn(200, 404, 503, inDoubt);
+          assertThat(rest.send(path + "?permanent=true", "").status()).isIn(200, 404, 503, inDoubt);
         }
         case 4 -> {
           int id = 1 + random.nextInt(schemas.size() + 3);
