@@ -337,7 +337,7 @@ class TakeoverStepsTest {
           sasl.enabled.mechanisms  | GSSAPI                            | not GSSAPI
           authorizer.class.name    | org.example.Authorizer            | no other classes
           node.id                  | 2                                 | Set node.id=1
-          controller.quorum.voters | 1@127.0.0.1:9093,2@127.0.0.1:9094 | a majority of the controllers
+          controller.quorum.voters | 1@127.0.0.1:9093,2@127.0.0.1:9094 | a majority
           """)
   void settingsThatDoNotFitAreRefused(String name, String value, String reason) throws Exception {
     copy.set(name, value);
