@@ -40,8 +40,6 @@ public final class QueueRun {
       Map.of(
           "share.auto.offset.reset",
           "earliest",
-          "share.isolation.level",
-          "read_committed",
           "share.record.lock.duration.ms",
           Integer.toString(LOCK_MS),
           "share.heartbeat.interval.ms",
@@ -67,13 +65,19 @@ public final class QueueRun {
   }
 
   /** Starts more workers than partitions, so that they compete for records. */
-  public void start(Admin admin) throws IOException, InterruptedException {
+  public void start(Admin admin, IsolationLevel isolation)
+      throws IOException, InterruptedException {
     set(
         admin,
         ConfigResource.Type.TOPIC,
         DEAD_LETTERS,
         Map.of("errors.deadletterqueue.group.enable", "true"));
     set(admin, ConfigResource.Type.GROUP, GROUP, GROUP_SETTINGS);
+    set(
+        admin,
+        ConfigResource.Type.GROUP,
+        GROUP,
+        Map.of("share.isolation.level", isolation.toString()));
     List<String> topics = work.parts().topics();
     for (int i = 0; i < work.parts().all().size() + topics.size(); i++) {
       workers.start(new QueueWorker(work, i, topics.get(i % topics.size()), stopped::get));

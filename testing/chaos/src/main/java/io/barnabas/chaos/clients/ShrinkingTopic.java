@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.IsolationLevel;
@@ -123,12 +124,27 @@ public final class ShrinkingTopic implements Runnable {
 
   /** Deletes up to a fifth of the acknowledged records that no trim has asked for. */
   public void trim(Admin admin, Random random) throws InterruptedException, ExecutionException {
+    checkLogStart(admin);
     long from = trimAskedTo.get();
     long last = acknowledged.isEmpty() ? from : acknowledged.lastKey();
     long to = from + random.nextLong((last - from) / 5 + 1);
     trimAskedTo.set(to);
     admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(to))).all().get();
     trimConfirmedTo.set(to);
+  }
+
+  /** In the end most records are old, so only a look during the run sees an early deletion. */
+  private void checkLogStart(Admin admin) throws InterruptedException, ExecutionException {
+    long start =
+        admin
+            .listOffsets(Map.of(partition, OffsetSpec.earliest()))
+            .partitionResult(partition)
+            .get()
+            .offset();
+    Map.Entry<Long, Written> newestGone = acknowledged.lowerEntry(start);
+    if (newestGone != null && !mayBeGone(newestGone.getKey(), newestGone.getValue(), Map.of())) {
+      add(AnomalyKind.LOST_WRITE, newestGone.getKey(), "is below the log start " + start);
+    }
   }
 
   /** Reads the partition after its producer has ended, and returns how many records are gone. */

@@ -40,7 +40,7 @@ record Bucket(Surroundings around, Workload work, List<String> tiered) {
         });
   }
 
-  long objectsOf(Set<String> topicIds) throws IOException {
+  private long objectsOf(Set<String> topicIds) throws IOException {
     return around.store().keys().stream()
         .filter(key -> topicIds.stream().anyMatch(key::contains))
         .count();

@@ -90,6 +90,7 @@ final class Errands implements Runnable {
 
   private void attempt(Errand errand) throws IOException, InterruptedException {
     String label = "operator: " + errand.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    tally.expect(label);
     try {
       switch (errand) {
         case CHANGE_SETTINGS -> changeSettings();

@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -39,6 +38,7 @@ public final class Everything {
   public static final List<String> LATER_TOPICS = List.of(Mirrors.INBOUND, Errands.SCRATCH);
 
   private static final int PER_SECOND = 30;
+  private static final int LONG_RUN_SECONDS = 900;
 
   private final Workload work;
   private final Admin admin;
@@ -116,9 +116,7 @@ public final class Everything {
     check(() -> mirrors.promoteStandby(ends, tally));
     check(
         () -> {
-          Set<String> deletedIds = errands.tidyUp();
-          tally.add("objects of deleted topics that were swept", bucket.objectsOf(deletedIds));
-          bucket.awaitRest(admin, deletedIds);
+          bucket.awaitRest(admin, errands.tidyUp());
         });
     verdicts.awaitWell();
   }
@@ -133,6 +131,15 @@ public final class Everything {
   /** After the cluster has stopped. */
   public void restore() throws InterruptedException {
     check(() -> tally.add("records restored from the bucket", bucket.restore()));
+  }
+
+  /** In a long run, a count of 0 means that a check had nothing to look at. */
+  public void requireCoverage(int seconds) {
+    if (seconds >= LONG_RUN_SECONDS) {
+      tally.counts().entrySet().stream()
+          .filter(count -> count.getValue() == 0)
+          .forEach(count -> work.findings().add(AnomalyKind.NOT_WELL, "none: " + count.getKey()));
+    }
   }
 
   private void check(Check check) throws InterruptedException {

@@ -11,6 +11,11 @@ final class Tally {
     counts.merge(what, count, Long::sum);
   }
 
+  /** Says that this should happen in a long run. */
+  synchronized void expect(String what) {
+    add(what, 0);
+  }
+
   synchronized Map<String, Long> counts() {
     return new TreeMap<>(counts);
   }

@@ -11,11 +11,13 @@ import java.io.UncheckedIOException;
 /** Checks that {@code cluster status} is true: not well while a node is down, well in the end. */
 record VerdictWatch(ClusterProcess cluster, Shell shell, Workload work, Tally tally)
     implements Runnable {
+  private static final String JUDGED = "verdicts while a node was down";
   private static final long PAUSE_MS = 200;
   private static final long REST_PAUSE_MS = 2_000;
 
   @Override
   public void run() {
+    tally.expect(JUDGED);
     try {
       while (!work.stopped().get()) {
         for (int id : cluster.ids()) {
@@ -38,7 +40,7 @@ record VerdictWatch(ClusterProcess cluster, Shell shell, Workload work, Tally ta
     }
     JavaProcess.Result status = shell.attempt("cluster", "status");
     if (cluster.node(id).pid() == pid) {
-      tally.add("verdicts while a node was down", 1);
+      tally.add(JUDGED, 1);
       if (status.exitCode() == 0) {
         work.findings()
             .add(

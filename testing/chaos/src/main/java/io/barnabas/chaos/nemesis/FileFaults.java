@@ -16,9 +16,10 @@ import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
 
 /** Changes to the files of stopped nodes. */
-record FileFaults(ClusterProcess cluster, Admin admin, List<String> topics) {
+record FileFaults(ClusterProcess cluster, Admin admin) {
   private static final long WHOLE_LIMIT_MS = 60_000;
   private static final long PAUSE_MS = 200;
 
@@ -40,10 +41,13 @@ record FileFaults(ClusterProcess cluster, Admin admin, List<String> topics) {
     return new ActiveFault("node " + step.node() + " ended, " + what, node::relaunch);
   }
 
-  private List<Path> partitionFolders(Path data) throws IOException {
+  private static List<Path> partitionFolders(Path data) throws IOException {
     try (Stream<Path> paths = Files.walk(data, 2)) {
       return paths
-          .filter(path -> topics.contains(nameOf(path).replaceFirst("-\\d+$", "")))
+          .filter(
+              path ->
+                  nameOf(path).matches(".+-\\d+")
+                      && Files.exists(path.resolve("partition.metadata")))
           .sorted()
           .toList();
     }
@@ -101,6 +105,7 @@ record FileFaults(ClusterProcess cluster, Admin admin, List<String> topics) {
           WHOLE_LIMIT_MS,
           () -> {
             Thread.sleep(PAUSE_MS);
+            var topics = admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
             return admin.describeTopics(topics).allTopicNames().get().values().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .allMatch(each -> each.isr().size() > 2 && each.isr().containsAll(each.replicas()));

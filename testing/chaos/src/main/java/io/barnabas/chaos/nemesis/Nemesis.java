@@ -64,7 +64,7 @@ public final class Nemesis {
     this.parts = work.parts();
     this.processes = new ProcessFaults(cluster, admin);
     this.operator = new ClusterFaults(cluster, admin, topics);
-    this.files = new FileFaults(cluster, admin, topics);
+    this.files = new FileFaults(cluster, admin);
   }
 
   /** The faults so far. */

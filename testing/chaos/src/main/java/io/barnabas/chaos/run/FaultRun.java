@@ -166,12 +166,16 @@ public final class FaultRun {
       everything.get().prepare();
     }
     if (queues.isPresent()) {
-      queues.get().start(admin);
+      queues.get().start(admin, isolation());
     }
   }
 
   private void judge(Admin admin, Optional<Everything> everything)
       throws IOException, InterruptedException, ExecutionException {
+    // With everything, the balancer must first come to rest by itself.
+    if (everything.isEmpty()) {
+      pauseBalancer(admin);
+    }
     awaitWhole(admin);
     tell("final reading");
     Map<TopicPartition, Long> ends =
@@ -182,14 +186,15 @@ public final class FaultRun {
     if (everything.isPresent()) {
       tell("the other features");
       everything.get().finish(ends);
+      pauseBalancer(admin);
+      awaitWhole(admin);
     }
-    pauseBalancer(admin);
-    awaitWhole(admin);
     secured.ifPresent(SecuredRun::checkReauthentications);
     cluster.close();
     if (everything.isPresent()) {
       tell("restoring from the bucket");
       everything.get().restore();
+      everything.get().requireCoverage(plan.seconds());
       checkPlain(everything.get().plain());
     }
     tell("comparing replicas");
@@ -259,6 +264,12 @@ public final class FaultRun {
         });
   }
 
+  private IsolationLevel isolation() {
+    return transactions.isPresent()
+        ? IsolationLevel.READ_COMMITTED
+        : IsolationLevel.READ_UNCOMMITTED;
+  }
+
   private ClientThreads startClients() {
     ClientThreads clients = new ClientThreads(work.stopped(), findings);
     int perSecond = Math.max(1, plan.perSecond() / plan.writers());
@@ -268,10 +279,8 @@ public final class FaultRun {
               ? transactions.get().writer(i, perSecond)
               : new Writer(work, i, perSecond));
     }
-    IsolationLevel isolation =
-        transactions.isPresent() ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED;
     for (int i = 0; i < plan.readers(); i++) {
-      clients.start(new Reader(work, i, isolation));
+      clients.start(new Reader(work, i, isolation()));
     }
     clients.start(new EndReader(work));
     transactions.ifPresent(TransactionRun::startTransformers);

@@ -33,7 +33,11 @@ record ReplicaCheck(ClusterProcess cluster, Findings findings, int replicas) {
     Map<Integer, Path> folders = new TreeMap<>();
     for (int node : cluster.ids()) {
       try (Stream<Path> paths = Files.walk(cluster.node(node).dataDirectory(), 2)) {
-        paths.filter(path -> path.endsWith(id.toString())).forEach(path -> folders.put(node, path));
+        for (Path folder : paths.filter(path -> path.endsWith(id.toString())).toList()) {
+          if (folders.put(node, folder) != null) {
+            findings.add(AnomalyKind.REPLICAS_DIFFER, id + " is twice at node " + node);
+          }
+        }
       }
     }
     if (folders.size() != replicas) {

@@ -19,6 +19,7 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -101,7 +102,7 @@ final class FeatureLoad implements AutoCloseable {
     producers.add(tiered.startProducer(cluster, PER_SECOND));
     producers.add(jobs.startProducer(cluster, PER_SECOND));
     link.create();
-    queue.start(admin);
+    queue.start(admin, IsolationLevel.READ_UNCOMMITTED);
     awaitProgress("the beginning");
   }
 

@@ -31,6 +31,7 @@ import picocli.CommandLine.Option;
     })
 public final class UpgradeScenario extends Scenario {
 
+  private static final String JVM_OPTIONS = "BARNABAS_JVM_OPTIONS";
   private static final int PER_SECOND = 200;
 
   /** Between two steps all clients have responses from each node. */
@@ -95,7 +96,8 @@ public final class UpgradeScenario extends Scenario {
    * that they share, and clients would wait for those instead of for the hand-over.
    */
   private static List<String> forOneMachine(List<String> launcher) {
-    Stream<String> options = Stream.of("env", "BARNABAS_JVM_OPTIONS=-XX:TieredStopAtLevel=1");
+    String given = System.getenv().getOrDefault(JVM_OPTIONS, "");
+    Stream<String> options = Stream.of("env", JVM_OPTIONS + "=-XX:TieredStopAtLevel=1 " + given);
     return SeaweedFs.withCredentials(Stream.concat(options, launcher.stream()).toList());
   }
 
