@@ -86,7 +86,10 @@ public final class KraftCopies {
   private void checkMajority(Set<Integer> voters) {
     Set<Integer> present = new TreeSet<>(voters);
     present.retainAll(copies.stream().map(copy -> copy.identity().nodeId()).toList());
-    if (2 * present.size() <= voters.size()) {
+    if (voters.isEmpty()) {
+      findings.obstacle(
+          "Kafka's quorum is static. Add its controller.quorum.voters to the settings.");
+    } else if (2 * present.size() <= voters.size()) {
       findings.obstacle(
           ("The plan needs the metadata of a majority of the controllers %s, and has that of %s."
                   + " Copy the others' metadata directories, and name each with"
