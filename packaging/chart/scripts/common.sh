@@ -43,6 +43,9 @@ configure_commands() {
     echo "security.protocol=$INTERNAL_PROTOCOL"
     echo "sasl.mechanism=PLAIN"
     echo "sasl.jaas.config=$login;"
+    # On a busy machine, a pod with a small CPU request needs longer than the commands' default limits.
+    echo "request.timeout.ms=30000"
+    echo "default.api.timeout.ms=60000"
     [ "$INTERNAL_PROTOCOL" != SASL_SSL ] || echo ssl.truststore.location=/etc/barnabas/tls/ca.crt
   } >"$BARNABAS_CLIENT_CONFIG"
 }
