@@ -29,7 +29,9 @@ public record BrokerDrain(List<Integer> nodes, int movedPartitions) {
     Admin admin = executor.admin();
     BalanceInput before = executor.input();
     // If too few brokers would remain, this refuses before anything has changed.
-    ids.forEach(id -> planner(id, ids).apply(before));
+    for (int id : ids) {
+      var _ = planner(id, ids).apply(before);
+    }
     for (int id : ids) {
       if (Brokers.runs(admin, id)) {
         ResourceSettings.ofNode(admin, ConfigResource.Type.BROKER, id)
