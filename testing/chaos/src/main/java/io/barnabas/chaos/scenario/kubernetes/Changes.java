@@ -107,11 +107,13 @@ record Changes(Release release, Certificates certificates, Admin admin, Report r
     String drain = "kubectl exec --namespace secured barnabas-0 -- barnabas cluster drain 3 4";
     for (String refusal :
         List.of(
-            release.start("helm rollback barnabas --timeout 10m").refusal(),
-            release.upgrade("--set nodes=3").refusal())) {
+            release.upgrade("--set nodes=3").refusal(),
+            release.start("helm rollback barnabas 1 --timeout 10m").refusal())) {
       expect(refusal.contains(drain), "the refusal lacks the command: " + refusal);
     }
     expect(release.ofPods(UID).equals(before), "a refused scale-down has changed the pods");
+    // Helm leaves a refused rollback pending, which blocks upgrades. Revision 2 has five nodes.
+    release.run("helm rollback barnabas 2 --no-hooks");
     release.run(drain);
     release.upgrade("--set nodes=3").output();
     Release.await("three pods are left", () -> release.ofPods(UID).equals(before.subList(0, 3)));
