@@ -20,6 +20,7 @@ import io.barnabas.world.heap.HeapAllowance;
 import io.barnabas.world.heap.HeapShare;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -155,16 +156,22 @@ public final class RegistryPages implements HttpServer.Pages {
 
   /** Counts only what has arrived, so that a length which is merely announced holds nothing. */
   private static String body(Request request, Held held) throws IOException {
-    ByteArrayOutputStream body =
-        new ByteArrayOutputStream() {
+    ByteArrayOutputStream body = new ByteArrayOutputStream();
+    OutputStream counting =
+        new OutputStream() {
+          @Override
+          public void write(int oneByte) {
+            write(new byte[] {(byte) oneByte}, 0, 1);
+          }
+
           @Override
           public void write(byte[] bytes, int offset, int length) {
-            held.growTo((long) COPIES * (size() + length));
-            super.write(bytes, offset, length);
+            held.growTo((long) COPIES * (body.size() + length));
+            body.write(bytes, offset, length);
           }
         };
     try {
-      request.copyBody(MAX_BODY_BYTES, body);
+      request.copyBody(MAX_BODY_BYTES, counting);
       return UTF_8.newDecoder().decode(ByteBuffer.wrap(body.toByteArray())).toString();
     } catch (CharacterCodingException _) {
       throw ErrorCode.BAD_REQUEST.because("The body must be UTF-8.");
