@@ -131,7 +131,8 @@ final class StrayReplicas {
             new TopicIdPartition(topic.id(), stored.id().partition(), topic.name()),
             directory,
             known);
-      } else {
+      } else if (directory.failure().isEmpty()) {
+        // A failed directory is never the home, although it may have the only copy.
         setAside(directory, stored, "is in another data directory, too");
       }
       return;
