@@ -112,14 +112,16 @@ record HealthFindings(
                 .findFirst());
   }
 
-  /** Kafka's protocol has no word for a hung disk, so only the node's report shows it. */
+  /** From the nodes' reports, because the view has no disks of a fenced node. */
   private List<Finding> hungDisks() {
     List<Finding> hung = new ArrayList<>();
     nodes.forEach(
         (node, report) ->
             report.disks().stream()
                 .filter(disk -> disk.state() == DiskState.HUNG)
-                .map(disk -> disk(node, disk.directory(), TopicCause.DISK_HUNG, "does not respond"))
+                .map(
+                    disk ->
+                        diskThat(node, disk.directory(), TopicCause.DISK_HUNG, "does not respond"))
                 .forEach(
                     finding ->
                         hung.add(

@@ -14,6 +14,7 @@ import io.barnabas.admin.explain.TopicCause;
 import io.barnabas.admin.explain.topic.BrokerStates;
 import io.barnabas.metadata.cluster.IntendedVoters;
 import io.barnabas.reports.node.DiskReport;
+import io.barnabas.reports.node.DiskState;
 import io.barnabas.reports.node.NodeReport;
 import io.barnabas.reports.node.PartitionCounts;
 import io.barnabas.reports.node.Rates;
@@ -112,6 +113,37 @@ class HealthFindingsTest {
 
     assertThat(found.steps()).hasSize(2);
     assertThat(found.steps().getFirst().text()).startsWith("Free space");
+  }
+
+  @Test
+  void aHungDiskIsNotCalledFull() {
+    NodeReport.Cluster cluster =
+        new NodeReport.Cluster(
+            "id", 1, OptionalInt.of(1), Set.of(), 0, PartitionCounts.NONE, List.of());
+    OptionalLong none = OptionalLong.empty();
+    DiskReport disk =
+        new DiskReport(
+            "/data",
+            DiskState.HUNG,
+            Optional.empty(),
+            false,
+            none,
+            none,
+            0,
+            0,
+            0,
+            0,
+            none,
+            List.of(),
+            List.of(),
+            Optional.empty());
+    NodeReport report =
+        new NodeReport(
+            0, 0, Optional.empty(), cluster, Rates.NONE, List.of(), List.of(disk), List.of());
+
+    assertThat(findings(OptionalInt.of(1), List.of(), Map.of(1, report)))
+        .extracting(Finding::what)
+        .containsExactly("The disk of /data on node 1 does not respond.");
   }
 
   @Test
