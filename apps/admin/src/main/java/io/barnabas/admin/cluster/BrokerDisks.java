@@ -1,5 +1,7 @@
 package io.barnabas.admin.cluster;
 
+import io.barnabas.reports.node.DiskReport;
+import io.barnabas.reports.node.DiskState;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
@@ -11,7 +13,7 @@ import org.apache.kafka.common.requests.DescribeLogDirsResponse;
  *
  * @param bytes of all its replicas
  */
-public record BrokerDisks(long bytes, List<String> failed, List<String> full) {
+public record BrokerDisks(long bytes, List<String> failed, List<String> full, List<String> hung) {
   /**
    * A node that refuses records waits for this much free space, or for this part of a small disk.
    */
@@ -22,6 +24,21 @@ public record BrokerDisks(long bytes, List<String> failed, List<String> full) {
   public BrokerDisks {
     failed = List.copyOf(failed);
     full = List.copyOf(full);
+    hung = List.copyOf(hung);
+  }
+
+  public BrokerDisks(long bytes, List<String> failed, List<String> full) {
+    this(bytes, failed, full, List.of());
+  }
+
+  /** Kafka's protocol has no word for a hung disk, so only the node's report shows it. */
+  BrokerDisks with(List<DiskReport> reports) {
+    List<String> silent =
+        reports.stream()
+            .filter(it -> it.state() == DiskState.HUNG)
+            .map(DiskReport::directory)
+            .toList();
+    return new BrokerDisks(bytes, failed, full, silent);
   }
 
   static BrokerDisks of(DescribeLogDirsResponse response) {
@@ -45,7 +62,7 @@ public record BrokerDisks(long bytes, List<String> failed, List<String> full) {
 
   /** Whether all directories take records. */
   boolean areUsable() {
-    return failed.isEmpty() && full.isEmpty();
+    return failed.isEmpty() && full.isEmpty() && hung.isEmpty();
   }
 
   /** Whether a disk is full or nearly so. An unknown size is negative. */

@@ -77,11 +77,21 @@ public final class ClusterAdvice {
             on(view, withoutEvidence).stream()
                 .flatMap(finding -> finding.steps().stream())
                 .map(Step::text),
+            view.members().stream().flatMap(ClusterAdvice::aboutHungDisks),
             view.tiering().flatMap(TieringView::failure).map(_ -> TieringView.REMEDY).stream(),
             view.tasks().failing().stream().map(each -> each.task().remedy()))
         .flatMap(sentences -> sentences)
         .distinct()
         .toList();
+  }
+
+  private static Stream<String> aboutHungDisks(Member member) {
+    return member.disks().stream()
+        .flatMap(disks -> disks.hung().stream())
+        .map(
+            it ->
+                "The disk of %s on node %s does not respond: check its kernel log."
+                    .formatted(it, member.id()));
   }
 
   private static boolean hasUnexplainedPartitions(ClusterView view) {

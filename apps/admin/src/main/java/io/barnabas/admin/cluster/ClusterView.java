@@ -266,8 +266,8 @@ public record ClusterView(
   }
 
   /**
-   * Whether a controller is active, no broker is fenced, no disk is full or failed, tiered storage
-   * and the background tasks work, and no voter, leader or replica is missing.
+   * Whether a controller is active, no broker is fenced, no disk is full, failed or hung, tiered
+   * storage and the background tasks work, and no voter, leader or replica is missing.
    */
   boolean isHealthy() {
     return withoutLeader() == 0

@@ -10,6 +10,7 @@ import io.barnabas.admin.client.PortProtocol;
 import io.barnabas.admin.topics.TieringView;
 import io.barnabas.reports.Query;
 import io.barnabas.reports.balancer.BalancerQuery;
+import io.barnabas.reports.node.NodeQuery;
 import io.barnabas.reports.node.TasksQuery;
 import io.barnabas.reports.node.TasksReport;
 import io.barnabas.reports.tags.OperationFields;
@@ -279,6 +280,8 @@ public final class NodeProbe implements Closeable {
         .askAll(
             connected, () -> new DescribeLogDirsRequest.Builder(everything), deadline.beginWait())
         .forEach((id, body) -> disks.put(id, BrokerDisks.of((DescribeLogDirsResponse) body)));
+    reports(connected.stream().filter(it -> disks.containsKey(it.id())).toList(), new NodeQuery())
+        .forEach((id, report) -> disks.computeIfPresent(id, (_, its) -> its.with(report.disks())));
     return disks;
   }
 

@@ -139,6 +139,14 @@ class ClusterAdviceTest {
     assertThat(withDisks(new BrokerDisks(0, List.of(), List.of("/full"))).isHealthy()).isFalse();
   }
 
+  @Test
+  void aHungDiskIsNotHealthyAndIsNamed() {
+    ClusterView view = withDisks(new BrokerDisks(0, List.of(), List.of(), List.of("/data")));
+    assertThat(view.isHealthy()).isFalse();
+    assertThat(ClusterAdvice.of(view))
+        .containsExactly("The disk of /data on node 1 does not respond: check its kernel log.");
+  }
+
   private static ClusterView withDisks(BrokerDisks disks) {
     return viewOf(QuorumView.without(State.UNTOLD), disks);
   }
