@@ -125,7 +125,12 @@ final class TopicFollower {
           .forEach(result -> check.compare(result, target.image(), defaults.settings()));
     }
     if (withSettings) {
-      ofSettings = found.stream().limit(MAX_LEFT_OUT).toList();
+      // Each round finds the topics without a copy anew, and the operator may have freed a name.
+      ofSettings =
+          found.stream()
+              .filter(note -> !note.sentence().startsWith(MirrorStatus.NOT_COPIED))
+              .limit(MAX_LEFT_OUT)
+              .toList();
       retention = Optional.of(check);
     }
     found.forEach(notes);

@@ -258,6 +258,21 @@ class MirrorPromotionTest {
   }
 
   @Test
+  void aTopicIsNotReportedAsMissingOnceItIsCopied() {
+    MirroredPair.run(
+        9,
+        1,
+        pair -> {
+          var taken = pair.target().createTopic(TOPIC, 1, 1);
+          pair.direct(MirroredPair.creation(pair.source().bootstrapServers(), Map.of(), TOPIC));
+          pair.awaitNote(Kind.TOPIC, "another topic");
+          MirroredPair.apply(pair.target(), new MetadataRecord.TopicDeleted(taken));
+          pair.awaitPhase(Phase.COPYING);
+          pair.target().await("the note is gone", 2_000, () -> pair.notes(Kind.TOPIC).isEmpty());
+        });
+  }
+
+  @Test
   void aLateWriteStaysReportedWhenTheSourceNoLongerShowsIt() {
     MirroredPair.run(
         9,
