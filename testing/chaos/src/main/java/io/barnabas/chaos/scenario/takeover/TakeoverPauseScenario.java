@@ -35,6 +35,8 @@ public final class TakeoverPauseScenario extends Scenario {
   private static final Map<String, String> IMPATIENT =
       Map.of(
           "linger.ms", "0",
+          // Otherwise a new partition may take the second batch first, and then never the first.
+          "max.in.flight.requests.per.connection", "1",
           "reconnect.backoff.ms", "20",
           "reconnect.backoff.max.ms", "20",
           "retry.backoff.ms", "20",
