@@ -34,7 +34,7 @@ final class UndoCommand extends NodeCommand {
           out.line(
               undo.isDone()
                   ? "The directories are Kafka's. Start Kafka once all nodes are undone, and"
-                        + " restart its clients."
+                      + " restart its clients."
                   : "Nothing was changed. To go back nevertheless, add --accept-loss.");
         });
     return undo.isDone();
