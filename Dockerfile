@@ -6,7 +6,9 @@ FROM maven:3-eclipse-temurin-25 AS build
 ARG REVISION=unknown
 WORKDIR /source
 COPY . .
-RUN --mount=type=cache,target=/root/.m2 \
+# Maven keeps its local repository below user.home.
+ENV MAVEN_OPTS=-Duser.home=/cache
+RUN --mount=type=cache,target=/cache \
     if [ -f pom.xml ]; then \
       mvn --batch-mode --no-transfer-progress -pl apps/cli -am package -Dmaven.test.skip=true && \
       packaging/make image --unpacked && \
