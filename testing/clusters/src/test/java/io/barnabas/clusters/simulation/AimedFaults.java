@@ -9,6 +9,7 @@ import io.barnabas.world.simulated.WorldEvent.Sent;
 import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.IntConsumer;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -45,6 +46,8 @@ public final class AimedFaults {
     /** A log has the first records of a new leader epoch. */
     EPOCH(2);
 
+    static final List<Moment> AIMED = List.of(PROPOSAL, COMMIT, APPEND, FSYNC, FETCH, EPOCH);
+
     private final int rarity;
 
     /** With a greater rarity for events that are more frequent. */
@@ -52,9 +55,9 @@ public final class AimedFaults {
       this.rarity = rarity;
     }
 
-    /** The moment that a seed aims at. */
-    public static Moment of(long seed) {
-      return values()[(int) Math.floorMod(seed, (long) values().length)];
+    /** Its name in a {@link Plan}. */
+    String choice() {
+      return "aim at " + name().toLowerCase(Locale.ROOT);
     }
 
     private boolean beginsWith(WorldEvent event) {
@@ -104,9 +107,9 @@ public final class AimedFaults {
     }
     rarity = 1 << run.below(moment.rarity);
     if (moment == Moment.COMMIT) {
-      nodes.onEntry(node -> hitPerhaps(node, any(others(node)), late -> {}));
+      nodes.onNews(node -> hitPerhaps(node, any(others(node)), late -> {}));
     } else {
-      world.observe(this::see);
+      run.observe(this::see);
     }
   }
 
@@ -210,9 +213,12 @@ public final class AimedFaults {
         .anyMatch(partition -> partition.replicas().contains(node));
   }
 
-  /** The number of a node's machine; {@link #NOBODY} for a client's. */
-  private static int node(String machine) {
-    return machine.matches("n\\d+") ? Integer.parseInt(machine.substring(1)) : NOBODY;
+  /** The number of a node's machine; {@link #NOBODY} for any other. */
+  private int node(String machine) {
+    return nodes.ids().stream()
+        .filter(id -> Nodes.machine(id).equals(machine))
+        .findFirst()
+        .orElse(NOBODY);
   }
 
   private int any(List<Integer> some) {

@@ -174,7 +174,7 @@ public final class Client implements AutoCloseable {
    * The leaders of a topic's partitions, as far as the client knows. Partitions without a leader
    * are left out.
    */
-  Map<Integer, Route> routes(String topic) {
+  public Map<Integer, Route> routes(String topic) {
     return routes.getOrDefault(topic, Map.of());
   }
 

@@ -1,26 +1,36 @@
 package io.barnabas.clusters.simulation;
 
-import io.barnabas.clusters.simulation.History.Part;
+import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.world.Randomness;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
-import io.barnabas.world.simulated.SimulationException;
 import io.barnabas.world.simulated.SimulationOptions;
-import io.barnabas.world.simulated.seeds.Seeds;
+import io.barnabas.world.simulated.WorldEvent;
 import io.barnabas.world.tasks.BackgroundTask;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
-/** One seed's cluster, and what all parts of a run use of it. */
+/**
+ * A cluster in a simulated world, and what clients, faults and checks use of it. It is the base of
+ * the {@link Simulation}, of a second cluster in its world, and of scripted tests.
+ */
 public abstract class ClusterRun {
   public static final int RECOVERY_MS = 20_000;
 
@@ -46,71 +56,70 @@ public abstract class ClusterRun {
   private static final SimulationOptions SLOW_FSYNCS =
       QUICK.withDiskDelays(DelayRange.ofMicros(0, 200), DelayRange.ofMicros(5_000, 40_000));
 
+  /** The random numbers of the current client, action or feature. */
+  private static final ScopedValue<Randomness> STREAM = ScopedValue.newInstance();
+
+  record Hardware(boolean hasJournals, boolean hasSlowFsyncs) {}
+
   private final SimulatedWorld world;
-  private final long seed;
+  private final Hardware hardware;
+  private final Set<String> compacted = new HashSet<>();
+  private final Set<String> lacking = new HashSet<>();
   private final Nodes nodes;
   private final History history = new History();
+  private final List<Consumer<WorldEvent>> observers;
 
-  /** With settings that all nodes get beside the usual ones. */
-  protected ClusterRun(long seed, Map<String, String> settings) {
-    this(seed, nodeCount(seed), settings);
+  /** For a scripted test, with settings that all nodes get beside the usual ones. */
+  protected ClusterRun(long seed, int nodeCount, Map<String, String> settings) {
+    this(
+        seed,
+        nodeCount,
+        new Hardware(Math.floorMod(seed, 32L) < 16, hasSlowFsyncs(seed)),
+        settings);
   }
 
-  protected ClusterRun(long seed, int nodeCount, Map<String, String> settings) {
-    this.seed = seed;
-    long diskBytes = hasJournals(seed) ? JOURNAL_DISK_BYTES : SMALL_DISK_BYTES;
-    SimulationOptions options = hasSlowFsyncs(seed) ? SLOW_FSYNCS : QUICK;
+  ClusterRun(long seed, int nodeCount, Hardware hardware, Map<String, String> settings) {
+    this.hardware = hardware;
+    long diskBytes = hardware.hasJournals() ? JOURNAL_DISK_BYTES : SMALL_DISK_BYTES;
+    SimulationOptions options = hardware.hasSlowFsyncs() ? SLOW_FSYNCS : QUICK;
     world = new SimulatedWorld(seed, options.withDiskBytes(diskBytes));
-    Map<String, String> all = new HashMap<>(settings);
-    all.putIfAbsent("num.replica.fetchers", hasTwoFetchers(seed) ? "2" : "1");
-    nodes = new Nodes(world, 1, nodeCount, diskBytes, all);
+    nodes = new Nodes(world, 1, nodeCount, diskBytes, settings);
+    List<Consumer<WorldEvent>> all = new CopyOnWriteArrayList<>();
+    world.observe(event -> all.forEach(observer -> observer.accept(event)));
+    observers = all;
   }
 
   /** A second cluster in the world of another run, with the nodes 11, 12 and so on. */
   protected ClusterRun(ClusterRun first, int nodeCount, Map<String, String> settings) {
-    seed = first.seed;
+    hardware = first.hardware;
+    observers = first.observers;
     world = first.world;
     nodes = new Nodes(world, 11, nodeCount, first.nodes.diskBytes(), settings);
-  }
-
-  private static boolean hasTwoFetchers(long seed) {
-    return Math.floorMod(seed, 7L) >= 5;
   }
 
   public static boolean hasSlowFsyncs(long seed) {
     return seed % 2 != 0;
   }
 
-  /** Half of the seeds, in rows of 16, so that journals meet all else that a seed chooses. */
-  private static boolean hasJournals(long seed) {
-    return Math.floorMod(seed, 32L) < 16;
+  public boolean hasSlowFsyncs() {
+    return hardware.hasSlowFsyncs();
+  }
+
+  /** Adds an observer of the world's events. It may start threads, and must not wait. */
+  public void observe(Consumer<WorldEvent> observer) {
+    observers.add(observer);
   }
 
   /**
    * Waits until a journal takes records, if this run has journals. A node makes its journal half a
-   * second after its first record, and most faults would be over by then. Must precede {@link
-   * AimedFaults}, as a world has only one observer.
+   * second after its first record, and most faults would be over by then.
    */
   void awaitJournal() {
-    if (hasJournals(seed)) {
+    if (hardware.hasJournals()) {
       boolean[] written = {false};
-      world.observe(event -> written[0] |= AimedFaults.isJournalWrite(event));
+      observe(event -> written[0] = written[0] || AimedFaults.isJournalWrite(event));
       await("a journal takes records", () -> written[0]);
     }
-  }
-
-  /** Mostly three. */
-  private static int nodeCount(long seed) {
-    return switch ((int) Math.floorMod(seed, 10L)) {
-      case 3 -> 4;
-      case 6 -> 5;
-      default -> 3;
-    };
-  }
-
-  /** What this run's faults aim at. */
-  protected AimedFaults.Moment moment() {
-    return AimedFaults.Moment.of(seed);
   }
 
   public SimulatedWorld world() {
@@ -139,6 +148,44 @@ public abstract class ClusterRun {
     return nodes().newest().topicByName(topic).map(found -> found.partitions().get(number));
   }
 
+  public Optional<PartitionImage> partition(TopicPartition partition) {
+    return partition(partition.topic(), partition.partition());
+  }
+
+  /** Empty while no running node knows the topic. */
+  public List<TopicPartition> partitions(String topic) {
+    int count = nodes().newest().topicByName(topic).map(it -> it.partitions().size()).orElse(0);
+    return IntStream.range(0, count).mapToObj(number -> new TopicPartition(topic, number)).toList();
+  }
+
+  /** Of the {@link #topics}. */
+  public Optional<TopicPartition> somePartition() {
+    List<TopicPartition> all = partitions(anyOf(topics()));
+    return all.isEmpty() ? Optional.empty() : Optional.of(anyOf(all));
+  }
+
+  public List<Integer> assigned(TopicPartition partition) {
+    return partition(partition).map(PartitionImage::replicas).orElse(List.of());
+  }
+
+  /** The node that coordinates a name by an internal topic; -1 if there is none. */
+  public int coordinator(String topic, String name) {
+    int count = partitions(topic).size();
+    return count == 0 ? -1 : leader(topic, Coordinator.partitionOf(name, count)).orElse(-1);
+  }
+
+  /** Waits for the internal topic of a coordinator, which the first request creates. */
+  public void awaitCoordinator(Client client, CoordinatorType type, String topic) {
+    var request =
+        new FindCoordinatorRequestData().setKeyType(type.id()).setCoordinatorKeys(List.of("any"));
+    await(
+        "there are coordinators",
+        () ->
+            !partitions(topic).isEmpty()
+                || (client.ask(client.anyNode(), ApiKeys.FIND_COORDINATOR, 4, request).isPresent()
+                    && !partitions(topic).isEmpty()));
+  }
+
   public Optional<Integer> leader(String topic, int number) {
     return partition(topic, number).map(PartitionImage::leader).filter(id -> id >= 0);
   }
@@ -159,34 +206,22 @@ public abstract class ClusterRun {
     return results.getFirst();
   }
 
-  /** Below it no replica of a partition may have anything in the end. */
-  long deletedTo(Part part) {
-    return history.deletedTo(part);
+  public final void carryOut() {
+    runToEnd();
   }
 
-  /**
-   * Runs it to its end.
-   *
-   * @throws AssertionError if something was wrong; the message has the seed
-   */
-  public final void carryOut() {
-    try {
-      RunEnd end =
-          world.run(
-              () -> {
-                runAll();
-                awaitNoAlarm();
-              });
-      if (end != RunEnd.FINISHED) {
-        throw new AssertionError("the first machine crashed");
-      }
-      nodes.events().assertSound();
-    } catch (SimulationException | AssertionError e) {
-      throw new AssertionError(
-          "seed %s: %s%s%n(again: %s)"
-              .formatted(seed, e.getMessage(), seenUntilThen(), Seeds.replayOptions(seed)),
-          e);
+  /** Runs it to its end, and throws what was wrong. */
+  final void runToEnd() {
+    RunEnd end =
+        world.run(
+            () -> {
+              runAll();
+              awaitNoAlarm();
+            });
+    if (end != RunEnd.FINISHED) {
+      throw new AssertionError("the first machine crashed");
     }
+    nodes.events().assertSound();
   }
 
   /** After the faults no task may stay failing, and no object may count as missing. */
@@ -216,29 +251,64 @@ public abstract class ClusterRun {
   /**
    * What was wrong before a run failed for another reason, such as that something took too long.
    */
-  protected abstract String seenUntilThen();
+  protected String seenUntilThen() {
+    return "";
+  }
 
   /** The topics that things happen to. */
   protected abstract List<String> topics();
 
   /** Whether a topic begins with one replica: what that replica loses is lost for good. */
-  protected abstract boolean isAlone(String topic);
-
-  /** Whether a topic's records are acknowledged before they are fsynced. */
-  protected abstract boolean isUnflushed(String topic);
-
-  /** Whether compaction changes a topic during the run, on each replica in its own time. */
-  protected boolean isCompacted(String topic) {
+  protected boolean isAlone(String topic) {
     return false;
   }
+
+  /** Whether a topic's records are acknowledged before they are fsynced. */
+  protected boolean isUnflushed(String topic) {
+    return false;
+  }
+
+  /** Whether compaction changes a topic during the run, on each replica in its own time. */
+  public boolean isCompacted(String topic) {
+    return compacted.contains(topic);
+  }
+
+  public void expectCompaction(String topic) {
+    compacted.add(topic);
+  }
+
+  /** Whether a topic may lack acknowledged records by now, because its user has accepted that. */
+  public boolean mayLack(String topic) {
+    return lacking.contains(topic);
+  }
+
+  public void expectLosses(String topic) {
+    lacking.add(topic);
+  }
+
+  /** Adds a sentence to the story of a run that has one. */
+  public void tell(String sentence) {}
 
   /** The settings that a topic gets beside the usual ones. */
   protected Map<String, String> topicSettings(String topic) {
     return Map.of();
   }
 
+  /** Runs something that gets its random numbers from a stream of its own. */
+  static void drawFrom(Randomness stream, Runnable body) {
+    ScopedValue.where(STREAM, stream).run(body);
+  }
+
+  static int below(SimulatedWorld world, int bound) {
+    return STREAM.orElse(world.randomness()).nextInt(bound);
+  }
+
   public int below(int bound) {
-    return world.randomness().nextInt(bound);
+    return below(world, bound);
+  }
+
+  public <T> T anyOf(List<T> some) {
+    return some.get(below(some.size()));
   }
 
   public long now() {
@@ -249,18 +319,26 @@ public abstract class ClusterRun {
     world.threads().sleep(ms * MILLISECOND_NANOS);
   }
 
+  /** Waits for what other faults may prevent. Returns whether it came true in time. */
+  public boolean awaitBriefly(long mostMs, BooleanSupplier condition) {
+    long begin = now();
+    while (!condition.getAsBoolean()) {
+      if (now() - begin > mostMs * MILLISECOND_NANOS) {
+        return false;
+      }
+      sleep(20);
+    }
+    return true;
+  }
+
   public void await(String what, BooleanSupplier condition) {
     await(what, condition, nodes::toString);
   }
 
   public void await(String what, BooleanSupplier condition, Supplier<String> state) {
-    long begin = now();
-    while (!condition.getAsBoolean()) {
-      if (now() - begin > RECOVERY_MS * MILLISECOND_NANOS) {
-        throw new AssertionError(
-            "not within %s ms: %s: %s".formatted(RECOVERY_MS, what, state.get()));
-      }
-      sleep(20);
+    if (!awaitBriefly(RECOVERY_MS, condition)) {
+      throw new AssertionError(
+          "not within %s ms: %s: %s".formatted(RECOVERY_MS, what, state.get()));
     }
   }
 }

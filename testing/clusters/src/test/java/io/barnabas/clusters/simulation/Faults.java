@@ -5,64 +5,72 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.DiskOperation;
 import io.barnabas.world.simulated.SimulatedWorld;
+import io.barnabas.world.simulated.WorldEvent.Sent;
 import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 
-/**
- * What goes wrong in a run, and what else happens to its cluster. Each run has some of the kinds
- * only, so that others cannot hide what they lead to.
- */
+/** What goes wrong with the machines, disks and networks of any cluster. */
 public final class Faults {
-  private static final int KINDS = 5;
+  private static final int PERCENT = 9;
 
   private final ClusterRun run;
   private final SimulatedWorld world;
   private final Nodes nodes;
-  private final Operator operator;
+
   private final List<String> clients;
   private final List<Runnable> kinds = new ArrayList<>();
 
-  /** With what this kind of run has besides. */
-  public Faults(ClusterRun run, Operator operator, List<Runnable> more, List<String> clients) {
+  /** With the other machines that talk to its nodes. */
+  public Faults(ClusterRun run, List<String> clients) {
     this.run = run;
-    this.operator = operator;
     this.clients = clients;
     world = run.world();
     nodes = run.nodes();
-    List<Runnable> all =
-        new ArrayList<>(
-            List.of(
-                this::crash,
-                this::crash,
-                this::crashAll,
-                this::crashSoon,
-                this::crashBehind,
-                this::breakNetwork,
-                this::breakNetwork,
-                this::isolate,
-                this::cutOffClient,
-                this::pause,
-                this::overload,
-                this::jumpClock,
-                this::slowDisk,
-                this::fullDisk,
-                this::failDisk,
-                this::moveController,
-                new Voters(run, operator.client())::change,
-                this::stop));
-    all.addAll(more);
-    all.add(this::lateProposals);
-    for (int i = 0; i < KINDS; i++) {
-      kinds.add(all.remove(run.below(all.size())));
-    }
   }
 
-  /** Lets one of them happen. */
+  public Faults(ClusterRun run, Operator operator, List<Runnable> more, List<String> clients) {
+    this(run, clients);
+    actions().forEach(action -> kinds.add(() -> action.step().test(operator)));
+    kinds.addAll(more);
+  }
+
   public void next() {
-    operator.remember();
-    kinds.get(run.below(kinds.size())).run();
+    run.anyOf(kinds).run();
+  }
+
+  public List<Action> actions() {
+    return List.of(
+        fault("crash", 2 * PERCENT, this::crash),
+        Action.fault("crash a leader", 2 * PERCENT, this::crashLeader),
+        fault("crash all", PERCENT, this::crashAll),
+        fault("crash in a disk operation", PERCENT, this::crashSoon),
+        fault("crash behind", PERCENT, this::crashBehind),
+        fault("stop", PERCENT, this::stop),
+        fault("pause", PERCENT, this::pause),
+        fault("overload", PERCENT, this::overload),
+        fault("late responses", PERCENT / 2, this::delayResponses),
+        fault("clock jump", PERCENT, this::jumpClock),
+        fault("break a link", 2 * PERCENT, this::breakNetwork),
+        fault("isolate", PERCENT, this::isolate),
+        fault("cut off a client", PERCENT, this::cutOffClient),
+        fault("slow disk", PERCENT, this::slowDisk),
+        fault("full disk", PERCENT, this::fullDisk),
+        fault("disk error", PERCENT, this::failDisk),
+        Action.fault("move the controller", PERCENT, () -> nodes.quorum().elect(anyNode())));
+  }
+
+  /** One that always takes effect. */
+  private static Action fault(String name, int percent, Runnable fault) {
+    return Action.fault(
+        name,
+        percent,
+        () -> {
+          fault.run();
+          return true;
+        });
   }
 
   private int anyNode() {
@@ -94,6 +102,13 @@ public final class Faults {
 
   private void crash() {
     nodes.crash(anyNode(), anyMode());
+  }
+
+  private boolean crashLeader() {
+    Optional<Integer> leader =
+        run.somePartition().flatMap(it -> run.leader(it.topic(), it.partition()));
+    leader.ifPresent(id -> nodes.crash(id, anyMode()));
+    return leader.isPresent();
   }
 
   private void crashAll() {
@@ -150,6 +165,25 @@ public final class Faults {
     ids.forEach(id -> nodes.overload(id, maxDelayMicros, forMs));
   }
 
+  /** A node gets all its responses late, while its own requests arrive in time. */
+  private void delayResponses() {
+    int id = anyNode();
+    long endNanos = run.now() + (300 + run.below(700)) * ClusterRun.MILLISECOND_NANOS;
+    long delayNanos = (100 + run.below(300)) * ClusterRun.MILLISECOND_NANOS;
+    nodes.injected(Fault.OVERLOAD, id);
+    run.observe(
+        event -> {
+          if (event instanceof Sent sent
+              && run.now() < endNanos
+              && !nodes.isHealed()
+              && sent.machine().equals(Nodes.machine(id))
+              && sent.to().getPort() >= Nodes.PORT
+              && sent.to().getPort() <= Nodes.QUORUM_PORT) {
+            sent.reply().accept(delayNanos);
+          }
+        });
+  }
+
   private void jumpClock() {
     int id = anyNode();
     nodes.injected(Fault.CLOCK_JUMP, id);
@@ -160,10 +194,11 @@ public final class Faults {
 
   private void breakNetwork() {
     int one = anyNode();
-    int other = anyNode();
-    if (one == other) {
+    List<Integer> others = nodes.ids().stream().filter(id -> id != one).toList();
+    if (others.isEmpty()) {
       return;
     }
+    int other = run.anyOf(others);
     nodes.injected(Fault.NETWORK, one, other);
     String a = Nodes.machine(one);
     String b = Nodes.machine(other);
@@ -240,19 +275,5 @@ public final class Faults {
     int id = anyNode();
     nodes.injected(Fault.DISK_ERROR, id);
     nodes.on(id).disk().failNext(operations.get(run.below(operations.size())));
-  }
-
-  // --- the cluster
-
-  private void moveController() {
-    nodes.quorum().elect(anyNode());
-  }
-
-  private void lateProposals() {
-    for (int i = 0; i < 5; i++) {
-      operator.deliverLateProposals();
-      run.sleep(run.below(60));
-      operator.remember();
-    }
   }
 }

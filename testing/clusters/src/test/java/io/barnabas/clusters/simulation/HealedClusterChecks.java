@@ -7,12 +7,9 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
-import io.barnabas.world.simulated.SimulatedDisk;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,8 +41,8 @@ public final class HealedClusterChecks {
     ClusterImage newest = run.nodes().newest();
     return run.nodes().running().size() == run.nodes().ids().size()
         && run.topics().stream().allMatch(topic -> newest.topicByName(topic).isPresent())
-        && newest.brokers().values().stream().allMatch(BrokerImage::isActive)
-        && newest.brokers().size() == run.nodes().ids().size()
+        && run.nodes().ids().stream()
+            .allMatch(id -> newest.broker(id).filter(BrokerImage::isActive).isPresent())
         && newest.topics().values().stream().allMatch(HealedClusterChecks::isWhole);
   }
 
@@ -86,31 +83,6 @@ public final class HealedClusterChecks {
     return ends.size() == 1 && ends.getFirst().isPresent();
   }
 
-  /** The offset below which a node has compacted a partition, as its checkpoint says. */
-  public static long compactedEnd(Nodes nodes, int node, TopicPartition partition) {
-    SimulatedDisk disk = nodes.on(node).disk();
-    Path file = Path.of(Nodes.DATA, "cleaner-offset-checkpoint");
-    try {
-      return disk.exists(file)
-          ? noted(disk.content(file), partition.topic() + " " + partition.partition())
-          : 0;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  /** How many segments of a partition a node has. */
-  public static long segments(Nodes nodes, int node, TopicPartition partition) {
-    try {
-      return nodes.on(node).disk().list(Path.of(Nodes.DATA, partition.toString())).stream()
-          .filter(name -> name.toString().endsWith(".log"))
-          .count();
-    } catch (IOException e) {
-      // It is not there yet.
-      return 0;
-    }
-  }
-
   /** What all replicas of a partition have from where all have it; empty as long as they differ. */
   public Optional<ByteBuffer> bytes(TopicImage topic, int number) {
     PartitionImage partition = topic.partitions().get(number);
@@ -122,7 +94,9 @@ public final class HealedClusterChecks {
       stored(replica, topic, number).ifPresent(all::add);
     }
     long start = all.stream().mapToLong(Stored::start).max().orElse(0);
-    long deleted = run.deletedTo(new Part(topic.id(), number));
+    // A replica that lost records may have lost the note of its start, too.
+    long deleted =
+        run.mayLack(topic.name()) ? 0 : run.history().deletedTo(new Part(topic.id(), number));
     ByteBuffer expected = all.isEmpty() ? ByteBuffer.allocate(0) : all.getFirst().from(start);
     return all.size() == partition.replicas().size()
             && all.stream().allMatch(each -> each.start() >= deleted)
@@ -158,47 +132,24 @@ public final class HealedClusterChecks {
   }
 
   private Optional<Stored> stored(int node, TopicImage topic, int number) {
-    SimulatedDisk disk = run.nodes().on(node).disk();
-    String partition = topic.name() + "-" + number;
-    Path other = Path.of(Nodes.MORE_DATA, partition);
-    Path folder = disk.exists(other) ? other : Path.of(Nodes.DATA, partition);
-    Path starts = folder.resolveSibling("log-start-offset-checkpoint");
+    ReplicaFiles files =
+        ReplicaFiles.of(run.nodes(), node, new TopicPartition(topic.name(), number));
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try {
-      List<Path> segments =
-          disk.list(folder).stream()
-              .filter(name -> name.toString().endsWith(".log"))
-              .sorted()
-              .toList();
+      List<Path> segments = files.segments();
       for (Path segment : segments) {
-        bytes.write(disk.content(folder.resolve(segment)));
+        bytes.write(files.disk().content(segment));
       }
       if (segments.isEmpty()) {
         return Optional.empty();
       }
-      long noted =
-          disk.exists(starts) ? noted(disk.content(starts), topic.name() + " " + number) : 0;
-      long start = Math.max(offset(segments.getFirst()), noted);
+      long noted = files.checkpointed("log-start-offset-checkpoint");
+      long start = Math.max(ReplicaFiles.baseOffset(segments.getFirst()), noted);
       return Optional.of(new Stored(start, ByteBuffer.wrap(bytes.toByteArray())));
     } catch (IOException e) {
       // It is not there yet.
       return Optional.empty();
     }
-  }
-
-  /** What is behind the name of a partition in a checkpoint; 0 if that is not there. */
-  private static long noted(byte[] checkpoint, String partition) {
-    return new String(checkpoint, StandardCharsets.UTF_8)
-        .lines()
-        .filter(line -> line.startsWith(partition + " "))
-        .mapToLong(line -> Long.parseLong(line.substring(partition.length() + 1)))
-        .findFirst()
-        .orElse(0);
-  }
-
-  private static long offset(Path segment) {
-    String name = segment.getFileName().toString();
-    return Long.parseLong(name.substring(0, name.length() - ".log".length()));
   }
 
   @Override

@@ -2,9 +2,11 @@ package io.barnabas.clusters.simulation;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -16,10 +18,10 @@ public final class History {
   public record Part(Uuid topic, int number) {}
 
   /** One record as a reader sees it. */
-  record Seen(long offset, String value) {}
+  public record Seen(long offset, String value) {}
 
   /** What a producer knows of a send. */
-  enum Outcome {
+  public enum Outcome {
     ACKNOWLEDGED,
     /** Nothing was appended. */
     REFUSED,
@@ -40,7 +42,8 @@ public final class History {
             case InSyncChange change -> Optional.of(change.part());
             case Trim trim -> Optional.of(trim.part());
             case Trimmed trimmed -> Optional.of(trimmed.part());
-            case Impossible impossible -> Optional.empty();
+            case Gap gap -> Optional.of(gap.part());
+            case Impossible _, Announced _, Compacted _ -> Optional.empty();
           };
       return part.filter(each -> each.topic().equals(topic)).isPresent();
     }
@@ -55,7 +58,7 @@ public final class History {
    * @param firstOffset -1 if the producer was not told
    * @param newestEpoch no leader that may have acknowledged it has a higher leader epoch
    */
-  record Send(
+  public record Send(
       String client,
       Part part,
       int number,
@@ -76,7 +79,7 @@ public final class History {
    * @param byLeader whether the leader of that epoch responded; a follower may lag
    * @param from the offset that it asked for; what comes before it in a batch is not in the records
    */
-  record Poll(
+  public record Poll(
       String client,
       Part part,
       int leaderEpoch,
@@ -89,11 +92,11 @@ public final class History {
       implements Event {}
 
   /** A fetch to which the leader's response was that there is no such offset. */
-  record OutOfRange(String client, Part part, int leaderEpoch, long from, long endedNanos)
+  public record OutOfRange(String client, Part part, int leaderEpoch, long from, long endedNanos)
       implements Event {}
 
   /** The end of a partition, as a leader told it that was asked for it in its epoch. */
-  record End(
+  public record End(
       String client, Part part, int leaderEpoch, long offset, long beganNanos, long endedNanos)
       implements Event {}
 
@@ -103,13 +106,13 @@ public final class History {
    * @param knownEpoch the partition epoch of the state that the leader knew
    * @param partitionEpoch that of the state that came of it
    */
-  record InSyncChange(Part part, int knownEpoch, int partitionEpoch) implements Event {}
+  public record InSyncChange(Part part, int knownEpoch, int partitionEpoch) implements Event {}
 
   /**
    * Somebody asks to have all records below an offset deleted, which may have happened from then
    * on.
    */
-  record Trim(Part part, long offset) implements Event {}
+  public record Trim(Part part, long offset) implements Event {}
 
   /**
    * The response that they are deleted, for ever.
@@ -117,13 +120,48 @@ public final class History {
    * @param offset the first that may be there
    * @param newestEpoch no leader that may have said so has a higher leader epoch
    */
-  record Trimmed(Part part, long offset, int newestEpoch, long endedNanos) implements Event {}
+  public record Trimmed(Part part, long offset, int newestEpoch, long endedNanos)
+      implements Event {}
+
+  /** A record that a workload with a model of its own may write from now on. */
+  public record Announced(String name) implements Event {}
+
+  /** A topic is compacted. Of values that begin alike up to a slash, only the last must stay. */
+  public record Compacted(Uuid topic) implements Event {}
+
+  /** A leader has missed a producer's sequence, which it may only after a deletion of records. */
+  public record Gap(Part part, String where) implements Event {}
 
   /** A response that no broker may give. */
   public record Impossible(String what) implements Event {}
 
   private final List<Event> events = new ArrayList<>();
   private final Map<Part, Long> trimmed = new HashMap<>();
+
+  private final Set<String> aborted = new HashSet<>();
+  private final Set<Uuid> deletedTopics = new HashSet<>();
+
+  public void announce(String name) {
+    add(new Announced(name));
+  }
+
+  public void abort(String name) {
+    aborted.add(name);
+  }
+
+  /** Whether a record is known to be of an aborted transaction. */
+  public boolean isAborted(String name) {
+    return aborted.contains(name);
+  }
+
+  void mayDelete(Uuid topic) {
+    deletedTopics.add(topic);
+  }
+
+  /** Whether an operator has asked to delete a topic. */
+  public boolean mayBeDeleted(Uuid topic) {
+    return deletedTopics.contains(topic);
+  }
 
   public void add(Event event) {
     events.add(event);
@@ -133,12 +171,12 @@ public final class History {
   }
 
   /** Below it there may be nothing any more. */
-  long trimmedTo(Part part) {
+  public long trimmedTo(Part part) {
     return trimmed.getOrDefault(part, 0L);
   }
 
   /** Below it there is nothing any more, for certain. */
-  long deletedTo(Part part) {
+  public long deletedTo(Part part) {
     return events.stream()
         .mapToLong(
             event -> event instanceof Trimmed trim && trim.part().equals(part) ? trim.offset() : 0)
@@ -147,7 +185,7 @@ public final class History {
   }
 
   /** The end of the newest fetch from a partition, as far as it is known that all have it. */
-  Optional<Long> highWatermark(Part part) {
+  public Optional<Long> highWatermark(Part part) {
     return events.reversed().stream()
         .filter(event -> event instanceof Poll poll && poll.part().equals(part))
         .map(event -> ((Poll) event).highWatermark())
@@ -159,14 +197,14 @@ public final class History {
   }
 
   /** How many sends were acknowledged. */
-  long acknowledged() {
+  public long acknowledged() {
     return events.stream()
         .filter(event -> event instanceof Send send && send.outcome() == Outcome.ACKNOWLEDGED)
         .count();
   }
 
   /** How many records were read. */
-  long read() {
+  public long read() {
     return events.stream()
         .mapToLong(event -> event instanceof Poll poll ? poll.records().size() : 0)
         .sum();

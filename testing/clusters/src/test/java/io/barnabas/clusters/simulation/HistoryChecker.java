@@ -1,5 +1,7 @@
 package io.barnabas.clusters.simulation;
 
+import io.barnabas.clusters.simulation.History.Announced;
+import io.barnabas.clusters.simulation.History.Compacted;
 import io.barnabas.clusters.simulation.History.End;
 import io.barnabas.clusters.simulation.History.Event;
 import io.barnabas.clusters.simulation.History.Impossible;
@@ -20,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.apache.kafka.common.Uuid;
 
 /**
  * Finds what Kafka's protocol does not allow in a history. What it allows is no anomaly: a record
@@ -49,6 +53,9 @@ public final class HistoryChecker {
   private final Map<Part, Map<Long, String>> values = new HashMap<>();
   private final Map<Part, Map<String, Long>> offsets = new HashMap<>();
 
+  private final Set<String> announced = new HashSet<>();
+  private final Set<Uuid> compacted = new HashSet<>();
+
   private HistoryChecker(List<Event> events, Map<Part, List<Seen>> logs) {
     this.events = events;
     this.logs = logs;
@@ -70,6 +77,10 @@ public final class HistoryChecker {
         send.values().forEach(value -> sends.put(value, send));
       } else if (event instanceof Trim trim) {
         trimmed.merge(trim.part(), trim.offset(), Math::max);
+      } else if (event instanceof Announced other) {
+        announced.add(other.name());
+      } else if (event instanceof Compacted topic) {
+        compacted.add(topic.topic());
       }
     }
     for (Event event : events) {
@@ -79,12 +90,13 @@ public final class HistoryChecker {
         case OutOfRange past -> checkOutOfRange(past);
         case InSyncChange change -> checkChange(change);
         case Impossible response -> anomaly("impossible", response.what());
-        case End end -> {}
-        case Trim trim -> {}
+        case History.Gap gap -> checkGap(gap);
+        case End _, Trim _, Announced _, Compacted _ -> {}
         case Trimmed trim -> checkDeleted(trim);
       }
     }
     logs.forEach(this::checkLog);
+    checkGaps();
     checkOrderOfSends();
     checkLosses();
     new Watermarks(events, this::anomaly).check();
@@ -107,6 +119,12 @@ public final class HistoryChecker {
 
   private long trimmedTo(Part part) {
     return trimmed.getOrDefault(part, 0L);
+  }
+
+  private void checkGap(History.Gap gap) {
+    if (trimmedTo(gap.part()) == 0) {
+      anomaly("forgotten-producer", "a gap " + gap.where());
+    }
   }
 
   private void checkOutOfRange(OutOfRange past) {
@@ -148,6 +166,9 @@ public final class HistoryChecker {
 
   private void checkRead(Part part, Seen seen, Object by) {
     note(part, seen, by);
+    if (isOfOtherModel(seen.value())) {
+      return;
+    }
     Send send = sends.get(seen.value());
     if (send == null || !send.part().equals(part)) {
       anomaly("never-sent", seen + " in " + part + "; " + by);
@@ -159,9 +180,7 @@ public final class HistoryChecker {
   private void checkPoll(Poll poll) {
     long next = poll.from();
     for (Seen seen : poll.records()) {
-      if (seen.offset() > next) {
-        anomaly("skipped-poll", next + " is left out in " + poll);
-      } else if (seen.offset() < next) {
+      if (seen.offset() < next) {
         anomaly("nonmonotonic-poll", seen + " after " + next + " in " + poll);
       }
       next = seen.offset() + 1;
@@ -175,12 +194,51 @@ public final class HistoryChecker {
   private void checkLog(Part part, List<Seen> log) {
     long next = log.isEmpty() ? 0 : Math.min(log.getFirst().offset(), trimmedTo(part));
     for (Seen seen : log) {
-      if (seen.offset() != next) {
+      if (seen.offset() != next && !compacted.contains(part.topic())) {
         anomaly("hole", seen + " in place of " + next + " in " + part);
       }
       next = seen.offset() + 1;
       checkRead(part, seen, "at the end");
     }
+  }
+
+  private boolean isOfOtherModel(String value) {
+    return value.startsWith(PartitionContent.MARKER) || announced.contains(value);
+  }
+
+  // --- compaction
+
+  /** A poll leaves out only what compaction may have removed. */
+  private void checkGaps() {
+    for (Event event : events) {
+      if (event instanceof Poll poll) {
+        long next = poll.from();
+        for (Seen seen : poll.records()) {
+          if (!LongStream.range(next, seen.offset()).allMatch(at -> mayBeGap(poll.part(), at))) {
+            anomaly("skipped-poll", next + " is left out in " + poll);
+          }
+          next = seen.offset() + 1;
+        }
+      }
+    }
+  }
+
+  private boolean mayBeGap(Part part, long offset) {
+    String value = values.getOrDefault(part, Map.of()).get(offset);
+    return value == null ? compacted.contains(part.topic()) : mayBeCompacted(part, value);
+  }
+
+  private boolean mayBeCompacted(Part part, String value) {
+    if (!compacted.contains(part.topic())) {
+      return false;
+    }
+    String key = value.substring(0, value.indexOf('/') + 1);
+    Map<String, Long> known = offsets.getOrDefault(part, Map.of());
+    long offset = known.getOrDefault(value, -1L);
+    return isOfOtherModel(value)
+        || (!key.isEmpty()
+            && known.entrySet().stream()
+                .anyMatch(each -> each.getValue() > offset && each.getKey().startsWith(key)));
   }
 
   // --- order
@@ -246,7 +304,8 @@ public final class HistoryChecker {
     long trimmed = trimmedTo(send.part());
     for (int i = 0; i < send.values().size(); i++) {
       boolean isTrimmed = trimmed > (send.firstOffset() < 0 ? 0 : send.firstOffset() + i);
-      if (!isTrimmed && !kept.contains(send.values().get(i))) {
+      String value = send.values().get(i);
+      if (!isTrimmed && !kept.contains(value) && !mayBeCompacted(send.part(), value)) {
         boolean atEnd = send.firstOffset() < 0 || send.firstOffset() >= end;
         anomaly(atEnd ? "unseen" : "lost-write", send);
         return;
@@ -256,7 +315,9 @@ public final class HistoryChecker {
 
   private void checkLoss(Poll poll, Set<String> kept) {
     for (Seen seen : poll.records()) {
-      if (!kept.contains(seen.value()) && seen.offset() >= trimmedTo(poll.part())) {
+      if (!kept.contains(seen.value())
+          && seen.offset() >= trimmedTo(poll.part())
+          && !mayBeCompacted(poll.part(), seen.value())) {
         anomaly("lost-read", seen + " of " + poll);
       }
     }

@@ -22,7 +22,9 @@ import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -30,9 +32,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +48,7 @@ public final class Nodes {
   public static final String MORE_DATA = "/more";
   public static final int PORT = 9092;
   static final int QUORUM_PORT = 9093;
+  public static final int USER_PORT = 9095;
 
   /** The second directory may fail without the node. */
   public static final Map<String, String> TWO_DIRECTORIES =
@@ -64,13 +69,16 @@ public final class Nodes {
   private final SimulatedWorld world;
   private final long diskBytes;
   private final SimulatedQuorum quorum;
-  private final List<Integer> ids;
+  private final List<Integer> voters;
+  private List<Integer> ids;
+  private int nextId;
   private final Map<Integer, Life> lives = new HashMap<>();
 
   /** Why nodes ended on their own, for the message of a failed run. */
   private final List<String> failures = new ArrayList<>();
 
   private final Map<String, String> special;
+  private final Map<Integer, Map<String, String>> specialByNode = new HashMap<>();
 
   private final Map<Integer, FileChange> beforeStart = new HashMap<>();
 
@@ -78,16 +86,20 @@ public final class Nodes {
   private final EventChecker events;
 
   private IntConsumer onEntry = id -> {};
+  private Consumer<String> onFault = _ -> {};
   private boolean powerLost;
   private boolean healed;
+  private boolean hasUserListener;
 
   Nodes(
       SimulatedWorld world, int firstId, int count, long diskBytes, Map<String, String> settings) {
     this.world = world;
     this.diskBytes = diskBytes;
-    special = settings;
+    special = new HashMap<>(settings);
     events = new EventChecker(world.clock(), faults);
-    ids = IntStream.range(firstId, firstId + count).boxed().toList();
+    voters = IntStream.range(firstId, firstId + count).boxed().toList();
+    ids = voters;
+    nextId = firstId + count;
     SimulatedQuorumOptions options =
         SimulatedQuorumOptions.defaults()
             .withMessageFaults(
@@ -108,8 +120,42 @@ public final class Nodes {
     return InetSocketAddress.createUnresolved(machine(id), PORT);
   }
 
+  /** The nodes that the cluster is to have now. */
   public List<Integer> ids() {
     return ids;
+  }
+
+  /** The nodes that bootstrapped the quorum. */
+  public List<Integer> voters() {
+    return voters;
+  }
+
+  /** Adds a node that is only a broker, and does not start it. */
+  public int addBroker() {
+    int id = nextId++;
+    ids = Stream.concat(ids.stream(), Stream.of(id)).toList();
+    return id;
+  }
+
+  /** Ends a node for good. */
+  public void retire(int id) {
+    ids = ids.stream().filter(each -> each != id).toList();
+    kill(id, CrashMode.KEEP_ALL);
+  }
+
+  /** Changes all nodes' files, for their next start. {id} in the value is the node's id. */
+  public void set(String setting, String value) {
+    special.put(setting, value);
+  }
+
+  /** Gives all nodes a listener with SASL, at {@link #USER_PORT}. */
+  public void addUserListener() {
+    hasUserListener = true;
+  }
+
+  /** Changes one node's file. */
+  public void set(int id, String setting, String value) {
+    specialByNode.computeIfAbsent(id, _ -> new HashMap<>()).put(setting, value);
   }
 
   long diskBytes() {
@@ -123,6 +169,22 @@ public final class Nodes {
   /** Notes a fault, so that the cluster may name it as a cause. */
   public void injected(Fault fault, int... nodes) {
     faults.add(fault, nodes);
+    if (nodes[0] != InjectedFaults.OPERATOR) {
+      onFault.accept("  %s at %s".formatted(fault, Arrays.toString(nodes)));
+    }
+  }
+
+  void onFault(Consumer<String> listener) {
+    onFault = listener;
+  }
+
+  public boolean hasInjected(int id, Fault... anyOf) {
+    return faults.hit(id, anyOf);
+  }
+
+  /** Tells a listener of each entry of the cluster metadata, once. It must not wait. */
+  public void onEntry(EventChecker.Listener listener) {
+    events.add(listener);
   }
 
   public boolean hasInjected(Fault fault) {
@@ -142,10 +204,16 @@ public final class Nodes {
     text.put("node.id", Integer.toString(id));
     text.put("listeners", "PLAINTEXT://:%s,CONTROLLER://:%s".formatted(PORT, QUORUM_PORT));
     text.put("advertised.listeners", "PLAINTEXT://%s:%s".formatted(machine(id), PORT));
+    if (!voters.contains(id)) {
+      text.put("process.roles", "broker");
+      // Voters would connect to this address, if the quorum were not in memory.
+      text.put(
+          "listeners", "PLAINTEXT://:%s,CONTROLLER://127.0.0.1:%s".formatted(PORT, QUORUM_PORT));
+    }
     text.put("log.dirs", DATA);
     text.put(
         "controller.quorum.voters",
-        ids.stream()
+        voters.stream()
             .map(each -> "%s@%s:%s".formatted(each, machine(each), QUORUM_PORT))
             .collect(Collectors.joining(",")));
     text.put("auto.create.topics.enable", "false");
@@ -157,9 +225,15 @@ public final class Nodes {
     text.put("log.flush.offset.checkpoint.interval.ms", "1000");
     text.put("log.segment.delete.delay.ms", "300");
     text.put("leader.imbalance.check.interval.seconds", "2");
-    // The faults move replicas themselves. The balancer has a simulation of its own.
+
     text.put("balancer.mode", "off");
     text.putAll(special);
+    text.putAll(specialByNode.getOrDefault(id, Map.of()));
+    if (hasUserListener) {
+      text.merge("listeners", ",SASL_PLAINTEXT://:" + USER_PORT, String::concat);
+      text.merge("advertised.listeners", ",SASL_PLAINTEXT://n{id}:" + USER_PORT, String::concat);
+    }
+    text.replaceAll((_, value) -> value.replace("{id}", Integer.toString(id)));
     try {
       return NodeCatalog.SETTINGS.parse(text);
     } catch (SettingsException e) {
@@ -171,7 +245,7 @@ public final class Nodes {
 
   /** Starts a node, if it does not run. */
   public void start(int id) {
-    if (lives.containsKey(id)) {
+    if (lives.containsKey(id) || !ids.contains(id)) {
       return;
     }
     SimulatedMachine present = on(id);
@@ -189,7 +263,7 @@ public final class Nodes {
                     quorum.open(machine, member(id)),
                     () -> onEntry.accept(id),
                     (index, state) -> events.see(id, index, state)),
-                ids.getFirst() == 1 ? CLUSTER : OTHER_CLUSTER);
+                voters.getFirst() == 1 ? CLUSTER : OTHER_CLUSTER);
     changeFilesIfDue(id, machine);
     try {
       Node node = Node.start(machine, settings(id), quorums, life.watch);
@@ -264,7 +338,7 @@ public final class Nodes {
 
   /** Ends a node without warning; it comes back after a while. */
   public void crash(int id, CrashMode mode) {
-    crash(id, mode, world.randomness().nextInt(LONGEST_ABSENCE_MS));
+    crash(id, mode, ClusterRun.below(world, LONGEST_ABSENCE_MS));
   }
 
   public void crash(int id, CrashMode mode, int absenceMs) {
@@ -328,7 +402,7 @@ public final class Nodes {
   }
 
   /** Calls back with the number of each node that has heard of an entry of the cluster metadata. */
-  void onEntry(IntConsumer callback) {
+  void onNews(IntConsumer callback) {
     onEntry = callback;
   }
 
@@ -371,7 +445,8 @@ public final class Nodes {
       on(id).disk().crashAtOperation(-1, CrashMode.KEEP_ALL);
       on(id).resume();
       on(id).relieve();
-      if (special.entrySet().containsAll(TWO_DIRECTORIES.entrySet())) {
+      if (hasInjected(id, Fault.DISK_ERROR, Fault.FULL_DISK)
+          && on(id).disk().exists(Path.of(MORE_DATA))) {
         // A directory that has failed is used again only after the next start.
         injected(Fault.CRASH, id);
         on(id).crash(CrashMode.KEEP_ALL);
@@ -386,7 +461,7 @@ public final class Nodes {
   }
 
   /** Makes all operations of a disk slow for a while. */
-  void slowDisk(int id, long fromMicros, long toMicros, long forMs) {
+  public void slowDisk(int id, long fromMicros, long toMicros, long forMs) {
     injected(Fault.SLOW_DISK, id);
     on(id).disk().slowDown(DelayRange.ofMicros(fromMicros, toMicros));
     later(forMs, () -> on(id).disk().heal());

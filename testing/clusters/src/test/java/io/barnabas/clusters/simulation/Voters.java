@@ -1,40 +1,45 @@
 package io.barnabas.clusters.simulation;
 
 import java.util.HashSet;
-import java.util.Optional;
+import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.AddRaftVoterRequestData.Listener;
+import org.apache.kafka.common.message.AddRaftVoterResponseData;
 import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
 import org.apache.kafka.common.message.RemoveRaftVoterResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 
 /** Takes votes from nodes and gives them back, while they go on as brokers. */
-final class Voters {
+public final class Voters {
   private final ClusterRun run;
-  private final Client client;
+
   private final Set<Integer> withoutVote = new HashSet<>();
 
-  Voters(ClusterRun run, Client client) {
+  public Voters(ClusterRun run) {
     this.run = run;
-    this.client = client;
   }
 
   /** One node's vote; at least two keep theirs. */
-  void change() {
-    int node = client.anyNode();
+  public boolean change(Operator operator) {
+    int node = run.anyOf(run.nodes().voters());
     if (withoutVote.contains(node)) {
-      add(node);
-    } else if (withoutVote.size() + 2 < run.nodes().ids().size()) {
-      remove(node);
-    } else {
-      withoutVote.stream().findFirst().ifPresent(this::add);
+      return add(operator, node);
+    } else if (withoutVote.size() + 2 < run.nodes().voters().size()) {
+      return remove(operator, node);
     }
+    return withoutVote.stream().findFirst().filter(id -> add(operator, id)).isPresent();
   }
 
-  private void add(int node) {
+  /** Gives all votes back. Returns whether none was missing. */
+  public boolean restore(Operator operator) {
+    List<Integer> missing = List.copyOf(withoutVote);
+    missing.forEach(node -> add(operator, node));
+    return missing.isEmpty();
+  }
+
+  private boolean add(Operator operator, int node) {
     AddRaftVoterRequestData request =
         new AddRaftVoterRequestData()
             .setClusterId(null)
@@ -48,26 +53,25 @@ final class Voters {
                 .setName("CONTROLLER")
                 .setHost(Nodes.machine(node))
                 .setPort(Nodes.QUORUM_PORT));
-    if (client.ask(client.anyNode(), ApiKeys.ADD_RAFT_VOTER, 1, request).isPresent()) {
-      withoutVote.remove(node);
-    }
+    return operator
+        .ask(request, AddRaftVoterResponseData.class)
+        .map(response -> Errors.forCode(response.errorCode()))
+        .filter(error -> error == Errors.NONE || error == Errors.DUPLICATE_VOTER)
+        .filter(_ -> withoutVote.remove(node))
+        .isPresent();
   }
 
-  private void remove(int node) {
-    Optional<ApiMessage> response =
-        client.ask(
-            client.anyNode(),
-            ApiKeys.REMOVE_RAFT_VOTER,
-            0,
-            new RemoveRaftVoterRequestData()
-                .setClusterId(null)
-                .setVoterId(node)
-                .setVoterDirectoryId(directory(node)));
-    boolean refused =
-        response.isPresent() && ((RemoveRaftVoterResponseData) response.get()).errorCode() != 0;
-    if (!refused) {
-      withoutVote.add(node);
-    }
+  private boolean remove(Operator operator, int node) {
+    withoutVote.add(node);
+    var request =
+        new RemoveRaftVoterRequestData()
+            .setClusterId(null)
+            .setVoterId(node)
+            .setVoterDirectoryId(directory(node));
+    return operator
+        .ask(request, RemoveRaftVoterResponseData.class)
+        .filter(response -> response.errorCode() == 0)
+        .isPresent();
   }
 
   /** As {@link Nodes} has it. */

@@ -1,13 +1,12 @@
 /**
- * A whole cluster in the simulated world: real nodes on an in-memory quorum, clients that speak the
- * protocol, all faults that the world has, and a checker of what the clients were told. One seed is
- * one run; the same seed is the same run.
+ * One simulated cluster with everything in it: real nodes on an in-memory quorum, clients that
+ * speak the protocol, an operator, all faults that the world has, and a model of what users were
+ * promised. One seed is one run; the same seed is the same run.
  *
- * <p>Start reading at {@code WholeClusterSimulationTest}, then {@code WholeClusterRun}; what counts
- * as wrong is in {@code HistoryChecker}. Faults come at random times ({@code Faults}), and between
- * a decision and its news ({@code AimedFaults}). The features have runs of their own on the same
- * nodes with the same faults, in the subpackages. {@code SafetyRules} lists the rules that all
- * these runs guard.
+ * <p>Start reading at {@code Simulation}, which is the course of a run, and at {@code
+ * SimulatedFeature}, by which each subpackage joins it. A {@code Plan} says what a seed has. Faults
+ * come at random times ({@code Faults}), and between a decision and its news ({@code AimedFaults}).
+ * The package {@code suite} lists the features, runs the seeds, and has the planted bugs.
  */
 @NullMarked
 package io.barnabas.clusters.simulation;

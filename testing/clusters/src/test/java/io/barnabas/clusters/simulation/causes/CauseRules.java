@@ -16,6 +16,7 @@ import static io.barnabas.clusters.simulation.causes.InjectedFaults.Fault.SLOW_D
 import static io.barnabas.clusters.simulation.causes.InjectedFaults.Fault.STOP;
 import static io.barnabas.clusters.simulation.causes.InjectedFaults.OPERATOR;
 
+import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.history.ClusterEvent;
@@ -41,15 +42,19 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
     Transition.State was = event.transition().before();
     Transition.State now = event.transition().after();
     return switch (event.kind()) {
-      case ISR_SHRANK -> isLossOf(cause, event.node()) || isRemoval(cause, event.node(), now);
+      case ISR_SHRANK ->
+          isLossOf(cause, event.node())
+              || isRemoval(cause, event.node(), now)
+              || event.transition().unclean();
       case ISR_EXPANDED ->
           cause.type() == Cause.Type.FOLLOWER_CAUGHT_UP
               ? cause.node() == event.node()
-              : was.elr().contains(event.node());
+              : was.elr().contains(event.node()) || event.transition().unclean();
       case LEADER_CHANGED ->
           switch (cause.type()) {
             case PREFERRED_AUTOMATIC, PREFERRED_REQUESTED ->
                 now.leader() == now.replicas().getFirst();
+            case UNCLEAN_REQUESTED -> was.leader() < 0;
             case REPLICA_RETURNED -> was.leader() < 0 && now.leader() == cause.node();
             default -> isLossOf(cause, was.leader()) || isRemoval(cause, was.leader(), now);
           };
@@ -80,15 +85,18 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
       // A node also stops when its disk fails.
       case CONTROLLED_SHUTDOWN, RESTART -> faults.hit(node, STOP, DISK_ERROR, FULL_DISK);
       case CRASH -> faults.hit(node, CRASH, DISK_ERROR, FULL_DISK);
-      case CONNECTION_REFUSED -> faults.hit(node, CRASH, STOP, NETWORK, DISK_ERROR, FULL_DISK);
-      case CONNECTION_LOST, SESSION_TIMEOUT ->
-          isDisturbed(node) || isDisturbed(before.activeController().id());
+      // Only proof that a process has ended shortens its session.
+      case CONNECTION_REFUSED, CONNECTION_LOST ->
+          faults.hit(node, CRASH, STOP, NETWORK, DISK_ERROR, FULL_DISK);
+      case SESSION_TIMEOUT -> isDisturbed(node) || isDisturbed(before.activeController().id());
       case FOLLOWER_SILENT, FOLLOWER_SLOW -> isDisturbed(node) || isDisturbed(leader(event));
       case FOLLOWER_STUCK -> faults.hit(node, FULL_DISK, DISK_ERROR);
       case DISK_HUNG, DISK_RESPONDS -> faults.hit(node, SLOW_DISK, PAUSE);
       case DISK_FULL, DISK_FREED -> faults.hit(node, FULL_DISK);
       case DISK_FAILED -> faults.hit(node, DISK_ERROR, FULL_DISK);
-      case REPLICA_CORRUPT -> faults.hit(node, POWER_LOSS, DISK_ERROR);
+      case REPLICA_CORRUPT -> faults.hit(node, POWER_LOSS, DISK_ERROR, Fault.DAMAGE);
+      case UNREGISTERED -> faults.hit(node, Fault.REMOVAL);
+      case UNCLEAN_REQUESTED -> faults.hit(OPERATOR, Fault.UNCLEAN_ELECTION);
       // The event that fenced it was checked.
       case FENCED ->
           before.broker(node).orElseThrow().fenced()

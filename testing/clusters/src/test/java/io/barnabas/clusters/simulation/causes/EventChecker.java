@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -35,6 +36,12 @@ import java.util.stream.Stream;
  * </ul>
  */
 public final class EventChecker {
+  /** Hears of an entry of the metadata log. */
+  public interface Listener {
+    void see(ClusterImage before, ClusterImage after, List<ClusterEvent> events);
+  }
+
+  private final List<Listener> listeners = new ArrayList<>();
   private final Clock clock;
   private final InjectedFaults faults;
   private final Map<Long, Integer> hashes = new HashMap<>();
@@ -47,6 +54,10 @@ public final class EventChecker {
     this.clock = clock;
     this.faults = faults;
     lastMs = clock.wallTimeMillis();
+  }
+
+  public void add(Listener listener) {
+    listeners.add(listener);
   }
 
   /** Takes a node's state after an entry. */
@@ -65,7 +76,9 @@ public final class EventChecker {
   /** Fails if anything was wrong so far. */
   public void assertSound() {
     assertThat(last.history().lastSequence()).as("events").isPositive();
-    assertThat(violations.stream().limit(3)).as("the cluster's history").isEmpty();
+    if (!violations.isEmpty()) {
+      throw new AssertionError(violations.stream().limit(3).collect(Collectors.joining("; ")));
+    }
   }
 
   private void check(MetadataSnapshot next) {
@@ -77,6 +90,7 @@ public final class EventChecker {
             .sorted(Comparator.comparingLong(StoredEvent::sequence))
             .map(StoredEvent::event)
             .toList();
+    listeners.forEach(listener -> listener.see(last.image(), next.image(), events));
     CauseRules rules = new CauseRules(faults, last.image(), events);
     for (ClusterEvent event : events) {
       if (!rules.fits(event)) {

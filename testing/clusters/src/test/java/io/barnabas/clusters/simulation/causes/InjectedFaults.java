@@ -25,10 +25,14 @@ public final class InjectedFaults {
     SLOW_DISK,
     FULL_DISK,
     DISK_ERROR,
+    /** To the files of a stopped node. */
+    DAMAGE,
     CLOCK_JUMP,
     REASSIGNMENT,
     CANCELLATION,
     PREFERRED_ELECTION,
+    UNCLEAN_ELECTION,
+    REMOVAL,
     CONFIG_CHANGE
   }
 
@@ -40,7 +44,7 @@ public final class InjectedFaults {
     }
   }
 
-  boolean hit(int node, Fault... anyOf) {
+  public boolean hit(int node, Fault... anyOf) {
     return Arrays.stream(anyOf).anyMatch(byNode.getOrDefault(node, Set.of())::contains);
   }
 

@@ -46,7 +46,7 @@ final class ClassicGroupMember extends GroupMember {
   /** As a leader: for how many partitions; else none. */
   private int assigned;
 
-  ClassicGroupMember(GroupsRun run, String name, String group, boolean isStatic) {
+  ClassicGroupMember(Groups run, String name, String group, boolean isStatic) {
     super(run, name, group, isStatic);
   }
 

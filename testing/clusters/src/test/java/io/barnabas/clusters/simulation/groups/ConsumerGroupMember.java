@@ -31,7 +31,7 @@ final class ConsumerGroupMember extends GroupMember {
   private Set<TopicPartition> reported = Set.of();
 
   ConsumerGroupMember(
-      GroupsRun run, String name, String group, boolean isStatic, boolean byExpression) {
+      Groups run, String name, String group, boolean isStatic, boolean byExpression) {
     super(run, name, group, isStatic);
     this.name = name;
     this.byExpression = byExpression;

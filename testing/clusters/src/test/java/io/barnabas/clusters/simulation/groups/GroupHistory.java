@@ -246,9 +246,9 @@ final class GroupHistory {
   String anomalies() {
     return anomalies.isEmpty()
         ? ""
-        : "%s anomalies: %s"
+        : "%s (%s anomalies)"
             .formatted(
-                anomalies.size(),
-                String.join("; ", anomalies.subList(0, Math.min(MOST_TOLD, anomalies.size()))));
+                String.join("; ", anomalies.subList(0, Math.min(MOST_TOLD, anomalies.size()))),
+                anomalies.size());
   }
 }

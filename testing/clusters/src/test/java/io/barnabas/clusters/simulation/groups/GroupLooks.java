@@ -24,7 +24,7 @@ final class GroupLooks {
 
   /** Empty if the node did not tell; else of each partition, -1 where nothing is committed. */
   static Optional<Map<TopicPartition, Long>> look(
-      GroupsRun run, Client client, int node, String group, List<TopicPartition> partitions) {
+      Groups run, Client client, int node, String group, List<TopicPartition> partitions) {
     Map<String, OffsetFetchRequestTopics> topics = new TreeMap<>();
     for (TopicPartition partition : partitions) {
       topics
@@ -52,7 +52,7 @@ final class GroupLooks {
   }
 
   private static Map<TopicPartition, Long> take(
-      GroupsRun run, String group, OffsetFetchResponseGroup found, Asked asked) {
+      Groups run, String group, OffsetFetchResponseGroup found, Asked asked) {
     Map<TopicPartition, Long> offsets = new HashMap<>();
     found
         .topics()

@@ -3,6 +3,7 @@ package io.barnabas.clusters.simulation.groups;
 import io.barnabas.clusters.simulation.Client;
 import io.barnabas.clusters.simulation.ClusterRun;
 import io.barnabas.clusters.simulation.History;
+import io.barnabas.clusters.simulation.Simulation;
 import io.barnabas.clusters.simulation.groups.GroupHistory.Asked;
 import io.barnabas.clusters.simulation.groups.GroupHistory.Commit;
 import io.barnabas.clusters.simulation.groups.GroupHistory.Hold;
@@ -60,7 +61,8 @@ abstract class GroupMember implements Runnable {
           Errors.UNKNOWN_TOPIC_OR_PARTITION,
           Errors.UNKNOWN_TOPIC_ID);
 
-  private final GroupsRun run;
+  private final Groups run;
+  private final Simulation simulation;
   private final Client client;
   private final String group;
   private final @Nullable String instance;
@@ -83,10 +85,11 @@ abstract class GroupMember implements Runnable {
   /** Whether a coordinator may wait for it to give something up since before it was heard last. */
   private boolean isAwaited;
 
-  GroupMember(GroupsRun run, String name, String group, boolean isStatic) {
+  GroupMember(Groups run, String name, String group, boolean isStatic) {
     this.run = run;
+    simulation = run.simulation();
     this.group = group;
-    client = new Client(run, name);
+    client = new Client(simulation, name);
     instance = isStatic ? "i-" + name : null;
   }
 
@@ -95,11 +98,11 @@ abstract class GroupMember implements Runnable {
   @Override
   public final void run() {
     try (client) {
-      while (!run.isOver()) {
+      while (!simulation.isOver()) {
         lives++;
         ended = false;
         begin();
-        while (!run.isOver() && !ended) {
+        while (!simulation.isOver() && !ended) {
           step();
           client.sleep(client.below(60));
         }
@@ -109,7 +112,7 @@ abstract class GroupMember implements Runnable {
   }
 
   private void step() {
-    int chance = run.nodes().isHealed() ? Integer.MAX_VALUE : client.below(120);
+    int chance = simulation.nodes().isHealed() ? Integer.MAX_VALUE : client.below(120);
     if (chance == 0) {
       loseAll();
       if (coordinator != NOBODY) {
@@ -133,7 +136,7 @@ abstract class GroupMember implements Runnable {
   /** Its machine stands still for a while. */
   final void pause(long ms) {
     client.machine().pause();
-    run.nodes().later(ms, client.machine()::resume);
+    simulation.nodes().later(ms, client.machine()::resume);
   }
 
   private void goOn() {
@@ -143,7 +146,7 @@ abstract class GroupMember implements Runnable {
     }
     if (client.below(2) == 0) {
       commitOne();
-    } else if (!lost.isEmpty() && !run.nodes().isHealed() && client.below(10) == 0) {
+    } else if (!lost.isEmpty() && !simulation.nodes().isHealed() && client.below(10) == 0) {
       // As if it had been on its way all the time.
       Hold hold = lost.get(client.below(lost.size()));
       commit(hold, hold.epoch(), client.below(50));
@@ -181,7 +184,7 @@ abstract class GroupMember implements Runnable {
     nextBeatNanos = 0;
   }
 
-  final GroupsRun cluster() {
+  final Groups cluster() {
     return run;
   }
 
@@ -232,7 +235,9 @@ abstract class GroupMember implements Runnable {
   }
 
   final void impossible(ApiKeys api, Errors error) {
-    run.history().add(new History.Impossible("%s to %s from %s".formatted(error, memberId(), api)));
+    simulation
+        .history()
+        .add(new History.Impossible("%s to %s from %s".formatted(error, memberId(), api)));
   }
 
   // --- what it has
@@ -294,7 +299,7 @@ abstract class GroupMember implements Runnable {
     if (who == this || mine == null || !mine.place().equals(hold.place()) || !mine.isBefore(hold)) {
       return;
     }
-    long silentNanos = run.now() - heard.nanos();
+    long silentNanos = simulation.now() - heard.nanos();
     if (heard.leaderEpoch() == hold.told().leaderEpoch()
         && silentNanos < Math.min(SESSION_MS, REBALANCE_MS) * ClusterRun.MILLISECOND_NANOS) {
       run.groups().overlap(hold, mine, heard);

@@ -4,6 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.barnabas.clusters.simulation.Client;
 import io.barnabas.clusters.simulation.Nodes;
+import io.barnabas.clusters.simulation.SharedTopic;
+import io.barnabas.clusters.simulation.SimulatedFeature;
+import io.barnabas.clusters.simulation.Simulation;
+import io.barnabas.clusters.simulation.disks.Jbod;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.PartitionLog;
@@ -21,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.internals.Topic;
@@ -39,6 +44,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
 /**
  * Offsets that were committed in transactions before the coordinators began, as in files of Apache
@@ -46,7 +52,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
  * and afterwards each group is told the offset of a committed transaction, and none of an aborted
  * one.
  */
-final class GroupTransactions implements AutoCloseable {
+public final class GroupTransactions implements SimulatedFeature {
   private static final String OFFSETS = Topic.GROUP_METADATA_TOPIC_NAME;
 
   private static final LogConfig SETTINGS = LogConfig.of(Map.of("cleanup.policy", "compact"));
@@ -56,17 +62,30 @@ final class GroupTransactions implements AutoCloseable {
   /** A transaction with one offset for a-0, equal to the producer id, of a group of its own. */
   private record Transaction(long producerId, String group, int partition, boolean commits) {}
 
-  private final GroupsRun run;
+  private final Simulation run;
   private final Client client;
   private final List<Transaction> transactions = new ArrayList<>();
   private boolean ended;
 
-  GroupTransactions(GroupsRun run) {
+  public GroupTransactions(Simulation run) {
     this.run = run;
-    client = new Client(run, "transactions");
+    client = new Client(run, "markers");
+  }
+
+  @Override
+  public void prepare() {
+    // The files of a node with two disks may be on either.
+    if (!run.has(Jbod.NAME)) {
+      run.awaitCoordinator(client, CoordinatorType.GROUP, OFFSETS);
+      choose();
+      write();
+    }
+  }
+
+  private void choose() {
     int partitions = run.nodes().newest().topicByName(OFFSETS).orElseThrow().partitions().size();
     for (int i = 0; i < COUNT; i++) {
-      String group = "t" + i;
+      String group = "kafka" + i;
       transactions.add(
           new Transaction(
               FIRST_PRODUCER + i,
@@ -77,7 +96,7 @@ final class GroupTransactions implements AutoCloseable {
   }
 
   /** Writes the offsets to the files of all replicas, which have no records yet. */
-  void write() {
+  private void write() {
     TopicImage offsets = run.nodes().newest().topicByName(OFFSETS).orElseThrow();
     run.nodes()
         .changeFiles(
@@ -127,15 +146,23 @@ final class GroupTransactions implements AutoCloseable {
         new SimpleRecord(1, key.array(), value.array()));
   }
 
-  /** Ends all transactions, at moments of their own. Waits for nothing. */
-  void startEnding() {
-    client.machine().threads().startVirtual("markers", this::endAll);
+  @Override
+  public void start() {
+    run.startClient("markers", this::endAll);
   }
 
-  boolean haveEnded() {
-    return ended;
+  @Override
+  public Set<String> topicsAtWork() {
+    return transactions.isEmpty() ? Set.of() : Set.of(SharedTopic.MAIN);
   }
 
+  @Override
+  public void awaitProgress() {
+    run.await("all transactions have ended", () -> ended);
+    run.await("all groups are told how", () -> transactions.stream().allMatch(this::isAsEnded));
+  }
+
+  /** Each at a moment of its own. */
   private void endAll() {
     for (Transaction transaction : transactions) {
       client.sleep(client.below(500));
@@ -154,7 +181,7 @@ final class GroupTransactions implements AutoCloseable {
   }
 
   private boolean end(Transaction transaction) {
-    int leader = run.leader(transaction.group());
+    int leader = run.coordinator(OFFSETS, transaction.group());
     if (leader < 0) {
       return false;
     }
@@ -185,11 +212,6 @@ final class GroupTransactions implements AutoCloseable {
             == Errors.NONE.code();
   }
 
-  /** Whether all groups are told what their transactions came to. */
-  boolean areAllAsEnded() {
-    return transactions.stream().allMatch(this::isAsEnded);
-  }
-
   private boolean isAsEnded(Transaction transaction) {
     Optional<OffsetFetchResponsePartitions> found = find(transaction.group());
     if (found.isEmpty()) {
@@ -205,7 +227,7 @@ final class GroupTransactions implements AutoCloseable {
 
   /** The stable offset; empty if the coordinator did not tell. */
   private Optional<OffsetFetchResponsePartitions> find(String group) {
-    int leader = run.leader(group);
+    int leader = run.coordinator(OFFSETS, group);
     if (leader < 0) {
       return Optional.empty();
     }
@@ -224,10 +246,5 @@ final class GroupTransactions implements AutoCloseable {
     return found.errorCode() == Errors.NONE.code()
         ? Optional.of(found.topics().getFirst().partitions().getFirst())
         : Optional.empty();
-  }
-
-  @Override
-  public void close() {
-    client.close();
   }
 }

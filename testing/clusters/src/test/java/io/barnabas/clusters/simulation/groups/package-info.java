@@ -1,4 +1,4 @@
-/** The simulation of groups. {@code GroupHistory} has its rules. Start at {@code GroupsRun}. */
+/** The simulation of groups. {@code GroupHistory} has its rules. Start at {@code Groups}. */
 @NullMarked
 package io.barnabas.clusters.simulation.groups;
 

@@ -4,7 +4,7 @@ import io.barnabas.clusters.simulation.ClusterRun;
 import io.barnabas.clusters.simulation.Faults;
 import io.barnabas.clusters.simulation.Nodes;
 import io.barnabas.clusters.simulation.Operator;
-import io.barnabas.clusters.simulation.WholeClusterRun;
+import io.barnabas.clusters.simulation.SharedTopic;
 import io.barnabas.replica.Replica;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +14,7 @@ import org.apache.kafka.common.TopicPartition;
 /** One of the two clusters of a {@link MirrorRun}. */
 abstract class MirrorSide extends ClusterRun {
   /** Has two partitions, whose records get deleted. */
-  static final String EVENTS = WholeClusterRun.MAIN;
+  static final String EVENTS = SharedTopic.MAIN;
 
   static final String COMPACTED = "table";
   static final List<TopicPartition> PARTITIONS =

@@ -1,6 +1,5 @@
 package io.barnabas.clusters.simulation.suite;
 
-import io.barnabas.clusters.simulation.transactions.TransactionsRun;
 import io.barnabas.world.simulated.mutation.Mutation;
 import io.barnabas.world.simulated.mutation.SafetyRule;
 import java.lang.classfile.CodeBuilder;
@@ -28,20 +27,19 @@ final class CompactionRules {
                 "io.barnabas.replica.CompactedEnds",
                 "ofOthers",
                 code -> code.loadConstant(Long.MAX_VALUE).lreturn())),
-        new SafetyRule(
-                "A lost transaction index is rebuilt from the batches",
-                TransactionsRun.class,
-                seed -> true,
-                "aborted read|torn",
-                Mutation.body(
-                    "io.barnabas.log.producer.TransactionIndexLoader",
-                    "scan",
-                    CodeBuilder::return_))
-            .lastFoundBy(99));
+        SimulatedBugs.rule(
+            "A lost transaction index is rebuilt from the batches",
+            "aborted read|torn",
+            Mutation.body(
+                "io.barnabas.log.producer.TransactionIndexLoader", "scan", CodeBuilder::return_),
+            "!features",
+            "transactions",
+            "lose index files"));
   }
 
   private static SafetyRule ofAbsences(String text, String signs, Mutation bug) {
-    return new SafetyRule(text, TransactionsRun.class, TransactionsRun::aimsAbsence, signs, bug);
+    return SimulatedBugs.rule(
+        text, signs, bug, "!features", "transactions", "compaction", "aimed absence");
   }
 
   private static Mutation entryOfEmptiedMarker() {

@@ -1,51 +1,101 @@
 package io.barnabas.clusters.simulation.suite;
 
-import io.barnabas.clusters.simulation.WholeClusterRun;
-import io.barnabas.clusters.simulation.groups.GroupsRun;
-import io.barnabas.clusters.simulation.mirror.MirrorRun;
-import io.barnabas.clusters.simulation.queues.QueueTotals;
-import io.barnabas.clusters.simulation.queues.QueuesRun;
-import io.barnabas.clusters.simulation.tiering.TieringRun;
-import io.barnabas.clusters.simulation.transactions.TransactionTotals;
-import io.barnabas.clusters.simulation.transactions.TransactionsRun;
-import io.barnabas.world.simulated.seeds.SeedRange;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.LongFunction;
+import io.barnabas.clusters.simulation.Outcome;
+import io.barnabas.world.simulated.mutation.MutatedClasses;
+import io.barnabas.world.simulated.mutation.SafetyRule;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
- * Runs many seeds: {@code java ... ManySeeds first count}, of the whole cluster, or with {@code
- * groups}, {@code mirror}, {@code queues}, {@code tiering} or {@code transactions} after that of
- * these. Each seed of {@code transactions} also compacts.
+ * Runs many seeds in one process, also after some have failed: {@code ManySeeds FIRST COUNT
+ * [OPTION]...}. It tells the story of the first failure of each kind, and ends with 1 if a seed
+ * failed or a pair never met.
+ *
+ * <ul>
+ *   <li>{@code with=}, {@code without=}, {@code shuffle=}: change each {@link Plan}
+ *   <li>{@code shrink}: shrinks each failure that it tells
+ *   <li>{@code pairs}: prints the table of pairs
+ *   <li>{@code bug=REGEX}: plants each bug whose rule matches, and counts the seeds until it is
+ *       found. With {@code hints} the seeds get the rule's hints
+ * </ul>
  */
+@SuppressWarnings("SystemOut")
 final class ManySeeds {
+  private static final int BETWEEN_LINES = 250;
+
   private ManySeeds() {}
 
-  /** As {@link SeedRange} takes them, and perhaps of what. */
-  @SuppressWarnings("SystemOut")
-  public static void main(String[] args) {
-    String what = args.length > 2 ? args[2] : "";
-    SeedRange seeds = new SeedRange(args);
-    switch (what) {
-      case "groups" -> seeds.run(GroupsRun::run, System.out);
-      case "transactions" -> {
-        TransactionTotals totals = new TransactionTotals();
-        seeds.run(seed -> totals.add(TransactionsRun.run(seed)), System.out);
-        System.out.println(totals);
+  public static void main(String[] args) throws ReflectiveOperationException {
+    // Before the first logger is made. The nodes' lines would bury the stories.
+    System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "off");
+    long first = Long.parseLong(args[0]);
+    int count = Integer.parseInt(args[1]);
+    List<String> options = List.of(args);
+    Optional<String> bug = options.stream().filter(it -> it.startsWith("bug=")).findFirst();
+    boolean isWell =
+        bug.isPresent()
+            ? find(Pattern.compile(bug.get().substring("bug=".length())), first, count, options)
+            : run(first, count, options);
+    System.exit(isWell ? 0 : 1);
+  }
+
+  private static boolean run(long first, int count, List<String> options) {
+    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    Totals totals = new Totals();
+    for (int done = 1; done <= count; done++) {
+      Outcome outcome = Features.run(Features.plan(first + done - 1, options));
+      if (totals.add(outcome)) {
+        Outcome told =
+            options.contains("shrink") ? Shrinker.shrink(outcome, Features::run) : outcome;
+        System.out.println("FAILED " + told);
+        if (count == 1) {
+          told.failure().orElseThrow().cause().printStackTrace(System.out);
+        }
       }
-      case "queues" -> {
-        QueueTotals totals = new QueueTotals();
-        seeds.run(seed -> totals.add(QueuesRun.run(seed)), System.out);
-        System.out.println(totals);
+      if (done % BETWEEN_LINES == 0 || done == count) {
+        System.out.println(
+            "%s seeds, %s ms of processor time each, %s failed"
+                .formatted(
+                    done,
+                    threads.getCurrentThreadCpuTime() / 1_000_000 / done,
+                    totals.failures().values().stream().mapToInt(List::size).sum()));
       }
-      case "mirror", "tiering" -> {
-        LongFunction<MirrorRun.Result> run =
-            what.equals("mirror") ? MirrorRun::run : TieringRun::run;
-        Map<String, Long> totals = new TreeMap<>();
-        seeds.run(seed -> run.apply(seed).addTo(totals), System.out);
-        System.out.println(totals);
-      }
-      default -> seeds.run(WholeClusterRun::run, System.out);
     }
+    System.out.println(
+        options.contains("pairs") ? totals.table() + totals.counts() : totals.counts());
+    totals.failures().forEach((kind, seeds) -> System.out.println(kind + ": " + seeds));
+    totals.neverMet().forEach(pair -> System.out.println("Never met: " + pair));
+    return totals.failures().isEmpty() && totals.neverMet().isEmpty();
+  }
+
+  private static boolean find(Pattern text, long first, int count, List<String> options)
+      throws ReflectiveOperationException {
+    List<SafetyRule> rules =
+        SafetyRules.all().stream().filter(it -> text.matcher(it.text()).find()).toList();
+    MutatedClasses classes = new MutatedClasses(rules);
+    boolean areAllFound = !rules.isEmpty();
+    for (SafetyRule rule : rules) {
+      boolean isSimulated = rule.guard().className().equals(Features.class.getName());
+      String hints = options.contains("hints") ? rule.guard().argument() : "";
+      SafetyRule.Guard guard =
+          isSimulated ? SimulatedBugs.guard(hints + ";" + String.join(";", options)) : rule.guard();
+      Optional<String> failure =
+          classes.failure(
+              new SafetyRule(rule.text(), guard, rule.seeds(), rule.signs(), rule.bug(), 0),
+              first,
+              count);
+      boolean isFound = failure.filter(Pattern.compile(rule.signs()).asPredicate()).isPresent();
+      areAllFound &= isFound;
+      System.out.println(
+          "%s %s: %s"
+              .formatted(
+                  isFound ? "FOUND" : "MISSED",
+                  rule.text(),
+                  failure.flatMap(it -> it.lines().findFirst()).orElse("")));
+    }
+    return areAllFound;
   }
 }

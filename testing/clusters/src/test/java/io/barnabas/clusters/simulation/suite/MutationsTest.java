@@ -45,10 +45,7 @@ class MutationsTest {
 
     assertThat(rules)
         .isNotEmpty()
-        .allSatisfy(
-            rule ->
-                assertThatNoException()
-                    .isThrownBy(() -> classes.loadClass(rule.bug().className())));
+        .allSatisfy(rule -> assertThatNoException().isThrownBy(() -> classes.load(rule.bug())));
   }
 
   @ParameterizedTest

@@ -2,15 +2,14 @@ package io.barnabas.clusters.simulation.suite;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.clusters.simulation.WholeClusterRun;
-import io.barnabas.clusters.simulation.groups.GroupsRun;
-import io.barnabas.clusters.simulation.queues.QueuesRun;
-import io.barnabas.clusters.simulation.transactions.TransactionsRun;
+import io.barnabas.clusters.simulation.Plan;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +19,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 class OtherProcessTest {
-  private static final int SEEDS = 2;
+  private static final int SEEDS = 4;
 
   @Test
   void aSeedIsTheSameRunThere() throws Exception {
@@ -55,10 +54,14 @@ class OtherProcessTest {
   private static List<String> runs() {
     List<String> runs = new ArrayList<>();
     for (int seed = 0; seed < SEEDS; seed++) {
-      runs.add(seed + " " + WholeClusterRun.run(seed));
-      runs.add(seed + " " + GroupsRun.run(seed));
-      runs.add(seed + " " + TransactionsRun.run(seed));
-      runs.add(seed + " " + QueuesRun.run(seed));
+      // Between them these seeds have each feature.
+      long remainder = seed;
+      String with =
+          IntStream.range(0, Features.ALL.size())
+              .filter(index -> index % SEEDS == remainder)
+              .mapToObj(index -> Features.ALL.get(index).name())
+              .collect(Collectors.joining(",", "with=", ""));
+      runs.add(seed + " " + Features.run(Plan.of(seed, List.of(with))).orThrow().traceHash());
     }
     return runs;
   }

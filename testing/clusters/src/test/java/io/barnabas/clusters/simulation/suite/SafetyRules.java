@@ -1,14 +1,9 @@
 package io.barnabas.clusters.simulation.suite;
 
 import io.barnabas.clusters.disks.RestoredClusterTest;
-import io.barnabas.clusters.simulation.AimedFaults.Moment;
-import io.barnabas.clusters.simulation.WholeClusterRun;
-import io.barnabas.clusters.simulation.causes.CauseMutations;
-import io.barnabas.clusters.simulation.groups.GroupsRun;
 import io.barnabas.clusters.simulation.mirror.MirroringRules;
 import io.barnabas.clusters.simulation.queues.QueueRules;
 import io.barnabas.clusters.simulation.tiering.TieringRules;
-import io.barnabas.clusters.simulation.transactions.TransactionsRun;
 import io.barnabas.world.simulated.mutation.Mutation;
 import io.barnabas.world.simulated.mutation.SafetyRule;
 import java.lang.classfile.CodeBuilder;
@@ -54,7 +49,7 @@ final class SafetyRules {
   private static final String LOG_PRODUCERS = "io.barnabas.log.partition.LogProducers";
 
   /** What was acknowledged is gone, or something else is in its place. */
-  private static final String LOSS =
+  static final String LOSS =
       "lost-write|lost-read|unseen|inconsistent-offsets|a gap before|producers go on"
           // A consumer that read what is lost asks behind the log's end.
           + "|out-of-range";
@@ -63,8 +58,7 @@ final class SafetyRules {
   static final String WRONG_READ = "lost write|aborted read|torn|duplicate|deleted key";
 
   /** Not that a cluster cannot even begin. */
-  private static final String ANY =
-      "anomalies|is whole again|producers go on|replicas are the same";
+  static final String ANY = "anomalies|is whole again|producers go on|replicas are the same";
 
   private static final ClassDesc LOG = ClassDesc.of("io.barnabas.log.PartitionLog");
   private static final ClassDesc VIEW = ClassDesc.of("io.barnabas.log.LogView");
@@ -80,17 +74,26 @@ final class SafetyRules {
 
   private SafetyRules() {}
 
-  private static SafetyRule rule(String text, Moment moment, String signs, Mutation bug) {
-    return new SafetyRule(
-        text, WholeClusterRun.class, seed -> Moment.of(seed) == moment, signs, bug);
+  /** Only the plain producers and consumers run, while faults aim at a moment. */
+  private static SafetyRule rule(
+      String text, String moment, String signs, Mutation bug, String... more) {
+    String[] hints =
+        Stream.concat(
+                Stream.of("!features", "aim at " + moment, "consumer", "producer of b"),
+                Stream.of(more))
+            .toArray(String[]::new);
+    return SimulatedBugs.rule(text, signs, bug, hints);
   }
 
-  private static SafetyRule ofGroups(String text, Moment moment, String signs, Mutation bug) {
-    return new SafetyRule(text, GroupsRun.class, seed -> Moment.of(seed) == moment, signs, bug);
+  private static SafetyRule ofGroups(String text, String signs, Mutation bug, String... more) {
+    String[] hints =
+        Stream.concat(Stream.of("!features", "classic group", "consumer group"), Stream.of(more))
+            .toArray(String[]::new);
+    return SimulatedBugs.rule(text, signs, bug, hints);
   }
 
   private static SafetyRule ofTransactions(String text, String signs, Mutation bug) {
-    return new SafetyRule(text, TransactionsRun.class, seed -> true, signs, bug);
+    return SimulatedBugs.rule(text, signs, bug, "!features", "transactions", "late markers");
   }
 
   static List<SafetyRule> all() {
@@ -100,7 +103,8 @@ final class SafetyRules {
             inSync(),
             epochs(),
             restore(),
-            CauseMutations.all(WholeClusterRun.class),
+            CauseMutations.all(),
+            DamageRules.all(),
             groups(),
             transactions(),
             QueueRules.all(),
@@ -116,42 +120,37 @@ final class SafetyRules {
   private static List<SafetyRule> highWatermark() {
     return List.of(
         rule(
-                "The high watermark counts only what is on the leader's disk",
-                Moment.APPEND,
-                LOSS,
-                Mutation.call(
-                    REPLICA + "ReplicationState",
-                    "advance",
-                    LOG,
-                    "acknowledgedEnd",
-                    code ->
-                        code.invokevirtual(LOG, "view", MethodTypeDesc.of(VIEW))
-                            .invokevirtual(VIEW, "logEndOffset", TO_LONG)))
-            .lastFoundBy(1543),
+            "The high watermark counts only what is on the leader's disk",
+            "append",
+            LOSS,
+            Mutation.call(
+                REPLICA + "ReplicationState",
+                "advance",
+                LOG,
+                "acknowledgedEnd",
+                code ->
+                    code.invokevirtual(LOG, "view", MethodTypeDesc.of(VIEW))
+                        .invokevirtual(VIEW, "logEndOffset", TO_LONG))),
         rule(
-                "A follower tells its leader only of what is on its disk",
-                Moment.FETCH,
-                LOSS,
-                followerThatDoesNotFsync())
-            .lastFoundBy(1433),
+            "A follower tells its leader only of what is on its disk",
+            "fetch",
+            LOSS,
+            followerThatDoesNotFsync()),
         rule(
             "The high watermark counts every in-sync replica",
-            Moment.FETCH,
+            "fetch",
             LOSS,
             Mutation.call(REPLICA + "isr.LeaderState", "replicatedEnd", LIST, "iterator", none())),
         rule(
-                "The high watermark counts replicas that were proposed and may be in sync",
-                Moment.PROPOSAL,
-                LOSS,
-                Mutation.call(
-                    REPLICA + "isr.LeaderState", "replicatedEnd", SET, "iterator", none()))
-            .lastFoundBy(148),
+            "The high watermark counts replicas that were proposed and may be in sync",
+            "proposal",
+            LOSS,
+            Mutation.call(REPLICA + "isr.LeaderState", "replicatedEnd", SET, "iterator", none())),
         rule(
-                "Nothing is acknowledged while fewer than min.insync.replicas are in sync",
-                Moment.PROPOSAL,
-                LOSS,
-                Mutation.body(REPLICA + "isr.Role$Leader", "enough", returning(1)))
-            .lastFoundBy(904));
+            "Nothing is acknowledged while fewer than min.insync.replicas are in sync",
+            "proposal",
+            LOSS,
+            Mutation.body(REPLICA + "isr.Role$Leader", "enough", returning(1))));
   }
 
   private static Mutation followerThatDoesNotFsync() {
@@ -197,18 +196,17 @@ final class SafetyRules {
     return List.of(
         rule(
             "Consumers read no further than the high watermark",
-            Moment.NONE,
+            "none",
             "above-watermark",
             Mutation.body(
                 REPLICA + "ReplicaReads",
                 "end",
                 code -> code.aload(0).invokevirtual(VIEW, "logEndOffset", TO_LONG).lreturn())),
         rule(
-                "A new leader tells no lower end of a partition than an earlier leader has told",
-                Moment.EPOCH,
-                "stale-end|end-back",
-                Mutation.body(REPLICA + "ReplicationState", "isSettled", returning(1)))
-            .lastFoundBy(517),
+            "A new leader tells no lower end of a partition than an earlier leader has told",
+            "epoch",
+            "stale-end|end-back",
+            Mutation.body(REPLICA + "ReplicationState", "isSettled", returning(1))),
         new SafetyRule(
             "A deletion of records is answered only once every in-sync replica has made it",
             new SafetyRule.Guard(
@@ -228,7 +226,7 @@ final class SafetyRules {
     return List.of(
         rule(
             "A proposal that was made for an older state of the partition is refused",
-            Moment.PROPOSAL,
+            "proposal",
             "stale-change",
             Mutation.call(
                 "io.barnabas.metadata.partition.AlterPartition",
@@ -246,7 +244,7 @@ final class SafetyRules {
     return List.of(
         rule(
             "A follower cuts its log where the leader's epochs say that they part",
-            Moment.EPOCH,
+            "epoch",
             ANY,
             Mutation.body(
                 REPLICA + "ReplicaReads",
@@ -255,7 +253,7 @@ final class SafetyRules {
                     code.invokestatic(OPTIONAL, "empty", MethodTypeDesc.of(OPTIONAL)).areturn())),
         rule(
             "A leader answers only requests for its own epoch",
-            Moment.EPOCH,
+            "epoch",
             ANY,
             Mutation.call(
                 REPLICA + "RoleChecks",
@@ -291,25 +289,20 @@ final class SafetyRules {
   private static List<SafetyRule> groups() {
     return List.of(
         ofGroups(
-                "A coordinator remembers nothing that it could not append",
-                Moment.APPEND,
-                // Members wait for others that only the coordinator's memory has.
-                "groups are settled|lost: |went back|two in one epoch|refused, and there"
-                    + "|but since then|impossible: UNKNOWN_SERVER_ERROR",
-                coordinatorThatRemembersTooMuch())
-            .lastFoundBy(1431),
+            "A coordinator remembers nothing that it could not append",
+            // Members wait for others that only the coordinator's memory has.
+            "groups are settled|lost: |went back|two in one epoch|refused, and there"
+                + "|but since then|impossible: UNKNOWN_SERVER_ERROR",
+            coordinatorThatRemembersTooMuch()),
         ofGroups(
-                "A member commits only in the present generation of its group",
-                Moment.NONE,
-                "commit, ",
-                Mutation.body(
-                    "io.barnabas.groups.state.ClassicGroup",
-                    "commitError",
-                    code -> code.getstatic(ERRORS, "NONE", ERRORS).areturn()))
-            .lastFoundBy(49),
+            "A member commits only in the present generation of its group",
+            "commit, ",
+            Mutation.body(
+                "io.barnabas.groups.state.ClassicGroup",
+                "commitError",
+                code -> code.getstatic(ERRORS, "NONE", ERRORS).areturn())),
         ofGroups(
             "A partition is assigned only after its last owner has given it up",
-            Moment.NONE,
             "was heard of|but since then",
             Mutation.call(
                 "io.barnabas.groups.consumer.Reconciliation",
@@ -318,17 +311,15 @@ final class SafetyRules {
                 "heldByOthers",
                 code -> code.pop2().invokestatic(SET, "of", MethodTypeDesc.of(SET), true))),
         ofGroups(
-                "A coordinator answers only what is replicated",
-                Moment.APPEND,
-                // The next coordinator may give away what a member was told before.
-                "lost: |went back|two in one epoch|refused, and there|but since then",
-                Mutation.call(
-                    "io.barnabas.coordinator.runtime.UnreplicatedStates",
-                    "add",
-                    ClassDesc.of("java.util.OptionalLong"),
-                    "isPresent",
-                    code -> code.pop().iconst_0()))
-            .lastFoundBy(52));
+            "A coordinator answers only what is replicated",
+            // The next coordinator may give away what a member was told before.
+            "lost: |went back|two in one epoch|refused, and there|but since then",
+            Mutation.call(
+                "io.barnabas.coordinator.runtime.UnreplicatedStates",
+                "add",
+                ClassDesc.of("java.util.OptionalLong"),
+                "isPresent",
+                code -> code.pop().iconst_0())));
   }
 
   private static Mutation coordinatorThatRemembersTooMuch() {
@@ -353,10 +344,8 @@ final class SafetyRules {
 
   private static List<SafetyRule> transactions() {
     return List.of(
-        new SafetyRule(
+        ofTransactions(
             "The marker of one transaction never ends the next one",
-            TransactionsRun.class,
-            seed -> Moment.of(seed) == Moment.NONE,
             "offsets of|" + WRONG_READ,
             Mutation.body(PRODUCERS, "checkMarker", returning(0))),
         ofTransactions(
@@ -364,10 +353,9 @@ final class SafetyRules {
             "a producer begins|producers commit|have compacted|clients end|holds up|are stable",
             refusedRepetition()),
         ofTransactions(
-                "A transaction begins in a partition only with the word of its coordinator",
-                "holds up|have compacted|" + WRONG_READ,
-                unaskedCoordinator())
-            .lastFoundBy(266),
+            "A transaction begins in a partition only with the word of its coordinator",
+            "holds up|have compacted|" + WRONG_READ,
+            unaskedCoordinator()),
         ofTransactions(
             "The offsets of a committed transaction count",
             "offsets of",

@@ -3,7 +3,7 @@ package io.barnabas.clusters.simulation.tiering;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.clusters.simulation.ClusterRun;
-import io.barnabas.clusters.simulation.WholeClusterRun;
+import io.barnabas.clusters.simulation.SharedTopic;
 import io.barnabas.clusters.simulation.mirror.MirrorProducer;
 import io.barnabas.metadata.Features;
 import io.barnabas.metadata.ReleaseLevels;
@@ -24,7 +24,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /** A cluster with one tiered partition, which keeps as little as possible on disk. */
 class TieringCluster extends ClusterRun {
-  static final String TOPIC = WholeClusterRun.MAIN;
+  static final String TOPIC = SharedTopic.MAIN;
   static final TopicPartition PARTITION = new TopicPartition(TOPIC, 0);
   static final int SWEEP_MS = 200;
   static final int BACKUP_MS = 700;

@@ -1,8 +1,10 @@
 package io.barnabas.clusters.simulation.transactions;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.barnabas.clusters.simulation.Client;
+import io.barnabas.clusters.simulation.History.Trim;
+import io.barnabas.clusters.simulation.PartitionContent;
+import io.barnabas.clusters.simulation.SharedTopic;
+import io.barnabas.clusters.simulation.Simulation;
 import io.barnabas.clusters.simulation.transactions.TransactionHistory.Read;
 import io.barnabas.clusters.simulation.transactions.TransactionHistory.Seen;
 import io.barnabas.metadata.TopicImage;
@@ -40,11 +42,13 @@ final class CommittedReader {
 
   private static final byte READ_COMMITTED = 1;
 
-  private final TransactionsRun run;
+  private final Transactions feature;
+  private final Simulation run;
   private final Client client;
 
-  CommittedReader(TransactionsRun run, Client client) {
-    this.run = run;
+  CommittedReader(Transactions feature, Client client) {
+    this.feature = feature;
+    run = feature.simulation();
     this.client = client;
   }
 
@@ -56,9 +60,36 @@ final class CommittedReader {
     }
   }
 
-  /** Reads a whole partition in one response; empty if the node does not serve it. */
+  /** Where a node's replica begins. */
+  long start(int node, TopicPartition partition) {
+    return run.nodes().running().contains(node)
+        ? run.nodes()
+            .parts(node)
+            .replicas()
+            .get(partition)
+            .map(it -> it.view().logStartOffset())
+            .orElse(0L)
+        : 0;
+  }
+
+  /** Reads as far as a node serves the partition now; empty if it does not. */
   Optional<Response> readAll(int node, TopicPartition partition) {
-    return read(node, partition, 0, ALL_BYTES);
+    long start = start(node, partition);
+    List<Seen> all = new ArrayList<>();
+    for (long next = start; ; ) {
+      Optional<Response> response = read(node, partition, next, ALL_BYTES);
+      if (response.isEmpty()) {
+        return response;
+      }
+      Read read = response.get().read();
+      all.addAll(read.records());
+      if (response.get().isAtEnd() || read.to() == next) {
+        return Optional.of(
+            new Response(
+                new Read(node, partition, start, read.to(), all), response.get().highWatermark()));
+      }
+      next = read.to();
+    }
   }
 
   /** Empty if the node does not serve this offset. */
@@ -71,16 +102,23 @@ final class CommittedReader {
             .map(TopicImage::id)
             .flatMap(topic -> fetch(node, topic, partition.partition(), from, mostBytes));
     Errors error = response.map(each -> Errors.forCode(each.errorCode())).orElse(Errors.NONE);
-    // A follower may not have the offset yet.
-    if (error != Errors.OFFSET_OUT_OF_RANGE || from == 0) {
+    // A follower may not have the offset yet, or not any more.
+    if (error != Errors.OFFSET_OUT_OF_RANGE || (from == 0 && keepsAll(partition))) {
       client.note(ApiKeys.FETCH, error);
     }
     if (response.isEmpty() || error != Errors.NONE) {
       return Optional.empty();
     }
     Read read = take(node, partition, from, response.get());
-    run.transactions().saw(read);
+    feature.transactions().saw(read);
     return Optional.of(new Response(read, response.get().highWatermark()));
+  }
+
+  private boolean keepsAll(TopicPartition partition) {
+    SharedTopic topic = run.shared(partition.topic());
+    return !topic.hasRetention()
+        && !topic.settings().containsKey("remote.storage.enable")
+        && run.history().events().stream().noneMatch(Trim.class::isInstance);
   }
 
   private Optional<PartitionData> fetch(
@@ -126,8 +164,10 @@ final class CommittedReader {
         }
       } else if (!batch.isTransactional() || !hidden.contains(batch.producerId())) {
         for (Record record : batch) {
-          if (record.offset() >= from) {
-            seen.add(new Seen(record.offset(), new String(record.headers()[0].value(), UTF_8)));
+          String name = PartitionContent.nameOf(record);
+          // Other workloads judge their own records.
+          if (record.offset() >= from && name.matches("t\\d-.*")) {
+            seen.add(new Seen(record.offset(), name));
           }
         }
       }

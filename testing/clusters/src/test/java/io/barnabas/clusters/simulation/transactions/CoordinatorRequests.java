@@ -1,6 +1,7 @@
 package io.barnabas.clusters.simulation.transactions;
 
 import io.barnabas.clusters.simulation.Client;
+import io.barnabas.clusters.simulation.ClusterRun;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -23,11 +24,11 @@ import org.apache.kafka.common.protocol.Errors;
 final class CoordinatorRequests {
   private static final int PATIENCE = 30;
 
-  private final TransactionsRun run;
+  private final ClusterRun run;
   private final Client client;
   private final boolean hasOwnEpochs;
 
-  CoordinatorRequests(TransactionsRun run, Client client, boolean hasOwnEpochs) {
+  CoordinatorRequests(ClusterRun run, Client client, boolean hasOwnEpochs) {
     this.run = run;
     this.client = client;
     this.hasOwnEpochs = hasOwnEpochs;
@@ -39,7 +40,7 @@ final class CoordinatorRequests {
   }
 
   private Optional<ApiMessage> ask(String topic, ApiKeys api, int version, ApiMessage request) {
-    int leader = run.leader(topic, client.name());
+    int leader = run.coordinator(topic, client.name());
     if (leader < 0) {
       client.sleep(10);
       return Optional.empty();
@@ -138,11 +139,11 @@ final class CoordinatorRequests {
         .setTopics(
             List.of(
                 new TxnOffsetCommitRequestTopic()
-                    .setName(TransactionsRun.READ.topic())
+                    .setName(Transactions.READ.topic())
                     .setPartitions(
                         List.of(
                             new TxnOffsetCommitRequestPartition()
-                                .setPartitionIndex(TransactionsRun.READ.partition())
+                                .setPartitionIndex(Transactions.READ.partition())
                                 .setCommittedOffset(offset)))));
   }
 

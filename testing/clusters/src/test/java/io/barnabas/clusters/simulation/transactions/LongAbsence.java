@@ -2,8 +2,11 @@ package io.barnabas.clusters.simulation.transactions;
 
 import io.barnabas.clusters.simulation.ClusterRun;
 import io.barnabas.clusters.simulation.Faults;
-import io.barnabas.clusters.simulation.HealedClusterChecks;
 import io.barnabas.clusters.simulation.Operator;
+import io.barnabas.clusters.simulation.ReplicaFiles;
+import io.barnabas.clusters.simulation.Simulation;
+import io.barnabas.clusters.simulation.disks.LostIndexes;
+import io.barnabas.clusters.simulation.records.Compaction;
 import io.barnabas.clusters.simulation.transactions.CommittedReader.Response;
 import io.barnabas.clusters.simulation.transactions.TransactionHistory.Transaction;
 import io.barnabas.world.simulated.filesystem.CrashMode;
@@ -22,29 +25,32 @@ final class LongAbsence {
   /** The first pass removes records, the second dates their markers, the third could drop them. */
   private static final int PASSES = 3;
 
-  private final TransactionsRun run;
+  private final Transactions feature;
+  private final Simulation run;
   private final Operator operator;
   private final CommittedReader reader;
   private final TopicPartition partition;
   private final int follower;
 
   /** Chooses the follower. */
-  LongAbsence(TransactionsRun run, Operator operator) {
-    this.run = run;
+  LongAbsence(Transactions feature, Operator operator) {
+    this.feature = feature;
+    run = feature.simulation();
     this.operator = operator;
-    reader = new CommittedReader(run, operator.client());
-    partition = TransactionsRun.COMPACTED;
+    reader = new CommittedReader(feature, operator.client());
+    partition = Compaction.PARTITION;
     List<Integer> followers =
-        run.replicas(partition).stream().filter(id -> id != leader()).toList();
+        run.assigned(partition).stream().filter(id -> id != leader()).toList();
     follower = followers.get(run.below(followers.size()));
   }
 
-  /** While the producers do what they like. */
-  void happen() {
+  /** While the producers do what they like. Returns whether the follower leads in the end. */
+  boolean happen() {
     run.nodes().kill(follower, Faults.anyMode(run));
     awaitPasses(leader(), PASSES, this::pause);
     comeBack();
     lead();
+    return leader() == follower;
   }
 
   /**
@@ -71,7 +77,7 @@ final class LongAbsence {
     busy.finish(busy.open(partition, "deleted", true), true);
     Runnable fill =
         () -> {
-          run.sleep(TransactionsRun.SEGMENT_MS);
+          run.sleep(Compaction.SEGMENT_MS);
           busy.finish(busy.open(partition, "busy", false), true);
         };
     awaitPasses(leader(), PASSES + 1, fill);
@@ -88,7 +94,9 @@ final class LongAbsence {
       run.nodes().changeFilesAtNextStart(follower, LostIndexes.any(run));
     }
     run.nodes().start(follower);
-    await(() -> run.isr(partition).contains(follower), this::pause);
+    await(
+        () -> run.partition(partition).filter(it -> it.isr().contains(follower)).isPresent(),
+        this::pause);
   }
 
   private void lead() {
@@ -100,10 +108,9 @@ final class LongAbsence {
 
   private void awaitPasses(int node, int count, Runnable meanwhile) {
     for (int i = 0; i < count && node >= 0; i++) {
-      long before = HealedClusterChecks.compactedEnd(run.nodes(), node, partition);
+      long before = ReplicaFiles.of(run.nodes(), node, partition).compactedEnd();
       if (!await(
-          () -> HealedClusterChecks.compactedEnd(run.nodes(), node, partition) > before,
-          meanwhile)) {
+          () -> ReplicaFiles.of(run.nodes(), node, partition).compactedEnd() > before, meanwhile)) {
         return;
       }
     }
@@ -126,6 +133,6 @@ final class LongAbsence {
   }
 
   private int leader() {
-    return run.leader(partition);
+    return feature.leader(partition);
   }
 }

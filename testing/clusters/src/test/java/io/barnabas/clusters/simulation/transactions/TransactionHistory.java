@@ -11,6 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -109,6 +111,7 @@ final class TransactionHistory {
   private final Predicate<String> isCompacted;
   private final List<Transaction> transactions = new ArrayList<>();
   private final List<Read> reads = new ArrayList<>();
+  private ToLongFunction<TopicPartition> trimmedTo = _ -> 0;
 
   /** With the test for the names of compacted topics. */
   TransactionHistory(Predicate<String> isCompacted) {
@@ -128,6 +131,23 @@ final class TransactionHistory {
 
   void saw(Read read) {
     reads.add(read);
+  }
+
+  /** With the offset of each partition below which its user has let records be deleted. */
+  void allowDeletions(ToLongFunction<TopicPartition> offsets) {
+    trimmedTo = offsets;
+  }
+
+  Stream<Write> writes() {
+    return transactions.stream().flatMap(each -> each.writes.stream());
+  }
+
+  /** Once all partitions were read to their ends. */
+  Stream<Write> abortedWrites() {
+    Set<String> visible = names(reads);
+    return writes()
+        .filter(
+            it -> !isCommitted(it.transaction, visible) && !isUndecided(it.transaction, visible));
   }
 
   long count(Outcome outcome) {
@@ -161,10 +181,12 @@ final class TransactionHistory {
     Set<String> visible = names(reads);
     List<Transaction> committed =
         transactions.stream().filter(each -> isCommitted(each, visible)).toList();
+    List<Transaction> undecided =
+        transactions.stream().filter(each -> isUndecided(each, visible)).toList();
     Set<String> anomalies = new LinkedHashSet<>();
     ends.forEach(
         (partition, end) -> {
-          Expected expected = new Expected(partition, committed);
+          Expected expected = new Expected(partition, committed, undecided);
           expected.byOffset.tailMap(end).values().forEach(w -> anomalies.add("lost write: " + w));
           anomalies.addAll(expected.clashes);
           for (int i = 0; i < reads.size(); i++) {
@@ -173,16 +195,31 @@ final class TransactionHistory {
             }
           }
         });
-    anomalies.addAll(checkOffsets(committed, offsets));
+    anomalies.addAll(checkOffsets(committed, undecided, offsets));
     return List.copyOf(anomalies);
   }
 
-  private static boolean isCommitted(Transaction transaction, Set<String> visible) {
+  private boolean isCommitted(Transaction transaction, Set<String> visible) {
     return switch (transaction.outcome) {
       case COMMITTED -> true;
       case ABORTED -> false;
-      case UNKNOWN -> visible.contains(transaction.writes.getFirst().name);
+      case UNKNOWN ->
+          mayLackWitness(transaction)
+              ? transaction.writes.stream().anyMatch(write -> visible.contains(write.name))
+              : visible.contains(transaction.writes.getFirst().name);
     };
+  }
+
+  private boolean mayLackWitness(Transaction transaction) {
+    Write first = transaction.writes.getFirst();
+    return first.offset < trimmedTo.applyAsLong(first.partition);
+  }
+
+  /** Whether all records that would have shown a commit may be deleted or compacted. */
+  private boolean isUndecided(Transaction transaction, Set<String> visible) {
+    return transaction.outcome == Outcome.UNKNOWN
+        && mayLackWitness(transaction)
+        && !isCommitted(transaction, visible);
   }
 
   /** The committed records of one partition. */
@@ -191,7 +228,11 @@ final class TransactionHistory {
     private final Map<String, List<Write>> byKey = new HashMap<>();
     private final List<String> clashes = new ArrayList<>();
 
-    Expected(TopicPartition partition, List<Transaction> committed) {
+    Expected(TopicPartition partition, List<Transaction> committed, List<Transaction> undecided) {
+      undecided.stream()
+          .flatMap(each -> each.writes.stream())
+          .filter(write -> write.partition.equals(partition))
+          .forEach(write -> byKey.computeIfAbsent(write.key, _ -> new ArrayList<>()).add(write));
       for (Transaction transaction : committed) {
         transaction.writes.stream().filter(w -> w.partition.equals(partition)).forEach(this::add);
       }
@@ -241,11 +282,7 @@ final class TransactionHistory {
   }
 
   private String unexpected(Seen seen) {
-    Optional<Write> write =
-        transactions.stream()
-            .flatMap(each -> each.writes.stream())
-            .filter(each -> each.name.equals(seen.name()))
-            .findFirst();
+    Optional<Write> write = writes().filter(each -> each.name.equals(seen.name())).findFirst();
     String kind =
         switch (write.map(each -> each.transaction.outcome).orElse(Outcome.ABORTED)) {
           case COMMITTED -> "duplicate";
@@ -257,7 +294,8 @@ final class TransactionHistory {
   }
 
   /** A client's group has the number of the client's last transaction that committed one. */
-  private static List<String> checkOffsets(List<Transaction> committed, Map<String, Long> offsets) {
+  private static List<String> checkOffsets(
+      List<Transaction> committed, List<Transaction> undecided, Map<String, Long> offsets) {
     Map<String, Long> expected = new TreeMap<>();
     for (Transaction each : committed) {
       if (each.hasOffset) {
@@ -268,7 +306,11 @@ final class TransactionHistory {
     offsets.forEach(
         (client, offset) -> {
           long wanted = expected.getOrDefault(client, -1L);
-          if (offset != wanted) {
+          boolean isUndecided =
+              offset > wanted
+                  && undecided.stream()
+                      .anyMatch(it -> it.client.equals(client) && it.number == offset);
+          if (offset != wanted && !isUndecided) {
             anomalies.add(
                 "offsets of %s: %s is committed, and not %s".formatted(client, offset, wanted));
           }

@@ -5,7 +5,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.barnabas.clusters.simulation.Client;
 import io.barnabas.clusters.simulation.Client.Route;
-import io.barnabas.clusters.simulation.WholeClusterRun;
+import io.barnabas.clusters.simulation.SharedTopic;
+import io.barnabas.clusters.simulation.Simulation;
 import io.barnabas.clusters.simulation.transactions.TransactionHistory.Outcome;
 import io.barnabas.clusters.simulation.transactions.TransactionHistory.Transaction;
 import io.barnabas.clusters.simulation.transactions.TransactionHistory.Write;
@@ -82,9 +83,8 @@ final class TransactionalProducer implements Runnable {
   /** A record on its way to a partition. */
   private record Batch(Write write, int sequence) {}
 
-  private static final long HOUR_MS = 3_600_000;
-
-  private final TransactionsRun run;
+  private final Transactions feature;
+  private final Simulation run;
   private final Client client;
   private final boolean hasOwnEpochs;
   private final CoordinatorRequests coordinator;
@@ -101,10 +101,10 @@ final class TransactionalProducer implements Runnable {
   private int number;
   private long committedNanos = -1;
   private Errors lastError = Errors.NONE;
-  private long backdatedMs;
 
-  TransactionalProducer(TransactionsRun run, String name, boolean hasOwnEpochs) {
-    this.run = run;
+  TransactionalProducer(Transactions feature, String name, boolean hasOwnEpochs) {
+    this.feature = feature;
+    run = feature.simulation();
     this.hasOwnEpochs = hasOwnEpochs;
     client = new Client(run, name);
     coordinator = new CoordinatorRequests(run, client, hasOwnEpochs);
@@ -124,7 +124,7 @@ final class TransactionalProducer implements Runnable {
   public void run() {
     try (client) {
       while (!run.isOver()) {
-        if (!run.hasEnoughOf(this) && (epoch >= 0 || initialise())) {
+        if (!feature.hasEnoughOf(this) && (epoch >= 0 || initialise())) {
           carryOut();
         }
         client.rest(60);
@@ -139,7 +139,7 @@ final class TransactionalProducer implements Runnable {
             5,
             new InitProducerIdRequestData()
                 .setTransactionalId(client.name())
-                .setTransactionTimeoutMs(TransactionsRun.TIMEOUT_MS));
+                .setTransactionTimeoutMs(Transactions.TIMEOUT_MS));
     if (response.isEmpty()) {
       return false;
     }
@@ -164,7 +164,7 @@ final class TransactionalProducer implements Runnable {
   // --- a transaction
 
   private void carryOut() {
-    Transaction transaction = run.transactions().begin(client.name(), number++);
+    Transaction transaction = feature.transactions().begin(client.name(), number++);
     long begunNanos = client.now();
     isWritten = true;
     for (int more = client.below(MOST_ROUNDS); isWritten && more >= 0; more--) {
@@ -176,7 +176,7 @@ final class TransactionalProducer implements Runnable {
     }
     if (!run.nodes().isHealed() && client.below(12) == 0) {
       // Its coordinator aborts the transaction meanwhile.
-      client.sleep(client.below(2 * TransactionsRun.TIMEOUT_MS));
+      client.sleep(client.below(2 * Transactions.TIMEOUT_MS));
     }
     if (!run.nodes().isHealed() && client.below(15) == 0) {
       leaveBehind(transaction);
@@ -198,8 +198,8 @@ final class TransactionalProducer implements Runnable {
   /** Begins a transaction that writes or deletes one key. Only before {@link #run}. */
   Transaction open(TopicPartition partition, String key, boolean deletes) {
     run.await("a producer begins", () -> epoch >= 0 || initialise());
-    Transaction transaction = run.transactions().begin(client.name(), number++);
-    TopicPartition other = TransactionsRun.UNCOMPACTED;
+    Transaction transaction = feature.transactions().begin(client.name(), number++);
+    TopicPartition other = feature.other();
     Map<TopicPartition, Batch> pending = new LinkedHashMap<>();
     pending.put(other, batch(transaction.add(other, transaction.nextName(), false)));
     pending.put(partition, batch(transaction.add(partition, key, deletes)));
@@ -210,7 +210,7 @@ final class TransactionalProducer implements Runnable {
   /** Ends the present transaction. It aborts in any case if a batch is missing. */
   void finish(Transaction transaction, boolean commits) {
     if (isWritten && commits) {
-      run.transactions().asksToCommit(transaction);
+      feature.transactions().asksToCommit(transaction);
       end(true, transaction);
     } else {
       end(false, transaction);
@@ -223,14 +223,14 @@ final class TransactionalProducer implements Runnable {
   private Map<TopicPartition, Batch> batches(Transaction transaction) {
     Map<TopicPartition, Batch> batches = new LinkedHashMap<>();
     for (int i = client.below(MOST_VALUES); i >= 0; i--) {
-      TopicPartition partition = run.anyPartition();
+      TopicPartition partition = feature.anyPartition();
       if (!batches.containsKey(partition)) {
         batches.put(partition, batch(anyWrite(transaction, partition)));
       }
     }
     if (client.below(5) == 0) {
       // Of a topic that comes and goes only its transactions matter.
-      TopicPartition passing = new TopicPartition(WholeClusterRun.RECREATED, 0);
+      TopicPartition passing = new TopicPartition(SharedTopic.RECREATED, 0);
       batches.put(passing, batch(transaction.add(passing, "passing", false)));
     }
     return batches;
@@ -253,6 +253,7 @@ final class TransactionalProducer implements Runnable {
   }
 
   private Batch batch(Write write) {
+    run.history().announce(write.name);
     return new Batch(write, sequences.merge(write.partition, 1, Integer::sum) - 1);
   }
 
@@ -298,19 +299,10 @@ final class TransactionalProducer implements Runnable {
     // An old producer may abort a transaction that it could not begin.
     boolean isLateAbort =
         api == ApiKeys.END_TXN && !hasOwnEpochs && error == Errors.INVALID_TXN_STATE;
-    if (error == Errors.INVALID_TIMESTAMP && isAheadOfANode()) {
-      backdatedMs = 6 * HOUR_MS;
-    } else if (!PASSING.contains(error) && !ENDING.contains(error) && !isLateAbort) {
+    if (!PASSING.contains(error) && !ENDING.contains(error) && !isLateAbort) {
       client.note(api, error);
     }
     return PASSING.contains(error);
-  }
-
-  /** Clocks jump back, and a node refuses records that are more than an hour ahead of its own. */
-  private boolean isAheadOfANode() {
-    long nowMs = client.machine().clock().wallTimeMillis();
-    return run.nodes().ids().stream()
-        .anyMatch(node -> nowMs - run.nodes().on(node).clock().wallTimeMillis() > HOUR_MS);
   }
 
   /** A request with all batches for one leader, as producers send them. */
@@ -373,7 +365,7 @@ final class TransactionalProducer implements Runnable {
     byte[] name = write.name.getBytes(UTF_8);
     SimpleRecord record =
         new SimpleRecord(
-            client.machine().clock().wallTimeMillis() - backdatedMs,
+            client.machine().clock().wallTimeMillis(),
             write.key.getBytes(UTF_8),
             write.isTombstone ? null : name,
             new Header[] {new RecordHeader("name", name)});
@@ -386,7 +378,7 @@ final class TransactionalProducer implements Runnable {
 
   /** Writes once more without a response, and starts anew at once: the transaction is aborted. */
   private void leaveBehind(Transaction transaction) {
-    TopicPartition partition = run.anyPartition();
+    TopicPartition partition = feature.anyPartition();
     List<Sent> _ = send(Map.of(partition, batch(anyWrite(transaction, partition))));
     epoch = -1;
   }

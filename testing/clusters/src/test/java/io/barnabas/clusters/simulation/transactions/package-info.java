@@ -1,6 +1,6 @@
 /**
  * The simulation of transactions and compaction. {@code TransactionHistory} has its rules. Start at
- * {@code TransactionsRun}.
+ * {@code Transactions}.
  */
 @NullMarked
 package io.barnabas.clusters.simulation.transactions;

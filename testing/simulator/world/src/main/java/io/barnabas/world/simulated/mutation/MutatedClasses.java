@@ -7,9 +7,11 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Loads all classes of the program and its tests anew, with planted bugs. One at a time is active.
@@ -39,7 +41,7 @@ public final class MutatedClasses extends ClassLoader {
   public Optional<String> failure(SafetyRule rule, long first, int count)
       throws ReflectiveOperationException {
     // Loaded at once, because a simulation would report a missing class as an ordinary failure.
-    loadClass(rule.bug().className());
+    load(rule.bug());
     Method guard = method(rule.guard());
     int bug = 1 + mutations.indexOf(rule.bug());
     int seeds = guard.getParameterCount() == 0 ? 1 : count;
@@ -49,9 +51,9 @@ public final class MutatedClasses extends ClassLoader {
       long seed = first + (likely + i) % seeds;
       if (rule.seeds().test(seed)) {
         runs++;
-        Optional<Throwable> failure = run(guard, seed, bug);
+        Optional<Throwable> failure = run(guard, seed, rule.guard().argument(), bug);
         if (failure.isPresent()) {
-          requirePassWithoutBug(guard, seed);
+          requirePassWithoutBug(guard, seed, rule.guard().argument());
           return Optional.of("run %s, seed %s: %s".formatted(runs, seed, failure.get()));
         }
       }
@@ -59,8 +61,16 @@ public final class MutatedClasses extends ClassLoader {
     return Optional.empty();
   }
 
-  private void requirePassWithoutBug(Method guard, long seed) throws ReflectiveOperationException {
-    Optional<Throwable> failure = run(guard, seed, NO_BUG);
+  /** Loads the classes that a bug changes, which fails if they no longer have that code. */
+  public void load(Mutation bug) throws ClassNotFoundException {
+    for (String className : bug.changes().keySet()) {
+      loadClass(className);
+    }
+  }
+
+  private void requirePassWithoutBug(Method guard, long seed, String argument)
+      throws ReflectiveOperationException {
+    Optional<Throwable> failure = run(guard, seed, argument, NO_BUG);
     if (failure.isPresent()) {
       throw new IllegalStateException(
           "Seed %s also fails without the bug".formatted(seed), failure.get());
@@ -71,7 +81,8 @@ public final class MutatedClasses extends ClassLoader {
     for (Method method : loadClass(guard.className()).getDeclaredMethods()) {
       List<Class<?>> parameters = List.of(method.getParameterTypes());
       if (method.getName().equals(guard.method())
-          && (parameters.isEmpty() || parameters.equals(List.of(long.class)))) {
+          && Set.of(List.of(), List.of(long.class), List.of(long.class, String.class))
+              .contains(parameters)) {
         method.setAccessible(true);
         return method;
       }
@@ -80,12 +91,12 @@ public final class MutatedClasses extends ClassLoader {
   }
 
   /** Returns what the guard throws while the bug with this number is active. */
-  private Optional<Throwable> run(Method guard, long seed, int bug)
+  private Optional<Throwable> run(Method guard, long seed, String argument, int bug)
       throws ReflectiveOperationException {
     loadClass(ActiveMutation.class.getName()).getField("number").setInt(null, bug);
     Object test =
         Modifier.isStatic(guard.getModifiers()) ? null : create(guard.getDeclaringClass());
-    Object[] arguments = guard.getParameterCount() == 0 ? new Object[0] : new Object[] {seed};
+    Object[] arguments = Arrays.copyOf(new Object[] {seed, argument}, guard.getParameterCount());
     try {
       guard.invoke(test, arguments);
       return Optional.empty();
@@ -118,8 +129,9 @@ public final class MutatedClasses extends ClassLoader {
       }
       byte[] bytes = in.readAllBytes();
       for (int i = 0; i < mutations.size(); i++) {
-        if (mutations.get(i).className().equals(name)) {
-          bytes = mutations.get(i).change().apply(bytes, i + 1);
+        Mutation.Change change = mutations.get(i).changes().get(name);
+        if (change != null) {
+          bytes = change.apply(bytes, i + 1);
         }
       }
       return defineClass(name, bytes, 0, bytes.length);

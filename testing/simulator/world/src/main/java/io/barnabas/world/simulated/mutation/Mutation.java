@@ -11,17 +11,18 @@ import java.lang.classfile.Opcode;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDescs;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * A bug put into a class on purpose.
+ * A bug put into the program on purpose.
  *
- * @param className the class
- * @param change puts the bug in; fails if the class no longer has the code that the bug changes
+ * @param changes put the bug in, by class; each fails if its class no longer has the code
  */
-public record Mutation(String className, Change change) {
+public record Mutation(Map<String, Change> changes) {
   private static final ClassDesc ACTIVE =
       ClassDesc.of("io.barnabas.world.simulated.mutation.ActiveMutation");
 
@@ -36,14 +37,21 @@ public record Mutation(String className, Change change) {
     byte[] apply(byte[] original, int number);
   }
 
-  /** Both bugs, in the same class. */
+  private Mutation(String className, Change change) {
+    this(Map.of(className, change));
+  }
+
+  /** Both bugs at once, for a rule that the program keeps in several places. */
   public Mutation and(Mutation other) {
-    if (!className.equals(other.className)) {
-      throw new IllegalArgumentException("another class: " + other.className);
-    }
-    return new Mutation(
-        className,
-        (original, number) -> other.change.apply(change.apply(original, number), number));
+    Map<String, Change> both = new HashMap<>(changes);
+    other.changes.forEach(
+        (className, change) ->
+            both.merge(
+                className,
+                change,
+                (first, second) ->
+                    (original, number) -> second.apply(first.apply(original, number), number)));
+    return new Mutation(Map.copyOf(both));
   }
 
   /**

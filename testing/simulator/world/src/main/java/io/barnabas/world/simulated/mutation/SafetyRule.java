@@ -16,9 +16,14 @@ public record SafetyRule(
 
   /**
    * A method that throws an {@link AssertionError} for a broken rule. It takes a seed as a {@code
-   * long}, or nothing. JUnit does not run it, so it must need no set-up but its constructor.
+   * long} and perhaps the argument, or nothing. JUnit does not run it, so it must need no set-up
+   * but its constructor.
    */
-  public record Guard(String className, String method) {
+  public record Guard(String className, String method, String argument) {
+    public Guard(String className, String method) {
+      this(className, method, "");
+    }
+
     @Override
     public String toString() {
       return className + "." + method;

@@ -1,4 +1,4 @@
-package io.barnabas.clusters.simulation.causes;
+package io.barnabas.clusters.simulation.suite;
 
 import io.barnabas.world.simulated.mutation.Mutation;
 import io.barnabas.world.simulated.mutation.SafetyRule;
@@ -7,34 +7,29 @@ import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
 import java.util.List;
 
-/** The rules of the cluster's history, with bugs that {@link EventChecker} must find. */
-public final class CauseMutations {
+/** The rules of the cluster's history, with bugs that {@code EventChecker} must find. */
+final class CauseMutations {
   private static final String METADATA = "io.barnabas.metadata.";
   private static final ClassDesc TYPE = ClassDesc.of(METADATA + "Cause$Type");
   private static final ClassDesc CAUSE = ClassDesc.of(METADATA + "Cause");
 
   private CauseMutations() {}
 
-  /**
-   * All rules.
-   *
-   * @param simulation has a static method {@code run(long seed)}
-   */
-  public static List<SafetyRule> all(Class<?> simulation) {
+  private static SafetyRule rule(String text, String signs, Mutation bug) {
+    return SimulatedBugs.rule(text, signs, bug, "!features", "crash");
+  }
+
+  static List<SafetyRule> all() {
     return List.of(
-        new SafetyRule(
+        rule(
             "A crash is not recorded as a clean restart",
-            simulation,
-            seed -> true,
             "wrong cause: .* was restarted,",
             Mutation.body(
                 METADATA + "cluster.RegisterBroker",
                 "restart",
                 code -> code.getstatic(TYPE, "RESTART", TYPE).areturn())),
-        new SafetyRule(
+        rule(
             "A replica that lost its leadership or left the ISR gets the cause that is true of it",
-            simulation,
-            seed -> true,
             "wrong cause: Partition",
             Mutation.body(
                 METADATA + "partition.ChangeCauses",
@@ -45,10 +40,8 @@ public final class CauseMutations {
                         .invokestatic(
                             CAUSE, "of", MethodTypeDesc.of(CAUSE, TYPE, ConstantDescs.CD_int))
                         .areturn())),
-        new SafetyRule(
+        rule(
             "Each change of a leader or an ISR has an event",
-            simulation,
-            seed -> true,
             "no event",
             Mutation.body(METADATA + "history.PartitionEvents", "change", code -> code.return_())));
   }

@@ -1,4 +1,4 @@
-package io.barnabas.clusters.simulation;
+package io.barnabas.clusters.simulation.records;
 
 import io.barnabas.clusters.simulation.History.Part;
 import java.util.HashMap;

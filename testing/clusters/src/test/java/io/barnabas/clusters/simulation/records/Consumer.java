@@ -1,5 +1,6 @@
-package io.barnabas.clusters.simulation;
+package io.barnabas.clusters.simulation.records;
 
+import io.barnabas.clusters.simulation.Client;
 import io.barnabas.clusters.simulation.Client.Route;
 import io.barnabas.clusters.simulation.History.End;
 import io.barnabas.clusters.simulation.History.Impossible;
@@ -7,13 +8,17 @@ import io.barnabas.clusters.simulation.History.OutOfRange;
 import io.barnabas.clusters.simulation.History.Part;
 import io.barnabas.clusters.simulation.History.Poll;
 import io.barnabas.clusters.simulation.History.Seen;
-import java.nio.charset.StandardCharsets;
+import io.barnabas.clusters.simulation.PartitionContent;
+import io.barnabas.clusters.simulation.SharedTopic;
+import io.barnabas.clusters.simulation.Simulation;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
@@ -29,7 +34,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /**
@@ -41,13 +45,21 @@ final class Consumer implements Runnable {
   private static final int MOST_BYTES = 2_000;
   private static final int WITHOUT_SESSION = -1;
 
-  private final WholeClusterRun run;
+  private final Simulation run;
   private final Client client;
   private final boolean withSessions;
   private final Map<Integer, Session> sessions = new HashMap<>();
   private final Map<Part, Long> next = new HashMap<>();
 
-  Consumer(WholeClusterRun run, String name, boolean withSessions) {
+  /** The followers to which leaders have sent it. */
+  private final Map<Part, Integer> nearer = new HashMap<>();
+
+  private final Set<String> readNearby = new HashSet<>();
+  private final String rack;
+
+  /** With an empty rack if it has none. */
+  Consumer(Simulation run, String name, boolean withSessions, String rack) {
+    this.rack = rack;
     this.run = run;
     this.withSessions = withSessions;
     this.client = new Client(run, name);
@@ -57,7 +69,7 @@ final class Consumer implements Runnable {
   public void run() {
     try (client) {
       while (!run.isOver()) {
-        String topic = run.topics().get(client.below(run.topics().size()));
+        String topic = run.anyOf(run.shared()).name();
         if (client.routes(topic).isEmpty() || client.below(10) == 0) {
           client.refresh(topic);
         }
@@ -89,7 +101,8 @@ final class Consumer implements Runnable {
 
   private void fetchAll() {
     Map<Integer, List<Asked>> byLeader = new TreeMap<>();
-    for (String topic : run.topics()) {
+    for (SharedTopic shared : run.shared()) {
+      String topic = shared.name();
       client
           .routes(topic)
           .forEach(
@@ -98,7 +111,8 @@ final class Consumer implements Runnable {
                   Part part = new Part(route.topic(), partition);
                   long from = client.below(20) == 0 ? 0 : next.getOrDefault(part, 0L);
                   byLeader
-                      .computeIfAbsent(route.leader(), leader -> new ArrayList<>())
+                      .computeIfAbsent(
+                          nearer.getOrDefault(part, route.leader()), leader -> new ArrayList<>())
                       .add(new Asked(topic, partition, route, from));
                 }
               });
@@ -118,6 +132,7 @@ final class Consumer implements Runnable {
     FetchRequestData request =
         new FetchRequestData()
             .setMaxWaitMs(client.below(2) * 50)
+            .setRackId(rack)
             .setMinBytes(1)
             .setMaxBytes(1 << 20);
     Session session = sessions.computeIfAbsent(node, each -> new Session());
@@ -130,7 +145,8 @@ final class Consumer implements Runnable {
     Optional<ApiMessage> response = client.ask(node, ApiKeys.FETCH, 17, request);
     if (response.isEmpty()) {
       session.begin();
-      client.refresh(asked.isEmpty() ? run.topics().getFirst() : asked.getFirst().topic());
+      nearer.clear();
+      client.refresh(asked.isEmpty() ? SharedTopic.MAIN : asked.getFirst().topic());
       return;
     }
     FetchResponseData data = (FetchResponseData) response.get();
@@ -154,10 +170,14 @@ final class Consumer implements Runnable {
     Errors error = Errors.forCode(data.errorCode());
     Part part = asked.part();
     boolean byLeader = node == asked.route().leader();
+    if (error != Errors.NONE) {
+      nearer.remove(part);
+    }
     if (error == Errors.OFFSET_OUT_OF_RANGE && !byLeader) {
       client.refresh(asked.topic());
     } else if (error == Errors.OFFSET_OUT_OF_RANGE) {
-      next.merge(part, run.history().trimmedTo(part), Math::max);
+      PartitionContent.logStart(run, client, asked.topic(), asked.partition())
+          .ifPresent(start -> next.merge(part, start, Math::max));
       run.history()
           .add(
               new OutOfRange(
@@ -165,8 +185,11 @@ final class Consumer implements Runnable {
     } else if (error != Errors.NONE) {
       client.note(ApiKeys.FETCH, error);
       client.refresh(asked.topic());
+    } else if (data.preferredReadReplica() >= 0) {
+      follow(part, data.preferredReadReplica());
     } else {
-      List<Seen> seen = seen((MemoryRecords) data.records(), asked.from());
+      List<Seen> seen =
+          PartitionContent.seen(((MemoryRecords) data.records()).batches(), asked.from());
       run.history()
           .add(
               new Poll(
@@ -180,18 +203,22 @@ final class Consumer implements Runnable {
                   began,
                   client.now()));
       next.put(part, seen.isEmpty() ? asked.from() : seen.getLast().offset() + 1);
+      if (!seen.isEmpty() && nearer.containsKey(part)) {
+        readNearby.add(asked.topic());
+      }
     }
   }
 
-  static List<Seen> seen(MemoryRecords records, long from) {
-    List<Seen> seen = new ArrayList<>();
-    for (Record record : records.records()) {
-      if (record.offset() >= from) {
-        seen.add(
-            new Seen(record.offset(), StandardCharsets.UTF_8.decode(record.value()).toString()));
-      }
+  private void follow(Part part, int replica) {
+    if (!Racks.of(replica).equals(rack)) {
+      run.history().add(new Impossible("rack %s is sent to node %s".formatted(rack, replica)));
     }
-    return seen;
+    nearer.put(part, replica);
+  }
+
+  /** The topics of which it has got records from a follower in its rack. */
+  Set<String> readNearby() {
+    return readNearby;
   }
 
   // --- ends
@@ -199,7 +226,7 @@ final class Consumer implements Runnable {
   /** By name: not of topics that there are several of by one name. */
   private void askForEnd(String topic) {
     Map<Integer, Route> routes = client.routes(topic);
-    if (routes.isEmpty() || run.isRecreated(topic)) {
+    if (routes.isEmpty() || topic.equals(SharedTopic.RECREATED)) {
       return;
     }
     int partition = client.below(routes.size());

@@ -1,17 +1,19 @@
-package io.barnabas.clusters.simulation;
+package io.barnabas.clusters.simulation.records;
 
+import io.barnabas.clusters.simulation.Client;
 import io.barnabas.clusters.simulation.Client.Route;
-import io.barnabas.clusters.simulation.History.Impossible;
+import io.barnabas.clusters.simulation.ClusterRun;
+import io.barnabas.clusters.simulation.History;
 import io.barnabas.clusters.simulation.History.Outcome;
 import io.barnabas.clusters.simulation.History.Part;
 import io.barnabas.clusters.simulation.History.Send;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
@@ -26,6 +28,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,15 +41,19 @@ import org.jspecify.annotations.Nullable;
  * producer id, as Kafka's Java client does when it has waited for long enough. Once something was
  * acknowledged, brokers know, and must not find a gap any more.
  */
-final class Producer implements Runnable {
+public final class Producer implements Runnable {
   private static final int MOST_IN_FLIGHT = 5;
   private static final int MOST_RECORDS = 3;
 
-  /** Some hours ago, as clocks jump back and what is far ahead is refused. */
-  private static final long TIMESTAMP = 1_799_980_000_000L;
+  private static final int SHARED_KEYS = 3;
 
-  /** What it sends to, and how. */
-  record Task(String topic, int partition, int acks, boolean idempotent) {}
+  /**
+   * What it sends to, and how.
+   *
+   * @param sharesKeys whether its records replace each other in a compacted topic
+   */
+  public record Task(
+      String topic, int partition, int acks, boolean idempotent, boolean sharesKeys) {}
 
   private static final class Batch {
     final int number;
@@ -61,7 +68,9 @@ final class Producer implements Runnable {
     }
   }
 
-  private final WholeClusterRun run;
+  private final ClusterRun run;
+  private final BooleanSupplier isOver;
+  private BooleanSupplier pauses = () -> false;
   private final Client client;
   private final Task task;
   private final Deque<Batch> window = new ArrayDeque<>();
@@ -77,18 +86,24 @@ final class Producer implements Runnable {
   private long lastAcknowledgedNanos = -1;
   private Errors lastError = Errors.NONE;
 
-  Producer(WholeClusterRun run, String name, Task task) {
+  public Producer(ClusterRun run, String name, Task task, BooleanSupplier isOver) {
+    this.isOver = isOver;
     this.run = run;
     this.client = new Client(run, name);
     this.task = task;
   }
 
+  /** It begins no new batches while this holds. */
+  public void pauseWhile(BooleanSupplier condition) {
+    pauses = condition;
+  }
+
   /** Whether something that it sent after a time was acknowledged. */
-  boolean hasGoneOnSince(long nanos) {
+  public boolean hasGoneOnSince(long nanos) {
     return task.acks() == 0 || lastAcknowledgedNanos - nanos > 0;
   }
 
-  String state() {
+  public String state() {
     return "%s %s: %s, window %s, last %s"
         .formatted(
             client.name(),
@@ -101,7 +116,7 @@ final class Producer implements Runnable {
   @Override
   public void run() {
     try (client) {
-      while (!run.isOver() || !window.isEmpty()) {
+      while (!isOver.getAsBoolean() || !window.isEmpty()) {
         Optional<Route> route = route();
         if (route.isPresent() && (!task.idempotent() || hasProducerId())) {
           round(route.get());
@@ -163,7 +178,8 @@ final class Producer implements Runnable {
 
   private void round(Route route) {
     if (window.isEmpty()) {
-      for (int i = run.isOver() ? 0 : 1 + client.below(MOST_IN_FLIGHT); i > 0; i--) {
+      boolean rests = isOver.getAsBoolean() || pauses.getAsBoolean();
+      for (int i = rests ? 0 : 1 + client.below(MOST_IN_FLIGHT); i > 0; i--) {
         window.add(next());
       }
     }
@@ -205,7 +221,8 @@ final class Producer implements Runnable {
   private Batch next() {
     List<String> values = new ArrayList<>();
     for (int i = client.below(MOST_RECORDS); i >= 0; i--) {
-      values.add("%s-%s-%s".formatted(client.name(), nextNumber, i));
+      String key = task.sharesKeys() ? client.name() + "." + client.below(SHARED_KEYS) + "/" : "";
+      values.add("%s%s-%s-%s".formatted(key, client.name(), nextNumber, i));
     }
     Batch batch = new Batch(nextNumber++, nextSequence, values);
     nextSequence += values.size();
@@ -213,9 +230,13 @@ final class Producer implements Runnable {
   }
 
   private ProduceRequestData request(Route route, Batch batch) {
+    long nowMs = client.machine().clock().wallTimeMillis();
     SimpleRecord[] records =
         batch.values.stream()
-            .map(value -> new SimpleRecord(TIMESTAMP, value.getBytes(StandardCharsets.UTF_8)))
+            .map(
+                value ->
+                    new SimpleRecord(
+                        nowMs, Utils.utf8(value.replaceFirst("/.*", "")), Utils.utf8(value)))
             .toArray(SimpleRecord[]::new);
     ProduceRequestData request =
         new ProduceRequestData()
@@ -278,18 +299,11 @@ final class Producer implements Runnable {
   private void outOfOrder(Batch batch) {
     if (batch == window.peekFirst()) {
       gap = true;
-      if (firstAcknowledged < batch.number && !mayBeForgotten()) {
-        run.history()
-            .add(new Impossible("a gap before number %s of %s".formatted(batch.number, state())));
+      if (firstAcknowledged < batch.number && topic != null) {
+        String what = "before number %s of %s".formatted(batch.number, state());
+        run.history().add(new History.Gap(new Part(topic, task.partition()), what));
       }
     }
-  }
-
-  /** Whether brokers may have forgotten it, as its records are deleted or lost. */
-  private boolean mayBeForgotten() {
-    return topic == null
-        || run.history().trimmedTo(new Part(topic, task.partition())) > 0
-        || (run.isUnflushed(task.topic()) && run.nodes().isPowerLost());
   }
 
   private void acknowledged(Route route, Batch batch, long offset) {

@@ -1,4 +1,4 @@
-package io.barnabas.clusters.simulation.transactions;
+package io.barnabas.clusters.simulation.disks;
 
 import io.barnabas.clusters.simulation.ClusterRun;
 import io.barnabas.clusters.simulation.Nodes;
@@ -12,8 +12,8 @@ import java.nio.file.Path;
  *
  * @param suffix of the names of these files
  */
-record LostIndexes(String suffix, boolean areEmptied) implements Nodes.FileChange {
-  static LostIndexes any(ClusterRun run) {
+public record LostIndexes(String suffix, boolean areEmptied) implements Nodes.FileChange {
+  public static LostIndexes any(ClusterRun run) {
     return new LostIndexes(run.below(2) == 0 ? "index" : ".txnindex", run.below(2) == 0);
   }
 

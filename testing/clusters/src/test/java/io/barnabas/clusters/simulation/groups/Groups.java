@@ -1,0 +1,257 @@
+package io.barnabas.clusters.simulation.groups;
+
+import io.barnabas.clusters.simulation.Action;
+import io.barnabas.clusters.simulation.Client;
+import io.barnabas.clusters.simulation.Faults;
+import io.barnabas.clusters.simulation.SimulatedFeature;
+import io.barnabas.clusters.simulation.Simulation;
+import io.barnabas.clusters.simulation.groups.GroupHistory.Asked;
+import io.barnabas.clusters.simulation.groups.GroupHistory.Place;
+import io.barnabas.clusters.simulation.groups.GroupHistory.Told;
+import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.PartitionImage;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.ToIntFunction;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
+
+/**
+ * A group whose members come and go while things go wrong. No partition has two owners, no
+ * acknowledged commit is lost, and a member that has lost a partition to another member cannot
+ * commit it. After the faults the members stay, and each partition gets one owner, which can
+ * commit.
+ */
+public final class Groups implements SimulatedFeature {
+  private static final int MEMBERS = 3;
+
+  /** What all groups read. */
+  private static final List<String> SUBSCRIBED = List.of("a", "b");
+
+  /** Short times, so that members are lost in a short run. */
+  private static final Map<String, String> SETTINGS =
+      Map.ofEntries(
+          Map.entry("group.initial.rebalance.delay.ms", "100"),
+          Map.entry("group.min.session.timeout.ms", "100"),
+          Map.entry("group.consumer.session.timeout.ms", "" + GroupMember.SESSION_MS),
+          Map.entry("group.consumer.min.session.timeout.ms", "100"),
+          Map.entry("group.consumer.heartbeat.interval.ms", "200"),
+          Map.entry("group.consumer.min.heartbeat.interval.ms", "100"),
+          Map.entry("group.consumer.assignment.interval.ms", "100"));
+
+  /** Which protocols members speak. */
+  public enum Protocols {
+    CLASSIC,
+    CONSUMER,
+    BOTH
+  }
+
+  private final Simulation run;
+  private final Protocols protocols;
+  private final String name;
+  private final GroupHistory groups = new GroupHistory();
+  private final Map<String, Uuid> ids = new HashMap<>();
+  private final List<GroupMember> members = new ArrayList<>();
+  private final Set<Loaded> loaded = new HashSet<>();
+
+  /** A coordinator of a group that has loaded it. */
+  private record Loaded(String group, int node, int leaderEpoch) {}
+
+  public Groups(Simulation run, Protocols protocols) {
+    this.run = run;
+    this.protocols = protocols;
+    name = protocols.name().toLowerCase(Locale.ROOT);
+    SETTINGS.forEach(run.nodes()::set);
+  }
+
+  @Override
+  public void prepare() {
+    run.awaitCoordinator(
+        run.operator().client(), CoordinatorType.GROUP, Topic.GROUP_METADATA_TOPIC_NAME);
+    run.addTopic(Topic.GROUP_METADATA_TOPIC_NAME);
+    for (String topic : SUBSCRIBED) {
+      ids.put(topic, run.nodes().newest().topicByName(topic).orElseThrow().id());
+    }
+  }
+
+  @Override
+  public void start() {
+    for (int i = 0; i < MEMBERS; i++) {
+      boolean isStatic = run.below(3) == 0;
+      boolean speaksConsumer =
+          protocols == Protocols.CONSUMER
+              || (protocols == Protocols.BOTH && (i == 0 || (i == 2 && run.below(2) == 0)));
+      GroupMember member =
+          speaksConsumer
+              ? new ConsumerGroupMember(this, name + i, name, isStatic, run.below(3) == 0)
+              : new ClassicGroupMember(this, name + i, name, isStatic);
+      members.add(member);
+      run.startClient(name + i, member);
+    }
+  }
+
+  @Override
+  public List<Action> actions() {
+    return List.of(
+        Action.fault("pause a member", 25, this::pauseMember),
+        Action.fault("crash a group's coordinator", 30, this::crashCoordinator),
+        Action.ofOperator("look at a group", 20, it -> look(it.client(), it.client().anyNode())));
+  }
+
+  private boolean pauseMember() {
+    run.anyOf(members).pause(run.below(2_500));
+    return true;
+  }
+
+  private boolean crashCoordinator() {
+    int leader = leader();
+    if (leader >= 0) {
+      run.nodes().crash(leader, Faults.anyMode(run));
+    }
+    return leader >= 0;
+  }
+
+  @Override
+  public Set<String> topicsAtWork() {
+    return groups.acknowledged() > 0 ? Set.copyOf(SUBSCRIBED) : Set.of();
+  }
+
+  @Override
+  public void awaitProgress() {
+    run.await("groups are settled", this::isSettled, members::toString);
+    run.await("all is committed as acknowledged", () -> look(run.operator().client(), leader()));
+  }
+
+  /** Whether each partition has one owner, which has committed since the faults. */
+  private boolean isSettled() {
+    for (TopicPartition partition : partitions()) {
+      long owners = members.stream().filter(each -> each.held().contains(partition)).count();
+      if (owners != 1 || !groups.isCommittedSince(new Place(name, partition), run.peaceNanos())) {
+        return false;
+      }
+    }
+    return leader() >= 0
+        && run
+            .operator()
+            .ask(leader(), new ListGroupsRequestData(), ListGroupsResponseData.class)
+            .stream()
+            .flatMap(response -> response.groups().stream())
+            .anyMatch(each -> each.groupId().equals(name) && each.groupState().equals("Stable"));
+  }
+
+  /** Looks at what is committed; whether it was told. */
+  private boolean look(Client client, int node) {
+    return node >= 0 && GroupLooks.look(this, client, node, name, partitions()).isPresent();
+  }
+
+  @Override
+  public void check() {
+    if (!groups.anomalies().isEmpty()) {
+      throw new AssertionError(groups.anomalies());
+    }
+    run.count("commits acknowledged", groups.acknowledged());
+    run.count("commits refused", groups.refused());
+  }
+
+  @Override
+  public String state() {
+    return groups.anomalies();
+  }
+
+  // --- what the members use
+
+  Simulation simulation() {
+    return run;
+  }
+
+  GroupHistory groups() {
+    return groups;
+  }
+
+  List<GroupMember> members() {
+    return members;
+  }
+
+  /**
+   * Whether no epoch of a group is ever used twice: a group that has lost its last member and goes
+   * on in the other protocol begins to count anew.
+   */
+  boolean hasEpochsOnce() {
+    return protocols != Protocols.BOTH;
+  }
+
+  List<String> subscribed() {
+    return SUBSCRIBED;
+  }
+
+  /** All that there is to be read, in an order of its own. */
+  List<TopicPartition> partitions() {
+    return SUBSCRIBED.stream().flatMap(topic -> run.partitions(topic).stream()).toList();
+  }
+
+  Uuid idOf(String topic) {
+    return ids.getOrDefault(topic, Uuid.ZERO_UUID);
+  }
+
+  String nameOf(Uuid id) {
+    return ids.entrySet().stream()
+        .filter(entry -> entry.getValue().equals(id))
+        .map(Map.Entry::getKey)
+        .findFirst()
+        .orElse("of " + id);
+  }
+
+  /** Where a group's partition is as a node knows it. */
+  private Optional<PartitionImage> coordinator(ClusterImage image, String group) {
+    return image
+        .topicByName(Topic.GROUP_METADATA_TOPIC_NAME)
+        .map(
+            topic ->
+                topic.partitions().get(Coordinator.partitionOf(group, topic.partitions().size())));
+  }
+
+  private int leader() {
+    return run.coordinator(Topic.GROUP_METADATA_TOPIC_NAME, name);
+  }
+
+  private Optional<Integer> leaderEpoch(int node, String group) {
+    ToIntFunction<PartitionImage> epoch = PartitionImage::leaderEpoch;
+    return run.nodes()
+        .image(node)
+        .flatMap(image -> coordinator(image, group))
+        .map(epoch::applyAsInt);
+  }
+
+  /** A client is about to ask a node about a group. */
+  Asked asking(int node, String group) {
+    return new Asked(node, leaderEpoch(node, group).orElse(-1), run.now());
+  }
+
+  /** A coordinator has responded as only one does that has loaded its groups. */
+  void decided(Asked asked, String group) {
+    if (leaderEpoch(asked.node(), group).equals(Optional.of(asked.leaderEpoch()))) {
+      loaded.add(new Loaded(group, asked.node(), asked.leaderEpoch()));
+    }
+  }
+
+  /** Whether the coordinator surely had loaded its groups when it was asked. */
+  boolean wasLoaded(Asked asked, String group) {
+    return loaded.contains(new Loaded(group, asked.node(), asked.leaderEpoch()));
+  }
+
+  /** The client has the response. */
+  Told told(Asked asked, String group) {
+    return new Told(leaderEpoch(asked.node(), group).orElse(Integer.MAX_VALUE), run.now());
+  }
+}

@@ -1,0 +1,81 @@
+package io.barnabas.clusters.simulation.suite;
+
+import io.barnabas.clusters.simulation.Outcome;
+import io.barnabas.clusters.simulation.Plan;
+import io.barnabas.clusters.simulation.SimulatedFeature.Kind;
+import io.barnabas.clusters.simulation.Simulation;
+import io.barnabas.clusters.simulation.disks.Damage;
+import io.barnabas.clusters.simulation.disks.Jbod;
+import io.barnabas.clusters.simulation.groups.GroupTransactions;
+import io.barnabas.clusters.simulation.groups.Groups;
+import io.barnabas.clusters.simulation.operator.CommonFaults;
+import io.barnabas.clusters.simulation.operator.NodeActions;
+import io.barnabas.clusters.simulation.operator.Rest;
+import io.barnabas.clusters.simulation.operator.TopicActions;
+import io.barnabas.clusters.simulation.operator.Trial;
+import io.barnabas.clusters.simulation.records.Compaction;
+import io.barnabas.clusters.simulation.records.LateProposals;
+import io.barnabas.clusters.simulation.records.Racks;
+import io.barnabas.clusters.simulation.records.Records;
+import io.barnabas.clusters.simulation.records.Retention;
+import io.barnabas.clusters.simulation.records.WeakTopic;
+import io.barnabas.clusters.simulation.security.Acls;
+import io.barnabas.clusters.simulation.transactions.Transactions;
+import java.util.List;
+
+/** All features that a seed may draw. They are built and called in this order. */
+public final class Features {
+  static final List<Kind> ALL =
+      List.of(
+          new Kind("trial", 8, Trial::new),
+          new Kind("one replica", 15, WeakTopic::withOneReplica),
+          new Kind("no fsync", 10, WeakTopic::withoutFsync),
+          new Kind("unclean elections", 10, WeakTopic::withUncleanElections),
+          new Kind(Compaction.NAME, 25, Compaction::new),
+          new Kind("retention", 20, Retention::new),
+          new Kind(Jbod.NAME, 15, Jbod::new),
+          new Kind("racks", 15, Racks::new),
+          new Kind("Kafka's offsets", 4, GroupTransactions::new),
+          new Kind("ACLs", 10, Acls::new),
+          new Kind("transactions", 35, Transactions::new),
+          new Kind("classic group", 12, run -> new Groups(run, Groups.Protocols.CLASSIC)),
+          new Kind("consumer group", 12, run -> new Groups(run, Groups.Protocols.CONSUMER)),
+          new Kind("mixed group", 12, run -> new Groups(run, Groups.Protocols.BOTH)),
+          new Kind(Damage.NAME, 15, Damage::new),
+          new Kind("late proposals", 20, LateProposals::new),
+          new Kind("records", 100, Records::new),
+          new Kind("faults", 100, CommonFaults::new),
+          new Kind("topics", 100, TopicActions::new),
+          new Kind("nodes", 100, NodeActions::new),
+          new Kind("rest", 100, Rest::new));
+
+  private Features() {}
+
+  /**
+   * The name {@code features} in {@code without} stands for all that {@code with} does not name.
+   */
+  static Plan plan(long seed, List<String> options) {
+    Plan plan = Plan.of(seed, options);
+    for (Kind kind : plan.without().contains("features") ? ALL : List.<Kind>of()) {
+      plan =
+          kind.percent() == 100 || plan.with().contains(kind.name())
+              ? plan
+              : plan.without(kind.name());
+    }
+    return plan;
+  }
+
+  static Outcome run(Plan plan) {
+    return Simulation.run(plan, ALL);
+  }
+
+  /**
+   * Runs a seed, as the guard of a planted bug.
+   *
+   * @param options those of its plan, with semicolons between them
+   * @throws AssertionError if something was wrong
+   */
+  public static void guard(long seed, String options) {
+    run(plan(seed, List.of(options.split(";")))).orThrow();
+  }
+}

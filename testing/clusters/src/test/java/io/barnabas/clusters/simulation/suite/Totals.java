@@ -1,0 +1,78 @@
+package io.barnabas.clusters.simulation.suite;
+
+import io.barnabas.clusters.simulation.Outcome;
+import io.barnabas.clusters.simulation.Outcome.Pair;
+import io.barnabas.clusters.simulation.SimulatedFeature.Kind;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** What many seeds came to: their failures by kind, their sums, and the pairs that met. */
+final class Totals {
+  /** A pair that so many seeds had, and that met in none, is not tested although it seems so. */
+  private static final int ENOUGH_CHANCES = 40;
+
+  private final Map<String, List<Long>> failures = new TreeMap<>();
+  private final Map<String, Long> counts = new TreeMap<>();
+  private final Map<Pair, Integer> chances = new HashMap<>();
+  private final Map<Pair, Integer> met = new HashMap<>();
+
+  /** Returns whether it is the first failure of its kind. */
+  boolean add(Outcome outcome) {
+    outcome.counts().forEach((what, count) -> counts.merge(what, count, Long::sum));
+    outcome.chances().forEach(pair -> chances.merge(pair, 1, Integer::sum));
+    outcome.met().forEach(pair -> met.merge(pair, 1, Integer::sum));
+    if (outcome.failure().isEmpty()) {
+      return false;
+    }
+    List<Long> seeds =
+        failures.computeIfAbsent(outcome.failure().get().kind(), _ -> new ArrayList<>());
+    seeds.add(outcome.plan().seed());
+    return seeds.size() == 1;
+  }
+
+  Map<String, List<Long>> failures() {
+    return failures;
+  }
+
+  Map<String, Long> counts() {
+    return counts;
+  }
+
+  List<String> neverMet() {
+    return chances.entrySet().stream()
+        .filter(each -> each.getValue() >= ENOUGH_CHANCES && !met.containsKey(each.getKey()))
+        .map(each -> each.getKey().feature() + " and " + each.getKey().other())
+        .sorted()
+        .toList();
+  }
+
+  /** In Markdown: in how many seeds a pair met. It has a dash if no seed could let it. */
+  String table() {
+    List<String> features =
+        Features.ALL.stream().filter(kind -> kind.percent() < 100).map(Kind::name).toList();
+    List<String> rows = new ArrayList<>(features);
+    chances.keySet().stream()
+        .map(Pair::other)
+        .distinct()
+        .sorted()
+        .filter(it -> !features.contains(it))
+        .forEach(rows::add);
+    StringBuilder table = new StringBuilder("| | " + String.join(" | ", features) + " |\n");
+    table.append("| --- ".repeat(features.size() + 1)).append("|\n");
+    for (String row : rows) {
+      table.append(
+          features.stream()
+              .map(feature -> cell(new Pair(feature, row)))
+              .collect(Collectors.joining(" | ", "| " + row + " | ", " |\n")));
+    }
+    return table.toString();
+  }
+
+  private String cell(Pair pair) {
+    return chances.containsKey(pair) ? met.getOrDefault(pair, 0).toString() : "-";
+  }
+}
