@@ -1,5 +1,6 @@
 package io.barnabas.admin;
 
+import io.barnabas.admin.world.AdminWorld;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
@@ -7,7 +8,7 @@ import java.util.concurrent.Future;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.NetworkException;
 
-/** Blocks the calling thread, in real time. */
+/** Blocks the calling thread. */
 public final class Blocking {
   /** How Kafka's admin client fails a request to all brokers if one is fenced meanwhile. */
   private static final String BROKER_GONE = "Unexpected key set: [BrokerKey(";
@@ -41,10 +42,6 @@ public final class Blocking {
   }
 
   public static void sleep(long millis) {
-    try {
-      Thread.sleep(millis);
-    } catch (InterruptedException e) {
-      throw new IllegalStateException("the program never interrupts a thread", e);
-    }
+    AdminWorld.current().time().sleep(millis);
   }
 }

@@ -2,6 +2,7 @@ package io.barnabas.admin.changes;
 
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.units.Amounts;
+import io.barnabas.admin.units.Times;
 import io.barnabas.metadata.settings.TieredTopicSettings;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,8 +51,7 @@ record Retention(long maxAgeMs, long maxBytes, boolean compacts, boolean isTiere
     String all = Amounts.count(content.offsets(), "record");
     List<String> losses = new ArrayList<>();
     if (maxAgeMs < before.maxAgeMs) {
-      long older =
-          content.offsetsOlderThan(admin, Math.max(0, System.currentTimeMillis() - maxAgeMs));
+      long older = content.offsetsOlderThan(admin, Math.max(0, Times.nowMs() - maxAgeMs));
       losses.add(
           "Records older than %s are deleted, in whole segments: now up to %s of %s."
               .formatted(age(), Amounts.count(older), all));

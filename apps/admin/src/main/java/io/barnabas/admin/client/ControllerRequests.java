@@ -2,6 +2,7 @@ package io.barnabas.admin.client;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
+import io.barnabas.admin.units.Times;
 import io.barnabas.reports.balancer.BalancerQuery;
 import io.barnabas.reports.balancer.BalancerReport;
 import java.util.EnumSet;
@@ -33,7 +34,7 @@ public record ControllerRequests(Reports reports) {
       AlterPartitionReassignmentsRequestData request) {
     var builder =
         new AlterPartitionReassignmentsRequest.Builder(request.setTimeoutMs(DECISION_LIMIT_MS));
-    for (long began = System.nanoTime(); System.nanoTime() - began < PATIENCE_NANOS; ) {
+    for (long began = Times.nanos(); Times.nanos() - began < PATIENCE_NANOS; ) {
       Responses<BalancerReport> any = reports.askAny(BalancerQuery.page(0, 0));
       Optional<AlterPartitionReassignmentsResponseData> decided =
           any.byNode().keySet().stream()
@@ -56,11 +57,11 @@ public record ControllerRequests(Reports reports) {
 
   /** Reads the brokers' state until it shows the effect of an accepted request. */
   public static <T> T awaitEffect(Supplier<T> state, Predicate<T> isShown) {
-    long began = System.nanoTime();
+    long began = Times.nanos();
     for (T now = state.get(); ; now = state.get()) {
       if (isShown.test(now)) {
         return now;
-      } else if (System.nanoTime() - began > PATIENCE_NANOS) {
+      } else if (Times.nanos() - began > PATIENCE_NANOS) {
         throw new AdminException(
             "The active controller accepted the request, but the brokers do not show its effect."
                 + " See 'barnabas events'.");

@@ -1,10 +1,10 @@
 package io.barnabas.admin.client;
 
+import io.barnabas.admin.world.AdminWorld;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
-import java.nio.channels.SelectionKey;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -19,17 +19,13 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.ApiVersions;
 import org.apache.kafka.clients.BootstrapConfiguration;
 import org.apache.kafka.clients.ClientResponse;
-import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.ManualMetadataUpdater;
 import org.apache.kafka.clients.MetadataRecoveryStrategy;
 import org.apache.kafka.clients.NetworkClient;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.AuthenticationException;
-import org.apache.kafka.common.metrics.Metrics;
-import org.apache.kafka.common.network.KafkaChannel;
-import org.apache.kafka.common.network.NetworkReceive;
-import org.apache.kafka.common.network.Selector;
+import org.apache.kafka.common.network.Selectable;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.utils.Time;
@@ -40,16 +36,15 @@ import org.apache.kafka.common.utils.internals.LogContext;
  * nodes, but hardly this process's own work, such as its first TLS handshake. Not thread-safe.
  */
 public final class NodeClient implements Closeable {
-  private static final String METRICS = "barnabas";
   private static final int REQUEST_LIMIT_MS = 5_000;
   private static final int CONNECT_LIMIT_MS = 2_000;
 
   /** The longest wait of one poll. A poll that takes longer has worked, or lacked a processor. */
   private static final int POLL_MS = 20;
 
-  private final Metrics metrics = new Metrics();
+  private final Time time = AdminWorld.current().time();
   private final ResponseLimit responseLimit;
-  private final Selector selector;
+  private final AdminWorld.Sockets sockets;
   private final NetworkClient client;
 
   /** The ids of the nodes that have sent at least one byte. */
@@ -75,37 +70,29 @@ public final class NodeClient implements Closeable {
   public NodeClient(Properties properties, boolean asksForVersions, int maxResponseBytes) {
     responseLimit = new ResponseLimit(maxResponseBytes);
     AdminClientConfig config = new AdminClientConfig(properties);
-    LogContext log = new LogContext();
-    selector =
-        new Selector(
-            NetworkReceive.UNLIMITED,
-            Selector.NO_IDLE_TIMEOUT_MS,
-            metrics,
-            Time.SYSTEM,
-            METRICS,
-            Map.of(),
-            /* metricsPerConnection= */ false,
-            /* recordTimePerConnection= */ false,
-            ClientUtils.createChannelBuilder(config, Time.SYSTEM, log),
-            responseLimit,
-            log);
+    sockets = AdminWorld.current().sockets(config, responseLimit);
     client =
         new NetworkClient(
-            selector,
             new ManualMetadataUpdater(),
+            /* metadata= */ null,
+            sockets,
             String.valueOf(config.getString("client.id")),
             1,
             0,
             0,
-            Selector.USE_DEFAULT_BUFFER_SIZE,
-            Selector.USE_DEFAULT_BUFFER_SIZE,
+            Selectable.USE_DEFAULT_BUFFER_SIZE,
+            Selectable.USE_DEFAULT_BUFFER_SIZE,
             REQUEST_LIMIT_MS,
             CONNECT_LIMIT_MS,
             CONNECT_LIMIT_MS,
-            Time.SYSTEM,
+            time,
             asksForVersions,
             new ApiVersions(),
-            log,
+            /* throttleTimeSensor= */ null,
+            new LogContext(),
+            sockets,
+            /* clientTelemetrySender= */ null,
+            /* rebootstrapTriggerMs= */ Long.MAX_VALUE,
             MetadataRecoveryStrategy.NONE,
             BootstrapConfiguration.DISABLED,
             false);
@@ -128,7 +115,7 @@ public final class NodeClient implements Closeable {
       for (Node node : List.copyOf(pending)) {
         if (hasFailed(node)) {
           pending.remove(node);
-        } else if (client.ready(node, Time.SYSTEM.milliseconds())) {
+        } else if (client.ready(node, time.milliseconds())) {
           pending.remove(node);
           ready.add(node);
         } else if (waitedMs() - beganMs >= (hasHeard(node) ? REQUEST_LIMIT_MS : silenceLimitMs)) {
@@ -142,13 +129,13 @@ public final class NodeClient implements Closeable {
 
   /** Also forgets that an earlier connection failed. Returns the nodes. */
   private Set<Node> beginToConnect(Collection<Node> nodes) {
-    nodes.forEach(node -> client.ready(node, Time.SYSTEM.milliseconds()));
+    nodes.forEach(node -> client.ready(node, time.milliseconds()));
     return new HashSet<>(nodes);
   }
 
   /** How long the node's quota still forbids a request. */
   int throttleDelayMs(Node node) {
-    return Math.toIntExact(client.throttleDelayMs(node, Time.SYSTEM.milliseconds()));
+    return Math.toIntExact(client.throttleDelayMs(node, time.milliseconds()));
   }
 
   /** Whether the node has sent at least one byte to this client. */
@@ -158,7 +145,7 @@ public final class NodeClient implements Closeable {
 
   /** Whether the node has told this client to pause, because of a quota. */
   public boolean isThrottled(Node node) {
-    return client.throttleDelayMs(node, Time.SYSTEM.milliseconds()) > 0;
+    return client.throttleDelayMs(node, time.milliseconds()) > 0;
   }
 
   /**
@@ -194,7 +181,7 @@ public final class NodeClient implements Closeable {
     Set<String> awaited = new HashSet<>();
     long beganMs = waitedMs();
     while (waitedMs() - beganMs < limitMs && !(unasked.isEmpty() && awaited.isEmpty())) {
-      long nowMs = Time.SYSTEM.milliseconds();
+      long nowMs = time.milliseconds();
       for (Node node : List.copyOf(unasked)) {
         if (hasFailed(node)) {
           unasked.remove(node);
@@ -220,25 +207,16 @@ public final class NodeClient implements Closeable {
 
   /** Polls once, counts the wait, and notes which of the nodes have sent bytes. */
   private List<ClientResponse> poll(Collection<Node> nodes) {
-    long beganNanos = System.nanoTime();
-    List<ClientResponse> responses = client.poll(POLL_MS, Time.SYSTEM.milliseconds());
-    waitedNanos += Math.min(System.nanoTime() - beganNanos, TimeUnit.MILLISECONDS.toNanos(POLL_MS));
-    nodes.stream().map(Node::idString).filter(this::wasReadable).forEach(heard::add);
+    long beganNanos = time.nanoseconds();
+    List<ClientResponse> responses = client.poll(POLL_MS, time.milliseconds());
+    waitedNanos +=
+        Math.min(time.nanoseconds() - beganNanos, TimeUnit.MILLISECONDS.toNanos(POLL_MS));
+    nodes.stream().map(Node::idString).filter(sockets::wasReadable).forEach(heard::add);
     if (responseLimit.takeRefusal()) {
       forget(nodes.stream().map(Node::idString).collect(Collectors.toSet()));
       throw new ResponseTooLargeException();
     }
     return responses;
-  }
-
-  /** Kafka's client does not report the bytes of a handshake. The selection key shows them. */
-  private boolean wasReadable(String id) {
-    KafkaChannel channel = selector.channel(id);
-    if (channel == null) {
-      return false;
-    }
-    SelectionKey key = channel.selectionKey();
-    return key.isValid() && key.isReadable();
   }
 
   private long waitedMs() {
@@ -251,7 +229,7 @@ public final class NodeClient implements Closeable {
    */
   private void forget(Set<String> stillWaiting) {
     stillWaiting.forEach(client::disconnect);
-    client.poll(0, Time.SYSTEM.milliseconds());
+    client.poll(0, time.milliseconds());
   }
 
   private boolean hasFailed(Node node) {
@@ -265,6 +243,5 @@ public final class NodeClient implements Closeable {
   @Override
   public void close() {
     client.close();
-    metrics.close();
   }
 }

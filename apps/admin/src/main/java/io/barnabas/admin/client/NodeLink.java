@@ -1,5 +1,6 @@
 package io.barnabas.admin.client;
 
+import io.barnabas.admin.units.Times;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -119,13 +120,13 @@ final class NodeLink implements AutoCloseable {
   }
 
   private synchronized boolean isSkipped() {
-    return silentAtNanos.isPresent() && System.nanoTime() - silentAtNanos.getAsLong() < SKIP_NANOS;
+    return silentAtNanos.isPresent() && Times.nanos() - silentAtNanos.getAsLong() < SKIP_NANOS;
   }
 
   private synchronized void note(boolean hasResponded) {
-    silentAtNanos = hasResponded ? OptionalLong.empty() : OptionalLong.of(System.nanoTime());
+    silentAtNanos = hasResponded ? OptionalLong.empty() : OptionalLong.of(Times.nanos());
     if (hasResponded) {
-      lastHeardMs = OptionalLong.of(System.currentTimeMillis());
+      lastHeardMs = OptionalLong.of(Times.nowMs());
     }
   }
 

@@ -4,6 +4,7 @@ import io.barnabas.admin.AdminException;
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.client.MissingNode.Reason;
 import io.barnabas.reports.OperationRequest;
+import io.barnabas.admin.world.AdminWorld;
 import io.barnabas.reports.Query;
 import io.barnabas.reports.json.InvalidJsonException;
 import io.barnabas.reports.tags.OperationFields;
@@ -155,7 +156,7 @@ public final class Reports implements AutoCloseable {
   }
 
   private <R> Responses<R> askAtOnce(Collection<Integer> nodes, Query<R> query) {
-    Executor threads = task -> Thread.ofVirtual().name("barnabas-query").start(task);
+    Executor threads = task -> AdminWorld.current().start("barnabas-query", task);
     List<CompletableFuture<Responses<R>>> responses =
         nodes.stream()
             .distinct()

@@ -8,6 +8,7 @@ import io.barnabas.admin.client.Deadline;
 import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.client.PortProtocol;
 import io.barnabas.admin.topics.TieringView;
+import io.barnabas.admin.units.Times;
 import io.barnabas.reports.Query;
 import io.barnabas.reports.balancer.BalancerQuery;
 import io.barnabas.reports.node.NodeQuery;
@@ -113,10 +114,10 @@ public final class NodeProbe implements Closeable {
   private Optional<QuorumView> quorum(NodeClient by) {
     try {
       connect(by);
-      long began = System.nanoTime();
+      long began = Times.nanos();
       QuorumView view = askForQuorum(by);
       while (mayChange(view)
-          && System.nanoTime() - began < ELECTION_LIMIT_NANOS
+          && Times.nanos() - began < ELECTION_LIMIT_NANOS
           && deadline.allowsPause(PAUSE_MS)) {
         Blocking.sleep(PAUSE_MS);
         view = askForQuorum(by);

@@ -223,14 +223,14 @@ public record Promotion(
    */
   public Promotion execute(
       Reports reports, boolean ignoresMissedTombstones, Duration limit, Consumer<String> progress) {
-    long beganNanos = System.nanoTime();
+    long beganNanos = Times.nanos();
     for (int from = 0; from < topics.size(); from += TOPICS_PER_REQUEST) {
       List<String> some = topics.subList(from, Math.min(topics.size(), from + TOPICS_PER_REQUEST));
       begin(reports, new MirrorRequest.Promote(mirror, some, isForced, ignoresMissedTombstones));
     }
     String said = "";
     for (Optional<String> wait = waitsFor(reports); wait.isPresent(); wait = waitsFor(reports)) {
-      if (Duration.ofNanos(System.nanoTime() - beganNanos).compareTo(limit) > 0) {
+      if (Duration.ofNanos(Times.nanos() - beganNanos).compareTo(limit) > 0) {
         throw new AdminException(
             "%s The promotion goes on: repeat this command to wait longer%s."
                 .formatted(wait.get(), isForced ? "" : ", or call it off with --cancel"));

@@ -2,6 +2,7 @@ package io.barnabas.admin.records;
 
 import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.topics.Topics;
+import io.barnabas.admin.units.Times;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
@@ -30,12 +31,12 @@ public record ReadSample(long offsets, long bytes, double bytesPerSecond) {
     ReadSample sum = NONE;
     long offset = from;
     for (int i = 1; i <= FETCHES && offset < to; i++) {
-      long beganNanos = System.nanoTime();
+      long beganNanos = Times.nanos();
       if (!(fetcher.fetch(id, offset, PartitionScan.MAX_FETCH_BYTES)
           instanceof TopicFetcher.Batches fetched)) {
         break;
       }
-      double seconds = Math.max(1, System.nanoTime() - beganNanos) / 1e9;
+      double seconds = Math.max(1, Times.nanos() - beganNanos) / 1e9;
       MemoryRecords records = MemoryRecords.readableRecords(fetched.bytes());
       long end = records.lastBatch().orElseThrow().nextOffset();
       long offsets = end - Math.min(offset, records.firstBatch().baseOffset());

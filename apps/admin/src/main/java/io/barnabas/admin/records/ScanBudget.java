@@ -1,6 +1,7 @@
 package io.barnabas.admin.records;
 
 import io.barnabas.admin.Blocking;
+import io.barnabas.admin.units.Times;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -14,7 +15,7 @@ final class ScanBudget {
 
   private final long maxBytes;
   private final long maxNanos;
-  private long beganNanos = System.nanoTime();
+  private long beganNanos = Times.nanos();
   private long resumedNanos = beganNanos;
   private long checkedNanos = beganNanos;
   private long bytes;
@@ -36,16 +37,16 @@ final class ScanBudget {
   /** Counts the time since the last check. May pause. */
   void checkTime() {
     checkedBytes = bytes;
-    checkedNanos = System.nanoTime();
+    checkedNanos = Times.nanos();
     if (checkedNanos - resumedNanos >= WORK_NANOS) {
       Blocking.sleep(PAUSE_MS);
-      resumedNanos = System.nanoTime();
+      resumedNanos = Times.nanos();
     }
   }
 
   /** Does not count the time since the last check: a silent node must not stop other partitions. */
   void excuseWait() {
-    long nowNanos = System.nanoTime();
+    long nowNanos = Times.nanos();
     beganNanos += nowNanos - checkedNanos;
     checkedNanos = nowNanos;
   }

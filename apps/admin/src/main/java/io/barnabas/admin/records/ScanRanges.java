@@ -3,6 +3,7 @@ package io.barnabas.admin.records;
 import io.barnabas.admin.records.ScanCursor.Range;
 import io.barnabas.admin.topics.LedPartitions;
 import io.barnabas.admin.topics.LogPosition;
+import io.barnabas.admin.units.Times;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -58,7 +59,7 @@ final class ScanRanges {
       LogPosition position,
       Map<TopicPartition, Long> starts,
       Map<TopicPartition, Long> ends) {
-    OptionalLong time = position.time(System.currentTimeMillis());
+    OptionalLong time = position.time(Times.nowMs());
     Map<TopicPartition, Long> atTime =
         time.isPresent() ? led.offsets(OffsetSpec.forTimestamp(time.getAsLong())) : Map.of();
     Map<TopicPartition, Long> offsets = new HashMap<>();

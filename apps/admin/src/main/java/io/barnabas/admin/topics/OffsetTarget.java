@@ -1,6 +1,7 @@
 package io.barnabas.admin.topics;
 
 import io.barnabas.admin.AdminException;
+import io.barnabas.admin.units.Times;
 import io.barnabas.reports.json.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +31,7 @@ public record OffsetTarget(@Json.Inline TopicPartition id, long start, long then
     LedPartitions led = LedPartitions.find(admin, wanted);
     Map<TopicPartition, Long> starts = led.offsets(OffsetSpec.earliest());
     Map<TopicPartition, Long> ends = led.offsets(OffsetSpec.latest());
-    OptionalLong time = reset.time(System.currentTimeMillis());
+    OptionalLong time = reset.time(Times.nowMs());
     Map<TopicPartition, Long> found =
         time.isPresent() ? led.offsets(OffsetSpec.forTimestamp(time.getAsLong())) : Map.of();
     List<OffsetTarget> targets = new ArrayList<>();

@@ -2,6 +2,7 @@ package io.barnabas.admin.transactions;
 
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.topics.LedPartitions;
+import io.barnabas.admin.units.Times;
 import io.barnabas.reports.json.Json;
 import io.barnabas.world.Printable;
 import java.util.ArrayList;
@@ -175,8 +176,6 @@ public record TransactionSummary(
   }
 
   private static OptionalLong age(OptionalLong sinceMs) {
-    return sinceMs.isPresent()
-        ? OptionalLong.of(System.currentTimeMillis() - sinceMs.getAsLong())
-        : sinceMs;
+    return sinceMs.isPresent() ? OptionalLong.of(Times.nowMs() - sinceMs.getAsLong()) : sinceMs;
   }
 }

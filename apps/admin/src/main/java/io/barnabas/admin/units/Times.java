@@ -5,6 +5,7 @@ import static java.time.temporal.ChronoUnit.HOURS;
 import static java.time.temporal.ChronoUnit.MINUTES;
 import static java.time.temporal.ChronoUnit.SECONDS;
 
+import io.barnabas.admin.world.AdminWorld;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -55,7 +56,12 @@ public final class Times {
 
   /** The time on this machine's clock, in milliseconds since 1970. */
   public static long nowMs() {
-    return System.currentTimeMillis();
+    return AdminWorld.current().time().milliseconds();
+  }
+
+  /** Nanoseconds since an arbitrary origin, for durations. */
+  public static long nanos() {
+    return AdminWorld.current().time().nanoseconds();
   }
 
   private static ZoneId zone() {
