@@ -38,8 +38,8 @@
     <module>broker/diagnostics</module>
     <module>broker/balancer</module>
     <module>broker/server</module>
-    <module>testing/clusters</module>
     <module>apps/admin</module>
+    <module>testing/clusters</module>
     <module>apps/console</module>
     <module>apps/takeover</module>
     <module>apps/cli</module>

@@ -140,5 +140,10 @@
       <artifactId>barnabas-balancer</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.barnabas</groupId>
+      <artifactId>barnabas-admin</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

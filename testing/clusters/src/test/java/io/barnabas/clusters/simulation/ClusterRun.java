@@ -2,6 +2,7 @@ package io.barnabas.clusters.simulation;
 
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.replica.Replica;
 import io.barnabas.world.Randomness;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.RunEnd;
@@ -14,7 +15,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -91,10 +94,14 @@ public abstract class ClusterRun {
 
   /** A second cluster in the world of another run, with the nodes 11, 12 and so on. */
   protected ClusterRun(ClusterRun first, int nodeCount, Map<String, String> settings) {
+    this(first, 11, nodeCount, settings);
+  }
+
+  protected ClusterRun(ClusterRun first, int firstId, int nodeCount, Map<String, String> settings) {
     hardware = first.hardware;
     observers = first.observers;
     world = first.world;
-    nodes = new Nodes(world, 11, nodeCount, first.nodes.diskBytes(), settings);
+    nodes = new Nodes(world, firstId, nodeCount, first.nodes.diskBytes(), settings);
   }
 
   public static boolean hasSlowFsyncs(long seed) {
@@ -166,6 +173,22 @@ public abstract class ClusterRun {
 
   public List<Integer> assigned(TopicPartition partition) {
     return partition(partition).map(PartitionImage::replicas).orElse(List.of());
+  }
+
+  /** A partition's open replicas on the running nodes, by node. */
+  public Map<Integer, Replica> replicas(TopicPartition partition) {
+    Map<Integer, Replica> found = new TreeMap<>();
+    for (int id : nodes.running()) {
+      nodes.parts(id).replicas().get(partition).ifPresent(replica -> found.put(id, replica));
+    }
+    return found;
+  }
+
+  /** Of the partition's leader, if that runs. */
+  public OptionalLong logEnd(TopicPartition partition) {
+    return leader(partition.topic(), partition.partition()).map(replicas(partition)::get).stream()
+        .mapToLong(replica -> replica.view().logEndOffset())
+        .findFirst();
   }
 
   /** The node that coordinates a name by an internal topic; -1 if there is none. */

@@ -27,9 +27,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -71,6 +73,7 @@ public final class Nodes {
   private final SimulatedQuorum quorum;
   private final List<Integer> voters;
   private List<Integer> ids;
+  private final Set<Integer> spares = new HashSet<>();
   private int nextId;
   private final Map<Integer, Life> lives = new HashMap<>();
 
@@ -137,6 +140,32 @@ public final class Nodes {
     return id;
   }
 
+  /** Adds a spare controller that is a broker too, and does not start it. */
+  public int addController() {
+    int id = addBroker();
+    spares.add(id);
+    return id;
+  }
+
+  public boolean isController(int id) {
+    return voters.contains(id) || spares.contains(id);
+  }
+
+  /** Starts a retired node after all. */
+  public void readmit(int id) {
+    ids = Stream.concat(ids.stream(), Stream.of(id)).sorted().toList();
+    on(id).disk().crashAtOperation(-1, CrashMode.KEEP_ALL);
+    on(id).disk().heal();
+    start(id);
+  }
+
+  /** Sets the wall clocks of the nodes right. */
+  public void correctClocks() {
+    for (int id : ids) {
+      on(id).jumpWallClock(world.clock().wallTimeMillis() - on(id).clock().wallTimeMillis());
+    }
+  }
+
   /** Ends a node for good. */
   public void retire(int id) {
     ids = ids.stream().filter(each -> each != id).toList();
@@ -191,7 +220,7 @@ public final class Nodes {
     return faults.hitAny(fault);
   }
 
-  EventChecker events() {
+  public EventChecker events() {
     return events;
   }
 
@@ -204,7 +233,7 @@ public final class Nodes {
     text.put("node.id", Integer.toString(id));
     text.put("listeners", "PLAINTEXT://:%s,CONTROLLER://:%s".formatted(PORT, QUORUM_PORT));
     text.put("advertised.listeners", "PLAINTEXT://%s:%s".formatted(machine(id), PORT));
-    if (!voters.contains(id)) {
+    if (!isController(id)) {
       text.put("process.roles", "broker");
       // Voters would connect to this address, if the quorum were not in memory.
       text.put(
@@ -213,7 +242,7 @@ public final class Nodes {
     text.put("log.dirs", DATA);
     text.put(
         "controller.quorum.voters",
-        voters.stream()
+        Stream.concat(voters.stream(), Stream.of(id).filter(spares::contains))
             .map(each -> "%s@%s:%s".formatted(each, machine(each), QUORUM_PORT))
             .collect(Collectors.joining(",")));
     text.put("auto.create.topics.enable", "false");

@@ -4,6 +4,7 @@ import io.barnabas.clusters.simulation.History.Seen;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -50,6 +51,12 @@ public record PartitionContent(long start, long end, List<RecordBatch> batches) 
       next = more.getLast().nextOffset();
     }
     return Optional.of(new PartitionContent(start.get(), next, batches));
+  }
+
+  public static PartitionContent await(ClusterRun run, Client client, TopicPartition partition) {
+    return run.awaitResult(
+        partition + " can be read",
+        () -> read(run, client, partition.topic(), partition.partition()));
   }
 
   public static Optional<Long> logStart(ClusterRun run, Client client, String topic, int number) {

@@ -52,10 +52,19 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
               : was.elr().contains(event.node()) || event.transition().unclean();
       case LEADER_CHANGED ->
           switch (cause.type()) {
-            case PREFERRED_AUTOMATIC, PREFERRED_REQUESTED ->
+            case PREFERRED_AUTOMATIC, PREFERRED_REQUESTED, MAINTENANCE_ENDED ->
                 now.leader() == now.replicas().getFirst();
             case UNCLEAN_REQUESTED -> was.leader() < 0;
             case REPLICA_RETURNED -> was.leader() < 0 && now.leader() == cause.node();
+            // A move ends with the election of its preferred leader.
+            case BROKER_LOST,
+                DISK_LOST,
+                TOO_FEW_REPLICAS,
+                RACK_SPREAD,
+                DISK_USAGE,
+                BROKER_FILL,
+                PIN_RESTORED ->
+                now.leader() == now.replicas().getFirst() || !now.replicas().contains(was.leader());
             default -> isLossOf(cause, was.leader()) || isRemoval(cause, was.leader(), now);
           };
       case PARTITION_CREATED -> cause.type() == Cause.Type.CREATED;
@@ -74,6 +83,16 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
   private static boolean isReassignment(Cause cause) {
     return switch (cause.type()) {
       case REASSIGNMENT_STARTED, REASSIGNMENT_COMPLETED, REASSIGNMENT_CANCELLED -> true;
+      case BROKER_LOST,
+          DISK_LOST,
+          TOO_FEW_REPLICAS,
+          RACK_SPREAD,
+          DISK_USAGE,
+          BROKER_FILL,
+          PIN_RESTORED,
+          TARGET_LOST,
+          MOVES_CANCELLED ->
+          true;
       default -> false;
     };
   }
@@ -83,7 +102,10 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
     return switch (event.cause().type()) {
       case FIRST_START -> event.kind() == Kind.CONTROLLER_CHANGED || before.broker(node).isEmpty();
       // A node also stops when its disk fails.
-      case CONTROLLED_SHUTDOWN, RESTART -> faults.hit(node, STOP, DISK_ERROR, FULL_DISK);
+      case CONTROLLED_SHUTDOWN, RESTART ->
+          faults.hit(node, STOP, DISK_ERROR, FULL_DISK)
+              // An only voter does not know how it has ended.
+              || (event.kind() == Kind.CONTROLLER_CHANGED && faults.hit(node, CRASH));
       case CRASH -> faults.hit(node, CRASH, DISK_ERROR, FULL_DISK);
       // Only proof that a process has ended shortens its session.
       case CONNECTION_REFUSED, CONNECTION_LOST ->
@@ -102,7 +124,26 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
           before.broker(node).orElseThrow().fenced()
               || entry.stream()
                   .anyMatch(each -> each.kind() == Kind.BROKER_FENCED && each.node() == node);
-      case REASSIGNMENT_STARTED, REASSIGNMENT_COMPLETED -> faults.hit(OPERATOR, REASSIGNMENT);
+      case REASSIGNMENT_STARTED -> faults.hit(OPERATOR, REASSIGNMENT);
+      case REASSIGNMENT_COMPLETED -> faults.hit(OPERATOR, REASSIGNMENT, Fault.BALANCER);
+      case BROKER_LOST, VOTER_LOST, TARGET_LOST -> isDisturbed(node);
+      case DISK_LOST, DISK_USAGE -> faults.hit(node, DISK_ERROR, FULL_DISK, Fault.DAMAGE);
+      case TOO_FEW_REPLICAS,
+          RACK_SPREAD,
+          BROKER_FILL,
+          PIN_RESTORED,
+          MOVES_CANCELLED,
+          MAINTENANCE,
+          MAINTENANCE_ENDED,
+          BALANCER_PAUSED,
+          BALANCER_RESUMED,
+          BROKERS_AWAY,
+          BROKER_AWAITED,
+          LEADER_AWAITED,
+          NO_TARGET,
+          NO_DISK_SPACE,
+          STALL_ENDED ->
+          faults.hit(OPERATOR, Fault.BALANCER);
       case REASSIGNMENT_CANCELLED -> faults.hit(OPERATOR, CANCELLATION);
       case PREFERRED_REQUESTED -> faults.hit(OPERATOR, PREFERRED_ELECTION);
       case CONFIG_CHANGED -> faults.hit(OPERATOR, CONFIG_CHANGE);
@@ -114,7 +155,7 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
           PREFERRED_AUTOMATIC,
           QUORUM_ELECTION ->
           true;
-      // No run does what leads to the others, such as a restore or the balancer's moves.
+      // No run does what leads to the others, such as a restore of the metadata.
       default -> false;
     };
   }

@@ -33,6 +33,8 @@ public final class InjectedFaults {
     PREFERRED_ELECTION,
     UNCLEAN_ELECTION,
     REMOVAL,
+    /** It is switched on. */
+    BALANCER,
     CONFIG_CHANGE
   }
 

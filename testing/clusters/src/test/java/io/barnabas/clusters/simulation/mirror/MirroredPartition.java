@@ -1,63 +1,93 @@
 package io.barnabas.clusters.simulation.mirror;
 
+import static java.util.Objects.requireNonNull;
+
+import io.barnabas.clusters.simulation.History.Part;
+import io.barnabas.clusters.simulation.PartitionContent;
+import io.barnabas.clusters.simulation.Simulation;
 import io.barnabas.clusters.simulation.mirror.ReplicaContent.Entry;
+import io.barnabas.clusters.simulation.tools.SimpleProducer;
 import io.barnabas.log.LogView;
+import io.barnabas.metadata.MirrorStop;
+import io.barnabas.metadata.MirrorTopic;
 import io.barnabas.replica.ReadLimit;
 import io.barnabas.replica.Replica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 
 /**
  * What was seen of a partition in both clusters, and the rules for it. Each replica of the mirror,
  * up to its log end, is a prefix of what the source has committed. Only compaction and the source's
- * log start remove records from it.
+ * log start remove records from it. A copy stops only for a cause that the source has given.
  */
 final class MirroredPartition {
-  private final TopicPartition name;
-  private final MirrorSide source;
-  private final MirrorSide target;
+  private final TopicIdPartition id;
+  private final Simulation source;
+  private final MirrorTarget target;
 
   /** All that was ever seen below the source's high watermark. */
   private final NavigableMap<Long, Entry> committed = new TreeMap<>();
 
+  /** By the wall clock, how far the source was seen to have committed. */
+  private final NavigableMap<Long, Long> committedEnds = new TreeMap<>(Map.of(0L, 0L));
+
   private final List<ReplicaContent> copies = new ArrayList<>();
   private final Map<Integer, ReplicaContent> newest = new TreeMap<>();
-  private long committedEnd;
-  private long deletedUpTo;
 
-  MirroredPartition(TopicPartition name, MirrorSide source, MirrorSide target) {
-    this.name = name;
+  /** The source at rest; empty before, or if the topic is deleted there. */
+  private Optional<ReplicaContent> last = Optional.empty();
+
+  MirroredPartition(TopicIdPartition id, Simulation source, MirrorTarget target) {
+    this.id = id;
     this.source = source;
     this.target = target;
   }
 
   TopicPartition name() {
-    return name;
+    return id.topicPartition();
   }
 
-  long committedEnd() {
-    return committedEnd;
+  private long committedEnd() {
+    return committedEnds.lastEntry().getValue();
   }
 
-  void mayBeDeletedUpTo(long offset) {
-    deletedUpTo = Math.max(deletedUpTo, offset);
+  long sourceEndAt(long wallMs) {
+    return committedEnds.floorEntry(Math.max(0, wallMs)).getValue();
   }
 
   /** Begins to read the replicas that have changed. Returns whether none has. */
   boolean look() {
-    Map<Integer, Replica> atSource = source.replicas(name);
+    Map<Integer, Replica> atSource = source.replicas(name());
     atSource
         .values()
-        .removeIf(replica -> !replica.isLeader() || replica.highWatermark() <= committedEnd);
-    atSource.forEach((node, replica) -> read(node, replica, ReadLimit.HIGH_WATERMARK));
-    Map<Integer, Replica> here = target.replicas(name);
-    here.entrySet().removeIf(each -> isKnown(each.getKey(), each.getValue().view()));
-    here.forEach((node, replica) -> read(node, replica, ReadLimit.LOG_END));
-    return atSource.isEmpty() && here.isEmpty();
+        .removeIf(
+            it ->
+                last.isPresent()
+                    || !it.id().equals(id)
+                    || !it.isLeader()
+                    || it.highWatermark() <= committedEnd());
+    atSource.forEach(
+        (node, replica) -> read(node, replica, ReadLimit.HIGH_WATERMARK, this::noteOriginal));
+    Map<Integer, Replica> here = target.replicas(name());
+    here.entrySet()
+        .removeIf(
+            it -> !isCopy(it.getValue().id().topicId()) || isKnown(it.getKey(), it.getValue()));
+    here.forEach((node, replica) -> read(node, replica, ReadLimit.LOG_END, this::noteCopy));
+    return here.isEmpty();
+  }
+
+  private boolean isCopy(Uuid topic) {
+    MirrorTopic copy = target.copies().get(topic);
+    return copy != null && copy.sourceId().equals(id.topicId());
   }
 
   /** A replica that has truncated its log may have other records within the same offsets. */
@@ -65,83 +95,191 @@ final class MirroredPartition {
     newest.clear();
   }
 
-  private boolean isKnown(int node, LogView view) {
-    ReplicaContent last = newest.get(node);
-    return last != null
-        && last.start() == view.logStartOffset()
-        && last.end() == view.logEndOffset();
+  private boolean isKnown(int node, Replica replica) {
+    ReplicaContent known = newest.get(node);
+    LogView view = replica.view();
+    return known != null
+        && known.start() == view.logStartOffset()
+        && known.end() == view.logEndOffset();
   }
 
-  private void read(int node, Replica replica, ReadLimit limit) {
+  private void read(int node, Replica replica, ReadLimit limit, Consumer<ReplicaContent> note) {
     target
         .nodes()
         .on(node)
         .threads()
-        .startPlatform(
-            "look", () -> ReplicaContent.read(node, replica, limit).ifPresent(this::note));
+        .startPlatform("look", () -> ReplicaContent.read(node, replica, limit).ifPresent(note));
   }
 
-  private void note(ReplicaContent content) {
-    if (source.nodes().ids().contains(content.node())) {
-      committed.putAll(content.entries());
-      committedEnd = Math.max(committedEnd, content.end());
-    } else {
-      copies.add(content);
-      newest.put(content.node(), content);
+  private void noteOriginal(ReplicaContent content) {
+    content.entries().forEach(committed::putIfAbsent);
+    committedEnds.put(
+        source.world().clock().wallTimeMillis(), Math.max(committedEnd(), content.end()));
+  }
+
+  private void noteCopy(ReplicaContent content) {
+    copies.add(content);
+    newest.put(content.node(), content);
+  }
+
+  void readSource() {
+    if (source.nodes().newest().topicById(id.topicId()).isPresent()) {
+      last =
+          Optional.of(
+              ReplicaContent.of(
+                  id.topicId(),
+                  PartitionContent.await(source, source.operator().client(), name())));
+      last.ifPresent(this::noteOriginal);
     }
+  }
+
+  private ReplicaContent readCopy() {
+    PartitionContent served = PartitionContent.await(target, target.operator().client(), name());
+    return ReplicaContent.of(
+        target.nodes().newest().topicByName(id.topic()).orElseThrow().id(), served);
+  }
+
+  boolean hasSourcesEnd() {
+    return last.isPresent() && target.logEnd(name()).equals(OptionalLong.of(last.get().end()));
+  }
+
+  /** Below it the source may have deleted records. */
+  private long deletedTo() {
+    long trimmed = source.history().trimmedTo(new Part(id.topicId(), id.partition()));
+    if (!source.shared(id.topic()).hasRetention()) {
+      return Math.max(trimmed, last.map(ReplicaContent::start).orElse(0L));
+    }
+    // Retention goes on in both clusters.
+    return Long.MAX_VALUE;
   }
 
   /**
-   * Checks every copy that was seen.
-   *
-   * @param promotedEnd where the topic became writable
+   * Compares a copy that has caught up or stopped with the source at rest. If the source has lost
+   * records, the copy must have stopped, and must not name too high an offset for the loss.
    */
-  void checkPrefixes(long promotedEnd) {
-    for (ReplicaContent copy : copies) {
-      require(copy.start() <= deletedUpTo, "log start beyond the source's", copy, copy.start());
-      long copiedEnd = Math.min(copy.end(), promotedEnd);
-      for (var each : copy.entries().entrySet()) {
-        long offset = each.getKey();
-        Entry entry = each.getValue();
-        if (entry.isFromSource()) {
-          Entry original = committed.get(offset);
-          require(
-              original == null ? isCompacted() && offset < committedEnd : original.equals(entry),
-              "not the source's record",
-              copy,
-              offset);
-        } else {
-          require(
-              entry.isMarker() || offset >= promotedEnd,
-              "written before the promotion",
-              copy,
-              offset);
-          copiedEnd = Math.min(copiedEnd, offset);
-        }
-      }
-      // A copy takes the source's log start once its first batch is replicated.
-      long first = copy.entries().isEmpty() ? copy.end() : copy.entries().firstKey();
-      long from = Math.max(copy.start(), Math.min(first, deletedUpTo));
-      committed
-          .subMap(Math.min(from, copiedEnd), copiedEnd)
-          .forEach(
-              (offset, entry) ->
-                  require(
-                      copy.entries().containsKey(offset) || mayBeCompacted(copy, offset, entry),
-                      "record skipped",
-                      copy,
-                      offset));
+  void checkAgainstEnd() {
+    MirrorTopic topic = target.copy(id.topic()).orElseThrow();
+    MirrorStop stop = topic.stopped().get(id.partition());
+    if (last.isEmpty() || (stop == null && !hasSourcesEnd())) {
+      return;
+    }
+    ReplicaContent copy = readCopy();
+    copies.add(copy);
+    long agreesTo =
+        stop == null
+            ? Long.MAX_VALUE
+            : stop.reason() == MirrorStop.Reason.TRUNCATED ? stop.sourceOffset() : 0;
+    copy.entries()
+        .headMap(agreesTo)
+        .forEach(
+            (offset, entry) -> {
+              Entry original = last.get().entries().get(offset);
+              require(
+                  original == null || isSame(original, entry),
+                  "a truncation of the source is missed, with " + stop,
+                  copy,
+                  offset);
+            });
+  }
+
+  /** After a planned promotion. */
+  void checkComplete() {
+    ReplicaContent copy = readCopy();
+    require(
+        copy.end() == last.orElseThrow().end(),
+        "a planned promotion loses or adds records",
+        copy,
+        copy.end());
+  }
+
+  /** Checks every copy that was seen, and every stop. */
+  void checkPrefixes() {
+    target.copies().values().stream()
+        .filter(topic -> topic.sourceId().equals(id.topicId()))
+        .forEach(this::checkStop);
+    if (!source.mayLack(id.topic())) {
+      copies.forEach(this::checkPrefix);
     }
   }
 
-  private boolean isCompacted() {
-    return name.topic().equals(MirrorSide.COMPACTED);
+  private void checkStop(MirrorTopic topic) {
+    MirrorStop stop = topic.stopped().get(id.partition());
+    boolean hasCause =
+        stop == null
+            || switch (stop.reason()) {
+              case TRUNCATED -> source.mayLack(id.topic());
+              case RECREATED -> source.history().mayBeDeleted(id.topicId());
+              case DELETED_BEFORE_COPIED -> stop.offset() < deletedTo();
+              case MARKER_MISSED -> source.isCompacted(id.topic());
+              case INVALID_BATCH -> false;
+            };
+    if (!hasCause) {
+      throw new AssertionError("a copy has stopped without a cause: " + topic);
+    }
+  }
+
+  private void checkPrefix(ReplicaContent copy) {
+    MirrorTopic topic = requireNonNull(target.copies().get(copy.topic()));
+    long promotedEnd = topic.isReadOnly() ? Long.MAX_VALUE : topic.endOffsets().get(id.partition());
+    boolean isLocalPart = copy.node() >= 0 && target.tiersCopies();
+    require(
+        isLocalPart || copy.start() <= deletedTo(),
+        "log start beyond the source's",
+        copy,
+        copy.start());
+    long copiedEnd = Math.min(copy.end(), promotedEnd);
+    for (var each : copy.entries().entrySet()) {
+      long offset = each.getKey();
+      Entry entry = each.getValue();
+      if (entry.isFromSource()) {
+        Entry original = committed.get(offset);
+        require(
+            original == null ? mayBeUnseen(offset) : isSame(original, entry),
+            "not the source's record",
+            copy,
+            offset);
+      } else {
+        require(
+            entry.isMarker() || offset >= promotedEnd,
+            "written before the promotion",
+            copy,
+            offset);
+        copiedEnd = Math.min(copiedEnd, offset);
+      }
+    }
+    // A copy takes the source's log start once its first batch is replicated.
+    long first = copy.entries().isEmpty() ? copy.end() : copy.entries().firstKey();
+    long from = Math.max(copy.start(), Math.min(first, deletedTo()));
+    committed
+        .subMap(Math.min(from, copiedEnd), copiedEnd)
+        .forEach(
+            (offset, entry) ->
+                require(
+                    copy.entries().containsKey(offset) || mayBeCompacted(copy, offset, entry),
+                    "record skipped",
+                    copy,
+                    offset));
+  }
+
+  private boolean isSame(Entry original, Entry copied) {
+    return source.isCompacted(id.topic())
+        ? original.withoutChecksum().equals(copied.withoutChecksum())
+        : original.equals(copied);
+  }
+
+  /** Whether the source may have removed a record between two looks. */
+  private boolean mayBeUnseen(long offset) {
+    return last.isEmpty()
+        || offset < last.get().start()
+        || (source.isCompacted(id.topic()) && offset < committedEnd());
   }
 
   private boolean mayBeCompacted(ReplicaContent copy, long offset, Entry entry) {
-    return isCompacted()
-        && !entry.isMarker()
-        && (isObsolete(entry, committed.tailMap(offset, false))
+    return source.isCompacted(id.topic())
+        && (entry.isMarker()
+            || entry.isTombstone()
+            || last.filter(it -> it.entries().containsKey(offset)).isEmpty()
+            || isObsolete(entry, committed.tailMap(offset, false))
             || isObsolete(entry, copy.entries().tailMap(offset, false)));
   }
 
@@ -154,34 +292,34 @@ final class MirroredPartition {
             .anyMatch(Entry::isAbort);
   }
 
-  /** Checks that all replicas have a write in the end, unless it was deleted or compacted. */
-  void checkKept(MirrorProducer.Write write) {
-    for (ReplicaContent copy : newest.values()) {
-      Entry entry = copy.entries().get(write.offset());
-      require(
-          entry == null
-              ? write.offset() < (isCompacted() ? copy.end() : copy.start())
-              : entry.value().equals(write.value()),
-          "acknowledged write lost",
-          copy,
-          write.offset());
+  /**
+   * Checks that all replicas have these writes in the end, unless they were deleted or compacted.
+   */
+  void checkKept(List<SimpleProducer.Write> writes) {
+    List<ReplicaContent> all = new ArrayList<>(newest.values());
+    all.add(readCopy());
+    copies.add(all.getLast());
+    for (SimpleProducer.Write write :
+        writes.stream().filter(it -> it.partition().equals(name())).toList()) {
+      for (ReplicaContent copy : all) {
+        Entry entry = copy.entries().get(write.offset());
+        require(
+            entry == null
+                ? write.offset() < (source.isCompacted(id.topic()) ? copy.end() : copy.start())
+                : entry.value().equals(write.value()),
+            "acknowledged write lost",
+            copy,
+            write.offset());
+      }
     }
   }
 
-  /** Whether a copy has lacked offsets because of compaction. */
-  boolean hasGaps() {
-    return copies.stream().anyMatch(copy -> copy.entries().size() < copy.end() - copy.start());
+  boolean hasProducer(long producerId) {
+    return committed.values().stream().anyMatch(entry -> entry.producerId() == producerId);
   }
 
-  boolean hasOwnAbort() {
-    return newest.values().stream()
-        .flatMap(copy -> copy.entries().values().stream())
-        .anyMatch(
-            entry ->
-                entry.isAbort()
-                    && !entry.isFromSource()
-                    && committed.values().stream()
-                        .anyMatch(each -> each.producerId() == entry.producerId()));
+  boolean hasCopies() {
+    return copies.stream().anyMatch(copy -> !copy.entries().isEmpty());
   }
 
   int copiesSeen() {
@@ -194,7 +332,7 @@ final class MirroredPartition {
           "%s: %s at %s on node %s (%s to %s) has %s, the source %s"
               .formatted(
                   what,
-                  name,
+                  name(),
                   offset,
                   copy.node(),
                   copy.start(),

@@ -1,5 +1,6 @@
 package io.barnabas.clusters.simulation.mirror;
 
+import io.barnabas.clusters.simulation.PartitionContent;
 import io.barnabas.log.segment.LeaderEpoch;
 import io.barnabas.log.segment.LogSlice;
 import io.barnabas.replica.ReadLimit;
@@ -11,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
@@ -20,21 +22,39 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.Utils;
 
-/** The records and markers of one replica at one moment, from its log start on. */
-record ReplicaContent(int node, long start, long end, NavigableMap<Long, Entry> entries) {
+/** The records and markers of one replica at one moment, from its local start on. */
+record ReplicaContent(
+    int node, Uuid topic, long start, long end, NavigableMap<Long, Entry> entries) {
   /**
    * A record or a marker.
    *
-   * @param checksum of its batch; 0 where compaction may rewrite that
+   * @param checksum of its batch, which compaction may rewrite
    */
   record Entry(
       String key,
       String value,
+      boolean isTombstone,
       long timestampMs,
       long producerId,
       int leaderEpoch,
       boolean isMarker,
       long checksum) {
+    static Entry of(RecordBatch batch, Record record) {
+      return new Entry(
+          Utils.utf8(record.key()),
+          batch.isControlBatch() ? Utils.utf8(record.value()) : PartitionContent.nameOf(record),
+          !record.hasValue(),
+          record.timestamp(),
+          batch.producerId(),
+          batch.partitionLeaderEpoch(),
+          batch.isControlBatch(),
+          batch.checksum());
+    }
+
+    Entry withoutChecksum() {
+      return new Entry(key, value, isTombstone, timestampMs, producerId, leaderEpoch, isMarker, 0);
+    }
+
     boolean isAbort() {
       return isMarker
           && ControlRecordType.parse(ByteBuffer.wrap(Utils.utf8(key))) == ControlRecordType.ABORT;
@@ -45,31 +65,29 @@ record ReplicaContent(int node, long start, long end, NavigableMap<Long, Entry> 
     }
   }
 
+  /** What a leader has served, from both tiers. */
+  static ReplicaContent of(Uuid topic, PartitionContent served) {
+    NavigableMap<Long, Entry> entries = new TreeMap<>();
+    for (RecordBatch batch : served.batches()) {
+      batch.forEach(record -> entries.put(record.offset(), Entry.of(batch, record)));
+    }
+    return new ReplicaContent(
+        -1, topic, served.start(), served.end(), entries.tailMap(served.start(), true));
+  }
+
   /** Reads on the replica's machine. Empty if a fault or a truncation interferes. */
   static Optional<ReplicaContent> read(int node, Replica replica, ReadLimit limit) {
     long truncations = replica.log().truncations();
     long start = replica.view().logStartOffset();
     long end = replica.readableEnd(limit);
     int epoch = replica.leaderEpoch();
-    boolean isCompacted = replica.id().topic().equals(MirrorSide.COMPACTED);
     NavigableMap<Long, Entry> entries = new TreeMap<>();
     try {
       for (long next = start; next < end; ) {
         MemoryRecords batches = batches(replica, next, end);
         next = end;
         for (RecordBatch batch : batches.batches()) {
-          for (Record record : batch) {
-            entries.put(
-                record.offset(),
-                new Entry(
-                    Utils.utf8(record.key()),
-                    Utils.utf8(record.value()),
-                    record.timestamp(),
-                    batch.producerId(),
-                    batch.partitionLeaderEpoch(),
-                    batch.isControlBatch(),
-                    isCompacted ? 0 : batch.checksum()));
-          }
+          batch.forEach(record -> entries.put(record.offset(), Entry.of(batch, record)));
           next = batch.nextOffset();
         }
       }
@@ -79,7 +97,9 @@ record ReplicaContent(int node, long start, long end, NavigableMap<Long, Entry> 
         | NotLeaderOrFollowerException e) {
       return Optional.empty();
     }
-    return Optional.of(new ReplicaContent(node, start, end, entries.tailMap(start, true)))
+    return Optional.of(
+            new ReplicaContent(
+                node, replica.id().topicId(), start, end, entries.tailMap(start, true)))
         .filter(_ -> replica.log().truncations() == truncations)
         .filter(_ -> replica.leaderEpoch() == epoch && replica.readableEnd(limit) >= end);
   }

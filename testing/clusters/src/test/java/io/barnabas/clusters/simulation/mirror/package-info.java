@@ -1,6 +1,6 @@
 /**
  * The simulation of a mirror between two clusters. {@code MirroredPartition} has its rules. Start
- * at {@code MirrorRun}.
+ * at {@code MirrorFeature}.
  */
 @NullMarked
 package io.barnabas.clusters.simulation.mirror;

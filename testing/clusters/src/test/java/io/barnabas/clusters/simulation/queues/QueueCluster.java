@@ -1,26 +1,22 @@
 package io.barnabas.clusters.simulation.queues;
 
 import io.barnabas.clusters.simulation.ClusterRun;
-import io.barnabas.metadata.Features;
+import io.barnabas.clusters.simulation.SharedTopic;
 import io.barnabas.metadata.TopicImage;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 
-/** Three nodes with one share group, its topic and its dead letter topic. */
+/** For scripted tests: three nodes with one share group, its topic and its dead letter topic. */
 abstract class QueueCluster extends ClusterRun {
   static final String GROUP = "workers";
-  static final String JOBS = "jobs";
+  static final String JOBS = SharedTopic.MAIN;
   static final String DEAD_LETTERS = "dlq.jobs";
 
   /** Few partitions and short times, so that a run is short. */
-  private static final Map<String, String> SETTINGS =
+  static final Map<String, String> SETTINGS =
       Map.ofEntries(
-          Map.entry("offsets.topic.num.partitions", "1"),
-          Map.entry("offsets.commit.timeout.ms", "600"),
-          Map.entry("auto.leader.rebalance.enable", "false"),
-          Map.entry("transaction.state.log.num.partitions", "1"),
           Map.entry("share.coordinator.state.topic.num.partitions", "1"),
           Map.entry("share.coordinator.write.timeout.ms", "600"),
           Map.entry("share.coordinator.snapshot.update.records.per.snapshot", "5"),
@@ -37,14 +33,17 @@ abstract class QueueCluster extends ClusterRun {
 
   QueueCluster(long seed) {
     super(seed, 3, SETTINGS);
+    nodes().set("offsets.topic.num.partitions", "1");
+    nodes().set("transaction.state.log.num.partitions", "1");
+    nodes().set("offsets.commit.timeout.ms", "600");
+    nodes().set("auto.leader.rebalance.enable", "false");
   }
 
   /** Starts the nodes and creates the queue. */
   void start(QueueSettings settings) {
     nodes().ids().forEach(nodes()::start);
     await("all nodes take part", () -> nodes().running().size() == nodes().ids().size());
-    await("dead letters are enabled", () -> Features.shareVersion(nodes().newest()) >= 2);
-    operator.createQueue(settings);
+    operator.createQueue(settings, 1);
     jobs = idOf(JOBS);
   }
 
@@ -65,15 +64,5 @@ abstract class QueueCluster extends ClusterRun {
   protected List<String> topics() {
     return List.of(
         JOBS, DEAD_LETTERS, Topic.SHARE_GROUP_STATE_TOPIC_NAME, Topic.GROUP_METADATA_TOPIC_NAME);
-  }
-
-  @Override
-  protected boolean isAlone(String topic) {
-    return false;
-  }
-
-  @Override
-  protected boolean isUnflushed(String topic) {
-    return false;
   }
 }

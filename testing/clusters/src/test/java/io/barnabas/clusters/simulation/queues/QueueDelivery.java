@@ -44,7 +44,11 @@ final class QueueDelivery {
   private long heldUntilNanos;
   private Optional<Outcome> outcome = Optional.empty();
 
-  /** The leader epoch is unknown if it changed during the fetch. */
+  /**
+   * A delivery by a leader.
+   *
+   * @param leaderEpoch the first of its unbroken leadership; unknown if it changed during the fetch
+   */
   QueueDelivery(Acquired record, RoundTrip fetch, int leaderEpoch) {
     this.record = record;
     this.fetch = fetch;
@@ -112,7 +116,7 @@ final class QueueDelivery {
 
   /**
    * Whether the other delivery began while this one was held. Only a confirmed state write proves
-   * that the leader had no successor; without one, both must come from the same leader epoch.
+   * that the leader had no successor; without one, both must come from the same leadership.
    */
   boolean wasHeldDuring(QueueDelivery other) {
     if (other.fetch.receivedNanos() >= heldUntilNanos) {

@@ -30,7 +30,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 /** Single changes of a queue's leader, step by step. */
-class QueueFailoverTest {
+public class QueueFailoverTest {
   private static final List<Integer> PARTITION = List.of(0);
   private static final int BACKOFF_MS = 10_000;
 
@@ -122,7 +122,7 @@ class QueueFailoverTest {
         confirm(next, ACCEPT, 0);
 
         operator().reassign(JOBS, 0, replicas);
-        operator().electPreferred(JOBS, 0);
+        operator().electPreferred(JOBS);
         await("it is elected again", () -> leader(JOBS, 0).equals(Optional.of(old.node())));
         nodes().quorum().heal(old.node());
         await("it hears of that", () -> epochAt(old.node()) > epoch + 1);
@@ -301,7 +301,7 @@ class QueueFailoverTest {
       }
       nodes().injected(Fault.LATE_METADATA, old);
       nodes().quorum().hang(old);
-      operator().electPreferred(JOBS, 0);
+      operator().electPreferred(JOBS);
       await("another node leads", () -> leader(JOBS, 0).filter(id -> id != old).isPresent());
     }
 
@@ -343,7 +343,7 @@ class QueueFailoverTest {
     }
 
     List<DeadLetter> deadLetters() {
-      return QueueLogs.read(operator(), 1).deadLetters();
+      return QueueLogs.deadLetters(operator().log(DEAD_LETTERS, 0));
     }
   }
 }

@@ -9,7 +9,6 @@ import io.barnabas.clusters.simulation.queues.QueueDelivery.RoundTrip;
 import io.barnabas.clusters.simulation.queues.QueueLogs.DeadLetter;
 import io.barnabas.clusters.simulation.queues.QueueLogs.Job;
 import io.barnabas.clusters.simulation.queues.QueueLogs.Position;
-import io.barnabas.clusters.simulation.queues.QueueTotals.Count;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -27,7 +26,7 @@ final class QueueHistory {
   private final QueueSettings settings;
   private final BooleanSupplier clocksAgree;
   private final Map<Position, List<QueueDelivery>> deliveries = new LinkedHashMap<>();
-  private final Map<Count, Long> counts = new EnumMap<>(Count.class);
+  private final Map<QueueCount, Long> counts = new EnumMap<>(QueueCount.class);
 
   /** By partition, the log end offset when the workers were told to end. */
   private final Map<Integer, Long> drainedEnds = new HashMap<>();
@@ -53,11 +52,11 @@ final class QueueHistory {
     return deliveries.isEmpty();
   }
 
-  void count(Count what, long count) {
+  void count(QueueCount what, long count) {
     counts.merge(what, count, Long::sum);
   }
 
-  Map<Count, Long> counts() {
+  Map<QueueCount, Long> counts() {
     return counts;
   }
 
@@ -97,11 +96,11 @@ final class QueueHistory {
   }
 
   private void countRedelivery(QueueDelivery previous, QueueDelivery next) {
-    count(Count.REDELIVERED, 1);
+    count(QueueCount.REDELIVERED, 1);
     if (previous.fetch().node() != next.fetch().node()) {
-      count(Count.REDELIVERED_BY_ANOTHER_NODE, 1);
+      count(QueueCount.REDELIVERED_BY_ANOTHER_NODE, 1);
       if (settings.backoffMs() > 0 && previous.confirmed(RELEASE).isPresent()) {
-        count(Count.BACKOFFS_OVER_FAILOVER, 1);
+        count(QueueCount.BACKOFFS_OVER_FAILOVER, 1);
       }
     }
   }
@@ -131,7 +130,7 @@ final class QueueHistory {
     }
   }
 
-  /** Counts the records that were held at the same time, for each partition and leader epoch. */
+  /** Counts the records that were held at the same time, for each partition and leadership. */
   void checkWindows() {
     Map<List<Integer>, Map<Long, Integer>> changes = new HashMap<>();
     deliveries.forEach(
@@ -154,14 +153,18 @@ final class QueueHistory {
         if (held > settings.maxLocks()) {
           anomalies.putIfAbsent("too many locks", "" + held);
         } else if (held == settings.maxLocks()) {
-          count(Count.FULL_WINDOWS, 1);
+          count(QueueCount.FULL_WINDOWS, 1);
         }
       }
     }
   }
 
-  /** Compares the deliveries with the logs of a queue that has no lag. */
-  void checkEnd(Map<Position, String> produced, QueueLogs logs) {
+  /**
+   * Compares the deliveries with the logs of a queue that has no lag.
+   *
+   * @param mayBeGone whether a trim or compaction may have removed a job
+   */
+  void checkEnd(Map<Position, String> produced, QueueLogs logs, Predicate<Position> mayBeGone) {
     Map<Position, String> values = new HashMap<>();
     Map<Position, List<DeadLetter>> letters =
         logs.deadLetters().stream().collect(Collectors.groupingBy(DeadLetter::source));
@@ -173,11 +176,16 @@ final class QueueHistory {
         checkJob(job, letters.getOrDefault(job.position(), List.of()));
       }
     }
+    Predicate<Position> isGone = it -> !values.containsKey(it) && mayBeGone.test(it);
     produced.forEach(
-        (position, value) -> forbid(!value.equals(values.get(position)), "lost write", position));
+        (position, value) ->
+            forbid(
+                !value.equals(values.get(position)) && !isGone.test(position),
+                "lost write",
+                position));
     for (DeadLetter letter : logs.deadLetters()) {
       forbid(
-          !letter.value().equals(values.get(letter.source())),
+          !letter.value().equals(values.get(letter.source())) && !isGone.test(letter.source()),
           "wrong value in dead letter",
           letter.source());
     }
@@ -187,15 +195,28 @@ final class QueueHistory {
           all.forEach(
               each ->
                   forbid(
-                      !each.record().value().equals(value), "wrong value or false gap", position));
+                      !each.record().value().equals(value) && !isGone.test(position),
+                      "wrong value or false gap",
+                      position));
         });
+  }
+
+  /** Checks the names of all records that were delivered, also of those that are gone. */
+  void checkNoneAborted(Predicate<String> isAborted) {
+    deliveries.forEach(
+        (position, all) ->
+            forbid(
+                settings.readCommitted()
+                    && all.stream().flatMap(it -> it.record().value().stream()).anyMatch(isAborted),
+                "aborted read",
+                position));
   }
 
   private void checkJob(Job job, List<DeadLetter> letters) {
     Position position = job.position();
     List<QueueDelivery> all = of(position);
-    count(job.aborted() ? Count.ABORTED : Count.RECORDS, 1);
-    if (job.aborted()) {
+    count(job.aborted() ? QueueCount.ABORTED : QueueCount.JOBS, 1);
+    if (job.aborted() && settings.readCommitted()) {
       forbid(!all.isEmpty() || !letters.isEmpty(), "aborted read", position);
       return;
     }
@@ -226,15 +247,15 @@ final class QueueHistory {
   private boolean hasTrueCause(DeadLetter letter, Job job) {
     return switch (letter.cause()) {
       case "rejected" -> {
-        count(Count.DEAD_REJECTED, 1);
+        count(QueueCount.DEAD_REJECTED, 1);
         yield of(job.position()).stream().anyMatch(each -> each.mayHave(REJECT));
       }
       case "delivery-limit" -> {
-        count(Count.DEAD_AT_LIMIT, 1);
+        count(QueueCount.DEAD_AT_LIMIT, 1);
         yield letter.deliveryCount() == settings.deliveryLimit();
       }
       case "expired" -> {
-        count(Count.DEAD_EXPIRED, 1);
+        count(QueueCount.DEAD_EXPIRED, 1);
         yield settings.ttlMs() > 0
             && (!clocksAgree.getAsBoolean()
                 || letter.timestampMs() >= job.timestampMs() + settings.ttlMs());

@@ -1,5 +1,6 @@
 package io.barnabas.clusters.simulation.queues;
 
+import io.barnabas.clusters.simulation.PartitionContent;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -8,10 +9,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.record.internal.ControlRecordType;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
-import org.apache.kafka.common.utils.Utils;
 
 /** The records of a queue's topic and of its dead letter topic. */
 record QueueLogs(List<Job> jobs, List<DeadLetter> deadLetters) {
@@ -25,24 +24,18 @@ record QueueLogs(List<Job> jobs, List<DeadLetter> deadLetters) {
 
   record Job(Position position, String value, long timestampMs, boolean aborted) {}
 
+  /** Its value is empty if the job was deleted before. */
   record DeadLetter(
       Position source, String value, String cause, int deliveryCount, long timestampMs) {}
 
-  static QueueLogs read(QueueOperator operator, int partitions) {
-    List<Job> jobs = new ArrayList<>();
-    for (int partition = 0; partition < partitions; partition++) {
-      jobs.addAll(jobs(partition, operator.log(QueueCluster.JOBS, partition)));
-    }
-    List<DeadLetter> deadLetters = new ArrayList<>();
-    operator
-        .log(QueueCluster.DEAD_LETTERS, 0)
-        .records()
-        .forEach(each -> deadLetters.add(deadLetter(each)));
-    return new QueueLogs(jobs, deadLetters);
+  static List<DeadLetter> deadLetters(PartitionContent log) {
+    List<DeadLetter> all = new ArrayList<>();
+    log.batches().forEach(batch -> batch.forEach(record -> all.add(deadLetter(record))));
+    return all;
   }
 
   /** Reads backwards, so that each marker comes before its transaction's records. */
-  private static List<Job> jobs(int partition, MemoryRecords log) {
+  static List<Job> jobs(int partition, PartitionContent log) {
     Deque<RecordBatch> batches = new ArrayDeque<>();
     log.batches().forEach(batches::addFirst);
     Map<Long, ControlRecordType> markers = new HashMap<>();
@@ -53,11 +46,11 @@ record QueueLogs(List<Job> jobs, List<DeadLetter> deadLetters) {
       for (Record record : batch) {
         if (batch.isControlBatch()) {
           markers.put(batch.producerId(), ControlRecordType.parse(record.key()));
-        } else {
+        } else if (record.offset() >= log.start()) {
           jobs.add(
               new Job(
                   new Position(partition, record.offset()),
-                  value(record),
+                  PartitionContent.nameOf(record),
                   record.timestamp(),
                   aborted));
         }
@@ -71,7 +64,7 @@ record QueueLogs(List<Job> jobs, List<DeadLetter> deadLetters) {
         new Position(
             Integer.parseInt(header(record, "partition")),
             Long.parseLong(header(record, "offset"))),
-        value(record),
+        record.hasKey() ? PartitionContent.nameOf(record) : "",
         header(record, "cause"),
         Integer.parseInt(header(record, "delivery.count")),
         record.timestamp());
@@ -85,9 +78,5 @@ record QueueLogs(List<Job> jobs, List<DeadLetter> deadLetters) {
       }
     }
     throw new AssertionError("a dead letter lacks " + key);
-  }
-
-  static String value(Record record) {
-    return record.hasValue() ? Utils.utf8(record.value()) : "";
   }
 }

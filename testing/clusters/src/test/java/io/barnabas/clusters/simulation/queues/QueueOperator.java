@@ -3,44 +3,40 @@ package io.barnabas.clusters.simulation.queues;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.clusters.simulation.Client;
-import io.barnabas.clusters.simulation.HealedClusterChecks;
+import io.barnabas.clusters.simulation.ClusterRun;
 import io.barnabas.clusters.simulation.Nodes;
-import io.barnabas.clusters.simulation.causes.InjectedFaults;
-import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
+import io.barnabas.clusters.simulation.Operator;
+import io.barnabas.clusters.simulation.PartitionContent;
+import io.barnabas.metadata.Features;
 import io.barnabas.metadata.PartitionImage;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
-import org.apache.kafka.common.message.ElectLeadersRequestData;
-import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
 /** Creates a queue, moves its leaders, and reads its progress and its logs. */
 final class QueueOperator {
-  private final QueueCluster run;
+  private final ClusterRun run;
   private final Client client;
+  private final Operator operator;
 
-  QueueOperator(QueueCluster run) {
+  QueueOperator(ClusterRun run) {
     this.run = run;
     client = new Client(run, "operator");
+    operator = new Operator(run, client);
   }
 
   Client client() {
@@ -52,49 +48,23 @@ final class QueueOperator {
     return client.ask(node, api, api.latestVersion(false), request);
   }
 
-  void createQueue(QueueSettings settings) {
-    CreatableTopic deadLetters = topic(QueueCluster.DEAD_LETTERS, 1);
-    deadLetters
-        .configs()
-        .add(
-            new CreatableTopicConfig()
-                .setName("errors.deadletterqueue.group.enable")
-                .setValue("true"));
-    CreateTopicsRequestData create = new CreateTopicsRequestData().setTimeoutMs(Client.TIMEOUT_MS);
-    create.topics().add(topic(QueueCluster.JOBS, settings.partitions()));
-    create.topics().add(deadLetters);
-    run.await(
-        "there are topics",
-        () -> {
-          var _ = askController(ApiKeys.CREATE_TOPICS, create);
-          return run.leader(QueueCluster.JOBS, 0).isPresent()
-              && run.leader(QueueCluster.DEAD_LETTERS, 0).isPresent();
-        });
+  /** Creates the topics that do not exist, and sets the group up. */
+  void createQueue(QueueSettings settings, int partitions) {
+    run.await("dead letters are enabled", () -> Features.shareVersion(run.nodes().newest()) >= 2);
+    create(QueueCluster.JOBS, partitions, Map.of());
+    create(QueueCluster.DEAD_LETTERS, 1, Map.of("errors.deadletterqueue.group.enable", "true"));
     configure(
         new ConfigResource(ConfigResource.Type.GROUP, QueueCluster.GROUP), settings.ofGroup());
-    createCoordinator(CoordinatorType.GROUP, Topic.GROUP_METADATA_TOPIC_NAME);
-    if (settings.readCommitted()) {
-      createCoordinator(CoordinatorType.TRANSACTION, Topic.TRANSACTION_STATE_TOPIC_NAME);
-    }
+    run.awaitCoordinator(client, CoordinatorType.GROUP, Topic.GROUP_METADATA_TOPIC_NAME);
   }
 
-  private static CreatableTopic topic(String name, int partitions) {
-    return new CreatableTopic()
-        .setName(name)
-        .setNumPartitions(partitions)
-        .setReplicationFactor((short) 3);
-  }
-
-  private void createCoordinator(CoordinatorType type, String topic) {
-    var request =
-        new FindCoordinatorRequestData()
-            .setKeyType(type.id())
-            .setCoordinatorKeys(List.of(QueueCluster.GROUP));
+  private void create(String topic, int partitions, Map<String, String> settings) {
     run.await(
         topic + " exists",
         () ->
-            askController(ApiKeys.FIND_COORDINATOR, request).isPresent()
-                && run.leader(topic, 0).isPresent());
+            run.leader(topic, 0).isPresent()
+                || (operator.create(topic, partitions, 3, settings)
+                    && run.leader(topic, 0).isPresent()));
   }
 
   /** Changes settings, and waits until all running nodes have them. */
@@ -138,7 +108,7 @@ final class QueueOperator {
   /** Asks for another in-sync replica as the leader, if there is one. */
   void moveLeader(String topic, int number) {
     preferAnother(topic, number);
-    electPreferred(topic, number);
+    electPreferred(topic);
   }
 
   void preferAnother(String topic, int number) {
@@ -158,28 +128,11 @@ final class QueueOperator {
   }
 
   void reassign(String topic, int number, List<Integer> replicas) {
-    run.nodes().injected(Fault.REASSIGNMENT, InjectedFaults.OPERATOR);
-
-    var order = new ReassignableTopic().setName(topic);
-    order
-        .partitions()
-        .add(new ReassignablePartition().setPartitionIndex(number).setReplicas(replicas));
-    var _ =
-        askController(
-            ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
-            new AlterPartitionReassignmentsRequestData().setTopics(List.of(order)));
+    operator.reassign(new TopicPartition(topic, number), replicas);
   }
 
-  void electPreferred(String topic, int number) {
-    run.nodes().injected(Fault.PREFERRED_ELECTION, InjectedFaults.OPERATOR);
-    var elect = new ElectLeadersRequestData();
-    elect
-        .topicPartitions()
-        .add(
-            new ElectLeadersRequestData.TopicPartitions()
-                .setTopic(topic)
-                .setPartitions(List.of(number)));
-    var _ = askController(ApiKeys.ELECT_LEADERS, elect);
+  void electPreferred(String topic) {
+    operator.elect(ElectionType.PREFERRED, topic);
   }
 
   /** A partition's progress as the coordinators have it. */
@@ -195,28 +148,16 @@ final class QueueOperator {
             .setGroupId(QueueCluster.GROUP)
             .setTopics(List.of(topic));
     var request = new DescribeShareGroupOffsetsRequestData().setGroups(List.of(group));
-    return run.askLeader(
-            client,
-            Topic.GROUP_METADATA_TOPIC_NAME,
-            0,
-            request,
-            DescribeShareGroupOffsetsResponseData.class)
+    int node = run.coordinator(Topic.GROUP_METADATA_TOPIC_NAME, QueueCluster.GROUP);
+    return operator
+        .ask(node, request, DescribeShareGroupOffsetsResponseData.class)
         .flatMap(response -> response.groups().getFirst().topics().stream().findFirst())
         .map(found -> found.partitions().getFirst())
         .filter(found -> found.errorCode() == 0)
         .map(found -> new Progress(found.startOffset(), found.lag()));
   }
 
-  /** A partition's batches, once its replicas have the same. */
-  MemoryRecords log(String topic, int number) {
-    HealedClusterChecks wholeness = new HealedClusterChecks(run, () -> {});
-    return MemoryRecords.readableRecords(
-        run.awaitResult(
-            "all replicas are the same",
-            () ->
-                run.nodes()
-                    .newest()
-                    .topicByName(topic)
-                    .flatMap(found -> wholeness.bytes(found, number))));
+  PartitionContent log(String topic, int number) {
+    return PartitionContent.await(run, client, new TopicPartition(topic, number));
   }
 }

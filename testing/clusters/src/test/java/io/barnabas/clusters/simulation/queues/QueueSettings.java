@@ -1,12 +1,12 @@
 package io.barnabas.clusters.simulation.queues;
 
-import io.barnabas.world.Randomness;
+import io.barnabas.clusters.simulation.Choices;
+import io.barnabas.clusters.simulation.Simulation;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** The settings of a run's queue. A time of 0 turns its feature off. */
-record QueueSettings(
-    int partitions,
+public record QueueSettings(
     int maxLocks,
     int deliveryLimit,
     int backoffMs,
@@ -15,23 +15,23 @@ record QueueSettings(
     int ttlMs,
     boolean readCommitted) {
   /** The shortest that a broker allows. */
-  static final int LOCK_MS = 1_000;
+  public static final int LOCK_MS = 1_000;
 
-  static QueueSettings random(Randomness random) {
+  static QueueSettings of(Simulation run) {
+    Choices plan = run.plan();
     return new QueueSettings(
-        random.nextInt(3) == 0 ? 2 : 1,
-        random.nextInt(3) == 0 ? 2_000 : 100,
-        2 + random.nextInt(4),
-        random.nextInt(2) == 0 ? 100 + random.nextInt(500) : 0,
-        random.nextInt(3) == 0,
-        random.nextInt(6) == 0 ? 1 + random.nextInt(200) : 0,
-        random.nextInt(4) == 0 ? 1_000 + random.nextInt(1_000) : 0,
-        random.nextInt(5) == 0);
+        plan.has("many locks", 33) ? 2_000 : 100,
+        2 + run.below(4),
+        plan.has("back-offs", 50) ? 100 + run.below(500) : 0,
+        run.below(3) == 0,
+        plan.has("delayed jobs", 16) ? 1 + run.below(200) : 0,
+        plan.has("expiring jobs", 25) ? 1_000 + run.below(1_000) : 0,
+        plan.has("committed jobs", 45));
   }
 
-  /** One partition, and a fixed back-off. */
+  /** With a fixed back-off. */
   static QueueSettings withBackoff(int backoffMs) {
-    return new QueueSettings(1, 100, 5, backoffMs, false, 0, 0, false);
+    return new QueueSettings(100, 5, backoffMs, false, 0, 0, false);
   }
 
   private int maxBackoffMs() {

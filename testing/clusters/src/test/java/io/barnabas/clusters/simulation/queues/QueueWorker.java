@@ -10,9 +10,9 @@ import static java.util.Objects.requireNonNull;
 import io.barnabas.clusters.simulation.Client;
 import io.barnabas.clusters.simulation.ClusterRun;
 import io.barnabas.clusters.simulation.Nodes;
+import io.barnabas.clusters.simulation.Simulation;
 import io.barnabas.clusters.simulation.queues.QueueDelivery.RoundTrip;
 import io.barnabas.clusters.simulation.queues.QueueLogs.Position;
-import io.barnabas.clusters.simulation.queues.QueueTotals.Count;
 import io.barnabas.clusters.simulation.queues.ShareSessionClient.Ack;
 import io.barnabas.clusters.simulation.queues.ShareSessionClient.Acquired;
 import io.barnabas.clusters.simulation.queues.ShareSessionClient.Reply;
@@ -51,39 +51,42 @@ final class QueueWorker implements Runnable {
 
   private record Link(ShareSessionClient session, Map<Position, Work> held) {}
 
-  private final QueuesRun run;
+  private final Simulation run;
+  private final QueuesFeature feature;
   private final Client client;
   private final ShareMember member;
-  private final List<Link> links = new ArrayList<>();
+  private final Map<Integer, Link> links = new TreeMap<>();
+  private final boolean recordLimit;
   private final Map<Integer, Integer> leaders = new TreeMap<>();
   private final int maxRecords;
   private final int refreshOneIn;
 
-  QueueWorker(QueuesRun run, String name, boolean followsLeaders) {
+  QueueWorker(Simulation run, QueuesFeature feature, String name, boolean followsLeaders) {
     this.run = run;
+    this.feature = feature;
     client = new Client(run, name);
     member = new ShareMember(run, client);
     maxRecords = run.below(2) == 0 ? 500 : 3 + run.below(20);
     refreshOneIn = followsLeaders ? 1 : 30;
-    boolean recordLimit = run.below(2) == 0;
-    for (int node : run.nodes().ids()) {
-      links.add(
-          new Link(
-              new ShareSessionClient(run.jobs(), member, node, recordLimit),
-              new LinkedHashMap<>()));
-    }
+    recordLimit = run.below(2) == 0;
+  }
+
+  private Link link(int node) {
+    return new Link(
+        new ShareSessionClient(feature.jobs(), member, node, recordLimit), new LinkedHashMap<>());
   }
 
   @Override
   public void run() {
-    while (!run.isOver()) {
+    while (!feature.isDrained()) {
       List<Integer> assigned = member.poll();
       for (int partition : assigned) {
         if (!leaders.containsKey(partition) || run.below(refreshOneIn) == 0) {
           run.leader(QueueCluster.JOBS, partition).ifPresent(node -> leaders.put(partition, node));
         }
       }
-      for (Link link : links) {
+      leaders.values().forEach(node -> links.computeIfAbsent(node, this::link));
+      for (Link link : links.values()) {
         List<Integer> wanted =
             assigned.stream()
                 .filter(each -> leaders.getOrDefault(each, -1) == link.session().node())
@@ -94,7 +97,8 @@ final class QueueWorker implements Runnable {
       }
       misbehave();
       boolean hurries =
-          run.nodes().isHealed() && links.stream().anyMatch(link -> !link.held().isEmpty());
+          run.nodes().isHealed()
+              && links.values().stream().anyMatch(link -> !link.held().isEmpty());
       client.sleep(hurries ? 0 : 5 + run.below(100));
     }
   }
@@ -104,9 +108,9 @@ final class QueueWorker implements Runnable {
   }
 
   private void misbehave() {
-    for (Link link : links) {
+    for (Link link : links.values()) {
       if (!link.held().isEmpty() && oneIn(15)) {
-        run.queue().count(Count.DROPPED_CONNECTIONS, 1);
+        feature.queue().count(QueueCount.DROPPED_CONNECTIONS, 1);
         run.world().breakConnections(client.name(), Nodes.machine(link.session().node()));
       }
     }
@@ -151,8 +155,9 @@ final class QueueWorker implements Runnable {
   private void countDeposed(int node, List<Integer> wanted) {
     for (int partition : wanted) {
       int epoch = epoch(run.nodes().image(node), node, partition);
-      if (epoch != QueueDelivery.UNKNOWN_EPOCH && epoch < run.newestEpoch(run.jobs(), partition)) {
-        run.queue().count(Count.FETCHES_AT_DEPOSED_LEADER, 1);
+      if (epoch != QueueDelivery.UNKNOWN_EPOCH
+          && epoch < run.newestEpoch(feature.jobs(), partition)) {
+        feature.queue().count(QueueCount.FETCHES_AT_DEPOSED_LEADER, 1);
       }
     }
   }
@@ -198,7 +203,7 @@ final class QueueWorker implements Runnable {
       count(ack.type(), error);
       if (trip.sentNanos() - delivery.fetch().receivedNanos()
           > QueueSettings.LOCK_MS * ClusterRun.MILLISECOND_NANOS) {
-        run.queue().count(Count.STALLED_PAST_LOCK, 1);
+        feature.queue().count(QueueCount.STALLED_PAST_LOCK, 1);
       }
       if (ack.type() != RENEW || error != Errors.NONE) {
         link.held().remove(ack.position());
@@ -216,14 +221,17 @@ final class QueueWorker implements Runnable {
     if (error == Errors.INVALID_REQUEST || error == Errors.UNKNOWN_SERVER_ERROR) {
       throw new AssertionError(error + " for a valid acknowledgement");
     } else if (error != Errors.NONE) {
-      run.queue()
-          .count(QueueDelivery.isRefusal(error) ? Count.REFUSED_ACKS : Count.UNKNOWN_ACKS, 1);
+      feature
+          .queue()
+          .count(
+              QueueDelivery.isRefusal(error) ? QueueCount.REFUSED_ACKS : QueueCount.UNKNOWN_ACKS,
+              1);
       return;
     }
     switch (type) {
-      case ACCEPT -> run.queue().count(Count.ACCEPTED, 1);
-      case RELEASE -> run.queue().count(Count.RELEASED, 1);
-      case RENEW -> run.queue().count(Count.RENEWED, 1);
+      case ACCEPT -> feature.queue().count(QueueCount.ACCEPTED, 1);
+      case RELEASE -> feature.queue().count(QueueCount.RELEASED, 1);
+      case RENEW -> feature.queue().count(QueueCount.RENEWED, 1);
       default -> {}
     }
   }
@@ -237,8 +245,10 @@ final class QueueWorker implements Runnable {
       int partition = record.position().partition();
       int epoch = epoch(before, trip.node(), partition);
       boolean known = epoch == epoch(after, trip.node(), partition);
-      var delivery = new QueueDelivery(record, trip, known ? epoch : QueueDelivery.UNKNOWN_EPOCH);
-      run.queue().add(delivery);
+      int first =
+          known ? feature.firstEpochOfLeadership(partition, epoch) : QueueDelivery.UNKNOWN_EPOCH;
+      var delivery = new QueueDelivery(record, trip, first);
+      feature.queue().add(delivery);
       link.held()
           .put(
               record.position(),
@@ -249,7 +259,7 @@ final class QueueWorker implements Runnable {
   /** The epoch in which a node leads a partition, by its own image. */
   private int epoch(Optional<ClusterImage> image, int node, int partition) {
     return image
-        .flatMap(each -> each.partition(run.jobs(), partition))
+        .flatMap(each -> each.partition(feature.jobs(), partition))
         .filter(state -> state.leader() == node)
         .map(PartitionImage::leaderEpoch)
         .orElse(QueueDelivery.UNKNOWN_EPOCH);

@@ -2,6 +2,7 @@ package io.barnabas.clusters.simulation.queues;
 
 import io.barnabas.clusters.simulation.Client;
 import io.barnabas.clusters.simulation.ClusterRun;
+import io.barnabas.clusters.simulation.Operator;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
@@ -14,7 +15,7 @@ import org.apache.kafka.common.protocol.Errors;
 final class ShareMember {
   private static final int RETRY_MS = 60;
 
-  private final QueueCluster run;
+  private final ClusterRun run;
   private final Client client;
   private final String group;
   private final String id;
@@ -22,11 +23,11 @@ final class ShareMember {
   private int epoch;
   private long dueNanos;
 
-  ShareMember(QueueCluster run, Client client) {
+  ShareMember(ClusterRun run, Client client) {
     this(run, client, QueueCluster.GROUP);
   }
 
-  ShareMember(QueueCluster run, Client client, String group) {
+  ShareMember(ClusterRun run, Client client, String group) {
     this.group = group;
     this.run = run;
     this.client = client;
@@ -72,8 +73,8 @@ final class ShareMember {
             .setMemberId(id)
             .setMemberEpoch(memberEpoch)
             .setSubscribedTopicNames(List.of(QueueCluster.JOBS));
-    return run.askLeader(
-        client, Topic.GROUP_METADATA_TOPIC_NAME, 0, request, ShareGroupHeartbeatResponseData.class);
+    int node = run.coordinator(Topic.GROUP_METADATA_TOPIC_NAME, group);
+    return new Operator(run, client).ask(node, request, ShareGroupHeartbeatResponseData.class);
   }
 
   /** Returns the time until the next heartbeat, in milliseconds. */

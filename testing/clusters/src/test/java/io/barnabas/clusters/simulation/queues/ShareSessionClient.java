@@ -3,6 +3,7 @@ package io.barnabas.clusters.simulation.queues;
 import static java.util.Objects.requireNonNull;
 
 import io.barnabas.clusters.simulation.Client;
+import io.barnabas.clusters.simulation.PartitionContent;
 import io.barnabas.clusters.simulation.queues.QueueLogs.Position;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -168,7 +169,7 @@ final class ShareSessionClient {
     Map<Long, String> values = new HashMap<>();
     for (RecordBatch batch : ShareFetchResponse.recordsOrFail(partition).batches()) {
       if (!batch.isControlBatch()) {
-        batch.forEach(record -> values.put(record.offset(), QueueLogs.value(record)));
+        batch.forEach(record -> values.put(record.offset(), PartitionContent.nameOf(record)));
       }
     }
     List<Acquired> all = new ArrayList<>();

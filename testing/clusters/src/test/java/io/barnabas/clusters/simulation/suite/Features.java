@@ -4,15 +4,18 @@ import io.barnabas.clusters.simulation.Outcome;
 import io.barnabas.clusters.simulation.Plan;
 import io.barnabas.clusters.simulation.SimulatedFeature.Kind;
 import io.barnabas.clusters.simulation.Simulation;
+import io.barnabas.clusters.simulation.balancer.BalancerFeature;
 import io.barnabas.clusters.simulation.disks.Damage;
 import io.barnabas.clusters.simulation.disks.Jbod;
 import io.barnabas.clusters.simulation.groups.GroupTransactions;
 import io.barnabas.clusters.simulation.groups.Groups;
+import io.barnabas.clusters.simulation.mirror.MirrorFeature;
 import io.barnabas.clusters.simulation.operator.CommonFaults;
 import io.barnabas.clusters.simulation.operator.NodeActions;
 import io.barnabas.clusters.simulation.operator.Rest;
 import io.barnabas.clusters.simulation.operator.TopicActions;
 import io.barnabas.clusters.simulation.operator.Trial;
+import io.barnabas.clusters.simulation.queues.QueuesFeature;
 import io.barnabas.clusters.simulation.records.Compaction;
 import io.barnabas.clusters.simulation.records.LateProposals;
 import io.barnabas.clusters.simulation.records.Racks;
@@ -20,7 +23,9 @@ import io.barnabas.clusters.simulation.records.Records;
 import io.barnabas.clusters.simulation.records.Retention;
 import io.barnabas.clusters.simulation.records.WeakTopic;
 import io.barnabas.clusters.simulation.security.Acls;
+import io.barnabas.clusters.simulation.tiering.TieringFeature;
 import io.barnabas.clusters.simulation.transactions.Transactions;
+import io.barnabas.clusters.simulation.verdict.VerdictFeature;
 import java.util.List;
 
 /** All features that a seed may draw. They are built and called in this order. */
@@ -46,6 +51,11 @@ public final class Features {
           new Kind("records", 100, Records::new),
           new Kind("faults", 100, CommonFaults::new),
           new Kind("topics", 100, TopicActions::new),
+          new Kind("queues", 20, QueuesFeature::new),
+          new Kind("balancer", 15, BalancerFeature::new),
+          new Kind("mirror", 12, MirrorFeature::new),
+          new Kind("verdict", 100, VerdictFeature::new),
+          new Kind("tiering", 20, TieringFeature::new),
           new Kind("nodes", 100, NodeActions::new),
           new Kind("rest", 100, Rest::new));
 

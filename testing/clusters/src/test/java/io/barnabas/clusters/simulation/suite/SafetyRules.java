@@ -1,9 +1,6 @@
 package io.barnabas.clusters.simulation.suite;
 
 import io.barnabas.clusters.disks.RestoredClusterTest;
-import io.barnabas.clusters.simulation.mirror.MirroringRules;
-import io.barnabas.clusters.simulation.queues.QueueRules;
-import io.barnabas.clusters.simulation.tiering.TieringRules;
 import io.barnabas.world.simulated.mutation.Mutation;
 import io.barnabas.world.simulated.mutation.SafetyRule;
 import java.lang.classfile.CodeBuilder;
@@ -110,6 +107,8 @@ final class SafetyRules {
             QueueRules.all(),
             MirroringRules.all(),
             TieringRules.all(),
+            BalancerRules.all(),
+            VerdictRules.all(),
             CompactionRules.all())
         .flatMap(List::stream)
         .toList();

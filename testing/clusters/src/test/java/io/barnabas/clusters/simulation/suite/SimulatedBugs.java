@@ -2,11 +2,19 @@ package io.barnabas.clusters.simulation.suite;
 
 import io.barnabas.world.simulated.mutation.Mutation;
 import io.barnabas.world.simulated.mutation.SafetyRule;
+import java.lang.classfile.CodeBuilder;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.ConstantDescs;
+import java.lang.constant.MethodTypeDesc;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Makes the rules whose planted bugs the simulation must find. */
 final class SimulatedBugs {
+  static final ClassDesc OPTIONAL = ClassDesc.of(Optional.class.getName());
+
   private SimulatedBugs() {}
 
   /**
@@ -22,6 +30,22 @@ final class SimulatedBugs {
             .map(hint -> hint.startsWith("!") ? "without=" + hint.substring(1) : "with=" + hint)
             .collect(Collectors.joining(";"));
     return new SafetyRule(text, guard(options), _ -> true, signs, bug, 0);
+  }
+
+  /** Hints for seeds with one feature, and no other that the further hints do not name. */
+  static String[] only(String feature, String... more) {
+    return Stream.concat(Stream.of(feature, "!features"), Arrays.stream(more))
+        .toArray(String[]::new);
+  }
+
+  /** Puts an empty Optional on the stack. */
+  static CodeBuilder empty(CodeBuilder code) {
+    return code.invokestatic(OPTIONAL, "empty", MethodTypeDesc.of(OPTIONAL));
+  }
+
+  /** Wraps the top of the stack. */
+  static CodeBuilder optionalOf(CodeBuilder code) {
+    return code.invokestatic(OPTIONAL, "of", MethodTypeDesc.of(OPTIONAL, ConstantDescs.CD_Object));
   }
 
   static SafetyRule.Guard guard(String options) {

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.clusters.simulation.ClusterRun;
 import io.barnabas.clusters.simulation.SharedTopic;
-import io.barnabas.clusters.simulation.mirror.MirrorProducer;
+import io.barnabas.clusters.simulation.Simulation;
+import io.barnabas.clusters.simulation.tools.SimpleProducer;
 import io.barnabas.metadata.Features;
 import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.RemoteSegmentsTopic;
@@ -22,8 +23,11 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
-/** A cluster with one tiered partition, which keeps as little as possible on disk. */
-class TieringCluster extends ClusterRun {
+/**
+ * For scripted tests and restores: a cluster with one tiered partition, which keeps as little as
+ * possible on disk.
+ */
+public class TieringCluster extends ClusterRun {
   static final String TOPIC = SharedTopic.MAIN;
   static final TopicPartition PARTITION = new TopicPartition(TOPIC, 0);
   static final int SWEEP_MS = 200;
@@ -33,7 +37,7 @@ class TieringCluster extends ClusterRun {
       Map.of("remote.storage.enable", "true", "local.retention.bytes", "1", "segment.ms", "100");
 
   /** The simulated bucket takes the place of S3, so nothing connects to the endpoint. */
-  private static final Map<String, String> SETTINGS =
+  public static final Map<String, String> STORE =
       Map.ofEntries(
           Map.entry("remote.log.storage.system.enable", "true"),
           Map.entry("remote.storage.s3.bucket", "bucket"),
@@ -44,14 +48,19 @@ class TieringCluster extends ClusterRun {
           Map.entry("remote.storage.commit.timeout.ms", "400"),
           Map.entry("remote.storage.sweep.interval.ms", "" + SWEEP_MS),
           Map.entry("remote.storage.backup.interval.ms", "" + BACKUP_MS),
-          Map.entry("log.retention.check.interval.ms", "200"),
-          Map.entry("offsets.topic.num.partitions", "1"),
-          Map.entry("transaction.state.log.num.partitions", "1"),
-          Map.entry("auto.leader.rebalance.enable", "false"));
+          Map.entry("log.retention.check.interval.ms", "200"));
+
+  private static final Map<String, String> SETTINGS =
+      merged(
+          STORE,
+          Map.of(
+              "offsets.topic.num.partitions", "1",
+              "transaction.state.log.num.partitions", "1",
+              "auto.leader.rebalance.enable", "false"));
 
   private final TieringClient client = new TieringClient(this, "operator");
-  private final MirrorProducer producer =
-      new MirrorProducer(this, "producer" + nodes().ids().getFirst(), false);
+  private final SimpleProducer producer =
+      new SimpleProducer(this, "producer" + nodes().ids().getFirst(), false);
 
   TieringCluster(long seed, int nodeCount, Map<String, String> settings) {
     super(seed, nodeCount, merged(SETTINGS, settings));
@@ -60,6 +69,11 @@ class TieringCluster extends ClusterRun {
   /** Another cluster with the same bucket. */
   TieringCluster(TieringCluster first, int nodeCount, Map<String, String> settings) {
     super(first, nodeCount, merged(SETTINGS, settings));
+  }
+
+  /** One node with the bucket of a simulation. */
+  TieringCluster(Simulation first, int id) {
+    super(first, id, 1, SETTINGS);
   }
 
   static Map<String, String> merged(Map<String, String> usual, Map<String, String> special) {
@@ -104,7 +118,7 @@ class TieringCluster extends ClusterRun {
     return client;
   }
 
-  MirrorProducer producer() {
+  SimpleProducer producer() {
     return producer;
   }
 
@@ -188,7 +202,7 @@ class TieringCluster extends ClusterRun {
   }
 
   /** Reads the partition, which must have these writes from its log start on, and nothing twice. */
-  TieringClient.Content assertHas(List<MirrorProducer.Write> writes) {
+  TieringClient.Content assertHas(List<SimpleProducer.Write> writes) {
     TieringClient.Content content = client.readAll();
     assertThat(
             writes.stream()
@@ -219,15 +233,5 @@ class TieringCluster extends ClusterRun {
   @Override
   protected List<String> topics() {
     return List.of(TOPIC, TOPIC, RemoteSegmentsTopic.NAME);
-  }
-
-  @Override
-  protected boolean isAlone(String topic) {
-    return false;
-  }
-
-  @Override
-  protected boolean isUnflushed(String topic) {
-    return false;
   }
 }

@@ -5,7 +5,7 @@ import static io.barnabas.clusters.simulation.tiering.TieringCluster.PARTITION;
 import static io.barnabas.clusters.simulation.tiering.TieringCluster.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.clusters.simulation.mirror.MirrorProducer;
+import io.barnabas.clusters.simulation.tools.SimpleProducer;
 import io.barnabas.reports.tiering.RestoreQuery;
 import io.barnabas.reports.tiering.RestoreReport.Adoption;
 import io.barnabas.reports.tiering.RestoreReport.Outcome;
@@ -201,7 +201,7 @@ class TieringIncompleteRestoreTest {
         Map.of(),
         old -> {
           old.create(List.of(1), Map.of());
-          MirrorProducer producer = new MirrorProducer(old, "transactional", true);
+          SimpleProducer producer = new SimpleProducer(old, "transactional", true);
           writeTransaction(old, producer);
           old.awaitUploaded();
           old.bucket().refuse((method, key) -> method.equals("put") && isAfterCut(producer, key));
@@ -230,14 +230,14 @@ class TieringIncompleteRestoreTest {
         });
   }
 
-  private static boolean isAfterCut(MirrorProducer producer, String key) {
-    List<MirrorProducer.Write> writes = producer.acknowledged();
+  private static boolean isAfterCut(SimpleProducer producer, String key) {
+    List<SimpleProducer.Write> writes = producer.acknowledged();
     return writes.size() == 6
         && SegmentId.parse(key).filter(id -> id.baseOffset() >= writes.get(5).offset()).isPresent();
   }
 
   /** Commits three batches, each in a segment of its own. */
-  private static void writeTransaction(TieringCluster cluster, MirrorProducer producer) {
+  private static void writeTransaction(TieringCluster cluster, SimpleProducer producer) {
     for (int i = 0; i < 3; i++) {
       cluster.await("a batch is acknowledged", () -> producer.write(PARTITION));
       cluster.sleep(120);

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** An object store in which some requests hang or fail, while the others work. */
 @Tag("slow")
-class TieringStoreFaultsTest {
+public class TieringStoreFaultsTest {
   private static final String LOCAL = "local";
   private static final Requests DOWNLOADS =
       (method, key) -> method.equals("get") && key.endsWith(".log");

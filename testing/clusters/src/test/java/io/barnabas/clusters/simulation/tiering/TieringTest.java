@@ -6,7 +6,7 @@ import static io.barnabas.clusters.simulation.tiering.TieringCluster.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.clusters.simulation.Nodes;
-import io.barnabas.clusters.simulation.mirror.MirrorProducer;
+import io.barnabas.clusters.simulation.tools.SimpleProducer;
 import io.barnabas.metadata.Mirror;
 import io.barnabas.metadata.MirrorSource;
 import io.barnabas.metadata.RemoteSegmentsTopic;
@@ -408,7 +408,7 @@ class TieringTest {
                   new Mirror("move", from, Mirror.ALL_TOPICS, 0, true, false)));
           cluster.client().configure(TieringCluster.TIERED);
           source.write(5);
-          List<MirrorProducer.Write> writes = source.producer().acknowledged();
+          List<SimpleProducer.Write> writes = source.producer().acknowledged();
           long start = writes.get(2).offset();
           cluster.awaitState("segments leave the disk", state -> state.localStartOffset() > start);
           cluster

@@ -1,6 +1,6 @@
 /**
  * The simulation of tiered storage, and scripted tests with its cluster and clients. Start at
- * {@code TieringRun}.
+ * {@code TieringFeature}.
  */
 @NullMarked
 package io.barnabas.clusters.simulation.tiering;

@@ -1,4 +1,4 @@
-package io.barnabas.clusters.simulation.mirror;
+package io.barnabas.clusters.simulation.tools;
 
 import io.barnabas.clusters.simulation.Client;
 import io.barnabas.clusters.simulation.ClusterRun;
@@ -32,13 +32,13 @@ import org.apache.kafka.common.utils.internals.ProducerIdAndEpoch;
 import org.jspecify.annotations.Nullable;
 
 /** An idempotent or a transactional producer, which keeps its acknowledged writes. */
-public final class MirrorProducer {
+public final class SimpleProducer {
   private static final int KEYS = 4;
 
   /** The first record of an acknowledged batch. */
   public record Write(TopicPartition partition, long offset, String value) {}
 
-  private final ClusterRun run;
+  private ClusterRun run;
   private final Client client;
   private final @Nullable String transactionalId;
   private final List<Write> acknowledged = new ArrayList<>();
@@ -50,10 +50,23 @@ public final class MirrorProducer {
   private Optional<ProducerIdAndEpoch> identity = Optional.empty();
   private int written;
 
-  public MirrorProducer(ClusterRun run, String name, boolean isTransactional) {
+  public SimpleProducer(ClusterRun run, String name, boolean isTransactional) {
     this.run = run;
     client = new Client(run, name);
     transactionalId = isTransactional ? name : null;
+  }
+
+  /**
+   * Goes on in another cluster with its id, as a running producer does that follows its address.
+   */
+  public void moveTo(ClusterRun other) {
+    run = other;
+    acknowledged.clear();
+  }
+
+  /** It must have one. */
+  public long id() {
+    return identity.orElseThrow().producerId;
   }
 
   public List<Write> acknowledged() {
@@ -80,15 +93,15 @@ public final class MirrorProducer {
   }
 
   private int coordinator() {
-    Optional<Integer> leader = run.leader(Topic.TRANSACTION_STATE_TOPIC_NAME, 0);
-    if (leader.isEmpty() && transactionalId != null) {
+    int leader = run.coordinator(Topic.TRANSACTION_STATE_TOPIC_NAME, client.name());
+    if (leader < 0 && transactionalId != null) {
       var request =
           new FindCoordinatorRequestData()
               .setKeyType(CoordinatorType.TRANSACTION.id())
               .setCoordinatorKeys(List.of(transactionalId));
       var _ = client.ask(client.anyNode(), ApiKeys.FIND_COORDINATOR, 4, request);
     }
-    return leader.orElseGet(client::anyNode);
+    return leader < 0 ? client.anyNode() : leader;
   }
 
   private void become(Optional<ProducerIdAndEpoch> next) {
@@ -180,8 +193,9 @@ public final class MirrorProducer {
         _ ->
             new SimpleRecord(
                 nowMs,
-                Utils.utf8("key-" + run.below(KEYS)),
+                Utils.utf8(client.name() + "-key-" + written % KEYS),
                 Utils.utf8(client.name() + "-" + written++)));
+    Arrays.stream(records).forEach(it -> run.history().announce(Utils.utf8(it.value())));
     return records;
   }
 }

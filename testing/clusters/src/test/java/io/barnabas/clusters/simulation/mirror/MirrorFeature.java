@@ -1,0 +1,232 @@
+package io.barnabas.clusters.simulation.mirror;
+
+import io.barnabas.admin.explain.mirror.MirrorCause;
+import io.barnabas.admin.mirror.MirrorView;
+import io.barnabas.admin.mirror.Mirrors;
+import io.barnabas.clusters.simulation.Action;
+import io.barnabas.clusters.simulation.Client;
+import io.barnabas.clusters.simulation.Operator;
+import io.barnabas.clusters.simulation.SharedTopic;
+import io.barnabas.clusters.simulation.SimulatedFeature;
+import io.barnabas.clusters.simulation.Simulation;
+import io.barnabas.clusters.simulation.tools.CommittedNames;
+import io.barnabas.clusters.simulation.tools.Tools;
+import io.barnabas.metadata.Mirror;
+import io.barnabas.metadata.MirrorSource;
+import io.barnabas.metadata.MirrorTopic;
+import io.barnabas.metadata.MirrorsImage;
+import io.barnabas.metadata.history.ClusterEvent;
+import io.barnabas.mirror.commands.MirrorRequest;
+import io.barnabas.replica.Replica;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * A second cluster mirrors the shared topics while both have faults. {@link MirroredPartition} has
+ * the rules for the copies, and {@link CutOver} moves the clients in the end.
+ */
+public final class MirrorFeature implements SimulatedFeature {
+  private static final String NAME = MirrorTarget.NAME;
+
+  private final Simulation source;
+  private final MirrorTarget target;
+  private final Copies copies;
+  private final CutOver cutOver;
+  private final List<String> shown = new ArrayList<>();
+  private Optional<String> taken = Optional.empty();
+  private boolean isOver;
+
+  public MirrorFeature(Simulation source) {
+    this.source = source;
+    target = new MirrorTarget(source);
+    copies = new Copies(source, target);
+    cutOver = new CutOver(source, target, copies);
+    if (source.shared(SharedTopic.SPARSE).isLossy()
+        && source.plan().has("the mirror misses a loss", 60)) {
+      source.nodes().onEntry((_, _, events) -> events.forEach(this::missLoss));
+    }
+  }
+
+  @Override
+  public void prepare() {
+    target.runAll();
+    cutOver.prepare();
+    if (source.plan().has("a name is taken at the mirror", 12)) {
+      String topic = source.anyOf(target.topics());
+      taken = Optional.of(topic);
+      target.await(
+          "a client has created the topic",
+          () ->
+              target.operator().create(topic, 1, 1, Map.of())
+                  || !target.partitions(topic).isEmpty());
+    }
+  }
+
+  @Override
+  public void start() {
+    var from = new MirrorSource(Tools.servers(source.nodes()), Map.of("request.timeout.ms", "400"));
+    long bytesPerSecond = source.plan().has("a throttled mirror", 20) ? 20_000 : 0;
+    var mirror =
+        new Mirror(NAME, from, String.join("|", target.topics()), bytesPerSecond, true, false);
+    source.startBackground(
+        "mirror-watch",
+        () -> {
+          source.sleep(source.below(700));
+          while (target.nodes().newest().mirrors().mirror(NAME).isEmpty()) {
+            target.ask(target.operator(), new MirrorRequest.Create(mirror));
+            source.sleep(50);
+          }
+          watch();
+        });
+  }
+
+  private void watch() {
+    Client client = new Client(target, "mirror-reader");
+    while (!isOver) {
+      source.sleep(100 + source.below(300));
+      copies.look();
+      for (TopicPartition partition : target.somePartition().stream().toList()) {
+        long offset = Math.max(0, target.logEnd(partition).orElse(0) - source.below(40));
+        CommittedNames.read(target, client, partition, offset)
+            .ifPresent(it -> shown.addAll(it.names()));
+      }
+    }
+  }
+
+  @Override
+  public List<Action> actions() {
+    return List.of(
+        Action.fault("a fault at the mirror", 70, target::fail),
+        Action.fault("another fault at the mirror", 30, target::fail),
+        Action.ofOperator("pause the mirror", 25, this::pause),
+        Action.ofOperator("delete a copy", 8, _ -> deleteCopy()),
+        Action.ofOperator("promote too early", 12, this::promoteAndCancel),
+        Action.ofOperator("force a promotion", 20, _ -> cutOver.force()));
+  }
+
+  private boolean pause(Operator operator) {
+    boolean isPaused = target.ask(operator, new MirrorRequest.Pause(NAME));
+    source.sleep(source.below(1_500));
+    return target.ask(operator, new MirrorRequest.Resume(NAME)) && isPaused;
+  }
+
+  private boolean deleteCopy() {
+    List<String> topics = target.readOnly();
+    return !topics.isEmpty()
+        && target
+            .nodes()
+            .newest()
+            .topicByName(source.anyOf(topics))
+            .filter(target.operator()::delete)
+            .isPresent();
+  }
+
+  /** The source's producers go on, so the promotion must wait. */
+  private boolean promoteAndCancel(Operator operator) {
+    boolean hasBegun =
+        target.ask(operator, new MirrorRequest.Promote(NAME, List.of(SharedTopic.MAIN), false));
+    source.sleep(source.below(1_000));
+    return target.ask(operator, new MirrorRequest.CancelPromotion(NAME)) && hasBegun;
+  }
+
+  /**
+   * After an unclean election, cuts the mirror off until the source has other records at the lost
+   * offsets. If the source is tiered, they have left its disk by then.
+   */
+  private void missLoss(ClusterEvent event) {
+    if (event instanceof ClusterEvent.OfPartition change
+        && change.transition().unclean()
+        && change.kind() == ClusterEvent.Kind.LEADER_CHANGED) {
+      TopicPartition partition = change.partition().topicPartition();
+      long copied = target.logEnd(partition).orElse(0);
+      target.tell("is cut off from the source");
+      target.connect(false);
+      Predicate<Replica> hasPassed =
+          it -> (source.has("tiering") ? it.view().logStartOffset() : it.highWatermark()) >= copied;
+      source
+          .nodes()
+          .later(
+              0,
+              () -> {
+                source.awaitBriefly(
+                    2_500,
+                    () ->
+                        source.replicas(partition).values().stream()
+                            .filter(Replica::isLeader)
+                            .anyMatch(hasPassed));
+                target.connect(true);
+              });
+    }
+  }
+
+  @Override
+  public Set<String> topicsAtWork() {
+    return copies.topics();
+  }
+
+  @Override
+  public void heal() {
+    target.heal();
+  }
+
+  @Override
+  public void conclude() {
+    target.await("the mirror runs", this::isRunning);
+    taken.ifPresent(this::freeName);
+    target.await(
+        "the mirror has its topics",
+        () -> isRunning() && target.topics().stream().allMatch(it -> target.copy(it).isPresent()),
+        this::state);
+    cutOver.finish();
+    isOver = true;
+    copies.check();
+    for (String topic : target.topics()) {
+      target
+          .partitions(topic)
+          .forEach(
+              it -> shown.addAll(CommittedNames.readAll(target, target.operator().client(), it)));
+    }
+    CommittedNames.requireNoneAborted(source.history(), shown);
+    target.end();
+  }
+
+  /** Ends a pause and a planned promotion that the operator has left behind. */
+  private boolean isRunning() {
+    Optional<Mirror> mirror = target.nodes().newest().mirrors().mirror(NAME);
+    boolean isPaused = mirror.filter(Mirror::isPaused).isPresent();
+    boolean isPromoting =
+        target.readOnly().stream()
+            .flatMap(it -> target.copy(it).stream())
+            .anyMatch(it -> it.promotion() == MirrorTopic.Promotion.PLANNED);
+    if (isPaused) {
+      target.ask(target.operator(), new MirrorRequest.Resume(NAME));
+    } else if (isPromoting) {
+      target.ask(target.operator(), new MirrorRequest.CancelPromotion(NAME));
+    }
+    return mirror.isPresent() && !isPaused && !isPromoting;
+  }
+
+  /** Clients that moved would find a topic without their records. */
+  private void freeName(String topic) {
+    target
+        .verdicts()
+        .awaitWarning("a selected topic is not copied", MirrorCause.MIRROR_TOPIC_NOT_COPIED);
+    MirrorView view = target.tools().insist("the mirror's status", it -> Mirrors.named(it, NAME));
+    if (view.isCaughtUp()) {
+      throw new AssertionError("healthy although a selected topic is not copied: " + view);
+    }
+    target.operator().awaitDeletion(target.nodes().newest().topicByName(topic).orElseThrow());
+  }
+
+  @Override
+  public String state() {
+    MirrorsImage mirrors = target.nodes().newest().mirrors();
+    return "mirror: %s, %s, %s"
+        .formatted(mirrors.topicsOf(NAME).values(), mirrors.status(NAME).notes(), target.nodes());
+  }
+}

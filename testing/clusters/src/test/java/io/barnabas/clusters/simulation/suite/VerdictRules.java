@@ -1,0 +1,41 @@
+package io.barnabas.clusters.simulation.suite;
+
+import io.barnabas.world.simulated.mutation.Mutation;
+import io.barnabas.world.simulated.mutation.SafetyRule;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.ConstantDescs;
+import java.lang.constant.MethodTypeDesc;
+import java.util.List;
+
+/** The {@link SafetyRules} of {@code cluster status} and {@code explain}. */
+final class VerdictRules {
+  private static final String EVIDENCE = "io.barnabas.admin.explain.group.GroupEvidence";
+
+  private VerdictRules() {}
+
+  static List<SafetyRule> all() {
+    MethodTypeDesc time = MethodTypeDesc.of(ConstantDescs.CD_long);
+    return List.of(
+        SimulatedBugs.rule(
+            "A stuck group is not healthy under a new coordinator",
+            "healthy although a consumer hangs",
+            Mutation.body(
+                EVIDENCE,
+                "changedMs",
+                code ->
+                    code.aload(0)
+                        .invokevirtual(ClassDesc.of(EVIDENCE), "sampledSinceMs", time)
+                        .lreturn()),
+            "a hung consumer"),
+        SimulatedBugs.rule(
+            "A cluster that takes no records is not healthy",
+            "healthy although a producer",
+            Mutation.call(
+                "io.barnabas.admin.cluster.ClusterHealth",
+                "read",
+                SimulatedBugs.OPTIONAL,
+                "isPresent",
+                code -> code.pop().iconst_1()),
+            "a lasting outage"));
+  }
+}

@@ -1,0 +1,120 @@
+package io.barnabas.clusters.simulation.verdict;
+
+import io.barnabas.clusters.simulation.Action;
+import io.barnabas.clusters.simulation.ClusterRun;
+import io.barnabas.clusters.simulation.Nodes;
+import io.barnabas.clusters.simulation.SharedTopic;
+import io.barnabas.clusters.simulation.SimulatedFeature;
+import io.barnabas.clusters.simulation.Simulation;
+import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
+import io.barnabas.clusters.simulation.tools.SimpleProducer;
+import io.barnabas.clusters.simulation.tools.Tools;
+import io.barnabas.world.WorldThread;
+import io.barnabas.world.simulated.filesystem.CrashMode;
+import java.util.List;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The verdict is true. While a producer cannot write, a consumer hangs or a background task keeps
+ * failing, {@code cluster status} and {@code explain} are not healthy. A while after the last
+ * fault, they warn of nothing. Features demand the same of their own troubles with {@link
+ * Verdicts}.
+ */
+public final class VerdictFeature implements SimulatedFeature {
+  /** Longer than a broker's session and a follower's lag, after which the cluster must know. */
+  private static final int STUCK_MS = 2_500;
+
+  private static final TopicPartition PROBED = new TopicPartition(SharedTopic.MAIN, 0);
+
+  private final Simulation simulation;
+  private final Nodes nodes;
+  private final Tools tools;
+  private final Verdicts verdicts;
+  private int probes;
+
+  public VerdictFeature(Simulation simulation) {
+    this.simulation = simulation;
+    nodes = simulation.nodes();
+    tools = new Tools(simulation);
+    verdicts = new Verdicts(simulation, tools);
+  }
+
+  @Override
+  public List<Action> actions() {
+    return List.of(Action.ofOperator("look at the status", 10, _ -> look()));
+  }
+
+  /** Whatever the cluster does, the commands end with a verdict or a sentence. */
+  private boolean look() {
+    return judgeProgress(newProducer()) || verdicts.look().isPresent();
+  }
+
+  private SimpleProducer newProducer() {
+    return new SimpleProducer(simulation, "probe" + probes++, false);
+  }
+
+  /** Returns whether the producer was stuck, and the commands were judged. */
+  private boolean judgeProgress(SimpleProducer producer) {
+    boolean[] isGivenUp = {false};
+    WorldThread writing =
+        simulation
+            .world()
+            .threads()
+            .startVirtual(
+                "probe",
+                () -> {
+                  while (!isGivenUp[0] && !producer.write(PROBED)) {
+                    simulation.sleep(30);
+                  }
+                });
+    boolean isStuck = !simulation.awaitBriefly(STUCK_MS, () -> !writing.isAlive());
+    if (isStuck) {
+      simulation.count("verdicts on a stuck producer", 1);
+      verdicts.requireAlarm("a producer cannot write", writing::isAlive);
+    }
+    isGivenUp[0] = true;
+    writing.join();
+    return isStuck;
+  }
+
+  /** In a cluster that is otherwise well, no other trouble can cover up a missing warning. */
+  @Override
+  public void conclude() {
+    nodes.correctClocks();
+    if (simulation.plan().has("a lasting outage", 6)) {
+      SimpleProducer producer = newProducer();
+      simulation.await("a producer has its id", producer::initialize);
+      beginOutage();
+      boolean _ = judgeProgress(producer);
+      nodes.heal(List.of());
+    }
+    verdicts.awaitQuiet();
+    if (simulation.plan().has("a hung consumer", 6)) {
+      new HungConsumer(simulation, tools, verdicts).judge();
+    }
+  }
+
+  private void beginOutage() {
+    List<Integer> replicas = simulation.assigned(PROBED);
+    List<Integer> hit =
+        replicas.subList(simulation.below(Math.min(2, replicas.size())), replicas.size());
+    int kind = simulation.below(4);
+    for (int id : hit) {
+      switch (kind) {
+        case 0 -> nodes.kill(id, CrashMode.KEEP_ALL);
+        case 1 -> nodes.slowDisk(id, 8_000_000, 9_000_000, ClusterRun.RECOVERY_MS);
+        case 2 -> {
+          nodes.injected(Fault.FULL_DISK, id);
+          nodes.on(id).disk().resize(0);
+        }
+        default -> {
+          nodes.injected(Fault.NETWORK, id);
+          nodes.ids().stream()
+              .filter(other -> other != id)
+              .forEach(
+                  other -> simulation.world().silence(Nodes.machine(id), Nodes.machine(other)));
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,166 @@
+package io.barnabas.clusters.simulation.verdict;
+
+import io.barnabas.admin.cluster.ClusterHealth;
+import io.barnabas.admin.cluster.ClusterTasks;
+import io.barnabas.admin.cluster.NodeProbe;
+import io.barnabas.admin.explain.Cause;
+import io.barnabas.admin.explain.ClusterCause;
+import io.barnabas.admin.explain.Explanation;
+import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.Verdict;
+import io.barnabas.admin.explain.cluster.ClusterExplainer;
+import io.barnabas.admin.explain.group.GroupProblem;
+import io.barnabas.clusters.simulation.ClusterRun;
+import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
+import io.barnabas.clusters.simulation.tools.Tools;
+import io.barnabas.world.tasks.BackgroundTask;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/** Runs {@code cluster status} and {@code explain cluster}, and demands a verdict of them. */
+public final class Verdicts {
+  private static final int PAUSE_MS = 400;
+
+  /** Beyond each window in which past failures count, also after jumps of single clocks. */
+  private static final long LATER_MS = TimeUnit.HOURS.toMillis(4);
+
+  /** These recall past failures for some minutes. */
+  private static final Set<String> OF_THE_PAST =
+      Set.of(
+          ClusterCause.NODE_FLAPPING.name(),
+          ClusterCause.CONTROLLER_FLAPPING.name(),
+          GroupProblem.KEEPS_REBALANCING.name());
+
+  /** These are true of groups whose consumers have ended. */
+  private static final Set<String> OF_ENDED_CLIENTS =
+      Set.of(GroupProblem.NO_MEMBERS.name(), GroupProblem.OFFSET_OUT_OF_RANGE.name());
+
+  /** What both commands say at one time. */
+  record Look(ClusterHealth status, Explanation explanation) {
+    /** Without those that say nothing about the present cluster. */
+    List<Finding> warnings() {
+      return explanation.findings().stream()
+          .filter(Finding::isProblem)
+          .filter(it -> !OF_THE_PAST.contains(it.cause()) && !OF_ENDED_CLIENTS.contains(it.cause()))
+          .toList();
+    }
+
+    boolean recallsFailures() {
+      return explanation.findings().stream()
+          .anyMatch(it -> it.isProblem() && OF_THE_PAST.contains(it.cause()));
+    }
+
+    boolean explainsNothing() {
+      return warnings().isEmpty() && explanation.verdict() != Verdict.CANNOT_TELL;
+    }
+
+    @Override
+    public String toString() {
+      return "status is %s %s; explain says %s %s %s"
+          .formatted(
+              status.isHealthy() ? "healthy" : "not healthy",
+              status.toDo(),
+              explanation.verdict(),
+              explanation.findings().stream().filter(Finding::isProblem).toList(),
+              explanation.unknowns());
+    }
+  }
+
+  private final ClusterRun run;
+  private final Tools tools;
+
+  public Verdicts(ClusterRun run, Tools tools) {
+    this.run = run;
+    this.tools = tools;
+  }
+
+  /** Asks any node. Empty if a command fails, which is no verdict. */
+  Optional<Look> look() {
+    int node = run.anyOf(run.nodes().ids());
+    return tools.attempt(
+        reports -> {
+          ClusterHealth status;
+          try (NodeProbe probe = tools.probe(node)) {
+            status = ClusterHealth.read(probe);
+          }
+          try (NodeProbe probe = tools.probe(node)) {
+            return new Look(status, ClusterExplainer.cluster(probe, tools.admin(), reports));
+          }
+        });
+  }
+
+  /**
+   * Fails if either command is content twice while a trouble lasts. One look could fall between two
+   * troubles.
+   *
+   * @param lasts whether the trouble has gone on without a break
+   */
+  public void requireAlarm(String trouble, BooleanSupplier lasts) {
+    Optional<Look> first = look();
+    if (first.filter(it -> it.status().isHealthy() || it.explainsNothing()).isEmpty()) {
+      return;
+    }
+    run.sleep(PAUSE_MS);
+    Optional<Look> again =
+        look()
+            .filter(
+                it ->
+                    (it.status().isHealthy() && first.get().status().isHealthy())
+                        || (it.explainsNothing() && first.get().explainsNothing()));
+    run.sleep(PAUSE_MS);
+    if (again.isPresent() && lasts.getAsBoolean()) {
+      throw new AssertionError("healthy although %s: %s".formatted(trouble, again.get()));
+    }
+  }
+
+  /** Waits for a warning of {@code explain}, which also covers mirrors and groups. */
+  public void awaitWarning(String trouble, Cause cause) {
+    await("a warning because " + trouble, it -> it.explanation().has(cause));
+  }
+
+  /** Waits until neither command warns. Moves all clocks on if they recall past failures. */
+  public void awaitQuiet() {
+    if (await("no warning is left", this::isQuiet).recallsFailures()) {
+      skip(LATER_MS);
+      await("no warning is left", it -> isQuiet(it) && !it.recallsFailures());
+    }
+  }
+
+  /** A simulated disk is too small for a whole journal, and the node rightly says so. */
+  private boolean isQuiet(Look look) {
+    List<ClusterTasks.OnNode> failing = look.status().failingTasks();
+    boolean lacksJournal =
+        !failing.isEmpty()
+            && failing.stream()
+                .allMatch(it -> it.task().name().equals(BackgroundTask.JOURNAL_FILES.name()));
+    return lacksJournal
+        ? look.warnings().stream().allMatch(it -> it.is(ClusterCause.TASK_FAILS))
+        : look.status().isHealthy() && look.explainsNothing();
+  }
+
+  /** Moves the wall clocks of all machines on. */
+  void skip(long ms) {
+    run.nodes().ids().forEach(id -> run.nodes().injected(Fault.CLOCK_JUMP, id));
+    run.world().jumpWallClock(ms);
+  }
+
+  private Look await(String what, Predicate<Look> condition) {
+    List<Look> looks = new ArrayList<>();
+    run.await(
+        what,
+        () -> {
+          Optional<Look> look = look();
+          look.ifPresent(looks::add);
+          boolean holds = look.filter(condition).isPresent();
+          run.sleep(holds ? 0 : 2 * PAUSE_MS);
+          return holds;
+        },
+        () -> looks.isEmpty() ? "the commands fail" : looks.getLast().toString());
+    return looks.getLast();
+  }
+}
