@@ -19,6 +19,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One seed. A cluster starts, and the workloads of the seed's features begin on the {@link
@@ -27,11 +29,13 @@ import java.util.stream.Collectors;
  * rest. At last each feature judges what was seen.
  */
 public final class Simulation extends ClusterRun {
+  private static final Logger LOG = LoggerFactory.getLogger(Simulation.class);
+
   /** Until the first action. In the seeds that draw little, actions meet the features' start. */
   private static final int MOST_WARM_UP_MS = 900;
 
   /** All actions begin within this time. */
-  private static final int ACTIONS_MS = 1_500;
+  private static final int ACTIONS_MS = 1_000;
 
   /** Few partitions and short times, so that a run is short. */
   private static final Map<String, String> SETTINGS =
@@ -122,8 +126,10 @@ public final class Simulation extends ClusterRun {
     await("there are topics", this::restoreTopics);
     each("prepares", SimulatedFeature::prepare);
     each("starts", SimulatedFeature::start);
+    tell("the clients begin");
+    long warmNanos = now() + plan.random("warm-up").nextInt(MOST_WARM_UP_MS) * MILLISECOND_NANOS;
     awaitJournal();
-    sleep(plan.random("warm-up").nextInt(MOST_WARM_UP_MS));
+    sleep(Math.max(0, warmNanos - now()) / MILLISECOND_NANOS);
     disturb();
     recover();
     each("checks", SimulatedFeature::check);
@@ -169,7 +175,7 @@ public final class Simulation extends ClusterRun {
         plan.random("recovery"),
         () -> {
           aimed.hitRecovery(clientNames);
-          sleep(below(400));
+          sleep(below(300));
         });
     count("faults after a write to a journal", aimed.journalHits());
   }
@@ -217,7 +223,9 @@ public final class Simulation extends ClusterRun {
     each("heals", SimulatedFeature::heal);
     HealedClusterChecks cluster = new HealedClusterChecks(this, this::restoreTopics);
     await("the cluster is whole again", cluster::isWhole, () -> cluster + " " + nodes());
+    tell("the cluster is whole");
     each("goes on", SimulatedFeature::awaitProgress);
+    tell("the clients end");
     isOver = true;
     await("clients end", () -> clients.stream().noneMatch(WorldThread::isAlive));
     each("rests", SimulatedFeature::awaitRest);
@@ -325,5 +333,6 @@ public final class Simulation extends ClusterRun {
   @Override
   public void tell(String sentence) {
     story.add("%6s ms  %s".formatted((now() - beginNanos) / MILLISECOND_NANOS, sentence));
+    LOG.info("{}", story.getLast());
   }
 }

@@ -55,6 +55,7 @@ public final class Damage implements SimulatedFeature {
   private final Nodes nodes;
   private OptionalInt victim = OptionalInt.empty();
   private int done;
+  private boolean hasFlipped;
 
   public Damage(Simulation run) {
     this.run = run;
@@ -144,9 +145,11 @@ public final class Damage implements SimulatedFeature {
     long recoveryPoint = files.checkpointed(RECOVERY_POINTS);
     List<Batch> batches =
         batches(files).stream().filter(it -> it.baseOffset() >= recoveryPoint).toList();
-    if (batches.isEmpty()) {
+    // The same bit in two batches that follow each other would look like a valid log.
+    if (batches.isEmpty() || hasFlipped) {
       return false;
     }
+    hasFlipped = true;
     Batch batch = run.below(2) == 0 ? batches.getLast() : run.anyOf(batches);
     files.disk().corrupt(batch.segment(), batch.position() + place.applyAsInt(batch), 1);
     return true;

@@ -42,6 +42,10 @@ public final class Jbod implements SimulatedFeature {
   private boolean move(Operator operator, TopicPartition partition) {
     int node = run.anyOf(run.assigned(partition));
     String target = isOnSecond(node, partition) ? Nodes.DATA : Nodes.MORE_DATA;
+    if (run.hasSlowFsyncs()) {
+      // The end of a move takes more of these than replica.lag.time.max.ms has time for.
+      run.nodes().injected(Fault.SLOW_DISK, node);
+    }
     run.tell("moves %s to %s of node %s".formatted(partition, target, node));
     var directory = new AlterReplicaLogDir().setPath(target);
     directory

@@ -68,7 +68,8 @@ public final class TopicActions implements SimulatedFeature {
       case 0 -> operator.configure(topic, Map.of("segment.ms", "" + (200 + run.below(300))));
       case 1 ->
           operator.configure(topic, Map.of("index.interval.bytes", "" + (256 << run.below(3))));
-      case 2 -> operator.configure(cluster, Map.of("log.roll.ms", "" + (800 + run.below(800))));
+      case 2 ->
+          operator.configure(cluster, Map.of("message.max.bytes", "" + (500_000 << run.below(3))));
       default ->
           operator.configure(cluster, Map.of("num.replica.fetchers", "" + (1 + run.below(3))));
     };

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.internals.Topic;
 
 /** The main topic is compacted on all its replicas, and in some seeds the internal topics too. */
 public final class Compaction implements SimulatedFeature {
@@ -40,8 +39,12 @@ public final class Compaction implements SimulatedFeature {
     run.expectCompaction(topic.name());
     if (run.plan().has("compacted internal topics", 15)) {
       run.nodes().set("log.roll.ms", Integer.toString(2 * SEGMENT_MS));
-      run.expectCompaction(Topic.GROUP_METADATA_TOPIC_NAME);
-      run.expectCompaction(Topic.TRANSACTION_STATE_TOPIC_NAME);
+      run.nodes()
+          .onEntry(
+              (_, after, _) ->
+                  after.topicIds().keySet().stream()
+                      .filter(name -> name.startsWith("__"))
+                      .forEach(run::expectCompaction));
     }
     producer = new Producer(run, "keys", new Task(topic.name(), 0, -1, true, true), run::isOver);
     producer.pauseWhile(() -> run.nodes().isHealed() && replicas().allMatch(this::hasEnough));

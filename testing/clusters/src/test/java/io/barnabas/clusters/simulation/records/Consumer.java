@@ -78,7 +78,7 @@ final class Consumer implements Runnable {
         } else {
           fetchAll();
         }
-        client.rest(60);
+        client.rest(120);
       }
     }
   }

@@ -121,7 +121,7 @@ public final class Producer implements Runnable {
         if (route.isPresent() && (!task.idempotent() || hasProducerId())) {
           round(route.get());
         }
-        client.rest(80);
+        client.rest(120);
       }
     }
   }
@@ -179,7 +179,7 @@ public final class Producer implements Runnable {
   private void round(Route route) {
     if (window.isEmpty()) {
       boolean rests = isOver.getAsBoolean() || pauses.getAsBoolean();
-      for (int i = rests ? 0 : 1 + client.below(MOST_IN_FLIGHT); i > 0; i--) {
+      for (int i = rests ? 0 : batchesInFlight(); i > 0; i--) {
         window.add(next());
       }
     }
@@ -205,6 +205,11 @@ public final class Producer implements Runnable {
     if (refresh) {
       client.refresh(task.topic());
     }
+  }
+
+  /** Mostly few, because each costs the run as much as the first. */
+  private int batchesInFlight() {
+    return 1 + client.below(client.below(4) == 0 ? MOST_IN_FLIGHT : 2);
   }
 
   private void tell(Route route) {

@@ -31,19 +31,21 @@ final class ManySeeds {
   public static void main(String[] args) throws ReflectiveOperationException {
     // Before the first logger is made. The nodes' lines would bury the stories.
     System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "off");
-    long first = Long.parseLong(args[0]);
-    int count = Integer.parseInt(args[1]);
-    List<String> options = List.of(args);
-    Optional<String> bug = options.stream().filter(it -> it.startsWith("bug=")).findFirst();
-    boolean isWell =
-        bug.isPresent()
-            ? find(Pattern.compile(bug.get().substring("bug=".length())), first, count, options)
-            : run(first, count, options);
-    System.exit(isWell ? 0 : 1);
+    System.exit(run(List.of(args)) ? 0 : 1);
+  }
+
+  private static boolean run(List<String> args) throws ReflectiveOperationException {
+    long first = Long.parseLong(args.get(0));
+    int count = Integer.parseInt(args.get(1));
+    Optional<String> bug = args.stream().filter(it -> it.startsWith("bug=")).findFirst();
+    return bug.isPresent()
+        ? find(Pattern.compile(bug.get().substring("bug=".length())), first, count, args)
+        : run(first, count, args);
   }
 
   private static boolean run(long first, int count, List<String> options) {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    long beginNanos = threads.getCurrentThreadCpuTime();
     Totals totals = new Totals();
     for (int done = 1; done <= count; done++) {
       Outcome outcome = Features.run(Features.plan(first + done - 1, options));
@@ -60,7 +62,7 @@ final class ManySeeds {
             "%s seeds, %s ms of processor time each, %s failed"
                 .formatted(
                     done,
-                    threads.getCurrentThreadCpuTime() / 1_000_000 / done,
+                    (threads.getCurrentThreadCpuTime() - beginNanos) / 1_000_000 / done,
                     totals.failures().values().stream().mapToInt(List::size).sum()));
       }
     }

@@ -84,7 +84,7 @@ class SimulationTest {
 
     // Without a producer no journal is ever written.
     assertThat(smallest.drawn()).containsExactly("no journal", "fragile", "fatal");
-    assertThat(smallest.story()).singleElement().asString().endsWith("fatal");
+    assertThat(smallest.story()).last().asString().endsWith("fatal");
   }
 
   @Test

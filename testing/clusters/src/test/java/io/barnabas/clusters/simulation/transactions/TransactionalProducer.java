@@ -199,7 +199,7 @@ final class TransactionalProducer implements Runnable {
   Transaction open(TopicPartition partition, String key, boolean deletes) {
     run.await("a producer begins", () -> epoch >= 0 || initialise());
     Transaction transaction = feature.transactions().begin(client.name(), number++);
-    TopicPartition other = feature.other();
+    TopicPartition other = new TopicPartition(partition.topic(), 1);
     Map<TopicPartition, Batch> pending = new LinkedHashMap<>();
     pending.put(other, batch(transaction.add(other, transaction.nextName(), false)));
     pending.put(partition, batch(transaction.add(partition, key, deletes)));

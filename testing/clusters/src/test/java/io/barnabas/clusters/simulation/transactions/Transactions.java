@@ -160,7 +160,7 @@ public final class Transactions implements SimulatedFeature {
               .ifPresent(response -> positions.put(partition, response.read().to()));
         }
         markers.deliver();
-        client.rest(60);
+        client.rest(100);
       }
     }
   }
@@ -271,7 +271,7 @@ public final class Transactions implements SimulatedFeature {
   }
 
   /** A topic that may lose a marker would show aborted records, so it gets no transactions. */
-  TopicPartition other() {
+  private TopicPartition other() {
     return run.shared(SharedTopic.SPARSE).isLossy()
         ? new TopicPartition(SharedTopic.MAIN, 1)
         : new TopicPartition(SharedTopic.SPARSE, 0);
