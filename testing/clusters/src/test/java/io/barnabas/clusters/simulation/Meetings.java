@@ -39,7 +39,8 @@ final class Meetings {
 
   void noteChance(SimulatedFeature.Kind owner, Action action) {
     optional().stream()
-        .filter(kind -> canMeet(kind, owner) && !kind.neverMeets().contains(action.name()))
+        .filter(kind -> !kind.equals(owner) && canMeet(kind, owner))
+        .filter(kind -> !kind.neverMeets().contains(action.name()))
         .forEach(kind -> chances.add(new Outcome.Pair(kind.name(), action.name())));
   }
 

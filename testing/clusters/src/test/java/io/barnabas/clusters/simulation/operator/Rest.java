@@ -83,7 +83,7 @@ public final class Rest implements SimulatedFeature {
               disk.exists(Path.of(directory)) ? disk.list(Path.of(directory)) : List.<Path>of()) {
             Path folder = Path.of(directory).resolve(name);
             if (disk.isDirectory(folder) && !tidy(id, folder)) {
-              found.add(id + ": " + folder);
+              found.add("%s: %s with %s".formatted(id, folder, disk.list(folder)));
             }
           }
         } catch (IOException e) {
