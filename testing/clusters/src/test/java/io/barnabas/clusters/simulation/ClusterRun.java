@@ -74,11 +74,7 @@ public abstract class ClusterRun {
 
   /** For a scripted test, with settings that all nodes get beside the usual ones. */
   protected ClusterRun(long seed, int nodeCount, Map<String, String> settings) {
-    this(
-        seed,
-        nodeCount,
-        new Hardware(Math.floorMod(seed, 32L) < 16, hasSlowFsyncs(seed)),
-        settings);
+    this(seed, nodeCount, new Hardware(Math.floorMod(seed, 32L) < 16, seed % 2 != 0), settings);
   }
 
   ClusterRun(long seed, int nodeCount, Hardware hardware, Map<String, String> settings) {
@@ -102,10 +98,6 @@ public abstract class ClusterRun {
     observers = first.observers;
     world = first.world;
     nodes = new Nodes(world, firstId, nodeCount, first.nodes.diskBytes(), settings);
-  }
-
-  public static boolean hasSlowFsyncs(long seed) {
-    return seed % 2 != 0;
   }
 
   public boolean hasSlowFsyncs() {
@@ -229,12 +221,8 @@ public abstract class ClusterRun {
     return results.getFirst();
   }
 
-  public final void carryOut() {
-    runToEnd();
-  }
-
   /** Runs it to its end, and throws what was wrong. */
-  final void runToEnd() {
+  public final void carryOut() {
     RunEnd end =
         world.run(
             () -> {
@@ -271,23 +259,11 @@ public abstract class ClusterRun {
   /** All that happens, and all that is checked. */
   protected abstract void runAll();
 
-  /**
-   * What was wrong before a run failed for another reason, such as that something took too long.
-   */
-  protected String seenUntilThen() {
-    return "";
-  }
-
   /** The topics that things happen to. */
   protected abstract List<String> topics();
 
   /** Whether a topic begins with one replica: what that replica loses is lost for good. */
   protected boolean isAlone(String topic) {
-    return false;
-  }
-
-  /** Whether a topic's records are acknowledged before they are fsynced. */
-  protected boolean isUnflushed(String topic) {
     return false;
   }
 
@@ -311,11 +287,6 @@ public abstract class ClusterRun {
 
   /** Adds a sentence to the story of a run that has one. */
   public void tell(String sentence) {}
-
-  /** The settings that a topic gets beside the usual ones. */
-  protected Map<String, String> topicSettings(String topic) {
-    return Map.of();
-  }
 
   /** Runs something that gets its random numbers from a stream of its own. */
   static void drawFrom(Randomness stream, Runnable body) {

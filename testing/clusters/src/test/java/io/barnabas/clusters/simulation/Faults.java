@@ -21,7 +21,6 @@ public final class Faults {
   private final Nodes nodes;
 
   private final List<String> clients;
-  private final List<Runnable> kinds = new ArrayList<>();
 
   /** With the other machines that talk to its nodes. */
   public Faults(ClusterRun run, List<String> clients) {
@@ -29,16 +28,6 @@ public final class Faults {
     this.clients = clients;
     world = run.world();
     nodes = run.nodes();
-  }
-
-  public Faults(ClusterRun run, Operator operator, List<Runnable> more, List<String> clients) {
-    this(run, clients);
-    actions().forEach(action -> kinds.add(() -> action.step().test(operator)));
-    kinds.addAll(more);
-  }
-
-  public void next() {
-    run.anyOf(kinds).run();
   }
 
   public List<Action> actions() {

@@ -106,12 +106,6 @@ public final class Operator {
         .isPresent();
   }
 
-  public void create(String name, int partitions, int minInSync) {
-    Map<String, String> settings = new TreeMap<>(run.topicSettings(name));
-    settings.put("min.insync.replicas", "" + minInSync);
-    create(name, partitions, run.isAlone(name) ? 1 : 3, settings);
-  }
-
   public boolean delete(TopicImage topic) {
     run.history().mayDelete(topic.id());
     var request =
@@ -248,11 +242,6 @@ public final class Operator {
                     partition,
                     Stream.concat(Stream.of(node), state.replicas().stream()).distinct().toList()));
     elect(ElectionType.PREFERRED, partition.topic());
-  }
-
-  /** For the main topic. */
-  public boolean electPreferred() {
-    return elect(ElectionType.PREFERRED, SharedTopic.MAIN);
   }
 
   /** Returns whether a partition of the topic got another leader. */

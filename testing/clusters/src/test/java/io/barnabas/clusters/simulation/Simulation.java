@@ -96,7 +96,7 @@ public final class Simulation extends ClusterRun {
     }
     Optional<Outcome.Failure> failure = Optional.empty();
     try {
-      runToEnd();
+      carryOut();
     } catch (SimulationException | AssertionError e) {
       failure = Optional.of(Outcome.Failure.of(e, seenUntilThen()));
     }
@@ -242,8 +242,10 @@ public final class Simulation extends ClusterRun {
     }
   }
 
-  @Override
-  protected String seenUntilThen() {
+  /**
+   * What was wrong before a run failed for another reason, such as that something took too long.
+   */
+  private String seenUntilThen() {
     return features.values().stream()
         .map(SimulatedFeature::state)
         .filter(state -> !state.isEmpty())

@@ -107,6 +107,14 @@ public final class Rest implements SimulatedFeature {
       run.count("stray folders", 1);
       return true;
     }
+    if (!nodes.on(id).disk().exists(folder.resolve("partition.metadata"))
+        && nodes.hasInjected(id, Fault.CRASH, Fault.DISK_ERROR, Fault.FULL_DISK)
+        && nodes.on(id).disk().list(folder).stream().allMatch(it -> it.toString().endsWith(".tmp"))
+        && !name.contains(".")) {
+      // A crash has ended its creation. A node leaves alone what it cannot tell from a user's
+      // folder.
+      return true;
+    }
     Matcher replica = Pattern.compile("(.+)-(\\d+)").matcher(name);
     return replica.matches()
         ? run.assigned(new TopicPartition(replica.group(1), Integer.parseInt(replica.group(2))))

@@ -249,11 +249,6 @@ public class QueueFailoverTest {
       play();
     }
 
-    @Override
-    protected String seenUntilThen() {
-      return "";
-    }
-
     /** A new member's session with the leader, in the mode record_limit. */
     ShareSessionClient join(String name) {
       ShareMember member = new ShareMember(this, new Client(this, name));

@@ -94,11 +94,6 @@ class QueueHeapTest {
       play();
     }
 
-    @Override
-    protected String seenUntilThen() {
-      return "";
-    }
-
     ShareSessionClient join(String group, Map<String, String> settings) {
       Map<String, String> all = new TreeMap<>(settings);
       all.put("share.auto.offset.reset", "earliest");

@@ -102,10 +102,5 @@ class UserHeapTest {
           .map(errors -> errors.stream().filter(error -> error != Errors.NONE).toList())
           .orElse(List.of(Errors.REQUEST_TIMED_OUT));
     }
-
-    @Override
-    protected String seenUntilThen() {
-      return "";
-    }
   }
 }

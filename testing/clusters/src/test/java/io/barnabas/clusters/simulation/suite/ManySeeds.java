@@ -84,11 +84,19 @@ final class ManySeeds {
       String hints = options.contains("hints") ? rule.guard().argument() : "";
       SafetyRule.Guard guard =
           isSimulated ? SimulatedBugs.guard(hints + ";" + String.join(";", options)) : rule.guard();
-      Optional<String> failure =
-          classes.failure(
-              new SafetyRule(rule.text(), guard, rule.seeds(), rule.signs(), rule.bug(), 0),
-              first,
-              count);
+      Optional<String> failure;
+      try {
+        failure =
+            classes.failure(
+                new SafetyRule(rule.text(), guard, rule.seeds(), rule.signs(), rule.bug(), 0),
+                first,
+                count);
+      } catch (IllegalStateException e) {
+        System.out.println(
+            "FAILED %s: %s%n%s".formatted(rule.text(), e.getMessage(), e.getCause()));
+        areAllFound = false;
+        continue;
+      }
       boolean isFound = failure.filter(Pattern.compile(rule.signs()).asPredicate()).isPresent();
       areAllFound &= isFound;
       System.out.println(

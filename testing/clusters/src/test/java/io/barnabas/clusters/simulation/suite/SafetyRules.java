@@ -309,6 +309,16 @@ final class SafetyRules {
                 ClassDesc.of("io.barnabas.groups.consumer.ConsumerGroup"),
                 "heldByOthers",
                 code -> code.pop2().invokestatic(SET, "of", MethodTypeDesc.of(SET), true))),
+        SimulatedBugs.rule(
+            "A group returns to the classic protocol only when it knows the names of its topics",
+            "was heard of|but since then",
+            Mutation.call(
+                "io.barnabas.groups.consumer.GroupDowngrade",
+                "isDue",
+                OPTIONAL,
+                "isPresent",
+                code -> code.pop().iconst_1()),
+            SimulatedBugs.only("mixed group", "crash a group's coordinator")),
         ofGroups(
             "A coordinator answers only what is replicated",
             // The next coordinator may give away what a member was told before.

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -168,7 +169,7 @@ final class TieringClient {
         ask(
             new AlterPartitionReassignmentsRequestData().setTopics(List.of(topic)),
             ApiMessage.class);
-    new Operator(run, client).electPreferred();
+    new Operator(run, client).elect(ElectionType.PREFERRED, TOPIC);
   }
 
   /** Sends one record of this size. Returns whether it was acknowledged. */

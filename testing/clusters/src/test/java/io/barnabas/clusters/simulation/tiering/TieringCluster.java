@@ -226,11 +226,6 @@ public class TieringCluster extends ClusterRun {
   }
 
   @Override
-  protected String seenUntilThen() {
-    return "";
-  }
-
-  @Override
   protected List<String> topics() {
     return List.of(TOPIC, TOPIC, RemoteSegmentsTopic.NAME);
   }
