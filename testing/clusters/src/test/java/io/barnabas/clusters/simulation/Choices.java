@@ -17,7 +17,7 @@ public final class Choices {
 
   /** Whether this seed has something that so many of a hundred seeds have. */
   public boolean has(String name, int percent) {
-    boolean has = percent == 100 || plan.has(name, percent);
+    boolean has = plan.has(name, percent);
     if (has && percent < 100) {
       drawn.add(name);
     }

@@ -99,6 +99,33 @@ class HistoryCheckerTest {
     assertKinds(logs("a0", "a1"), "undeleted", sent, deleted, poll(2, 0, 2, "a0", "a1"));
   }
 
+  @Test
+  void compactionRemovesOnlyWhatALaterRecordOfItsKeyReplaces() {
+    Event compacted = new History.Compacted(PART.topic());
+    Event sent = acked(0, 0, "k/0", "own", "k/1");
+    List<Seen> kept = List.of(new Seen(1, "own"), new Seen(2, "k/1"));
+    Poll all = new Poll("c", PART, 1, true, 0, 3, kept, now(), now());
+    Poll last = new Poll("c", PART, 1, true, 0, 3, kept.subList(1, 2), now(), now());
+    assertKinds(Map.of(PART, kept), compacted, sent, all);
+    assertKinds(Map.of(PART, kept), "hole, skipped-poll, lost-write", sent, all);
+    assertKinds(Map.of(PART, kept), "skipped-poll", compacted, sent, last);
+    assertKinds(Map.of(PART, kept.subList(1, 2)), "lost-write", compacted, sent);
+    assertKinds(logs("k/0", "own"), "lost-write", compacted, sent);
+  }
+
+  @Test
+  void otherWorkloadsAnnounceTheirRecords() {
+    assertKinds(logs("x"), new History.Announced("x"));
+    assertKinds(logs(), "lost-read", new History.Announced("x"), poll(1, 0, 1, "x"));
+  }
+
+  @Test
+  void aLeaderForgetsAProducerOnlyAfterADeletion() {
+    Event gap = new History.Gap(PART, "before 1");
+    assertKinds(logs(), gap, new Trim(PART, 1));
+    assertKinds(logs(), "forgotten-producer", gap);
+  }
+
   // --- what is not
 
   @Test

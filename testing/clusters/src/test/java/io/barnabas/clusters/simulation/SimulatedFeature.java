@@ -16,7 +16,7 @@ public interface SimulatedFeature {
   /**
    * A feature that seeds may draw.
    *
-   * @param percent of the seeds have it; with 100 it is part of the model, and never left out
+   * @param percent of the seeds have it; with 100 it is part of the model
    * @param neverMeets the features and actions that cannot meet it
    */
   record Kind(

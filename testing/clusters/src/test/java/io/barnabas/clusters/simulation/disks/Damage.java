@@ -44,6 +44,9 @@ public final class Damage implements SimulatedFeature {
 
   private static final int EPOCH_BYTE = 14;
 
+  /** Long enough for an election without a node. */
+  private static final int LATE_MS = 1_800;
+
   /** Returns false if the files are not such that it can happen. */
   private interface Harm {
     boolean apply(ReplicaFiles files) throws IOException;
@@ -96,14 +99,38 @@ public final class Damage implements SimulatedFeature {
             done += harm.apply(files) ? 1 : 0;
           }
         });
-    CrashMode mode = run.below(2) == 0 ? CrashMode.KEEP_ALL : Faults.anyMode(run);
-    if (run.below(4) > 0) {
-      nodes.ids().stream().filter(id -> id != node).forEach(id -> nodes.crash(id, mode));
-      nodes.crash(node, mode, 0);
-    } else {
-      nodes.stop(node);
+    switch (run.below(5)) {
+      case 0 -> nodes.stop(node);
+      case 1 -> crashAll(node, List.of());
+      default -> returnFirst(node, partition);
     }
     return run.awaitBriefly(1_500, () -> done > before);
+  }
+
+  /** The damaged node returns with one that is behind, and the other replicas only later. */
+  private void returnFirst(int node, TopicPartition partition) {
+    List<Integer> others = run.assigned(partition).stream().filter(id -> id != node).toList();
+    if (others.size() > 1) {
+      int behind = run.anyOf(others);
+      nodes.kill(behind, CrashMode.KEEP_ALL);
+      run.awaitBriefly(
+          1_000,
+          () -> run.partition(partition).filter(it -> !it.isr().contains(behind)).isPresent());
+      run.sleep(run.below(200));
+      crashAll(node, others.stream().filter(id -> id != behind).toList());
+    } else {
+      crashAll(node, others);
+    }
+  }
+
+  private void crashAll(int first, List<Integer> late) {
+    CrashMode mode = run.below(2) == 0 ? CrashMode.KEEP_ALL : Faults.anyMode(run);
+    for (int id : nodes.ids()) {
+      nodes.crash(id, mode, id == first ? 0 : run.below(300) + (late.contains(id) ? LATE_MS : 0));
+    }
+    if (!late.isEmpty()) {
+      run.sleep(LATE_MS);
+    }
   }
 
   private boolean removeFolder(ReplicaFiles files) throws IOException {

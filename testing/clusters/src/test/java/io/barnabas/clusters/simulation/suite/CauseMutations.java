@@ -16,7 +16,7 @@ final class CauseMutations {
   private CauseMutations() {}
 
   private static SafetyRule rule(String text, String signs, Mutation bug) {
-    return SimulatedBugs.rule(text, signs, bug, "!features", "crash");
+    return SimulatedBugs.rule(text, signs, bug, "!features", "!verdict", "crash");
   }
 
   static List<SafetyRule> all() {

@@ -33,13 +33,14 @@ final class CompactionRules {
             Mutation.body(
                 "io.barnabas.log.producer.TransactionIndexLoader", "scan", CodeBuilder::return_),
             "!features",
+            "!verdict",
             "transactions",
             "lose index files"));
   }
 
   private static SafetyRule ofAbsences(String text, String signs, Mutation bug) {
     return SimulatedBugs.rule(
-        text, signs, bug, "!features", "transactions", "compaction", "aimed absence");
+        text, signs, bug, "!features", "!verdict", "transactions", "compaction", "aimed absence");
   }
 
   private static Mutation entryOfEmptiedMarker() {

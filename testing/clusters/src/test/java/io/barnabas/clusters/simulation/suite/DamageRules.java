@@ -40,12 +40,14 @@ public final class DamageRules {
             "wrong cause: .*lost its connection",
             closeEndsSession(),
             "!features",
+            "!verdict",
             "late responses"));
   }
 
   private static SafetyRule ofDamage(String text, String action, Mutation bug) {
     String signs = SafetyRules.LOSS + "|" + SafetyRules.ANY;
-    return SimulatedBugs.rule(text, signs, bug, "!features", "damage", "no journal", action);
+    return SimulatedBugs.rule(
+        text, signs, bug, "!features", "!verdict", "damage", "no journal", action);
   }
 
   private static Mutation emptyLogForLostFolder() {

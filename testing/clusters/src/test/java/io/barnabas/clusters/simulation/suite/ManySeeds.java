@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
  * <ul>
  *   <li>{@code with=}, {@code without=}, {@code shuffle=}: change each {@link Plan}
  *   <li>{@code shrink}: shrinks each failure that it tells
+ *   <li>{@code log}: prints the nodes' logs
  *   <li>{@code pairs}: prints the table of pairs
  *   <li>{@code bug=REGEX}: plants each bug whose rule matches, and counts the seeds until it is
  *       found. With {@code hints} the seeds get the rule's hints
@@ -30,7 +31,8 @@ final class ManySeeds {
 
   public static void main(String[] args) throws ReflectiveOperationException {
     // Before the first logger is made. The nodes' lines would bury the stories.
-    System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "off");
+    System.setProperty(
+        "org.slf4j.simpleLogger.defaultLogLevel", List.of(args).contains("log") ? "info" : "off");
     System.exit(run(List.of(args)) ? 0 : 1);
   }
 

@@ -76,7 +76,7 @@ final class SafetyRules {
       String text, String moment, String signs, Mutation bug, String... more) {
     String[] hints =
         Stream.concat(
-                Stream.of("!features", "aim at " + moment, "consumer", "producer of b"),
+                Stream.of("!features", "!verdict", "aim at " + moment, "consumer", "producer of b"),
                 Stream.of(more))
             .toArray(String[]::new);
     return SimulatedBugs.rule(text, signs, bug, hints);
@@ -84,13 +84,16 @@ final class SafetyRules {
 
   private static SafetyRule ofGroups(String text, String signs, Mutation bug, String... more) {
     String[] hints =
-        Stream.concat(Stream.of("!features", "classic group", "consumer group"), Stream.of(more))
+        Stream.concat(
+                Stream.of("!features", "!verdict", "classic group", "consumer group"),
+                Stream.of(more))
             .toArray(String[]::new);
     return SimulatedBugs.rule(text, signs, bug, hints);
   }
 
   private static SafetyRule ofTransactions(String text, String signs, Mutation bug) {
-    return SimulatedBugs.rule(text, signs, bug, "!features", "transactions", "late markers");
+    return SimulatedBugs.rule(
+        text, signs, bug, "!features", "!verdict", "transactions", "late markers");
   }
 
   static List<SafetyRule> all() {
@@ -134,7 +137,12 @@ final class SafetyRules {
             "A follower tells its leader only of what is on its disk",
             "fetch",
             LOSS,
-            followerThatDoesNotFsync()),
+            followerThatDoesNotFsync(),
+            "slow fsyncs",
+            "no journal",
+            "crash behind",
+            "crash behind again",
+            "crash all"),
         rule(
             "The high watermark counts every in-sync replica",
             "fetch",
@@ -149,7 +157,10 @@ final class SafetyRules {
             "Nothing is acknowledged while fewer than min.insync.replicas are in sync",
             "proposal",
             LOSS,
-            Mutation.body(REPLICA + "isr.Role$Leader", "enough", returning(1))));
+            Mutation.body(REPLICA + "isr.Role$Leader", "enough", returning(1)),
+            "isolate",
+            "break a link",
+            "crash a leader"));
   }
 
   private static Mutation followerThatDoesNotFsync() {
@@ -234,7 +245,8 @@ final class SafetyRules {
                 "partitionEpoch",
                 code ->
                     // The change is the method's second argument, the partition its first.
-                    code.pop().aload(1).invokevirtual(PARTITION, "partitionEpoch", TO_INT))));
+                    code.pop().aload(1).invokevirtual(PARTITION, "partitionEpoch", TO_INT)),
+            "late proposals"));
   }
 
   // --- leader epochs, and logs that part

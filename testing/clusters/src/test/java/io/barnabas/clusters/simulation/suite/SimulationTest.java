@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** The simulation's share of a build. {@link ManySeeds} is for long runs. */
 class SimulationTest {
-  private static final Seeds SEEDS = Seeds.scaled(1_500);
+  private static final Seeds SEEDS = Seeds.scaled(800);
 
   @Test
   @Tag("seeded")

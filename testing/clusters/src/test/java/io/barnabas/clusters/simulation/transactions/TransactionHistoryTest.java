@@ -58,6 +58,17 @@ class TransactionHistoryTest {
   }
 
   @Test
+  void anUnknownCommitMayHaveReplacedAKeyOnlyIfItsFirstRecordMayBeDeleted() {
+    Write witness = write(Outcome.UNKNOWN, "own", false);
+    set("k");
+    add(witness.transaction, "k", true);
+    history.saw(new Read(1, PARTITION, 1, end, List.of()));
+    assertOnly("lost write");
+    history.allowDeletions(_ -> 1);
+    assertThat(anomalies()).isEmpty();
+  }
+
+  @Test
   void replacedRecordsAndThenTombstonesMayGo() {
     Write first = set("k");
     Write second = set("k");
