@@ -99,6 +99,8 @@ final class Absence {
                 partition ->
                     partition.leader() == PartitionImage.NO_LEADER
                         || partition.replicas().containsAll(nodes.ids())
-                        || (partition.isReassigning() && image.balancer().running().isEmpty()));
+                        || (partition.isReassigning()
+                            && nodes.hasInjected(Fault.REASSIGNMENT)
+                            && image.balancer().running().isEmpty()));
   }
 }

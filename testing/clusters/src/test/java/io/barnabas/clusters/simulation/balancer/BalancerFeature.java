@@ -5,13 +5,17 @@ import io.barnabas.clusters.simulation.Action;
 import io.barnabas.clusters.simulation.Client;
 import io.barnabas.clusters.simulation.ClusterRun;
 import io.barnabas.clusters.simulation.Faults;
+import io.barnabas.clusters.simulation.History;
 import io.barnabas.clusters.simulation.Nodes;
 import io.barnabas.clusters.simulation.Operator;
+import io.barnabas.clusters.simulation.PartitionContent;
 import io.barnabas.clusters.simulation.SharedTopic;
 import io.barnabas.clusters.simulation.SimulatedFeature;
 import io.barnabas.clusters.simulation.Simulation;
 import io.barnabas.clusters.simulation.causes.InjectedFaults;
 import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
+import io.barnabas.clusters.simulation.tools.SimpleProducer;
+import io.barnabas.clusters.simulation.verdict.Verdicts;
 import io.barnabas.metadata.BalancerImage;
 import io.barnabas.metadata.BalancerImage.Mark;
 import io.barnabas.metadata.ClusterImage;
@@ -24,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
@@ -49,6 +54,7 @@ public final class BalancerFeature implements SimulatedFeature {
   private final Nodes nodes;
   private final HarmlessMoves moves = new HarmlessMoves();
   private final Absence absence;
+  private final SimpleProducer singles;
   private final boolean hasSpare;
   private final List<Integer> joined = new ArrayList<>();
 
@@ -59,6 +65,7 @@ public final class BalancerFeature implements SimulatedFeature {
     this.simulation = simulation;
     nodes = simulation.nodes();
     absence = new Absence(simulation);
+    singles = new SimpleProducer(simulation, SINGLE, false);
     SETTINGS.forEach(nodes::set);
     hasSpare = nodes.voters().size() == 3 && simulation.plan().has("a spare controller", 15);
     int further = hasSpare ? nodes.addController() : nodes.addBroker();
@@ -87,12 +94,16 @@ public final class BalancerFeature implements SimulatedFeature {
 
   @Override
   public void prepare() {
-    if (simulation.plan().has("single replicas", 30)) {
+    if (!simulation.has("damage") && simulation.plan().has("single replicas", 30)) {
       simulation.await(
           "there is a topic with one replica",
           () ->
               simulation.operator().create(SINGLE, 2 * nodes.ids().size(), 1, Map.of())
                   || !simulation.partitions(SINGLE).isEmpty());
+      simulation.await("all nodes know it", () -> !simulation.partitions(SINGLE).isEmpty());
+      simulation
+          .partitions(SINGLE)
+          .forEach(it -> simulation.await("it has a record", () -> singles.write(it)));
     }
   }
 
@@ -238,11 +249,23 @@ public final class BalancerFeature implements SimulatedFeature {
         .orElse(nodes.voters());
   }
 
-  /** The balancer counts its waits from events, which a clock that was ahead puts off. */
   @Override
   public void awaitRest() {
     moves.check();
-    boolean mayWait = nodes.hasInjected(Fault.CLOCK_JUMP);
+    awaitStill(() -> nodes.hasInjected(Fault.CLOCK_JUMP) || leftovers().isEmpty());
+  }
+
+  /** The balancer counts its waits from events, which a clock that was ahead has put off. */
+  @Override
+  public void conclude() {
+    if (nodes.hasInjected(Fault.CLOCK_JUMP)) {
+      simulation.world().jumpWallClock(Verdicts.LATER_MS);
+      awaitStill(() -> leftovers().isEmpty());
+      moves.check();
+    }
+  }
+
+  private void awaitStill(BooleanSupplier isDone) {
     long[] busyNanos = {simulation.now()};
     simulation.await(
         "the balancer comes to rest",
@@ -251,7 +274,7 @@ public final class BalancerFeature implements SimulatedFeature {
             busyNanos[0] = simulation.now();
           }
           return simulation.now() - busyNanos[0] > 2 * SETTLE_MS * ClusterRun.MILLISECOND_NANOS
-              && (mayWait || leftovers().isEmpty());
+              && isDone.getAsBoolean();
         },
         () -> leftovers().toString());
   }
@@ -288,6 +311,13 @@ public final class BalancerFeature implements SimulatedFeature {
   @Override
   public void check() {
     moves.check();
+    for (SimpleProducer.Write write : singles.acknowledged()) {
+      if (!PartitionContent.await(simulation, simulation.operator().client(), write.partition())
+          .seen()
+          .contains(new History.Seen(write.offset(), write.value()))) {
+        throw new AssertionError("lost-write: " + write);
+      }
+    }
     moves.moves().forEach((cause, count) -> simulation.count("moves for " + cause, count));
   }
 

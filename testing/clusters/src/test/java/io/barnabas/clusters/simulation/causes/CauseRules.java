@@ -104,8 +104,8 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
       // A node also stops when its disk fails.
       case CONTROLLED_SHUTDOWN, RESTART ->
           faults.hit(node, STOP, DISK_ERROR, FULL_DISK)
-              // An only voter does not know how it has ended.
-              || (event.kind() == Kind.CONTROLLER_CHANGED && faults.hit(node, CRASH));
+              // An only voter names this for each of its new terms.
+              || (event.kind() == Kind.CONTROLLER_CHANGED && before.controllers().size() <= 1);
       case CRASH -> faults.hit(node, CRASH, DISK_ERROR, FULL_DISK);
       // Only proof that a process has ended shortens its session.
       case CONNECTION_REFUSED, CONNECTION_LOST ->

@@ -147,7 +147,9 @@ public final class MirrorFeature implements SimulatedFeature {
       target.tell("is cut off from the source");
       target.connect(false);
       Predicate<Replica> hasPassed =
-          it -> (source.has("tiering") ? it.view().logStartOffset() : it.highWatermark()) >= copied;
+          it ->
+              (source.has("tiering") ? it.log().view().logStartOffset() : it.highWatermark())
+                  >= copied;
       source
           .nodes()
           .later(

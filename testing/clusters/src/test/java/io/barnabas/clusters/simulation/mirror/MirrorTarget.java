@@ -165,8 +165,10 @@ final class MirrorTarget extends ClusterRun {
     nodes().correctClocks();
   }
 
-  /** Judges the causes of its events, and ends it. */
+  /** Judges its background tasks and the causes of its events, and ends it. */
   void end() {
+    connect(true);
+    awaitNoAlarm();
     nodes().events().assertSound();
     nodes().ids().forEach(id -> nodes().kill(id, CrashMode.KEEP_ALL));
   }

@@ -6,6 +6,7 @@ import io.barnabas.clusters.simulation.History.Part;
 import io.barnabas.clusters.simulation.PartitionContent;
 import io.barnabas.clusters.simulation.Simulation;
 import io.barnabas.clusters.simulation.mirror.ReplicaContent.Entry;
+import io.barnabas.clusters.simulation.tools.CommittedNames;
 import io.barnabas.clusters.simulation.tools.SimpleProducer;
 import io.barnabas.log.LogView;
 import io.barnabas.metadata.MirrorStop;
@@ -97,7 +98,7 @@ final class MirroredPartition {
 
   private boolean isKnown(int node, Replica replica) {
     ReplicaContent known = newest.get(node);
-    LogView view = replica.view();
+    LogView view = replica.log().view();
     return known != null
         && known.start() == view.logStartOffset()
         && known.end() == view.logEndOffset();
@@ -190,6 +191,11 @@ final class MirroredPartition {
         "a planned promotion loses or adds records",
         copy,
         copy.end());
+    if (!source.isCompacted(id.topic()) && !source.shared(id.topic()).hasRetention()) {
+      CommittedNames.requireAll(
+          CommittedNames.readAll(source, source.operator().client(), name()),
+          CommittedNames.readAll(target, target.operator().client(), name()));
+    }
   }
 
   /** Checks every copy that was seen, and every stop. */
@@ -292,9 +298,7 @@ final class MirroredPartition {
             .anyMatch(Entry::isAbort);
   }
 
-  /**
-   * Checks that all replicas have these writes in the end, unless they were deleted or compacted.
-   */
+  /** Checks that all replicas have these writes in the end, unless they were deleted. */
   void checkKept(List<SimpleProducer.Write> writes) {
     List<ReplicaContent> all = new ArrayList<>(newest.values());
     all.add(readCopy());
@@ -304,9 +308,7 @@ final class MirroredPartition {
       for (ReplicaContent copy : all) {
         Entry entry = copy.entries().get(write.offset());
         require(
-            entry == null
-                ? write.offset() < (source.isCompacted(id.topic()) ? copy.end() : copy.start())
-                : entry.value().equals(write.value()),
+            entry == null ? write.offset() < copy.start() : entry.value().equals(write.value()),
             "acknowledged write lost",
             copy,
             write.offset());

@@ -78,7 +78,7 @@ record ReplicaContent(
   /** Reads on the replica's machine. Empty if a fault or a truncation interferes. */
   static Optional<ReplicaContent> read(int node, Replica replica, ReadLimit limit) {
     long truncations = replica.log().truncations();
-    long start = replica.view().logStartOffset();
+    long start = replica.log().view().logStartOffset();
     long end = replica.readableEnd(limit);
     int epoch = replica.leaderEpoch();
     NavigableMap<Long, Entry> entries = new TreeMap<>();

@@ -1,7 +1,7 @@
 package io.barnabas.clusters.simulation.queues;
 
 /** What a run counts, to show that the checks had something to check. Most count records. */
-enum QueueCount {
+public enum QueueCount {
   JOBS,
   ABORTED,
   ACCEPTED,

@@ -192,8 +192,9 @@ public final class QueuesFeature implements SimulatedFeature {
     queue.counts().forEach((what, count) -> simulation.count("queue: " + what, count));
   }
 
+  /** Compaction keeps the queue's own jobs, because each has a key of its own. */
   private boolean mayBeGone(Position position) {
-    return simulation.isCompacted(JOBS)
+    return (simulation.isCompacted(JOBS) && !producer.acknowledged().containsKey(position))
         || position.offset() < simulation.history().trimmedTo(new Part(jobs, position.partition()));
   }
 

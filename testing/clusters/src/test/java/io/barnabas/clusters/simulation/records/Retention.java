@@ -13,7 +13,6 @@ import io.barnabas.clusters.simulation.Simulation;
 import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.log.LogView;
 import io.barnabas.replica.Replica;
-import io.barnabas.reports.tiering.TieredPartition;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Optional;
@@ -69,16 +68,7 @@ public final class Retention implements SimulatedFeature {
     for (int id : run.nodes().running()) {
       Optional<LogView> view = run.nodes().parts(id).replicas().get(PARTITION).map(Replica::view);
       end = Math.max(end, view.map(LogView::logEndOffset).orElse(0L));
-      // A tiered log begins before its replicas do.
-      long start =
-          run.has("tiering")
-              ? run.nodes().parts(id).tiering().stream()
-                  .flatMap(stats -> stats.partitions().stream())
-                  .filter(it -> it.topic().equals(PARTITION.topic()))
-                  .mapToLong(TieredPartition::logStartOffset)
-                  .sum()
-              : view.map(LogView::logStartOffset).orElse(0L);
-      highestStart = Math.max(highestStart, start);
+      highestStart = Math.max(highestStart, view.map(LogView::logStartOffset).orElse(0L));
     }
     Trim trim = new Trim(part, isBySize ? end : Math.min(end, firstYoungOffset()));
     allowed.add(trim);

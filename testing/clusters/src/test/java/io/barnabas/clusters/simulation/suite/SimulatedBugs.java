@@ -32,9 +32,9 @@ final class SimulatedBugs {
     return new SafetyRule(text, guard(options), _ -> true, signs, bug, 0);
   }
 
-  /** Hints for seeds with one feature, and no other that the further hints do not name. */
+  /** Hints for seeds with one feature, and no other unless a further hint names it. */
   static String[] only(String feature, String... more) {
-    return Stream.concat(Stream.of(feature, "!features"), Arrays.stream(more))
+    return Stream.concat(Stream.of(feature, "!features", "!verdict"), Arrays.stream(more))
         .toArray(String[]::new);
   }
 

@@ -7,17 +7,40 @@ import io.barnabas.clusters.simulation.Outcome;
 import io.barnabas.clusters.simulation.Plan;
 import io.barnabas.clusters.simulation.SimulatedFeature;
 import io.barnabas.clusters.simulation.Simulation;
+import io.barnabas.clusters.simulation.queues.QueueCount;
 import io.barnabas.world.simulated.seeds.Seeds;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The simulation's share of a build. {@link ManySeeds} is for long runs. */
 class SimulationTest {
   private static final Seeds SEEDS = Seeds.scaled(800);
+
+  /** The parts of features that could stop running unnoticed. */
+  private static final List<String> AT_LEAST_ONCE =
+      Stream.concat(
+              Arrays.stream(QueueCount.values()).map(it -> "queue: " + it),
+              Stream.of(
+                  "remote segments",
+                  "reads from the store",
+                  "restores",
+                  "previewed losses",
+                  "copies checked",
+                  "planned promotions",
+                  "forced promotions",
+                  "nodes replaced",
+                  "moves for BROKER_LOST",
+                  "moves for BROKER_FILL",
+                  "verdicts on a stuck producer",
+                  "verdicts on a hung consumer",
+                  "verdicts on a failing store"))
+          .toList();
 
   @Test
   @Tag("seeded")
@@ -47,6 +70,9 @@ class SimulationTest {
                   assertThat(totals.counts().get(what))
                       .as(what)
                       .isGreaterThan((long) (perSeed * SEEDS.count())));
+      for (String what : AT_LEAST_ONCE) {
+        assertThat(totals.counts().get(what)).as(what).isPositive();
+      }
     }
   }
 

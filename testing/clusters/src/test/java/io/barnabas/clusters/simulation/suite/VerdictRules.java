@@ -26,16 +26,16 @@ final class VerdictRules {
                     code.aload(0)
                         .invokevirtual(ClassDesc.of(EVIDENCE), "sampledSinceMs", time)
                         .lreturn()),
-            "a hung consumer"),
+            "!features",
+            "a hung consumer",
+            "its coordinator moves"),
         SimulatedBugs.rule(
-            "A cluster that takes no records is not healthy",
+            "A cluster whose disks hang is not healthy",
             "healthy although a producer",
-            Mutation.call(
-                "io.barnabas.admin.cluster.ClusterHealth",
-                "read",
-                SimulatedBugs.OPTIONAL,
-                "isPresent",
-                code -> code.pop().iconst_1()),
-            "a lasting outage"));
+            Mutation.body(
+                "io.barnabas.admin.cluster.BrokerDisks", "with", code -> code.aload(0).areturn()),
+            "!features",
+            "a lasting outage",
+            "the disks hang"));
   }
 }

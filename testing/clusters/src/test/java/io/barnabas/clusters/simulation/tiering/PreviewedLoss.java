@@ -46,8 +46,8 @@ record PreviewedLoss(Simulation simulation, Tools tools, String topic) {
     TopicDeletion preview =
         tools.insist("a preview", it -> TopicDeletion.plan(tools.admin(), it, topic));
     if (!simulation.shared(topic).hasRetention()) {
-      require(preview.offsets(), offsets(before), "records");
-      preview.bytes().ifPresent(announced -> require(announced, bytes(before), "bytes"));
+      require((double) preview.offsets(), offsets(before), "records");
+      preview.bytes().ifPresent(announced -> require((double) announced, bytes(before), "bytes"));
     }
     simulation
         .operator()

@@ -1,5 +1,7 @@
 package io.barnabas.clusters.simulation.tiering;
 
+import static java.util.Objects.requireNonNull;
+
 import io.barnabas.clusters.simulation.Client;
 import io.barnabas.clusters.simulation.Faults;
 import io.barnabas.clusters.simulation.History;
@@ -12,6 +14,7 @@ import io.barnabas.reports.tiering.RestoreReport;
 import io.barnabas.tiering.state.Namespaces;
 import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +34,7 @@ final class Restoration {
   private final Simulation source;
   private final TieringCluster cluster;
   private final Map<TopicPartition, PartitionContent> originals = new LinkedHashMap<>();
+  private final Map<TopicPartition, List<String>> committed = new HashMap<>();
   private final List<SimpleProducer> producers = new ArrayList<>();
 
   Restoration(Simulation source, List<String> topics) {
@@ -45,6 +49,11 @@ final class Restoration {
                   originals.put(
                       it, PartitionContent.await(source, source.operator().client(), it)));
     }
+    originals
+        .keySet()
+        .forEach(
+            it ->
+                committed.put(it, CommittedNames.readAll(source, source.operator().client(), it)));
     IntStream.range(0, 3)
         .forEach(i -> producers.add(new SimpleProducer(cluster, "restored" + i, false)));
   }
@@ -100,7 +109,10 @@ final class Restoration {
       throw new AssertionError(
           "lost records after a restore: %s lacks %s".formatted(partition, expected));
     }
-    CommittedNames.requireNoneAborted(
-        source.history(), CommittedNames.readAll(cluster, client, partition));
+    List<String> shown = CommittedNames.readAll(cluster, client, partition);
+    CommittedNames.requireNoneAborted(source.history(), shown);
+    if (!source.shared(partition.topic()).hasRetention()) {
+      CommittedNames.requireAll(requireNonNull(committed.get(partition)), shown);
+    }
   }
 }

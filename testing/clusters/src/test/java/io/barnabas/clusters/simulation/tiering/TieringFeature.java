@@ -15,17 +15,20 @@ import io.barnabas.clusters.simulation.verdict.Verdicts;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.history.ClusterEvent;
 import io.barnabas.reports.tiering.TieredPartition;
 import io.barnabas.tiering.format.SegmentId;
 import io.barnabas.tiering.state.Namespaces;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.SimulatedBucket;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -47,6 +50,8 @@ public final class TieringFeature implements SimulatedFeature {
   private final Nodes nodes;
   private final SimulatedBucket bucket;
   private final List<String> topics = new ArrayList<>();
+  private final Set<Uuid> deleted = new HashSet<>();
+  private final Set<Uuid> mayStay = new HashSet<>();
 
   public TieringFeature(Simulation simulation) {
     this.simulation = simulation;
@@ -67,6 +72,7 @@ public final class TieringFeature implements SimulatedFeature {
       }
     }
     nodes.onEntry((before, after, _) -> noteSwitchOff(before, after));
+    nodes.onEntry(this::noteDeletions);
   }
 
   @Override
@@ -130,10 +136,17 @@ public final class TieringFeature implements SimulatedFeature {
     return operator.configure(topic, Map.of(ENABLE, "true")) && isOff;
   }
 
-  /**
-   * The operator has accepted the loss of what is only in the store. Once all nodes know of the
-   * switch, that is at most what the logs have by then.
-   */
+  /** A deleted topic's objects may stay if the nodes that saw the deletion have stopped. */
+  private void noteDeletions(ClusterImage before, ClusterImage after, List<ClusterEvent> events) {
+    before.topics().keySet().stream()
+        .filter(id -> !after.topics().containsKey(id))
+        .forEach(deleted::add);
+    if (events.stream().anyMatch(it -> it.kind() == ClusterEvent.Kind.BROKER_REGISTERED)) {
+      mayStay.addAll(deleted);
+    }
+  }
+
+  /** The operator has accepted the loss of what is only in the store, below the local starts. */
   private void noteSwitchOff(ClusterImage before, ClusterImage after) {
     for (String topic : topics) {
       if (isSet(before, topic, ENABLE) && !isSet(after, topic, ENABLE)) {
@@ -145,20 +158,22 @@ public final class TieringFeature implements SimulatedFeature {
   }
 
   private void acceptLoss(TopicImage topic, long version) {
+    IntPredicate knows = id -> nodes.image(id).filter(it -> it.version() >= version).isPresent();
+    do {
+      simulation.sleep(50);
+    } while (!nodes.ids().stream().allMatch(knows::test));
+    boolean isDeleted = nodes.newest().topicById(topic.id()).isEmpty();
     for (int number : topic.partitions().keySet()) {
-      TopicPartition partition = new TopicPartition(topic.name(), number);
-      OptionalLong end = OptionalLong.empty();
-      while (end.isEmpty()) {
-        simulation.sleep(20);
-        if (nodes.ids().stream()
-            .allMatch(id -> nodes.image(id).filter(it -> it.version() >= version).isPresent())) {
-          end =
-              nodes.newest().topicById(topic.id()).isEmpty()
-                  ? OptionalLong.of(Long.MAX_VALUE)
-                  : simulation.logEnd(partition);
-        }
-      }
-      simulation.history().add(new History.Trim(new Part(topic.id(), number), end.getAsLong()));
+      long localStart =
+          simulation.replicas(new TopicPartition(topic.name(), number)).values().stream()
+              .mapToLong(replica -> replica.log().view().logStartOffset())
+              .max()
+              .orElse(0);
+      simulation
+          .history()
+          .add(
+              new History.Trim(
+                  new Part(topic.id(), number), isDeleted ? Long.MAX_VALUE : localStart));
     }
   }
 
@@ -256,15 +271,11 @@ public final class TieringFeature implements SimulatedFeature {
                                     Math.max(it.tieredEndOffset(), it.logStartOffset()))));
   }
 
-  /** A deleted topic's objects may stay if each node that saw the deletion has stopped. */
   private void awaitNoOrphans() {
-    boolean mayStay = nodes.hasInjected(Fault.CRASH) || nodes.hasInjected(Fault.STOP);
     simulation.await(
         "no orphan stays and no object is lost",
         () ->
-            segments()
-                    .filter(it -> !mayStay || nodes.newest().topicById(it.topicId()).isPresent())
-                    .count()
+            segments().filter(it -> !mayStay.contains(it.topicId())).count()
                 == 3 * states().stream().mapToLong(TieredPartition::remoteSegments).sum(),
         () -> states() + " " + segments().distinct().toList());
   }
@@ -301,7 +312,7 @@ public final class TieringFeature implements SimulatedFeature {
     simulation.sleep(10 * TieringCluster.SWEEP_MS);
     verdicts.requireAlarm("the store refuses listings", () -> refusals[0] > 5);
     bucket.refuse(SimulatedBucket.Requests.NONE);
-    simulation.count("verdicts on a failing store", 1);
+    simulation.count("verdicts on a failing store", refusals[0] > 5 ? 1 : 0);
     verdicts.awaitQuiet();
   }
 }

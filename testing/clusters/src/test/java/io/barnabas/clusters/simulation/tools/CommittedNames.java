@@ -6,6 +6,7 @@ import io.barnabas.clusters.simulation.History;
 import io.barnabas.clusters.simulation.PartitionContent;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -26,7 +27,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  *
  * @param next the offset of its next fetch
  */
-public record CommittedNames(List<String> names, long next, long lastStableOffset) {
+public record CommittedNames(List<String> names, long next, long highWatermark) {
   /** Empty if the leader does not serve that offset now. */
   public static Optional<CommittedNames> read(
       ClusterRun run, Client client, TopicPartition partition, long offset) {
@@ -69,10 +70,10 @@ public record CommittedNames(List<String> names, long next, long lastStableOffse
       }
       next = batch.nextOffset();
     }
-    return new CommittedNames(names, next, result.lastStableOffset());
+    return new CommittedNames(names, next, result.highWatermark());
   }
 
-  /** From the log start to the last stable offset. */
+  /** From the log start to the high watermark, so no transaction may stay open. */
   public static List<String> readAll(ClusterRun run, Client client, TopicPartition partition) {
     List<String> names = new ArrayList<>();
     long[] next = {0};
@@ -84,9 +85,17 @@ public record CommittedNames(List<String> names, long next, long lastStableOffse
                   .flatMap(start -> read(run, client, partition, Math.max(start, next[0])));
           some.ifPresent(it -> names.addAll(it.names));
           next[0] = some.map(CommittedNames::next).orElse(next[0]);
-          return some.filter(it -> it.next >= it.lastStableOffset).isPresent();
+          return some.filter(it -> it.next >= it.highWatermark).isPresent();
         });
     return names;
+  }
+
+  public static void requireAll(List<String> originals, List<String> shown) {
+    List<String> hidden = new ArrayList<>(originals);
+    hidden.removeAll(new HashSet<>(shown));
+    if (!hidden.isEmpty()) {
+      throw new AssertionError("a copy hides committed records: " + hidden);
+    }
   }
 
   public static void requireNoneAborted(History history, Collection<String> shown) {

@@ -60,14 +60,14 @@ final class CommittedReader {
     }
   }
 
-  /** Where a node's replica begins. */
+  /** Where a node's replica begins. Only a leader reads from the object store. */
   long start(int node, TopicPartition partition) {
     return run.nodes().running().contains(node)
         ? run.nodes()
             .parts(node)
             .replicas()
             .get(partition)
-            .map(it -> it.view().logStartOffset())
+            .map(it -> (it.isLeader() ? it.view() : it.log().view()).logStartOffset())
             .orElse(0L)
         : 0;
   }

@@ -81,14 +81,16 @@ public final class VerdictFeature implements SimulatedFeature {
   @Override
   public void conclude() {
     nodes.correctClocks();
+    verdicts.awaitQuiet();
     if (simulation.plan().has("a lasting outage", 6)) {
       SimpleProducer producer = newProducer();
       simulation.await("a producer has its id", producer::initialize);
       beginOutage();
       boolean _ = judgeProgress(producer);
       nodes.heal(List.of());
+      nodes.correctClocks();
+      verdicts.awaitQuiet();
     }
-    verdicts.awaitQuiet();
     if (simulation.plan().has("a hung consumer", 6)) {
       new HungConsumer(simulation, tools, verdicts).judge();
     }
@@ -98,11 +100,11 @@ public final class VerdictFeature implements SimulatedFeature {
     List<Integer> replicas = simulation.assigned(PROBED);
     List<Integer> hit =
         replicas.subList(simulation.below(Math.min(2, replicas.size())), replicas.size());
-    int kind = simulation.below(4);
+    int kind = simulation.plan().has("the disks hang", 25) ? 0 : 1 + simulation.below(3);
     for (int id : hit) {
       switch (kind) {
-        case 0 -> nodes.kill(id, CrashMode.KEEP_ALL);
-        case 1 -> nodes.slowDisk(id, 8_000_000, 9_000_000, ClusterRun.RECOVERY_MS);
+        case 1 -> nodes.kill(id, CrashMode.KEEP_ALL);
+        case 0 -> nodes.slowDisk(id, 8_000_000, 9_000_000, ClusterRun.RECOVERY_MS);
         case 2 -> {
           nodes.injected(Fault.FULL_DISK, id);
           nodes.on(id).disk().resize(0);

@@ -1,7 +1,6 @@
 package io.barnabas.clusters.simulation.verdict;
 
 import io.barnabas.admin.cluster.ClusterHealth;
-import io.barnabas.admin.cluster.ClusterTasks;
 import io.barnabas.admin.cluster.NodeProbe;
 import io.barnabas.admin.explain.Cause;
 import io.barnabas.admin.explain.ClusterCause;
@@ -27,7 +26,7 @@ public final class Verdicts {
   private static final int PAUSE_MS = 400;
 
   /** Beyond each window in which past failures count, also after jumps of single clocks. */
-  private static final long LATER_MS = TimeUnit.HOURS.toMillis(4);
+  public static final long LATER_MS = TimeUnit.HOURS.toMillis(4);
 
   /** These recall past failures for some minutes. */
   private static final Set<String> OF_THE_PAST =
@@ -45,9 +44,26 @@ public final class Verdicts {
     /** Without those that say nothing about the present cluster. */
     List<Finding> warnings() {
       return explanation.findings().stream()
-          .filter(Finding::isProblem)
+          .filter(it -> it.isProblem() && !it.what().contains(BackgroundTask.JOURNAL_FILES.duty()))
           .filter(it -> !OF_THE_PAST.contains(it.cause()) && !OF_ENDED_CLIENTS.contains(it.cause()))
           .toList();
+    }
+
+    /** A simulated disk is too small for a whole journal, and the node rightly says so. */
+    boolean hasHealthyStatus() {
+      return status.isHealthy()
+          || (toDo().equals(List.of(BackgroundTask.JOURNAL_FILES.remedy()))
+              && status.failingTasks().stream()
+                  .allMatch(it -> it.task().name().equals(BackgroundTask.JOURNAL_FILES.name())));
+    }
+
+    /** Without the advice to give topics more replicas, which a healthy cluster gets too. */
+    private List<String> toDo() {
+      return status.toDo().stream().filter(it -> !it.contains("topics replicas")).toList();
+    }
+
+    boolean isQuiet() {
+      return hasHealthyStatus() && explainsNothing();
     }
 
     boolean recallsFailures() {
@@ -102,7 +118,7 @@ public final class Verdicts {
    */
   public void requireAlarm(String trouble, BooleanSupplier lasts) {
     Optional<Look> first = look();
-    if (first.filter(it -> it.status().isHealthy() || it.explainsNothing()).isEmpty()) {
+    if (first.filter(it -> it.hasHealthyStatus() || it.explainsNothing()).isEmpty()) {
       return;
     }
     run.sleep(PAUSE_MS);
@@ -110,7 +126,7 @@ public final class Verdicts {
         look()
             .filter(
                 it ->
-                    (it.status().isHealthy() && first.get().status().isHealthy())
+                    (it.hasHealthyStatus() && first.get().hasHealthyStatus())
                         || (it.explainsNothing() && first.get().explainsNothing()));
     run.sleep(PAUSE_MS);
     if (again.isPresent() && lasts.getAsBoolean()) {
@@ -125,22 +141,10 @@ public final class Verdicts {
 
   /** Waits until neither command warns. Moves all clocks on if they recall past failures. */
   public void awaitQuiet() {
-    if (await("no warning is left", this::isQuiet).recallsFailures()) {
+    if (await("no warning is left", Look::isQuiet).recallsFailures()) {
       skip(LATER_MS);
-      await("no warning is left", it -> isQuiet(it) && !it.recallsFailures());
+      await("no warning is left", it -> it.isQuiet() && !it.recallsFailures());
     }
-  }
-
-  /** A simulated disk is too small for a whole journal, and the node rightly says so. */
-  private boolean isQuiet(Look look) {
-    List<ClusterTasks.OnNode> failing = look.status().failingTasks();
-    boolean lacksJournal =
-        !failing.isEmpty()
-            && failing.stream()
-                .allMatch(it -> it.task().name().equals(BackgroundTask.JOURNAL_FILES.name()));
-    return lacksJournal
-        ? look.warnings().stream().allMatch(it -> it.is(ClusterCause.TASK_FAILS))
-        : look.status().isHealthy() && look.explainsNothing();
   }
 
   /** Moves the wall clocks of all machines on. */
