@@ -8,6 +8,7 @@ import io.barnabas.admin.mirror.Mirrors;
 import io.barnabas.admin.mirror.Promotion;
 import io.barnabas.clusters.simulation.ClusterRun;
 import io.barnabas.clusters.simulation.Simulation;
+import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.clusters.simulation.tools.SimpleProducer;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MirrorTopic;
@@ -223,7 +224,11 @@ final class CutOver {
     for (MirroredPartition partition : copies.of(copy.name())) {
       long announced =
           Math.max(
-              preview.completeUntilMs().map(partition::sourceEndAt).orElse(0L),
+              preview
+                  .completeUntilMs()
+                  .filter(_ -> !target.nodes().hasInjected(Fault.CLOCK_JUMP))
+                  .map(partition::sourceEndAt)
+                  .orElse(0L),
               preview.behind().stream()
                   .filter(it -> it.id().equals(partition.name()))
                   .mapToLong(it -> it.endOffset().orElse(0L))

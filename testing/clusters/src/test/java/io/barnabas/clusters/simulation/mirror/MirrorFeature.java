@@ -104,9 +104,11 @@ public final class MirrorFeature implements SimulatedFeature {
         Action.fault("a fault at the mirror", 70, target::fail),
         Action.fault("another fault at the mirror", 30, target::fail),
         Action.ofOperator("pause the mirror", 25, this::pause),
-        Action.ofOperator("delete a copy", 8, _ -> deleteCopy()),
-        Action.ofOperator("promote too early", 12, this::promoteAndCancel),
-        Action.ofOperator("force a promotion", 20, _ -> cutOver.force()));
+        // A promoted topic that is deleted is never copied again, so no seed does both.
+        source.plan().has("copies are deleted", 12)
+            ? Action.ofOperator("delete a copy", 80, _ -> deleteCopy())
+            : Action.ofOperator("force a promotion", 25, _ -> cutOver.force()),
+        Action.ofOperator("promote too early", 12, this::promoteAndCancel));
   }
 
   private boolean pause(Operator operator) {

@@ -58,19 +58,23 @@ final class QueueFaults {
     return true;
   }
 
-  /** The leader stays, in a new epoch. */
+  /** The leader stays, in a new epoch. The follower returns, and is dropped again. */
   private boolean dropFollower(Operator by) {
-    TopicPartition partition = new TopicPartition(QueueCluster.JOBS, run.below(2));
-    return run.partition(partition)
-        .filter(it -> it.isr().size() > 2 && it.leader() >= 0)
-        .map(
-            it ->
-                Stream.concat(Stream.of(it.leader()), it.isr().stream())
-                    .distinct()
-                    .limit(2)
-                    .toList())
-        .filter(replicas -> by.reassign(partition, replicas))
-        .isPresent();
+    boolean hasDropped = false;
+    for (int i = 0; i < 6; i++) {
+      TopicPartition partition = new TopicPartition(QueueCluster.JOBS, i % 2);
+      List<Integer> all =
+          Stream.concat(
+                  run.leader(partition.topic(), i % 2).stream(), run.assigned(partition).stream())
+              .distinct()
+              .toList();
+      if (all.size() == 3 && by.reassign(partition, all.subList(0, 2))) {
+        hasDropped = true;
+        run.sleep(100 + run.below(200));
+        by.reassign(partition, all);
+      }
+    }
+    return hasDropped;
   }
 
   /** Waits briefly for a write of share state or of dead letters to be under way. */

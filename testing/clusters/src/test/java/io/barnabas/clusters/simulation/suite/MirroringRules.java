@@ -138,6 +138,7 @@ public final class MirroringRules {
             "the topics are promoted",
             Mutation.body(COPY + "Copiers", "abortOpenTransactions", CodeBuilder::return_),
             "transactions",
+            "!copies are deleted",
             "force a promotion"));
   }
 

@@ -11,9 +11,11 @@ import io.barnabas.clusters.simulation.tools.SimpleProducer;
 import io.barnabas.clusters.simulation.tools.Tools;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.reports.groups.Patience;
+import io.barnabas.world.WorldThread;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData.TopicPartitions;
@@ -22,6 +24,7 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
 /** A group's only member commits once, and then only sends heartbeats while records wait. */
@@ -48,7 +51,7 @@ final class HungConsumer {
 
   void judge() {
     simulation.awaitCoordinator(client.client(), CoordinatorType.GROUP, OFFSETS);
-    simulation.world().threads().startVirtual(GROUP, this::beat);
+    WorldThread beating = simulation.world().threads().startVirtual(GROUP, this::beat);
     SimpleProducer producer = new SimpleProducer(simulation, "unread", false);
     simulation.await("a record waits", () -> producer.write(READ));
     long offset = producer.acknowledged().getFirst().offset();
@@ -70,6 +73,21 @@ final class HungConsumer {
     }
     simulation.count("verdicts on a hung consumer", 1);
     hasEnded = true;
+    beating.join();
+    var leave =
+        new ConsumerGroupHeartbeatRequestData()
+            .setGroupId(GROUP)
+            .setMemberId(MEMBER)
+            .setMemberEpoch(-1);
+    simulation.await(
+        "the consumer leaves",
+        () ->
+            client
+                .ask(coordinator(), leave, ConsumerGroupHeartbeatResponseData.class)
+                .filter(
+                    it ->
+                        !(Errors.forCode(it.errorCode()).exception() instanceof RetriableException))
+                .isPresent());
   }
 
   private int coordinator() {

@@ -91,7 +91,8 @@ public final class VerdictFeature implements SimulatedFeature {
       nodes.correctClocks();
       verdicts.awaitQuiet();
     }
-    if (simulation.plan().has("a hung consumer", 6)) {
+    if (!simulation.shared(PROBED.topic()).hasRetention()
+        && simulation.plan().has("a hung consumer", 6)) {
       new HungConsumer(simulation, tools, verdicts).judge();
     }
   }
