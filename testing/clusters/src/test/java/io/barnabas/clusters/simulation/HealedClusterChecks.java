@@ -12,11 +12,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.Records;
 
@@ -73,14 +76,15 @@ public final class HealedClusterChecks {
                     : bytes(topic, number).isPresent());
   }
 
-  /** Replicas compact in their own time, so only readers can compare their records. */
+  /** Replicas compact in their own time, so only their ends and last values can be compared. */
   private boolean endsAlike(TopicImage topic, int number) {
-    List<Optional<Long>> ends =
-        requireNonNull(topic.partitions().get(number)).replicas().stream()
-            .map(replica -> stored(replica, topic, number).map(Stored::end))
-            .distinct()
-            .toList();
-    return ends.size() == 1 && ends.getFirst().isPresent();
+    List<Integer> replicas = requireNonNull(topic.partitions().get(number)).replicas();
+    List<Stored> all = replicas.stream().flatMap(id -> stored(id, topic, number).stream()).toList();
+    long start = all.stream().mapToLong(Stored::start).max().orElse(0);
+    return all.size() == replicas.size()
+        && all.stream().map(Stored::end).distinct().count() == 1
+        && (topic.name().startsWith("__")
+            || all.stream().map(it -> it.lastOffsets(start)).distinct().count() == 1);
   }
 
   /** What all replicas of a partition have from where all have it; empty as long as they differ. */
@@ -118,6 +122,19 @@ public final class HealedClusterChecks {
         end = batch.nextOffset();
       }
       return end;
+    }
+
+    /** Of each key from an offset on. Readers compare the records of transactions. */
+    Map<ByteBuffer, Long> lastOffsets(long from) {
+      Map<ByteBuffer, Long> last = new HashMap<>();
+      for (RecordBatch batch : MemoryRecords.readableRecords(batches.duplicate()).batches()) {
+        for (Record record : batch) {
+          if (!batch.isTransactional() && record.offset() >= from) {
+            last.put(record.key(), record.offset());
+          }
+        }
+      }
+      return last;
     }
 
     /** The batches from an offset on, that one's batch included. */

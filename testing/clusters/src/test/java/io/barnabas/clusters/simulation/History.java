@@ -43,7 +43,7 @@ public final class History {
             case Trim trim -> Optional.of(trim.part());
             case Trimmed trimmed -> Optional.of(trimmed.part());
             case Gap gap -> Optional.of(gap.part());
-            case Impossible _, Announced _, Compacted _ -> Optional.empty();
+            case Impossible _, Announced _, Unique _, Compacted _ -> Optional.empty();
           };
       return part.filter(each -> each.topic().equals(topic)).isPresent();
     }
@@ -125,6 +125,9 @@ public final class History {
 
   /** A record that a workload with a model of its own may write from now on. */
   public record Announced(String name) implements Event {}
+
+  /** An announced record has a key of its own and is in no transaction, so compaction keeps it. */
+  public record Unique(String name) implements Event {}
 
   /** A topic is compacted. Of values that begin alike up to a slash, only the last must stay. */
   public record Compacted(Uuid topic) implements Event {}

@@ -54,6 +54,7 @@ public final class HistoryChecker {
   private final Map<Part, Map<String, Long>> offsets = new HashMap<>();
 
   private final Set<String> announced = new HashSet<>();
+  private final Set<String> unique = new HashSet<>();
   private final Set<Uuid> compacted = new HashSet<>();
 
   private HistoryChecker(List<Event> events, Map<Part, List<Seen>> logs) {
@@ -79,6 +80,8 @@ public final class HistoryChecker {
         trimmed.merge(trim.part(), trim.offset(), Math::max);
       } else if (event instanceof Announced other) {
         announced.add(other.name());
+      } else if (event instanceof History.Unique other) {
+        unique.add(other.name());
       } else if (event instanceof Compacted topic) {
         compacted.add(topic.topic());
       }
@@ -91,7 +94,7 @@ public final class HistoryChecker {
         case InSyncChange change -> checkChange(change);
         case Impossible response -> anomaly("impossible", response.what());
         case History.Gap gap -> checkGap(gap);
-        case End _, Trim _, Announced _, Compacted _ -> {}
+        case End _, Trim _, Announced _, History.Unique _, Compacted _ -> {}
         case Trimmed trim -> checkDeleted(trim);
       }
     }
@@ -229,7 +232,7 @@ public final class HistoryChecker {
   }
 
   private boolean mayBeCompacted(Part part, String value) {
-    if (!compacted.contains(part.topic())) {
+    if (!compacted.contains(part.topic()) || unique.contains(value)) {
       return false;
     }
     String key = value.substring(0, value.indexOf('/') + 1);

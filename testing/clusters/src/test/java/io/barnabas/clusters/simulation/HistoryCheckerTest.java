@@ -117,6 +117,11 @@ class HistoryCheckerTest {
   void otherWorkloadsAnnounceTheirRecords() {
     assertKinds(logs("x"), new History.Announced("x"));
     assertKinds(logs(), "lost-read", new History.Announced("x"), poll(1, 0, 1, "x"));
+    Event compacted = new History.Compacted(PART.topic());
+    Event announced = new History.Announced("x");
+    assertKinds(logs(), compacted, announced, poll(1, 0, 1, "x"));
+    assertKinds(
+        logs(), "lost-read", compacted, announced, new History.Unique("x"), poll(1, 0, 1, "x"));
   }
 
   @Test

@@ -27,6 +27,7 @@ public final class InjectedFaults {
     DISK_ERROR,
     /** To the files of a stopped node. */
     DAMAGE,
+    DISK_MOVE,
     CLOCK_JUMP,
     REASSIGNMENT,
     CANCELLATION,

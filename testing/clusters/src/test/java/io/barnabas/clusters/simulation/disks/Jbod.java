@@ -46,6 +46,7 @@ public final class Jbod implements SimulatedFeature {
       // The end of a move takes more of these than replica.lag.time.max.ms has time for.
       run.nodes().injected(Fault.SLOW_DISK, node);
     }
+    run.nodes().injected(Fault.DISK_MOVE, node);
     run.tell("moves %s to %s of node %s".formatted(partition, target, node));
     var directory = new AlterReplicaLogDir().setPath(target);
     directory

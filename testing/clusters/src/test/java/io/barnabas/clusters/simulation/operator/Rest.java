@@ -6,6 +6,9 @@ import io.barnabas.clusters.simulation.SharedTopic;
 import io.barnabas.clusters.simulation.SimulatedFeature;
 import io.barnabas.clusters.simulation.Simulation;
 import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.TopicImage;
 import io.barnabas.world.heap.HeapAllowance;
 import io.barnabas.world.heap.HeapShare;
 import io.barnabas.world.simulated.SimulatedDisk;
@@ -14,7 +17,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -50,9 +55,28 @@ public final class Rest implements SimulatedFeature {
   private final Simulation run;
   private final Nodes nodes;
 
+  /** The replicas that the cluster has taken from a node, or from its place there. */
+  private final Set<String> taken = new HashSet<>();
+
   public Rest(Simulation run) {
     this.run = run;
     nodes = run.nodes();
+    nodes.onEntry(
+        (before, after, _) -> before.topics().values().forEach(it -> noteTaken(it, after)));
+  }
+
+  private void noteTaken(TopicImage topic, ClusterImage after) {
+    topic
+        .partitions()
+        .forEach(
+            (number, state) -> {
+              Optional<PartitionImage> next = after.partition(topic.id(), number);
+              for (int id : state.replicas()) {
+                if (next.filter(it -> it.replicas().contains(id) && !it.isLost(id)).isEmpty()) {
+                  taken.add("%s:%s-%s".formatted(id, topic.name(), number));
+                }
+              }
+            });
   }
 
   @Override
@@ -100,7 +124,11 @@ public final class Rest implements SimulatedFeature {
    */
   private boolean tidy(int id, Path folder) throws IOException {
     String name = folder.getFileName().toString();
+    boolean mayBeSpare =
+        taken.contains(id + ":" + name.replaceFirst("\\.[^.]*$", ""))
+            || nodes.hasInjected(id, Fault.DISK_MOVE);
     if (name.endsWith("-stray")
+        && mayBeSpare
         && nodes.hasInjected(id, Fault.CRASH, Fault.STOP, Fault.DISK_ERROR, Fault.FULL_DISK)) {
       DirectoryCopy.clear(nodes.on(id).disk(), folder);
       nodes.on(id).disk().delete(folder);

@@ -2,6 +2,7 @@ package io.barnabas.clusters.simulation.queues;
 
 import io.barnabas.clusters.simulation.Client;
 import io.barnabas.clusters.simulation.ClusterRun;
+import io.barnabas.clusters.simulation.History;
 import io.barnabas.clusters.simulation.PartitionContent;
 import io.barnabas.clusters.simulation.queues.QueueLogs.Position;
 import java.util.Arrays;
@@ -56,6 +57,11 @@ final class QueueProducer {
 
   /** Returns whether the batch was acknowledged. */
   boolean send(int partition, MemoryRecords batch) {
+    if (!batch.firstBatch().isTransactional()) {
+      batch
+          .records()
+          .forEach(it -> run.history().add(new History.Unique(PartitionContent.nameOf(it))));
+    }
     Uuid id = run.nodes().newest().topicIds().getOrDefault(QueueCluster.JOBS, Uuid.ONE_UUID);
     var topic = new TopicProduceData().setTopicId(id);
     var request = new ProduceRequestData();

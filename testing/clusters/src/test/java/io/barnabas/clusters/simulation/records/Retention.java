@@ -1,8 +1,7 @@
 package io.barnabas.clusters.simulation.records;
 
-import static java.util.Objects.requireNonNull;
-
 import io.barnabas.clusters.simulation.ClusterRun;
+import io.barnabas.clusters.simulation.History.Event;
 import io.barnabas.clusters.simulation.History.Part;
 import io.barnabas.clusters.simulation.History.Send;
 import io.barnabas.clusters.simulation.History.Trim;
@@ -11,7 +10,6 @@ import io.barnabas.clusters.simulation.SharedTopic;
 import io.barnabas.clusters.simulation.SimulatedFeature;
 import io.barnabas.clusters.simulation.Simulation;
 import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
-import io.barnabas.log.LogView;
 import io.barnabas.replica.Replica;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -21,87 +19,85 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A topic keeps its records only for a while, or only some bytes of them. This tells the history
- * what the setting allows to be deleted, and checks that no replica deletes more.
+ * A topic keeps its records only for a while, or only some bytes of them. This checks that no
+ * replica deletes more than the setting allows, and tells the history what was deleted.
  */
 public final class Retention implements SimulatedFeature {
-  private static final TopicPartition PARTITION = new TopicPartition(SharedTopic.SPARSE, 0);
-  private static final int LOOK_MS = 100;
+  private static final int LOOK_MS = 50;
 
   private final Simulation run;
+  private final String topic;
   private final boolean isBySize;
   private final int limit;
 
   /** The other trims are the operator's. */
-  private final Set<Trim> allowed = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final Set<Trim> own = Collections.newSetFromMap(new IdentityHashMap<>());
 
-  private Part part = new Part(Uuid.ZERO_UUID, 0);
-  private long highestStart;
+  private Uuid id = Uuid.ZERO_UUID;
+  private boolean isChecked;
 
   public Retention(Simulation run) {
     this.run = run;
+    boolean isMain = !run.has(Compaction.NAME) && run.plan().has("retention of a", 50);
+    topic = isMain ? SharedTopic.MAIN : SharedTopic.SPARSE;
     isBySize = run.plan().has("retention by size", 50);
     limit = isBySize ? 1_000 + run.below(3_000) : 300 + run.below(1_200);
     run.nodes().set("log.retention.check.interval.ms", "200");
-    SharedTopic topic = run.shared(PARTITION.topic());
-    topic.set("segment.ms", "250");
-    topic.set(isBySize ? "retention.bytes" : "retention.ms", Integer.toString(limit));
+    run.shared(topic).set("segment.ms", "250");
+    run.shared(topic).set(isBySize ? "retention.bytes" : "retention.ms", Integer.toString(limit));
   }
 
   @Override
   public void prepare() {
-    part = new Part(run.nodes().newest().topicByName(PARTITION.topic()).orElseThrow().id(), 0);
+    id = run.nodes().newest().topicByName(topic).orElseThrow().id();
     run.world()
         .threads()
         .startVirtual(
             "retention",
             () -> {
-              while (run.logs().isEmpty()) {
-                look();
+              while (!isChecked) {
+                run.partitions(topic).forEach(this::look);
                 run.sleep(LOOK_MS);
               }
             });
   }
 
-  private void look() {
-    long end = 0;
-    for (int id : run.nodes().running()) {
-      Optional<LogView> view = run.nodes().parts(id).replicas().get(PARTITION).map(Replica::view);
-      end = Math.max(end, view.map(LogView::logEndOffset).orElse(0L));
-      highestStart = Math.max(highestStart, view.map(LogView::logStartOffset).orElse(0L));
+  private void look(TopicPartition partition) {
+    for (int node : run.nodes().running()) {
+      Optional<Replica> replica = run.nodes().parts(node).replicas().get(partition);
+      replica.ifPresent(it -> see(new Part(id, partition.partition()), it.view().logStartOffset()));
     }
-    Trim trim = new Trim(part, isBySize ? end : Math.min(end, firstYoungOffset()));
-    allowed.add(trim);
+  }
+
+  private void see(Part part, long start) {
+    if (start <= run.history().trimmedTo(part)) {
+      return;
+    }
+    if (!isBySize && !run.nodes().hasInjected(Fault.CLOCK_JUMP) && !run.mayLack(topic)) {
+      // A record's timestamp is no earlier than the beginning of its first send.
+      long youngNanos = run.now() - (limit - 1) * ClusterRun.MILLISECOND_NANOS;
+      for (Event event : run.history().events()) {
+        if (event instanceof Send send
+            && send.part().equals(part)
+            && send.acks() == -1
+            && send.beganNanos() > youngNanos
+            && send.firstOffset() >= run.history().trimmedTo(part)
+            && send.firstOffset() < start) {
+          throw new AssertionError(
+              "deleted too early: the log begins at %s, after %s".formatted(start, send));
+        }
+      }
+    }
+    Trim trim = new Trim(part, start);
+    own.add(trim);
     run.history().add(trim);
-    if (highestStart > run.history().trimmedTo(part) && !run.mayLack(PARTITION.topic())) {
-      throw new AssertionError(
-          "deleted too early: a replica begins at %s, after %s".formatted(highestStart, trim));
-    }
   }
 
-  /** A record's timestamp is no earlier than the beginning of its first send. */
-  private long firstYoungOffset() {
-    long sinceNanos = run.now() - (limit - 1) * ClusterRun.MILLISECOND_NANOS;
-    return run.history().events().stream()
-        .filter(_ -> !run.nodes().hasInjected(Fault.CLOCK_JUMP) && !run.mayLack(PARTITION.topic()))
-        .mapToLong(
-            event ->
-                event instanceof Send send
-                        && send.part().equals(part)
-                        && send.acks() == -1
-                        && send.firstOffset() >= 0
-                        && send.beganNanos() > sinceNanos
-                    ? send.firstOffset()
-                    : Long.MAX_VALUE)
-        .min()
-        .orElse(Long.MAX_VALUE);
-  }
-
-  private long trimmedByOperator() {
+  private long trimmedByOperator(Part part) {
     return run.history().events().stream()
         .mapToLong(
             event ->
-                event instanceof Trim trim && trim.part().equals(part) && !allowed.contains(trim)
+                event instanceof Trim trim && trim.part().equals(part) && !own.contains(trim)
                     ? trim.offset()
                     : 0)
         .max()
@@ -110,17 +106,27 @@ public final class Retention implements SimulatedFeature {
 
   @Override
   public Set<String> topicsAtWork() {
-    return highestStart > trimmedByOperator() ? Set.of(PARTITION.topic()) : Set.of();
+    return own.isEmpty() ? Set.of() : Set.of(topic);
   }
 
   @Override
   public void check() {
-    look();
-    PartitionContent content = requireNonNull(run.logs().get(part));
+    isChecked = true;
+    run.logs()
+        .forEach(
+            (part, content) -> {
+              if (part.topic().equals(id)) {
+                check(part, content);
+              }
+            });
+  }
+
+  private void check(Part part, PartitionContent content) {
+    see(part, content.start());
     if (isBySize
-        && !run.mayLack(PARTITION.topic())
+        && !run.mayLack(topic)
         && content.sizeBytes() < limit
-        && content.start() > trimmedByOperator()) {
+        && content.start() > trimmedByOperator(part)) {
       throw new AssertionError(
           "lost records: %s of %s bytes are left".formatted(content.sizeBytes(), limit));
     }

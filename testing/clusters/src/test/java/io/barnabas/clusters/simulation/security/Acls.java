@@ -2,6 +2,7 @@ package io.barnabas.clusters.simulation.security;
 
 import io.barnabas.clusters.simulation.Action;
 import io.barnabas.clusters.simulation.Client;
+import io.barnabas.clusters.simulation.History;
 import io.barnabas.clusters.simulation.Nodes;
 import io.barnabas.clusters.simulation.Operator;
 import io.barnabas.clusters.simulation.SharedTopic;
@@ -131,6 +132,7 @@ public final class Acls implements SimulatedFeature {
   private void writeOnce(int node, String topic) {
     String name = GUEST + "-" + sent++;
     run.history().announce(name);
+    run.history().add(new History.Unique(name));
     long beginNanos = run.now();
     // A restart does not take a node back: it serves clients only with the newest metadata.
     long from = run.nodes().image(node).map(ClusterImage::version).orElse(Long.MIN_VALUE);

@@ -46,8 +46,11 @@ public final class DamageRules {
 
   private static SafetyRule ofDamage(String text, String action, Mutation bug) {
     String signs = SafetyRules.LOSS + "|" + SafetyRules.ANY;
+    // A follower that has more would otherwise make the leader give way.
+    Mutation unwarned =
+        Mutation.body("io.barnabas.replica.Replica", "checkAgainstFollower", CodeBuilder::return_);
     return SimulatedBugs.rule(
-        text, signs, bug, "!features", "!verdict", "damage", "no journal", action);
+        text, signs, bug.and(unwarned), "!features", "!verdict", "damage", "no journal", action);
   }
 
   private static Mutation emptyLogForLostFolder() {

@@ -27,20 +27,35 @@ import io.barnabas.clusters.simulation.tiering.TieringFeature;
 import io.barnabas.clusters.simulation.transactions.Transactions;
 import io.barnabas.clusters.simulation.verdict.VerdictFeature;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** All features that a seed may draw. They are built and called in this order. */
 public final class Features {
+  /**
+   * These work on the main topic only, which is never weakened: they rely on records that no
+   * replica may lose.
+   */
+  private static final Set<String> OF_MAIN =
+      Set.of("queues", Compaction.NAME, Damage.NAME, "Kafka's offsets");
+
+  /** A topic that may lose a marker may show aborted records, so it gets no transactions either. */
+  private static final Set<String> OF_SAFE =
+      Stream.concat(OF_MAIN.stream(), Stream.of("transactions")).collect(Collectors.toSet());
+
   static final List<Kind> ALL =
       List.of(
           new Kind("trial", 8, Trial::new),
-          new Kind("one replica", 15, WeakTopic::withOneReplica),
-          new Kind("no fsync", 10, WeakTopic::withoutFsync),
-          new Kind("unclean elections", 10, WeakTopic::withUncleanElections),
-          new Kind(Compaction.NAME, 25, Compaction::new),
+          new Kind("one replica", 15, WeakTopic::withOneReplica, OF_MAIN),
+          new Kind("no fsync", 10, WeakTopic::withoutFsync, OF_SAFE),
+          new Kind("unclean elections", 10, WeakTopic::withUncleanElections, OF_SAFE),
+          // A compacted topic cannot be tiered, and the model cannot judge its retention.
+          new Kind(Compaction.NAME, 25, Compaction::new, Set.of("tiering", "retention")),
           new Kind("retention", 20, Retention::new),
           new Kind(Jbod.NAME, 15, Jbod::new),
           new Kind("racks", 15, Racks::new),
-          new Kind("Kafka's offsets", 4, GroupTransactions::new),
+          new Kind("Kafka's offsets", 4, GroupTransactions::new, Set.of(Jbod.NAME)),
           new Kind("ACLs", 10, Acls::new),
           new Kind("transactions", 35, Transactions::new),
           new Kind("classic group", 12, run -> new Groups(run, Groups.Protocols.CLASSIC)),

@@ -305,6 +305,15 @@ final class SafetyRules {
             "groups are settled|lost: |went back|two in one epoch|refused, and there"
                 + "|but since then|impossible: UNKNOWN_SERVER_ERROR",
             coordinatorThatRemembersTooMuch()),
+        new SafetyRule(
+            "A coordinator that cannot load its log for now tries again",
+            new SafetyRule.Guard(
+                "io.barnabas.clusters.diagnostics.FailingTasksTest",
+                "aCoordinatorCannotReadItsState"),
+            seed -> true,
+            "Not within",
+            coordinatorThatGivesUp(),
+            0),
         ofGroups(
             "A member commits only in the present generation of its group",
             "commit, ",
@@ -341,6 +350,20 @@ final class SafetyRules {
                 ClassDesc.of("java.util.OptionalLong"),
                 "isPresent",
                 code -> code.pop().iconst_0())));
+  }
+
+  private static Mutation coordinatorThatGivesUp() {
+    String coordinator = "io.barnabas.coordinator.runtime.PartitionCoordinator";
+    return Mutation.call(
+        coordinator,
+        "load",
+        ClassDesc.of("org.apache.kafka.common.errors.ApiException"),
+        "getMessage",
+        code ->
+            code.pop()
+                .aload(0)
+                .invokevirtual(ClassDesc.of(coordinator), "end", TO_VOID)
+                .loadConstant("ended"));
   }
 
   private static Mutation coordinatorThatRemembersTooMuch() {

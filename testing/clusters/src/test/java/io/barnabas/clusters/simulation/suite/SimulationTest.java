@@ -58,7 +58,7 @@ class SimulationTest {
       Map.of(
               "acknowledged batches", 20.0,
               "records read", 20.0,
-              "faults after a write to a journal", 0.01,
+              "faults after a write to a journal", 0.02,
               "commits acknowledged", 2.0,
               "commits refused", 0.01,
               "transactions committed", 1.0,
@@ -78,8 +78,9 @@ class SimulationTest {
 
   @Test
   void theSameSeedIsTheSameRun() {
-    Outcome first = Features.run(Plan.of(SEEDS.first()));
-    Outcome second = Features.run(Plan.of(SEEDS.first()));
+    Plan plan = Plan.of(SEEDS.first(), List.of("with=transactions,queues,tiering,mirror,balancer"));
+    Outcome first = Features.run(plan);
+    Outcome second = Features.run(plan);
     assertThat(second.story()).isEqualTo(first.story());
     assertThat(second.traceHash()).isEqualTo(first.traceHash());
   }
