@@ -81,7 +81,8 @@ public final class DamageRules {
   private static Mutation closeEndsSession() {
     MethodTypeDesc trust =
         MethodTypeDesc.ofDescriptor(
-            "(Ljava/lang/Object;Ljava/lang/Object;Ljava/util/List;Ljava/lang/Object;Ljava/lang/Runnable;)V");
+            "(Ljava/lang/Object;Ljava/lang/Object;Ljava/util/List;"
+                + "Ljava/lang/Object;Ljava/lang/Runnable;)V");
     return Mutation.body(
             "io.barnabas.net.peers.PeerLimits",
             "forHeartbeats",
