@@ -9,12 +9,9 @@ import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.simulated.SimulatedQuorum;
 import io.barnabas.quorum.simulated.SimulatedQuorumOptions;
 import io.barnabas.server.Node;
-import io.barnabas.server.NodeCatalog;
 import io.barnabas.server.NodeParts;
 import io.barnabas.server.NodeWatch;
 import io.barnabas.server.QuorumFactory;
-import io.barnabas.settings.NodeSettings;
-import io.barnabas.settings.SettingsException;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.SimulatedMachine;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -32,11 +29,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -80,8 +75,7 @@ public final class Nodes {
   /** Why nodes ended on their own, for the message of a failed run. */
   private final List<String> failures = new ArrayList<>();
 
-  private final Map<String, String> special;
-  private final Map<Integer, Map<String, String>> specialByNode = new HashMap<>();
+  private final NodeFiles files;
 
   private final Map<Integer, FileChange> beforeStart = new HashMap<>();
 
@@ -92,13 +86,12 @@ public final class Nodes {
   private Consumer<String> onFault = _ -> {};
   private boolean powerLost;
   private boolean healed;
-  private boolean hasUserListener;
 
   Nodes(
       SimulatedWorld world, int firstId, int count, long diskBytes, Map<String, String> settings) {
     this.world = world;
     this.diskBytes = diskBytes;
-    special = new HashMap<>(settings);
+    files = new NodeFiles(settings);
     events = new EventChecker(world.clock(), faults);
     voters = IntStream.range(firstId, firstId + count).boxed().toList();
     ids = voters;
@@ -174,17 +167,17 @@ public final class Nodes {
 
   /** Changes all nodes' files, for their next start. {id} in the value is the node's id. */
   public void set(String setting, String value) {
-    special.put(setting, value);
+    files.set(setting, value);
   }
 
   /** Gives all nodes a listener with SASL, at {@link #USER_PORT}. */
   public void addUserListener() {
-    hasUserListener = true;
+    files.addUserListener();
   }
 
   /** Changes one node's file. */
   public void set(int id, String setting, String value) {
-    specialByNode.computeIfAbsent(id, _ -> new HashMap<>()).put(setting, value);
+    files.set(id, setting, value);
   }
 
   long diskBytes() {
@@ -228,48 +221,6 @@ public final class Nodes {
     return world.machine(machine(id));
   }
 
-  private NodeSettings settings(int id) {
-    Map<String, String> text = new TreeMap<>();
-    text.put("node.id", Integer.toString(id));
-    text.put("listeners", "PLAINTEXT://:%s,CONTROLLER://:%s".formatted(PORT, QUORUM_PORT));
-    text.put("advertised.listeners", "PLAINTEXT://%s:%s".formatted(machine(id), PORT));
-    if (!isController(id)) {
-      text.put("process.roles", "broker");
-      // Voters would connect to this address, if the quorum were not in memory.
-      text.put(
-          "listeners", "PLAINTEXT://:%s,CONTROLLER://127.0.0.1:%s".formatted(PORT, QUORUM_PORT));
-    }
-    text.put("log.dirs", DATA);
-    text.put(
-        "controller.quorum.voters",
-        Stream.concat(voters.stream(), Stream.of(id).filter(spares::contains))
-            .map(each -> "%s@%s:%s".formatted(each, machine(each), QUORUM_PORT))
-            .collect(Collectors.joining(",")));
-    text.put("auto.create.topics.enable", "false");
-    text.put("broker.heartbeat.interval.ms", "120");
-    text.put("broker.session.timeout.ms", "500");
-    text.put("replica.lag.time.max.ms", "450");
-    text.put("replica.fetch.wait.max.ms", "150");
-    text.put("replica.high.watermark.checkpoint.interval.ms", "500");
-    text.put("log.flush.offset.checkpoint.interval.ms", "1000");
-    text.put("log.segment.delete.delay.ms", "300");
-    text.put("leader.imbalance.check.interval.seconds", "2");
-
-    text.put("balancer.mode", "off");
-    text.putAll(special);
-    text.putAll(specialByNode.getOrDefault(id, Map.of()));
-    if (hasUserListener) {
-      text.merge("listeners", ",SASL_PLAINTEXT://:" + USER_PORT, String::concat);
-      text.merge("advertised.listeners", ",SASL_PLAINTEXT://n{id}:" + USER_PORT, String::concat);
-    }
-    text.replaceAll((_, value) -> value.replace("{id}", Integer.toString(id)));
-    try {
-      return NodeCatalog.SETTINGS.parse(text);
-    } catch (SettingsException e) {
-      throw new IllegalStateException(e);
-    }
-  }
-
   // --- lives
 
   /** Starts a node, if it does not run. */
@@ -295,7 +246,8 @@ public final class Nodes {
                 voters.getFirst() == 1 ? CLUSTER : OTHER_CLUSTER);
     changeFilesIfDue(id, machine);
     try {
-      Node node = Node.start(machine, settings(id), quorums, life.watch);
+      Node node =
+          Node.start(machine, files.of(id, voters, spares.contains(id)), quorums, life.watch);
       life.node = node;
       Optional<String> failure = node.awaitTermination();
       if (failure.isPresent()) {
