@@ -177,7 +177,7 @@ final class MirroredPartition {
               Entry original = last.get().entries().get(offset);
               require(
                   original == null || isSame(original, entry),
-                  "a truncation of the source is missed, with " + stop,
+                  "a copy differs from its source, and has the stop " + stop,
                   copy,
                   offset);
             });

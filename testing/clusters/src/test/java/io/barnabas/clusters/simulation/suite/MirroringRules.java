@@ -37,15 +37,15 @@ public final class MirroringRules {
     return List.of(
         rule(
             "A mirror appends every batch of a response",
-            "record skipped|acknowledged write lost",
+            "record skipped|acknowledged write lost|hides committed records",
             appends("lastBatch")),
         rule(
             "A mirror leaves the source's timestamps unchanged",
-            "not the source's record",
+            "not the source's record|a copy differs",
             appends("stamped")),
         rule(
             "A mirror's log start does not pass the source's",
-            "log start beyond",
+            "log start beyond|hides committed records",
             Mutation.call(
                 PARTITION,
                 "followStart",
@@ -67,7 +67,7 @@ public final class MirroringRules {
             "!a fault at the mirror"),
         rule(
             "A tiered source shows a truncation at and below its local start",
-            "a truncation of the source is missed",
+            "a copy differs from its source",
             hiddenTruncation(),
             "tiering",
             "unclean elections",

@@ -36,6 +36,7 @@ final class VerdictRules {
                 "io.barnabas.admin.cluster.BrokerDisks", "with", code -> code.aload(0).areturn()),
             "!features",
             "a lasting outage",
-            "the disks hang"));
+            "the disks hang",
+            "no journal"));
   }
 }

@@ -99,9 +99,10 @@ public final class VerdictFeature implements SimulatedFeature {
 
   private void beginOutage() {
     List<Integer> replicas = simulation.assigned(PROBED);
-    List<Integer> hit =
-        replicas.subList(simulation.below(Math.min(2, replicas.size())), replicas.size());
     int kind = simulation.plan().has("the disks hang", 25) ? 0 : 1 + simulation.below(3);
+    // Beside a disk that works, a hung one costs its node the leaderships.
+    int spared = kind == 0 ? 0 : simulation.below(Math.min(2, replicas.size()));
+    List<Integer> hit = replicas.subList(spared, replicas.size());
     for (int id : hit) {
       switch (kind) {
         case 1 -> nodes.kill(id, CrashMode.KEEP_ALL);
