@@ -135,7 +135,7 @@ public final class MirroringRules {
                 "io.barnabas.log.producer.ProducerStates", "enterEraOf", CodeBuilder::return_)),
         rule(
             "A forced promotion aborts open transactions",
-            "the topics are promoted",
+            "the topics are promoted|each copy catches up",
             Mutation.body(COPY + "Copiers", "abortOpenTransactions", CodeBuilder::return_),
             "transactions",
             "!copies are deleted",
