@@ -6,6 +6,7 @@ import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 
 import io.barnabas.metadata.settings.TieredTopicSettings;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -54,6 +55,7 @@ public final class NodeSettings {
   private final List<GivenSetting> verdicts;
   private final Map<Class<?>, Object> parts;
   private final int nodeId;
+  private final Map<String, String> topicDefaults;
 
   NodeSettings(
       SettingCatalog catalog, GivenSettings given, Values values, Map<Class<?>, Object> parts) {
@@ -64,6 +66,7 @@ public final class NodeSettings {
     ofProviders = Map.copyOf(given.ofProviders());
     verdicts = given.all();
     nodeId = values.get(NODE_ID);
+    topicDefaults = Collections.unmodifiableMap(findTopicDefaults());
   }
 
   /** The given value of a setting, or else its default. */
@@ -143,6 +146,10 @@ public final class NodeSettings {
    * topics may be tiered.
    */
   public Map<String, String> topicDefaults() {
+    return topicDefaults;
+  }
+
+  private Map<String, String> findTopicDefaults() {
     Map<String, String> defaults = new TreeMap<>();
     catalog
         .byTopicSetting()
