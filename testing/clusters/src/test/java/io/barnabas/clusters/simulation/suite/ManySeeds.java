@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
  */
 @SuppressWarnings("SystemOut")
 final class ManySeeds {
-  private static final int BETWEEN_LINES = 250;
+  private static final int BETWEEN_LINES = 100;
 
   private ManySeeds() {}
 
@@ -58,6 +58,8 @@ final class ManySeeds {
         if (count == 1) {
           told.failure().orElseThrow().cause().printStackTrace(System.out);
         }
+      } else if (outcome.failure().isPresent()) {
+        System.out.println("FAILED " + outcome.plan() + ": " + outcome.failure().get().kind());
       }
       if (done % BETWEEN_LINES == 0 || done == count) {
         System.out.println(
