@@ -33,7 +33,8 @@ final class NamedVoters {
    * @param invited the nodes that are to have a vote as soon as they have joined
    */
   void compare(List<Integer> real, List<Integer> invited) {
-    List<Integer> coming = Stream.concat(real.stream(), invited.stream()).sorted().toList();
+    List<Integer> coming =
+        Stream.concat(real.stream(), invited.stream()).distinct().sorted().toList();
     if (!named.isEmpty() && !coming.equals(named) && !real.equals(told)) {
       LOG.warn(
           "The quorum's voters are the nodes {}, but controller.quorum.voters names {}: correct"

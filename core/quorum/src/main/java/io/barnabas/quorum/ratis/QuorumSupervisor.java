@@ -13,7 +13,6 @@ import io.barnabas.quorum.ratis.rpc.MembershipMessage.Response;
 import io.barnabas.quorum.ratis.rpc.MembershipRpc;
 import io.barnabas.quorum.ratis.rpc.MembershipStatus;
 import io.barnabas.quorum.ratis.storage.ClusterFile;
-import io.barnabas.quorum.ratis.storage.ClusterIds;
 import io.barnabas.quorum.ratis.storage.LogEnd;
 import io.barnabas.quorum.ratis.transport.PeerNames;
 import io.barnabas.world.Monitor;
@@ -210,16 +209,14 @@ final class QuorumSupervisor {
   }
 
   private static void tellCluster(Optional<ClusterFile> before, ClusterFile found) {
-    String id = ClusterIds.text(found.clusterId());
     if (before.isEmpty()) {
-      LOG.info("This node belongs to the cluster {}", id);
+      LOG.info("This node has found its cluster");
     } else if (found.place() > before.get().place()) {
       LOG.warn(
           found.begun()
-              ? "The cluster {} is re-bootstrapped with this node's metadata (generation {})"
-              : "The cluster {} was re-bootstrapped, or went on, without this node (generation {}):"
+              ? "The cluster is re-bootstrapped with this node's metadata (generation {})"
+              : "The cluster was re-bootstrapped, or went on, without this node (generation {}):"
                   + " what it had of the metadata is set aside, and it joins as a new member",
-          id,
           found.generation().number());
     }
   }

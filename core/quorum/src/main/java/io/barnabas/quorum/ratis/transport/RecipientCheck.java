@@ -72,13 +72,18 @@ public final class RecipientCheck<Q, A> extends ForwardingServerCallListener<Q>
 
   private void passOn(Q message) {
     Runnable request = () -> super.onMessage(committingOnlyWhatMatches(message));
+    boolean hasPassed = true;
     if (message instanceof AppendEntriesRequestProto append && append.getEntriesCount() > 0) {
       long firstIndex = append.getEntries(0).getIndex();
-      if (!gate.handOver(firstIndex, firstIndex + append.getEntriesCount() - 1, request)) {
-        refuse("Not running any more");
-      }
+      hasPassed = gate.handOver(firstIndex, firstIndex + append.getEntriesCount() - 1, request);
+    } else if (message instanceof InstallSnapshotRequestProto) {
+      // Each rewrites the membership file without a lock, and a leader repeats a slow one.
+      hasPassed = gate.handOver(0, -1, request);
     } else {
       request.run();
+    }
+    if (!hasPassed) {
+      refuse("Not running any more");
     }
   }
 

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -160,6 +161,40 @@ class RecipientCheckTest {
           gate.handOver(5, 6, slow);
           other.join();
         });
+    assertThat(events).containsExactly("begins", "ends", "begins", "ends");
+  }
+
+  @Test
+  void aRepeatedSnapshotWaitsForTheEarlierOne() {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    List<String> events = new ArrayList<>();
+    ServerCall.Listener<Object> ratis =
+        new ServerCall.Listener<>() {
+          @Override
+          public void onMessage(Object message) {
+            events.add("begins");
+            world.threads().sleep(SECOND_NANOS);
+            events.add("ends");
+          }
+        };
+    InstallSnapshotRequestProto snapshot =
+        InstallSnapshotRequestProto.newBuilder()
+            .setServerRequest(entriesFor("1").getServerRequest())
+            .build();
+    world.run(
+        () -> {
+          RaftRequestAdmission gate = new RaftRequestAdmission(world);
+          gate.open();
+          Runnable call =
+              () ->
+                  new RecipientCheck<>(
+                          RaftPeerId.valueOf("1"), gate, () -> true, new EndedCall<>(), ratis)
+                      .onMessage(snapshot);
+          WorldThread other = world.threads().startVirtual("call", call);
+          call.run();
+          other.join();
+        });
+
     assertThat(events).containsExactly("begins", "ends", "begins", "ends");
   }
 
