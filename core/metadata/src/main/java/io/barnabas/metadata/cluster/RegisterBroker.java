@@ -139,7 +139,7 @@ public record RegisterBroker(
             before != null && again && before.hangs(),
             before == null ? List.of() : those(before.cordoned()),
             before == null ? List.of() : those(before.full()));
-    Cause start = Cause.of(before == null ? Cause.Type.FIRST_START : restart(), id);
+    Cause start = Cause.of(isFirstStart(before) ? Cause.Type.FIRST_START : restart(), id);
     List<MetadataRecord> records = new ArrayList<>();
     if (!broker.equals(before)) {
       records.add(new MetadataRecord.BrokerRegistered(broker, start));
@@ -165,6 +165,11 @@ public record RegisterBroker(
       records.addAll(RebootstrappedBrokers.withoutHope(image, id, image.apply(records)));
     }
     return new Decision<>(records, new Registered(broker.epoch()));
+  }
+
+  /** A broker that was taken over from Kafka has had no incarnation yet. */
+  private static boolean isFirstStart(@Nullable BrokerImage before) {
+    return before == null || before.incarnation().equals(Uuid.ZERO_UUID);
   }
 
   private Cause.Type restart() {
