@@ -23,27 +23,40 @@ import java.util.Optional;
  * @param key tells the file from one that takes its name later
  */
 record RealLinkedFile(Path path, Object key) {
-  /** Links a file. Where that is not possible, copies it and fsyncs the copy. */
+  /** Links a file. Where that is not possible or safe, copies it and fsyncs the copy. */
   static Path create(Path existing, Path link) throws IOException {
+    if (tryLink(existing, link)) {
+      if (at(link).isPresent()) {
+        return link;
+      }
+      // The file system does not count names, so a write would reach both.
+      Files.delete(link);
+    }
+    Files.copy(existing, link, StandardCopyOption.COPY_ATTRIBUTES);
+    fsync(link);
+    return link;
+  }
+
+  private static boolean tryLink(Path existing, Path link) throws IOException {
     try {
-      return Files.createLink(link, existing.toRealPath());
+      Files.createLink(link, existing.toRealPath());
+      return true;
     } catch (FileAlreadyExistsException | NoSuchFileException e) {
       throw e;
     } catch (FileSystemException | UnsupportedOperationException _) {
       // The copy fails too, unless only links are the obstacle.
-      Files.copy(existing, link, StandardCopyOption.COPY_ATTRIBUTES);
-      fsync(link);
-      return link;
+      return false;
     }
   }
 
-  /** Empty if the file has only this name, or does not exist. */
+  /** Empty if the file has only this name or does not exist, and where names are not counted. */
   static Optional<RealLinkedFile> at(Path path) throws IOException {
     try {
-      return (int) Files.getAttribute(path, "unix:nlink") > 1
+      return path.getFileSystem().supportedFileAttributeViews().contains("unix")
+              && (int) Files.getAttribute(path, "unix:nlink") > 1
           ? Optional.of(new RealLinkedFile(path, keyOf(path)))
           : Optional.empty();
-    } catch (NoSuchFileException | UnsupportedOperationException _) {
+    } catch (NoSuchFileException _) {
       return Optional.empty();
     }
   }
