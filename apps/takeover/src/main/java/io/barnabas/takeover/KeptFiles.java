@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -54,6 +55,7 @@ public record KeptFiles(Disk disk, NodeFile file) {
   public Undo undo(boolean acceptsLoss) throws IOException {
     try (DirectoryLocks locks = DirectoryLocks.take(disk, file.directories())) {
       List<DirectorySwap> directories = undoable();
+      checkMounted(directories);
       Loss loss = loss(directories);
       if (loss.hasRun() && !acceptsLoss) {
         return new Undo(loss, false);
@@ -92,6 +94,23 @@ public record KeptFiles(Disk disk, NodeFile file) {
           "Nothing was taken over in %s. Check log.dirs".formatted(file.directories()));
     }
     return directories;
+  }
+
+  /** An undo without one disk would neither list its new records nor give it back. */
+  private void checkMounted(List<DirectorySwap> directories) throws IOException {
+    boolean isAnyTakenOver = false;
+    Optional<Path> missing = Optional.empty();
+    for (DirectorySwap directory : directories) {
+      TakeoverStage stage = directory.stage();
+      isAnyTakenOver |= stage == TakeoverStage.TAKEN_OVER;
+      if (stage == TakeoverStage.UNUSED && file.isBroker()) {
+        missing = Optional.of(directory.path());
+      }
+    }
+    if (isAnyTakenOver && missing.isPresent()) {
+      throw new IOException(
+          missing.get() + " has no meta.properties. Mount its disk, or leave it out of log.dirs");
+    }
   }
 
   private Loss loss(List<DirectorySwap> directories) throws IOException {
@@ -138,7 +157,7 @@ public record KeptFiles(Disk disk, NodeFile file) {
           LogScan.of(
               disk,
               stored.folder(),
-              new LogScan.Known(0, points.getOrDefault(name, 0L), hasCrashed, true));
+              new LogScan.Known(0, points.getOrDefault(name, 0L), hasCrashed, Long.MAX_VALUE));
       log.epochs().byStart().entrySet().stream()
           .filter(epoch -> epoch.getValue() >= firstEpoch)
           .findFirst()

@@ -47,6 +47,8 @@ public interface Disk {
 
   boolean isDirectory(Path path) throws IOException;
 
+  boolean isSymbolicLink(Path path) throws IOException;
+
   long size(Path path) throws IOException;
 
   /** When a file was last changed, in milliseconds since 1970-01-01 UTC. */

@@ -60,6 +60,8 @@ public record OldKafka(ChildProcess zooKeeper, BrokerProcess broker) implements 
                 Integer.toString(port),
                 "admin.enableServer",
                 "false",
+                "4lw.commands.whitelist",
+                "dump",
                 "tickTime",
                 "500",
                 "dataDir",

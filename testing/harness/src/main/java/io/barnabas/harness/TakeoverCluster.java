@@ -1,10 +1,13 @@
 package io.barnabas.harness;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.barnabas.world.simulated.fixtures.FreePorts;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -268,22 +271,37 @@ public final class TakeoverCluster implements Closeable {
    * has no quorum, and waits for one for up to five minutes unless {@code
    * controlled.shutdown.enable} is false; it is killed after one.
    */
-  public void stopInTurn() throws InterruptedException {
+  public void stopInTurn() throws IOException, InterruptedException {
     for (int id : ids().reversed()) {
       node(id).stop();
     }
     stopZooKeeper();
   }
 
-  /** Kills all nodes and ZooKeeper. */
-  public void killAll() throws InterruptedException {
+  /** Kills all nodes, and then ZooKeeper. */
+  public void killAll() throws IOException, InterruptedException {
     for (int id : ids()) {
       node(id).kill();
     }
     stopZooKeeper();
   }
 
-  private void stopZooKeeper() {
+  /** A killed broker stays registered until its session has expired. */
+  private void stopZooKeeper() throws IOException, InterruptedException {
+    if (zooKeeper.isPresent()) {
+      Until.holds("ZooKeeper has no broker", () -> ephemerals().contains("Ephemerals (0)"));
+    }
+    killZooKeeper();
+  }
+
+  private String ephemerals() throws IOException {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), zooKeeperPort)) {
+      socket.getOutputStream().write("dump".getBytes(US_ASCII));
+      return new String(socket.getInputStream().readAllBytes(), US_ASCII);
+    }
+  }
+
+  private void killZooKeeper() {
     zooKeeper.ifPresent(ChildProcess::close);
     zooKeeper = Optional.empty();
   }
@@ -346,6 +364,6 @@ public final class TakeoverCluster implements Closeable {
           .ifPresent(ProcessHandle::destroyForcibly);
       node.close();
     }
-    stopZooKeeper();
+    killZooKeeper();
   }
 }

@@ -28,7 +28,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Compares a node's directories with a plan, and reads its replicas. Changes nothing, so the same
@@ -96,6 +95,12 @@ public final class NodeSurvey {
     List<TopicIdPartition> carried = new ArrayList<>();
     List<String> leftOut = new ArrayList<>();
     for (String name : directory.names()) {
+      if (disk.isSymbolicLink(directory.resolve(name))) {
+        // It may dangle once it has moved, and no hard link reaches another disk.
+        findings.obstacle(
+            "%s is a symbolic link. Replace it by its target, or add that disk to log.dirs."
+                .formatted(directory.resolve(name)));
+      }
       if (KafkaDirectory.isFolderName(name) && !name.equals(KraftLog.FOLDER)) {
         try {
           Optional<TopicIdPartition> id = assigned(directory, name);
@@ -194,6 +199,7 @@ public final class NodeSurvey {
     }
     Map<TopicPartition, Long> starts = directory.offsets(KafkaDirectory.LOG_STARTS);
     Map<TopicPartition, Long> points = directory.offsets(KafkaDirectory.RECOVERY_POINTS);
+    Map<TopicPartition, Long> cleaned = directory.offsets(KafkaDirectory.CLEANED);
     Queue<Replica> replicas = new ConcurrentLinkedQueue<>();
     Parallel.forEach(
         world,
@@ -201,15 +207,16 @@ public final class NodeSurvey {
         id -> {
           TopicPartition name = id.topicPartition();
           Path folder = directory.resolve(name.toString());
+          long cleanedBelow = cleaned.getOrDefault(name, 0L);
           var known =
               new LogScan.Known(
                   starts.getOrDefault(name, 0L),
                   points.getOrDefault(name, 0L),
                   hasCrashed,
-                  isCompacted(name.topic()));
+                  isOnlyCompleteReplica(planned(id).orElseThrow()) ? Long.MAX_VALUE : cleanedBelow);
           try {
             Replica replica = new Replica(id, LogScan.of(disk, folder, known));
-            judge(replica, folder, known);
+            judge(replica, folder, cleanedBelow);
             replicas.add(replica);
           } catch (InvalidRecordException e) {
             findings.obstacle("%s: %s.".formatted(folder, e.getMessage()));
@@ -227,27 +234,14 @@ public final class NodeSurvey {
         && stopped.getAsLong() != plan.brokerEpochs().getOrDefault(nodeId, -1L);
   }
 
-  private boolean isCompacted(String topic) {
-    String policy = "cleanup.policy";
-    return Optional.ofNullable(
-            plan.image()
-                .configsOf(new ConfigResource(ConfigResource.Type.TOPIC, topic))
-                .get(policy))
-        .or(
-            () ->
-                Optional.ofNullable(
-                    plan.image()
-                        .configsOf(new ConfigResource(ConfigResource.Type.BROKER, ""))
-                        .get("log." + policy)))
-        .or(() -> file.text("log." + policy))
-        .filter(value -> value.contains("compact"))
-        .isPresent();
+  private boolean isOnlyCompleteReplica(PartitionImage planned) {
+    return planned.isr().equals(List.of(nodeId));
   }
 
-  private void judge(Replica replica, Path folder, LogScan.Known known) throws IOException {
+  private void judge(Replica replica, Path folder, long cleanedBelow) throws IOException {
     ScannedLog log = replica.log();
     PartitionImage planned = planned(replica.id()).orElseThrow();
-    if (log.hasGap() && !known.isCompacted()) {
+    if (log.hasGapFrom(cleanedBelow)) {
       findings.note(
           "%s has no records between two of its segments, and keeps that gap.".formatted(folder));
     }
@@ -274,6 +268,12 @@ public final class NodeSurvey {
           what
               + ", and there is no other replica. Check log.dirs, or start Kafka and stop it"
               + " cleanly, or delete the topic.");
+    } else if (isOnlyCompleteReplica(planned)) {
+      findings.obstacle(
+          what
+              + ", and no other replica is in the ISR. Check log.dirs. If the files are gone, make"
+              + " the plan with -o unclean.leader.election.enable=true, and the longest of the"
+              + " other logs leads.");
     } else {
       mayLackRecords = true;
       findings.note(what + ". The replica is copied from the others.");

@@ -119,10 +119,15 @@ public final class BatchFile implements Closeable {
     return batch;
   }
 
-  /** Whether a good batch follows the bad one at the position, which then is no torn write. */
+  /** Whether a good batch is anywhere behind the bad bytes, which then are no torn write. */
   public boolean hasBatchBehind() throws IOException {
-    long badBytes = batchAt(position).map(RecordBatch::sizeInBytes).orElse(0);
-    return badBytes > 0 && batchAt(position + badBytes).filter(RecordBatch::isValid).isPresent();
+    for (long at = position + 1; at + BatchFormat.MAGIC < size; at++) {
+      if (bytes(at, BatchFormat.MAGIC + 1).get(BatchFormat.MAGIC) == RecordBatch.MAGIC_VALUE_V2
+          && batchAt(at).filter(RecordBatch::isValid).isPresent()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Appends the bytes from a position to the end to another file. */

@@ -29,9 +29,9 @@ public final class LogScan {
    * What the data directory and the metadata say of a log.
    *
    * @param hasCrashed whether anything from the recovery point's segment on may be torn
+   * @param gapsBelow a gap between segments below this offset stays, also after a crash
    */
-  public record Known(
-      long startOffset, long recoveryPoint, boolean hasCrashed, boolean isCompacted) {}
+  public record Known(long startOffset, long recoveryPoint, boolean hasCrashed, long gapsBelow) {}
 
   private final Disk disk;
   private final Known known;
@@ -111,7 +111,7 @@ public final class LogScan {
 
   /** A power loss can take the end of one segment, and leave the next one. */
   private boolean mayBeLostBelow(long base) {
-    return known.hasCrashed() && !known.isCompacted() && base > known.recoveryPoint();
+    return known.hasCrashed() && base > Math.max(known.recoveryPoint(), known.gapsBelow());
   }
 
   private void takeNotedEpochs(long base, long belowOffset) {

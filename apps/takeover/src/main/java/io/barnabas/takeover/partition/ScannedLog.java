@@ -68,9 +68,10 @@ public record ScannedLog(
     return !intact.isEmpty() && intact.getLast().hasBadEnd();
   }
 
-  /** Whether offsets between two segments are missing, as after compaction. */
-  public boolean hasGap() {
+  /** Whether offsets from this one on are missing between two segments, as after compaction. */
+  public boolean hasGapFrom(long offset) {
     return IntStream.range(1, intact.size())
-        .anyMatch(i -> intact.get(i).baseOffset() > intact.get(i - 1).endOffset());
+        .anyMatch(
+            i -> intact.get(i).baseOffset() > Math.max(offset, intact.get(i - 1).endOffset()));
   }
 }

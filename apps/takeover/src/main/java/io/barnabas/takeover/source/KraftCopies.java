@@ -42,6 +42,11 @@ public final class KraftCopies {
       try {
         KraftLog log = new KraftLog(disk, folder);
         copies.add(new Copy(KafkaIdentity.read(disk, identity), log, log.end()));
+        if (log.tornBytes() > 0) {
+          findings.note(
+              "%s ends in a torn write of %s bytes, which is ignored."
+                  .formatted(folder, log.tornBytes()));
+        }
       } catch (IOException e) {
         failures.add("The metadata in %s cannot be used: %s".formatted(directory, e.getMessage()));
       }

@@ -26,6 +26,8 @@ public final class KraftLog {
   /** By their ends. */
   private final NavigableMap<Position, Path> snapshots = new TreeMap<>();
 
+  private long tornBytes;
+
   private interface Reader {
     void take(RecordBatch batch) throws IOException;
   }
@@ -46,6 +48,11 @@ public final class KraftLog {
   /** Where the log ends, whether its last batches were committed or not. */
   public Position end() throws IOException {
     return readSegments(_ -> {});
+  }
+
+  /** How many bytes the last read has found behind that end. */
+  long tornBytes() {
+    return tornBytes;
   }
 
   /** Reads all metadata records. */
@@ -100,6 +107,7 @@ public final class KraftLog {
           throw new IOException(
               "%s is corrupt at byte %s".formatted(segment.getValue(), file.position()));
         }
+        tornBytes = file.size() - file.position();
       }
     }
     return end;

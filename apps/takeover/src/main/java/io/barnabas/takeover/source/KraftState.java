@@ -18,13 +18,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.VotersRecord;
 import org.apache.kafka.common.metadata.AbortTransactionRecord;
 import org.apache.kafka.common.metadata.BeginTransactionRecord;
+import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.metadata.EndTransactionRecord;
 import org.apache.kafka.common.metadata.FeatureLevelRecord;
+import org.apache.kafka.common.metadata.RemoveTopicRecord;
+import org.apache.kafka.common.metadata.RemoveUserScramCredentialRecord;
+import org.apache.kafka.common.metadata.UserScramCredentialRecord;
 import org.apache.kafka.common.metadata.ZkMigrationStateRecord;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -55,6 +60,10 @@ final class KraftState {
 
   /** Apart from the image, which refuses the levels that a cluster had before Kafka 3.3. */
   private final Map<String, Short> features = new TreeMap<>();
+
+  // Apart too: a delta deletes settings and users correctly only if its base image has them.
+  private final Map<ConfigResource, Map<String, String>> configs = new HashMap<>();
+  private final Map<ScramUser, StoredScramCredential> credentials = new HashMap<>();
 
   private Optional<List<ApiMessage>> transaction = Optional.empty();
   private Optional<Set<Integer>> voters = Optional.empty();
@@ -110,8 +119,36 @@ final class KraftState {
       case FeatureLevelRecord level -> features.put(level.name(), level.featureLevel());
       case ZkMigrationStateRecord state ->
           isMigrating = !WITHOUT_ZOOKEEPER.contains(state.zkMigrationState());
+      case ConfigRecord setting -> set(setting);
+      case RemoveTopicRecord removal -> remove(removal);
+      case UserScramCredentialRecord keys ->
+          credentials.put(
+              user(keys.name(), keys.mechanism()),
+              new StoredScramCredential(
+                  keys.salt(), keys.storedKey(), keys.serverKey(), keys.iterations()));
+      case RemoveUserScramCredentialRecord removal ->
+          credentials.remove(user(removal.name(), removal.mechanism()));
       default -> delta.replay(record);
     }
+  }
+
+  private void set(ConfigRecord setting) {
+    var resource =
+        new ConfigResource(
+            ConfigResource.Type.forId(setting.resourceType()), setting.resourceName());
+    Map<String, String> own = configs.computeIfAbsent(resource, _ -> new TreeMap<>());
+    own.compute(setting.name(), (_, _) -> setting.value());
+    configs.remove(resource, Map.of());
+  }
+
+  private void remove(RemoveTopicRecord removal) {
+    String name = delta.getOrCreateTopicsDelta().changedTopic(removal.topicId()).name();
+    configs.remove(new ConfigResource(ConfigResource.Type.TOPIC, name));
+    delta.replay(removal);
+  }
+
+  private static ScramUser user(String name, byte mechanism) {
+    return new ScramUser(name, ScramMechanism.fromType(mechanism));
   }
 
   /** Empty if the quorum is static, so that only the settings name its voters. */
@@ -127,8 +164,6 @@ final class KraftState {
     MetadataImage image = delta.apply(MetadataProvenance.EMPTY);
     Map<Integer, Broker> brokers = new TreeMap<>();
     image.cluster().brokers().forEach((id, broker) -> brokers.put(id, broker(broker)));
-    Map<ConfigResource, Map<String, String>> configs = new HashMap<>();
-    image.configs().resourceData().forEach((resource, its) -> configs.put(resource, its.toMap()));
     return new KafkaMetadata(
         clusterId,
         end,
@@ -177,20 +212,9 @@ final class KraftState {
         false);
   }
 
-  private static Security security(MetadataImage image) {
+  private Security security(MetadataImage image) {
     Map<ClientQuotaEntity, Map<String, Double>> quotas = new HashMap<>();
     image.clientQuotas().entities().forEach((entity, its) -> quotas.put(entity, its.quotas()));
-    Map<ScramUser, StoredScramCredential> credentials = new HashMap<>();
-    for (var ofMechanism : image.scram().mechanisms().entrySet()) {
-      ofMechanism
-          .getValue()
-          .forEach(
-              (user, keys) ->
-                  credentials.put(
-                      new ScramUser(user, ofMechanism.getKey()),
-                      new StoredScramCredential(
-                          keys.salt(), keys.storedKey(), keys.serverKey(), keys.iterations())));
-    }
     return new Security(
         image.acls().acls().values().stream().map(StandardAcl::toBinding).toList(),
         quotas,

@@ -47,13 +47,43 @@ public final class ZooKeeperMetadata {
       trees.add(new ZooKeeperTree(disk, directory));
     }
     ZooKeeperTree newest = Collections.max(trees, Comparator.comparingLong(ZooKeeperTree::zxid));
-    if (needsMajority && 2L * trees.size() <= newest.voters()) {
+    String chroot = connect.strip().replaceFirst("^[^/]*", "").replaceFirst("/$", "");
+    ZooKeeperMetadata metadata = new ZooKeeperMetadata(new Znodes(newest, chroot), findings);
+    if (needsMajority) {
+      metadata.checkMajority(trees.size(), connect.split(",", -1).length);
+      metadata.checkStopped();
+    }
+    return metadata.read();
+  }
+
+  /**
+   * An ensemble's files may lack its members, which ZooKeeper notes without a transaction.
+   *
+   * @param named how many servers zookeeper.connect has
+   */
+  private void checkMajority(int present, int named) {
+    long voters = znodes.tree().voters();
+    if (voters == 0 && znodes.tree().isOfEnsemble() && 2 * present <= Math.max(2, named)) {
+      findings.obstacle(
+          "ZooKeeper's files do not say how many servers it has. Name the files of a majority, each"
+              + " with --zookeeper-data DIR. If it has only one, name two copies.");
+    } else if (2L * present <= voters) {
       findings.obstacle(
           "ZooKeeper has %s servers. Name the files of a majority, each with --zookeeper-data DIR."
-              .formatted(newest.voters()));
+              .formatted(voters));
     }
-    String chroot = connect.strip().replaceFirst("^[^/]*", "").replaceFirst("/$", "");
-    return new ZooKeeperMetadata(new Znodes(newest, chroot), findings).read();
+  }
+
+  /** Files from while a broker ran may lack later changes, such as an ACL that denies. */
+  private void checkStopped() {
+    List<String> registered = znodes.children("/brokers/ids");
+    if (!registered.isEmpty()) {
+      findings.obstacle(
+          ("The brokers %s are still registered in ZooKeeper's files, so these may be outdated."
+                  + " Stop Kafka, let ZooKeeper run for a minute without it, and use its files"
+                  + " from then.")
+              .formatted(registered));
+    }
   }
 
   private KafkaMetadata read() throws IOException {

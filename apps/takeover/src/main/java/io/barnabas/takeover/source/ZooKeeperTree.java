@@ -23,6 +23,7 @@ final class ZooKeeperTree {
   private static final int MAX_DEPTH = 3;
 
   private final DataTree tree = new DataTree();
+  private final boolean isOfEnsemble;
   private long zxid;
 
   /**
@@ -41,6 +42,8 @@ final class ZooKeeperTree {
                   + " of its dataLogDir if it has one")
               .formatted(directory, FOLDER));
     }
+    isOfEnsemble = !having(disk, folders, "currentEpoch").isEmpty();
+    refuseEmptyLogs(disk, logs.getFirst());
     if (!snapshots.isEmpty()) {
       zxid =
           Math.max(
@@ -71,6 +74,17 @@ final class ZooKeeperTree {
     return having;
   }
 
+  /** The library would delete such a file. */
+  private static void refuseEmptyLogs(Disk disk, Path folder) throws IOException {
+    for (Path name : disk.list(folder)) {
+      if (name.toString().startsWith("log.") && disk.size(folder.resolve(name)) == 0) {
+        throw new IOException(
+            "%s is empty. If ZooKeeper's own file is too, name a copy of the directory without it"
+                .formatted(folder.resolve(name)));
+      }
+    }
+  }
+
   private void replay(Path folder) throws IOException {
     try (FileTxnIterator log = new FileTxnIterator(folder.toFile(), zxid + 1)) {
       for (boolean more = log.getHeader() != null; more; more = log.next()) {
@@ -92,11 +106,16 @@ final class ZooKeeperTree {
     return zxid;
   }
 
-  /** How many servers vote; 1 if the files do not say. */
+  /** Whether the server was not a standalone one. */
+  boolean isOfEnsemble() {
+    return isOfEnsemble;
+  }
+
+  /** How many servers vote; 0 if the files do not say. */
   long voters() {
     String members =
         new String(data("/zookeeper/config").orElse(new byte[0]), StandardCharsets.UTF_8);
-    return Math.max(1, members.lines().filter(line -> line.contains(":participant")).count());
+    return members.lines().filter(line -> line.contains(":participant")).count();
   }
 
   boolean has(String path) {

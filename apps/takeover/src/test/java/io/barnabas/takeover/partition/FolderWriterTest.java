@@ -31,13 +31,13 @@ class FolderWriterTest {
   private final SimulatedDisk disk = new SimulatedDisk(1 << 20);
 
   @Test
-  void aGapAboveTheRecoveryPointIsALossUnlessTheTopicIsCompacted() throws IOException {
+  void aGapAboveTheRecoveryPointIsALossUnlessTheCleanerHasPassedIt() throws IOException {
     write(0, batch(2, 0, 3), batch(2, 1, 3));
     write(5, batch(2, 5, 3));
-    ScannedLog lost = LogScan.of(disk, KAFKAS, new LogScan.Known(0, 0, true, false));
+    ScannedLog lost = LogScan.of(disk, KAFKAS, new LogScan.Known(0, 0, true, 4));
     assertThat(lost.isWhole()).isFalse();
     assertThat(lost.endOffset()).isEqualTo(2);
-    ScannedLog compacted = LogScan.of(disk, KAFKAS, new LogScan.Known(0, 0, true, true));
+    ScannedLog compacted = LogScan.of(disk, KAFKAS, new LogScan.Known(0, 0, true, 5));
     assertThat(compacted.isWhole()).isTrue();
     assertThat(carry(compacted)).containsExactly("0: 0@3 1@3", "2: 4@3", "5: 5@3", "6:");
   }
@@ -47,7 +47,7 @@ class FolderWriterTest {
     write(0, batch(0, 0, -1), batch(1, 1, -1), batch(2, 2, 4));
     write(3, batch(2, 3, 4));
     AtomicFiles.replace(disk, KAFKAS.resolve(EpochCache.FILE), "0\n2\n4 2\n7 4\n");
-    ScannedLog log = LogScan.of(disk, KAFKAS, new LogScan.Known(0, 4, false, false));
+    ScannedLog log = LogScan.of(disk, KAFKAS, new LogScan.Known(0, 4, false, 0));
     assertThat(log.lastLeaderEpoch()).isEqualTo(7);
     assertThat(carry(log)).containsExactly("0: 0@0 1@0 2@4", "3: 3@4", "4:");
     assertThat(AtomicFiles.readText(disk, NODES.resolve("t-0").resolve(EpochCache.FILE)))
@@ -57,7 +57,7 @@ class FolderWriterTest {
   @Test
   void recordsBelowTheRecoveryPointThatAreGoneAreALoss() throws IOException {
     write(0, batch(2, 0, 0));
-    assertThat(LogScan.of(disk, KAFKAS, new LogScan.Known(0, 2, false, true)).hasLostRecords())
+    assertThat(LogScan.of(disk, KAFKAS, new LogScan.Known(0, 2, false, 0)).hasLostRecords())
         .isTrue();
   }
 
@@ -70,7 +70,7 @@ class FolderWriterTest {
     int before = (int) disk.size(segment) - last.length;
     for (int position = 0; position < before; position++) {
       disk.corrupt(segment, position, 0x10);
-      carry(LogScan.of(disk, KAFKAS, new LogScan.Known(0, 0, true, false)));
+      carry(LogScan.of(disk, KAFKAS, new LogScan.Known(0, 0, true, 0)));
       assertThat(disk.content(NODES.resolve("t-0").resolve(segment.getFileName()))).endsWith(last);
       Disk.deleteWithFiles(disk, NODES.resolve("t-0"));
       disk.corrupt(segment, position, 0x10);

@@ -108,6 +108,16 @@ public final class WatchedDisk implements Disk {
   }
 
   @Override
+  public boolean isSymbolicLink(Path path) throws IOException {
+    int begun = calls.begin();
+    try {
+      return disk.isSymbolicLink(path);
+    } finally {
+      calls.end(begun);
+    }
+  }
+
+  @Override
   public boolean isDirectory(Path path) throws IOException {
     int begun = calls.begin();
     try {

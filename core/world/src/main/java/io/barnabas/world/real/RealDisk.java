@@ -128,6 +128,11 @@ final class RealDisk implements Disk {
     return attributes(path).filter(BasicFileAttributes::isDirectory).isPresent();
   }
 
+  @Override
+  public boolean isSymbolicLink(Path path) throws IOException {
+    return carriers.run(() -> Files.isSymbolicLink(path));
+  }
+
   /** Empty if nothing has this path. {@link Files#exists} would also say so after an I/O error. */
   private Optional<BasicFileAttributes> attributes(Path path) throws IOException {
     try {

@@ -94,7 +94,16 @@ final class Applications implements AutoCloseable {
     this.release = release;
     access = cluster.clients();
     admin = access.admin();
-    producer = access.producer(Map.of("delivery.timeout.ms", "600000", "linger.ms", "0"));
+    // It keeps its metadata, so that it can send while no broker runs.
+    producer =
+        access.producer(
+            Map.of(
+                "delivery.timeout.ms",
+                "600000",
+                "linger.ms",
+                "0",
+                "metadata.recovery.strategy",
+                "none"));
     transactional =
         access.producer(
             Map.of(

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A copy of a stopped node's directories on a simulated disk, under the same paths. */
@@ -38,6 +39,12 @@ final class SimulatedCopy {
     for (Path directory : node().directories()) {
       add(directory);
     }
+  }
+
+  static Map<String, String> settingsIn(Path file) throws IOException {
+    return Files.readAllLines(file).stream()
+        .map(line -> line.split("=", 2))
+        .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
   }
 
   /** Copies one more tree of the real disk. */

@@ -8,6 +8,9 @@ import io.barnabas.harness.Configs;
 import io.barnabas.harness.KafkaRelease;
 import io.barnabas.harness.TakeoverCluster;
 import io.barnabas.harness.Until;
+import io.barnabas.takeover.plan.Plan;
+import io.barnabas.world.real.RealWorld;
+import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -39,6 +42,7 @@ class TakeoverClusterTest {
   private static final List<Integer> ALL = List.of(1, 2, 3);
   private static final String MOVING = "moving";
   private static final int MOVED_RECORDS = 5;
+  private static final int CRASH_STRIDE = 13;
   private static final String THROTTLE = "follower.replication.throttled.rate";
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -69,6 +73,12 @@ class TakeoverClusterTest {
       cluster.plan(3);
       assertThat(Files.getPosixFilePermissions(cluster.planFile()))
           .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+      assertRefusals(cluster, release);
+      Interruptions.assertApplyGoesOnAndUndoGoesBack(
+          SimulatedCopy.settingsIn(cluster.settings(1)),
+          Plan.read(RealWorld.create().disk(), cluster.planFile()),
+          CrashMode.LOSE_UNFLUSHED,
+          CRASH_STRIDE);
       succeeded(cluster.takeover("apply", 1));
       succeeded(cluster.takeover("apply", 2));
       assertAForgottenNodeHoldsTheClusterUp(cluster);
@@ -87,6 +97,7 @@ class TakeoverClusterTest {
       Until.holds(
           "the status names all nodes",
           () -> cluster.command(status).output().contains("files are kept on nodes 1, 2 and 3"));
+      assertNoErrors(cluster);
       cluster.killAll();
       cluster.startBarnabas(ALL);
       assertThat(withoutOrders(applications.describe()))
@@ -121,7 +132,7 @@ class TakeoverClusterTest {
     beginSlowMove(applications);
     applications.createTopic("half-committed", Map.of("min.insync.replicas", "3"));
     for (String topic : List.of("deleted", "recreated")) {
-      applications.createTopic(topic, Map.of());
+      applications.createTopic(topic, Map.of("retention.bytes", "123456789"));
       applications.write(topic, "gone");
     }
     try (var producer = cluster.clients().producer(Map.of("transactional.id", "half"))) {
@@ -148,6 +159,7 @@ class TakeoverClusterTest {
       Until.holds(
           "the deletion is noted",
           () -> cluster.takeover("check", 1).output().contains("was being deleted"));
+      assertThat(cluster.takeover("plan", 3).output()).contains("[1, 2] are still registered");
     } else {
       Until.holds(
           "the topic is deleted", () -> !admin.listTopics().names().get().contains("deleted"));
@@ -187,6 +199,29 @@ class TakeoverClusterTest {
         .topicId();
   }
 
+  /** Only node 1 has all records of the partition that is moving. */
+  private static void assertRefusals(TakeoverCluster cluster, KafkaRelease release)
+      throws Exception {
+    Path folder = cluster.data(1).resolve(MOVING + "-0");
+    Path elsewhere = Files.move(folder, cluster.home(1).resolve("elsewhere"));
+    assertThat(cluster.takeover("apply", 1).output())
+        .contains("no other replica is in the ISR", "Nothing was changed");
+    Files.createSymbolicLink(folder, Path.of("../elsewhere"));
+    assertThat(cluster.takeover("apply", 1).output())
+        .contains("is a symbolic link", "Nothing was changed");
+    Files.delete(folder);
+    Files.move(elsewhere, folder);
+    if (release.hasZooKeeper()) {
+      Path files = cluster.zooKeeperData().resolve("version-2");
+      Path ofEnsemble = Files.writeString(files.resolve("currentEpoch"), "1");
+      assertThat(cluster.takeover("plan", 1).output()).contains("Name the files of a majority");
+      Files.delete(ofEnsemble);
+      Path empty = Files.createFile(files.resolve("log.ffffff"));
+      assertThat(cluster.takeover("check", 1).output()).contains("log.ffffff is empty");
+      Files.delete(empty);
+    }
+  }
+
   /** Kafka does not start on a node that was taken over, nor Barnabas on one that was not. */
   private static void assertAForgottenNodeHoldsTheClusterUp(TakeoverCluster cluster)
       throws Exception {
@@ -220,6 +255,10 @@ class TakeoverClusterTest {
         "all are in sync",
         () -> cluster.clients().areInSync(List.of("recreated", Applications.ORDERS)));
     assertThat(applications.values("recreated")).isEmpty();
+    var settings = new ConfigResource(ConfigResource.Type.TOPIC, "recreated");
+    assertThat(admin.describeConfigs(List.of(settings)).all().get())
+        .extractingByKey(settings)
+        .returns("-1", config -> config.get("retention.bytes").value());
     assertThat(
             admin
                 .createTopics(List.of(new NewTopic("new", Optional.empty(), Optional.empty())))
@@ -234,7 +273,7 @@ class TakeoverClusterTest {
    * all records.
    */
   @ParameterizedTest
-  @EnumSource(names = {"ZOOKEEPER_2_8", "KRAFT_4_4"})
+  @EnumSource
   void afterACrashTheNewestReplicaLeadsAndOnlyCopiesAreTruncated(KafkaRelease release)
       throws Exception {
     try (TakeoverCluster cluster = Applications.startKafka(release, 3, directory, Map.of());
@@ -347,7 +386,7 @@ class TakeoverClusterTest {
 
   private static void assertNoErrors(TakeoverCluster cluster) throws IOException {
     for (int id : ALL) {
-      assertThat(cluster.node(id).output()).doesNotContain("ERROR");
+      assertThat(cluster.node(id).output()).doesNotContain("ERROR", "correct the setting");
     }
   }
 

@@ -1,5 +1,8 @@
 package io.barnabas.conformance.takeover;
 
+import static io.barnabas.conformance.takeover.Interruptions.UNDO;
+import static io.barnabas.conformance.takeover.Interruptions.hasNoRenameHalfDone;
+import static io.barnabas.conformance.takeover.Interruptions.withoutNetwork;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
@@ -9,15 +12,11 @@ import io.barnabas.harness.Configs;
 import io.barnabas.harness.KafkaRelease;
 import io.barnabas.harness.TakeoverCluster;
 import io.barnabas.server.Node;
-import io.barnabas.server.NodeCatalog;
-import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingsException;
 import io.barnabas.takeover.KeptFiles;
 import io.barnabas.takeover.Outcome;
 import io.barnabas.takeover.Takeover;
-import io.barnabas.takeover.directory.KafkaDirectory;
 import io.barnabas.takeover.partition.BatchFile;
-import io.barnabas.takeover.plan.NodeFile;
 import io.barnabas.takeover.plan.Plan;
 import io.barnabas.takeover.source.KafkaMetadata;
 import io.barnabas.takeover.source.KraftLog;
@@ -75,8 +74,6 @@ class TakeoverStepsTest {
   private static final Map<String, String> SETTINGS = new HashMap<>();
   private static final SimulatedCopy.Step<Outcome> TAKE_OVER =
       (world, node) -> new Takeover(world, node).applyAlone(SimulatedCopy.OWN_METADATA);
-  private static final SimulatedCopy.Step<KeptFiles.Undo> UNDO =
-      (world, node) -> new KeptFiles(world.disk(), node).undo(true);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private static Path directory;
@@ -119,9 +116,7 @@ class TakeoverStepsTest {
           .all()
           .get();
       cluster.stopInTurn();
-      for (String line : Files.readAllLines(cluster.settings(1))) {
-        SETTINGS.put(line.substring(0, line.indexOf('=')), line.substring(line.indexOf('=') + 1));
-      }
+      SETTINGS.putAll(SimulatedCopy.settingsIn(cluster.settings(1)));
     }
   }
 
@@ -136,76 +131,7 @@ class TakeoverStepsTest {
   @ParameterizedTest
   @EnumSource(names = {"KEEP_ALL", "LOSE_UNFLUSHED"})
   void afterACrashAtAnyPointApplyGoesOnAndUndoGoesBack(CrashMode mode) throws Exception {
-    Map<Path, ByteBuffer> kafkas = copy.files();
-    Plan plan = plan(copy);
-    SimulatedCopy.Step<Outcome> apply = (world, node) -> new Takeover(world, node).apply(plan);
-    assertThat(copy.call(apply).obstacles()).isEmpty();
-    Map<Path, ByteBuffer> takenOver = copy.files();
-    int operation = 0;
-    for (; ; operation++) {
-      SimulatedCopy resumed = new SimulatedCopy(SETTINGS);
-      SimulatedCopy undone = new SimulatedCopy(SETTINGS);
-      if (!resumed.crashes(operation, mode, apply) || !undone.crashes(operation, mode, apply)) {
-        break;
-      }
-      if (hasNoRenameHalfDone(resumed)) {
-        assertNeitherStartsHalfDone(resumed, takenOver);
-        fillUp(resumed, apply);
-        assertThat(resumed.call(apply).obstacles()).isEmpty();
-        assertThat(resumed.files()).as("resumed after operation " + operation).isEqualTo(takenOver);
-        undone.call(UNDO);
-        assertThat(undone.files()).as("undone after operation " + operation).isEqualTo(kafkas);
-      }
-    }
-    assertThat(operation).isGreaterThan(100);
-  }
-
-  /** Tries a step on a disk without free space, where it must not harm anything. */
-  private static void fillUp(SimulatedCopy node, SimulatedCopy.Step<?> step) throws Exception {
-    node.disk.resize(SimulatedCopy.DISK_BYTES - node.disk.usableBytes(directory));
-    node.call(
-        (world, file) -> {
-          try {
-            return step.on(world, file);
-          } catch (IOException e) {
-            return assertThat(e).hasMessageContaining("No space");
-          }
-        });
-    node.disk.resize(SimulatedCopy.DISK_BYTES);
-  }
-
-  /**
-   * The simulated disk can keep both names of a file that was moved to another directory, which a
-   * journaling file system does not. Such a directory is refused, with both copies.
-   */
-  private static boolean hasNoRenameHalfDone(SimulatedCopy node) throws Exception {
-    for (Path each : node.node().directories()) {
-      String checkpoint = KafkaDirectory.RECOVERY_POINTS;
-      if (TakeoverStage.of(node.disk, each) == TakeoverStage.MOVING
-          && node.disk.exists(each.resolve(checkpoint))
-          && node.disk.exists(each.resolve(".kafka").resolve(checkpoint))) {
-        assertThatThrownBy(() -> node.call(UNDO)).hasStackTraceContaining("both exist");
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private void assertNeitherStartsHalfDone(SimulatedCopy node, Map<Path, ByteBuffer> takenOver)
-      throws Exception {
-    if (TakeoverStage.of(node.disk, data) == TakeoverStage.TAKEN_OVER) {
-      assertThat(node.files()).isEqualTo(takenOver);
-    } else {
-      assertThatThrownBy(() -> node.call((world, file) -> Node.start(world, withoutNetwork(file))))
-          .hasStackTraceContaining(
-              TakeoverStage.of(node.disk, data).isHalfDone()
-                  ? "is half done"
-                  : "of an Apache Kafka broker");
-    }
-  }
-
-  private static NodeSettings withoutNetwork(NodeFile file) throws SettingsException {
-    return NodeCatalog.SETTINGS.parse(Map.of("log.dirs", file.text("log.dirs").orElseThrow()));
+    Interruptions.assertApplyGoesOnAndUndoGoesBack(SETTINGS, plan(copy), mode, 1);
   }
 
   @ParameterizedTest
@@ -366,6 +292,15 @@ class TakeoverStepsTest {
     assertRefused(TAKE_OVER, "has no folder of its replica orders-0");
     copy.disk.delete(data.resolveSibling("data2/meta.properties"));
     assertRefused(TAKE_OVER, "Mount its disk");
+  }
+
+  @Test
+  void anUndoWithoutOneOfTheDisksIsRefused() throws Exception {
+    copy.call(TAKE_OVER);
+    copy.disk.rename(data.resolveSibling("data2"), data.resolveSibling("unmounted"));
+
+    assertThatThrownBy(() -> copy.call(UNDO)).hasStackTraceContaining("Mount its disk");
+    assertThat(TakeoverStage.of(copy.disk, data)).isEqualTo(TakeoverStage.TAKEN_OVER);
   }
 
   @Test

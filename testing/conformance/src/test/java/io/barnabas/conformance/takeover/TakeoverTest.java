@@ -52,7 +52,7 @@ class TakeoverTest {
       assertThat(applications.describe()).isEqualTo(before);
       applications.assertTheyGoOn();
       assertThat(cluster.node(1).output())
-          .doesNotContain("ERROR", "is read once", "rebuilt", "gap");
+          .doesNotContain("ERROR", "is read once", "rebuilt", "gap", "was restarted");
       assertSegments(cluster.data(1), release);
 
       cluster.node(1).stop();
@@ -76,8 +76,8 @@ class TakeoverTest {
             LogScan.of(
                     RealWorld.create().disk(),
                     kept.resolve("profiles-0"),
-                    new LogScan.Known(0, 0, false, true))
-                .hasGap())
+                    new LogScan.Known(0, 0, false, 0))
+                .hasGapFrom(0))
         .as("Kafka's compaction has left a gap")
         .isTrue();
     if (release == KafkaRelease.ZOOKEEPER_2_8) {

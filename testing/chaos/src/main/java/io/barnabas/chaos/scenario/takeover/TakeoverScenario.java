@@ -156,7 +156,8 @@ public final class TakeoverScenario extends Scenario {
     Thread.sleep(seconds * 1_000L);
   }
 
-  private static void stop(TakeoverCluster cluster, Stop stop) throws InterruptedException {
+  private static void stop(TakeoverCluster cluster, Stop stop)
+      throws IOException, InterruptedException {
     if (stop == Stop.IN_TURN) {
       for (int id : cluster.ids()) {
         var _ = cluster.node(id).stop(STOP_SECONDS);

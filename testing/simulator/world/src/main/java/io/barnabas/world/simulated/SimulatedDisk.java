@@ -257,6 +257,12 @@ public final class SimulatedDisk implements Disk {
     return tree.find(path) != null;
   }
 
+  /** This disk has none. */
+  @Override
+  public boolean isSymbolicLink(Path path) {
+    return false;
+  }
+
   @Override
   public boolean isDirectory(Path path) {
     enter(path);
