@@ -74,8 +74,16 @@ class SchemaCommandsTest {
     }
 
     void send(ProducerRecord<byte[], byte[]> record) throws Exception {
+      send("test", record);
+    }
+
+    void send(String clientId, ProducerRecord<byte[], byte[]> record) throws Exception {
       Map<String, Object> settings =
-          Map.of("bootstrap.servers", "127.0.0.1:" + node.addresses().getFirst().getPort());
+          Map.of(
+              "client.id",
+              clientId,
+              "bootstrap.servers",
+              "127.0.0.1:" + node.addresses().getFirst().getPort());
       try (var producer =
           new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
         producer.send(record).get();
@@ -131,6 +139,51 @@ class SchemaCommandsTest {
     return own.root()
         .output("schemas register %s %s".formatted(subject, file(name, text)))
         .replaceAll("(?s).* ID ([0-9]+).*", "$1");
+  }
+
+  @Test
+  void theRegistrysTopicLosesSchemasOnlyAfterItsProtectionIsEnded() throws Exception {
+    String setting = "schema.registry.protection.enable=false";
+    Cluster cluster =
+        Cluster.start(
+            "protected", Map.of("schema.registry.listener", "http://127.0.0.1:" + FreePorts.one()));
+    try {
+      Terminal root = cluster.root();
+      String register = "schemas register a " + file("int.avsc", "'int'");
+      root.output(register);
+      for (String command :
+          List.of(
+              "topics delete _schemas --force",
+              "topics add-partitions _schemas 2",
+              "topics config set _schemas cleanup.policy=compact,delete",
+              "topics config unset _schemas cleanup.policy",
+              "topics config set _schemas unclean.leader.election.enable=true")) {
+        assertThat(root.errors(1, command)).contains("The schema registry uses _schemas", setting);
+      }
+      assertThat(root.errors(1, "topics trim _schemas --before end --execute"))
+          .containsIgnoringCase("policy");
+      root.output("topics config set _schemas segment.ms=60000");
+      assertThat(root.output("schemas list")).contains("AVRO");
+
+      root.output("topics config set _schemas " + setting);
+      root.output("topics delete _schemas --force");
+      assertThat(root.output(register)).contains("ID 2");
+      assertThat(root.errors(1, "topics delete _schemas --force")).contains(setting);
+    } finally {
+      cluster.node().close();
+    }
+  }
+
+  @Test
+  void explainNamesEachClientThatSendsNoSchemaIdUpToTen() throws Exception {
+    own.root().output("topics create untyped --config value.schema.validation=count");
+    for (int i = 0; i < 12; i++) {
+      own.send("app-" + i, new ProducerRecord<>("untyped", new byte[] {1}));
+    }
+    String explained = own.root().run("explain topic untyped").output();
+    assertThat(explained)
+        .contains("11 other clients", "'app-11' (User:ANONYMOUS at 127.0.0.1)", "2 more clients");
+    assertThat(explained.lines().filter(line -> line.contains("User:ANONYMOUS at"))).hasSize(10);
   }
 
   @Test

@@ -1,10 +1,14 @@
 package io.barnabas.schemas;
 
+import io.barnabas.metadata.MetadataRecord.FeatureRange;
+import io.barnabas.metadata.settings.SchemasProtection;
 import io.barnabas.settings.Declarations;
 import io.barnabas.settings.ListenerAddress;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.Setting;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The settings of the schema registry. */
 public final class SchemaSettings {
@@ -39,5 +43,12 @@ public final class SchemaSettings {
     return settings.cluster().isBroker()
         ? ListenerAddress.parse(settings.get(LISTENER))
         : Optional.empty();
+  }
+
+  /** The features with which a node registers. */
+  public static List<FeatureRange> withRegistry(NodeSettings settings, List<FeatureRange> others) {
+    return listener(settings).isEmpty()
+        ? others
+        : Stream.concat(others.stream(), Stream.of(SchemasProtection.REGISTRY)).toList();
   }
 }

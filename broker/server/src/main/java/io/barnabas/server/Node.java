@@ -26,6 +26,7 @@ import io.barnabas.records.produce.StuckAppends;
 import io.barnabas.records.replication.PeerLinks;
 import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.replica.manager.Replicas;
+import io.barnabas.schemas.SchemaSettings;
 import io.barnabas.security.NodeSecurity;
 import io.barnabas.server.NodeFeatures.Started;
 import io.barnabas.server.StartProgress.Stage;
@@ -347,7 +348,7 @@ public final class Node implements AutoCloseable {
         security.endpoints(),
         settings.cluster().interBrokerListener(),
         List.copyOf(directories.byId().keySet()),
-        Features.supported());
+        SchemaSettings.withRegistry(settings, Features.supported()));
   }
 
   /**

@@ -48,6 +48,7 @@ public final class ReleaseLevels {
           "compression.zstd.level", Set.of("3"),
           "preallocate", Set.of("false"),
           "internal.segment.bytes", Set.of(),
+          "schema.registry.protection.enable", Set.of(),
           "key.schema.validation", Set.of(),
           "value.schema.validation", Set.of());
 

@@ -9,6 +9,7 @@ import io.barnabas.net.Admission;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.settings.LiveSettings;
 import io.barnabas.world.World;
+import java.util.Map;
 import org.apache.kafka.common.config.ConfigResource;
 
 /** The parts of a node that the registry works with. */
@@ -29,10 +30,12 @@ public record RegistryNode(
     return world.clock().nanoTime();
   }
 
+  Map<String, String> ownTopicSettings() {
+    return image().configsOf(new ConfigResource(ConfigResource.Type.TOPIC, SchemasTopic.NAME));
+  }
+
   /** A setting of {@code _schemas} as it is in effect. */
   String topicSetting(String name) {
-    ClusterImage image = image();
-    ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, SchemasTopic.NAME);
-    return TopicSettings.valueOf(name, image.configsOf(topic), live.topicDefaults(image)).trim();
+    return TopicSettings.valueOf(name, ownTopicSettings(), live.topicDefaults(image())).trim();
   }
 }

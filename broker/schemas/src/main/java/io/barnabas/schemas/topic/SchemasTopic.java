@@ -3,6 +3,7 @@ package io.barnabas.schemas.topic;
 import io.barnabas.api.InternalTopic;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.cluster.ClusterDefaults;
+import io.barnabas.metadata.settings.SchemasProtection;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
@@ -12,7 +13,7 @@ import org.apache.kafka.common.Uuid;
  * and mirrors can copy. It is created at the first change, so that a copy can come first.
  */
 public record SchemasTopic(Uuid id, int leader, int leaderEpoch, int partitions) {
-  public static final String NAME = "_schemas";
+  public static final String NAME = SchemasProtection.TOPIC;
 
   /** Holds the largest request's schema. */
   private static final int MAX_MESSAGE_BYTES = 3 << 20;

@@ -65,7 +65,8 @@ public record WriteGuard(RegistryNode node, TopicClient client) {
     if (reason.isPresent()) {
       throw ErrorCode.NOT_PERMITTED.because("%s", reason.get());
     }
-    if (!node.topicSetting("cleanup.policy").equals("compact")) {
+    // Only the topic's own setting is protected: the cluster's default may change.
+    if (!node.ownTopicSettings().getOrDefault("cleanup.policy", "").trim().equals("compact")) {
       throw ErrorCode.NOT_PERMITTED.because(
           "Set cleanup.policy=compact for the topic %s, or retention deletes its schemas.",
           SchemasTopic.NAME);

@@ -100,6 +100,21 @@ public record RegisterBroker(
         true);
   }
 
+  public RegisterBroker withFeatures(List<FeatureRange> supported) {
+    return new RegisterBroker(
+        id,
+        incarnation,
+        rack,
+        endpoints,
+        directories,
+        supported,
+        files,
+        old,
+        unflushed,
+        earlierIsAlive,
+        alone);
+  }
+
   @Override
   public boolean isMembers() {
     return true;

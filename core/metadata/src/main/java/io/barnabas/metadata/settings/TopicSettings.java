@@ -236,6 +236,7 @@ public final class TopicSettings {
     TieredTopicSettings.define(definitions);
     ShareGroupSettings.defineForTopics(definitions);
     SchemaValidation.define(definitions);
+    SchemasProtection.define(definitions);
     return definitions;
   }
 

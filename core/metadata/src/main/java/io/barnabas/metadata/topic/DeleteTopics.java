@@ -7,6 +7,7 @@ import io.barnabas.metadata.ErrorMessages;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.settings.SchemasProtection;
 import io.barnabas.metadata.settings.TieredTopicSettings;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -93,6 +94,7 @@ public record DeleteTopics(List<Named> topics, PartitionQuota quota)
   }
 
   private static void checkUnused(ClusterImage image, TopicImage topic) {
+    SchemasProtection.check(image, topic, "Deleting it");
     if (topic.name().equals(RemoteSegmentsTopic.NAME)
         && image.configs().values().stream().anyMatch(TieredTopicSettings::isTiered)) {
       throw new PolicyViolationException(

@@ -10,6 +10,7 @@ import io.barnabas.metadata.ShareStateTopic;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.TransactionTopic;
 import io.barnabas.metadata.partition.Elections;
+import io.barnabas.metadata.settings.SchemasProtection;
 import io.barnabas.metadata.topic.CreatePartitions.Growth;
 import io.barnabas.metadata.topic.CreatePartitions.TopicResult;
 import java.util.ArrayList;
@@ -109,6 +110,7 @@ final class PartitionCreation {
       throw new PolicyViolationException(
           "%s is a mirror topic: add the partitions at its source.".formatted(topic.name()));
     }
+    SchemasProtection.check(image, topic, "A further partition");
     int additional = growth.partitions() - existing;
     growth.assignments().ifPresent(given -> checkAssignments(topic, additional, given));
     if (additional > TopicCreation.MAX_PARTITIONS_PER_REQUEST - partitionsAdded) {

@@ -9,12 +9,14 @@ import io.barnabas.clusters.fixtures.MirroredPair;
 import io.barnabas.clusters.fixtures.SimulatedCluster;
 import io.barnabas.metadata.Mirror;
 import io.barnabas.metadata.MirrorTopic;
+import io.barnabas.metadata.topic.DeleteTopics;
 import io.barnabas.mirror.commands.MirrorRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 /** A {@code _schemas} that another registry writes, directly or through a mirror. */
@@ -124,6 +126,9 @@ class OtherRegistryTest {
           Rest.configure(cluster, Rest.TOPIC, "cleanup.policy", "compact");
           assertThat(rest.refused(42205, REGISTER, schema("'int'"))).contains("2 partitions");
           for (int twice = 0; twice < 2; twice++) {
+            if (twice > 0) {
+              Rest.configure(cluster, Rest.TOPIC, "schema.registry.protection.enable", "false");
+            }
             try (TestClient client = cluster.client(1)) {
               Requests.deleteTopic(client, Rest.TOPIC);
             }
@@ -132,6 +137,35 @@ class OtherRegistryTest {
             assertThat(rest.records()).hasSize(2);
           }
         });
+  }
+
+  @Test
+  void theTopicIsProtectedWhileAnyBrokerHasTheRegistry() {
+    SimulatedCluster.run(
+        1,
+        3,
+        Rest.ON,
+        cluster -> {
+          new Rest(cluster, 1).register("a", "'int'");
+          cluster.change("schema.registry.listener", "");
+          for (int node = 1; node <= 3; node++) {
+            assertThat(deletion(cluster)).isEqualTo(Errors.POLICY_VIOLATION);
+            cluster.stop(node);
+            cluster.begin(node).join();
+            int started = node;
+            cluster.await("it takes part", 30_000, () -> cluster.takesPart(started));
+          }
+          assertThat(deletion(cluster)).isEqualTo(Errors.NONE);
+        });
+  }
+
+  /** What the controller would decide now. */
+  private static Errors deletion(SimulatedCluster cluster) {
+    return new DeleteTopics(List.of(DeleteTopics.Named.byName(Rest.TOPIC)))
+        .decide(cluster.newest(), 0)
+        .response()
+        .getFirst()
+        .error();
   }
 
   @Test
@@ -155,6 +189,7 @@ class OtherRegistryTest {
           assertThat(copy.refused(42205, REGISTER, schema("'bytes'"))).contains("mirror move");
           copy.refused(42205, TAKE_OVER, READWRITE);
 
+          assertThat(deletion(target)).isEqualTo(Errors.NONE);
           pair.direct(new MirrorRequest.Promote(MirroredPair.MIRROR, List.of(Rest.TOPIC), false));
           pair.await(
               "it is promoted",
@@ -163,6 +198,7 @@ class OtherRegistryTest {
                       .noneMatch(MirrorTopic::isReadOnly));
           assertThat(copy.register("c", "'bytes'")).isEqualTo(10_003);
           assertThat(copy.register("d", "'float'")).isEqualTo(10_004);
+          assertThat(deletion(target)).isEqualTo(Errors.POLICY_VIOLATION);
         });
   }
 

@@ -9,11 +9,13 @@ import io.barnabas.admin.explain.TopicCause;
 import io.barnabas.admin.transactions.HeldUpPartition;
 import io.barnabas.admin.transactions.TransactionSummary;
 import io.barnabas.admin.units.Amounts;
+import io.barnabas.reports.clients.ClientKey;
 import io.barnabas.reports.clients.ClientReport;
 import io.barnabas.reports.clients.ClientsReport;
 import io.barnabas.reports.clients.Refusal;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,6 +37,7 @@ public final class ClientFindings {
   private static final long ONGOING_MS = Duration.ofSeconds(15).toMillis();
 
   private static final int MAX_FINDINGS = 3;
+  private static final int MAX_NAMED_CLIENTS = 10;
 
   /** Every election causes these, and producers retry them at once. */
   private static final Set<String> ROUTINE =
@@ -47,7 +50,17 @@ public final class ClientFindings {
           "CONCURRENT_TRANSACTIONS",
           "OUT_OF_ORDER_SEQUENCE_NUMBER");
 
-  private record Refused(String clientId, Refusal refusal, long ageMs) {}
+  private record Refused(ClientKey client, Refusal refusal, long ageMs) {
+    String detail() {
+      return "'%s' (%s at %s), last %s ago.%s"
+          .formatted(
+              client.clientId(),
+              client.principal(),
+              client.host(),
+              Amounts.duration(ageMs),
+              refusal.message().map(it -> " " + ErrorMessages.sentence(it)).orElse(""));
+    }
+  }
 
   private ClientFindings() {}
 
@@ -62,10 +75,7 @@ public final class ClientFindings {
             .filter(each -> report.timeMs() - each.lastMs() < RECENT_MS)
             .filter(concerns)
             .forEach(
-                each ->
-                    all.add(
-                        new Refused(
-                            client.key().clientId(), each, report.timeMs() - each.lastMs())));
+                each -> all.add(new Refused(client.key(), each, report.timeMs() - each.lastMs())));
       }
     }
     all.sort(Comparator.comparingLong((Refused each) -> each.refusal().lastMs()).reversed());
@@ -77,14 +87,16 @@ public final class ClientFindings {
 
   private static Finding refused(List<Refused> alike) {
     Refused latest = alike.getFirst();
-    long others = alike.stream().map(Refused::clientId).distinct().count() - 1;
+    Map<ClientKey, Refused> byClient = new LinkedHashMap<>();
+    alike.forEach(each -> byClient.putIfAbsent(each.client(), each));
+    int others = byClient.size() - 1;
     boolean isStored = latest.refusal().error().equals(Refusal.ONLY_COUNTED);
     Finding finding =
         Finding.of(
                 isStored ? TopicCause.WRONG_SCHEMA_STORED : TopicCause.WRITES_REFUSED,
                 "Writes of the client '%s'%s were %s%s, last %s ago."
                     .formatted(
-                        latest.clientId(),
+                        latest.client().clientId(),
                         latest.refusal().topic().map(topic -> " to " + topic).orElse(""),
                         isStored
                             ? "stored without a fitting schema ID"
@@ -95,13 +107,23 @@ public final class ClientFindings {
                         Amounts.duration(latest.ageMs())))
             .as(latest.ageMs() < ONGOING_MS ? Severity.WARNING : Severity.NOTE)
             .since(alike.stream().mapToLong(each -> each.refusal().firstMs()).min())
-            .step("See the client.", ShellCommand.of("explain client", latest.clientId()));
+            .details(others == 0 ? List.of() : named(byClient.values()))
+            .step("See the client.", ShellCommand.of("explain client", latest.client().clientId()));
     return latest
         .refusal()
         .message()
         .map(ErrorMessages::sentence)
         .map(finding::because)
         .orElse(finding);
+  }
+
+  private static List<String> named(Collection<Refused> clients) {
+    List<String> lines = new ArrayList<>();
+    clients.stream().limit(MAX_NAMED_CLIENTS).map(Refused::detail).forEach(lines::add);
+    if (clients.size() > lines.size()) {
+      lines.add("And %s.".formatted(Amounts.count(clients.size() - lines.size(), "more client")));
+    }
+    return lines;
   }
 
   /** The long ones among the transactions that hold up partitions. */

@@ -11,6 +11,7 @@ import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.RemoteSegmentsTopic;
 import io.barnabas.metadata.partition.Elections;
 import io.barnabas.metadata.settings.SchemaValidation;
+import io.barnabas.metadata.settings.SchemasProtection;
 import io.barnabas.metadata.settings.ShareGroupSettings;
 import io.barnabas.metadata.settings.TieredTopicSettings;
 import java.util.ArrayList;
@@ -99,6 +100,7 @@ final class ConfigAlteration {
       TieredTopicSettings.checkChange(
           image, change.resource().name(), before, after, targets.topicDefaults());
       SchemaValidation.checkLevel(image, after);
+      SchemasProtection.checkChange(image, change.resource().name(), before, after);
       ReleaseLevels.removeNewer(image, after);
     }
     List<MetadataRecord> changes = new ArrayList<>();
