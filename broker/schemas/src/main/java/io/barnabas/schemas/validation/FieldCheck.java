@@ -15,25 +15,24 @@ import org.jspecify.annotations.Nullable;
  * first five bytes. A null needs none. For one thread.
  */
 final class FieldCheck {
-  private static final int ID_BYTES = 1 + Integer.BYTES;
   private static final int GUID_BYTES = 1 + 2 * Long.BYTES;
 
-  /** No ID is this. */
-  private static final long NO_ID = Long.MIN_VALUE;
+  /** A head is the byte 0 and an ID, or names no schema. */
+  private static final long MAX_HEAD = 0xffff_ffffL;
 
   private final String part;
   private final SchemaValidation mode;
   private final String topic;
   private final Predicate<SchemaName> isOfSubject;
 
-  private boolean isNull;
-  private long id = NO_ID;
-  private @Nullable UUID guid;
+  // From a header of the present record, which replaces its head, as it does for deserializers.
+  private boolean hasHeader;
+  private long headerHead;
+  private @Nullable UUID headerGuid;
 
-  // The last that were looked up. A batch seldom has others.
-  private long judgedId = NO_ID;
+  // The last that was looked up. A batch seldom has others.
+  private long judgedHead = RecordCheck.NULL;
   private @Nullable UUID judgedGuid;
-  private boolean hasJudged;
   private Optional<String> verdict = Optional.empty();
 
   /**
@@ -52,18 +51,19 @@ final class FieldCheck {
     return mode;
   }
 
-  /** Begins the next record. */
-  void readField(int length, RecordCheck.Bytes bytes) throws IOException {
-    isNull = length < 0;
-    guid = null;
-    id = length >= ID_BYTES && bytes.next() == 0 ? (int) number(Integer.BYTES, bytes) : NO_ID;
+  /** Whether the present record has had a header that names its schema. */
+  boolean hasHeader() {
+    return hasHeader;
   }
 
-  /** A header replaces the first bytes, as it does for deserializers. */
   void readHeader(int length, RecordCheck.Bytes bytes) throws IOException {
     int magic = length > 0 ? bytes.next() : -1;
-    id = magic == 0 && length >= ID_BYTES ? (int) number(Integer.BYTES, bytes) : NO_ID;
-    guid =
+    hasHeader = true;
+    headerHead =
+        magic == 0 && length >= RecordCheck.HEAD_BYTES
+            ? number(Integer.BYTES, bytes)
+            : RecordCheck.SHORT;
+    headerGuid =
         magic == 1 && length >= GUID_BYTES
             ? new UUID(number(Long.BYTES, bytes), number(Long.BYTES, bytes))
             : null;
@@ -77,27 +77,29 @@ final class FieldCheck {
     return number;
   }
 
-  /** What is wrong with the record that was read, as a sentence. */
-  Optional<String> problem() {
-    if (isNull) {
+  /** Ends a record, and says what is wrong with it, as a sentence. */
+  Optional<String> problem(long ownHead) {
+    long head = hasHeader ? headerHead : ownHead > MAX_HEAD ? RecordCheck.SHORT : ownHead;
+    UUID guid = hasHeader ? headerGuid : null;
+    hasHeader = false;
+    if (ownHead == RecordCheck.NULL) {
       return Optional.empty();
     }
-    if (!hasJudged || id != judgedId || !Objects.equals(guid, judgedGuid)) {
-      verdict = judge();
-      hasJudged = true;
-      judgedId = id;
+    if (head != judgedHead || !Objects.equals(guid, judgedGuid)) {
+      verdict = judge(head, guid);
+      judgedHead = head;
       judgedGuid = guid;
     }
     return verdict;
   }
 
-  private Optional<String> judge() {
-    if (guid == null && id == NO_ID) {
+  private Optional<String> judge(long head, @Nullable UUID guid) {
+    if (guid == null && head == RecordCheck.SHORT) {
       return Optional.of(
           "%sthe %s has no schema ID of the subject %s-%s"
               .formatted(Refusal.SCHEMA_CHECK, part, topic, part));
     }
-    SchemaName name = guid == null ? new SchemaName.Id((int) id) : new SchemaName.Guid(guid);
+    SchemaName name = guid == null ? new SchemaName.Id((int) head) : new SchemaName.Guid(guid);
     return isOfSubject.test(name)
         ? Optional.empty()
         : Optional.of(

@@ -4,6 +4,7 @@ import io.barnabas.schemas.topic.Snapshot;
 import io.barnabas.schemas.topic.TopicFollower;
 import io.barnabas.world.Clock;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
@@ -28,7 +29,8 @@ public final class KnownSchemas {
 
   /** By this node's copy, which may be a second old. Never waits. */
   boolean has(String subject, SchemaName schema) {
-    return follower.loaded().filter(state -> has(state, subject, schema)).isPresent();
+    Optional<Snapshot> loaded = follower.loaded();
+    return loaded.isPresent() && has(loaded.get(), subject, schema);
   }
 
   /** The certain response. Throws a {@link RestException} if there is none now. */
@@ -56,6 +58,6 @@ public final class KnownSchemas {
   }
 
   private static boolean has(Snapshot state, String subject, SchemaName schema) {
-    return schema.in(state.registry().index()).anyMatch(each -> each.isOf(subject));
+    return schema.isOf(subject, state.registry().index());
   }
 }

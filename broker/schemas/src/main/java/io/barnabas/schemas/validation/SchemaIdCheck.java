@@ -26,6 +26,9 @@ public final class SchemaIdCheck implements ProduceChecks.Batch {
   private static final String KEY_HEADER = "__key_schema_id";
   private static final String VALUE_HEADER = "__value_schema_id";
 
+  /** No head is this. */
+  private static final long NONE_PASSED = Long.MIN_VALUE;
+
   private final World world;
   private final Optional<KnownSchemas> known;
   private final TopicPartition partition;
@@ -35,6 +38,10 @@ public final class SchemaIdCheck implements ProduceChecks.Batch {
 
   /** That of the header whose value comes next. */
   private @Nullable FieldCheck ofHeader;
+
+  // Of the last valid record, unless a header has named a schema since.
+  private long passedKeyHead = NONE_PASSED;
+  private long passedValueHead = NONE_PASSED;
 
   /** Whether this node's copy of the registry is known to be new enough for this batch. */
   private boolean isConfirmed;
@@ -70,19 +77,16 @@ public final class SchemaIdCheck implements ProduceChecks.Batch {
   }
 
   @Override
-  public void field(Field field, int length, Bytes bytes) throws IOException {
-    if (field == Field.HEADER_NAME) {
-      ofHeader =
-          is(KEY_HEADER, length, bytes) ? keys : is(VALUE_HEADER, length, bytes) ? values : null;
-    } else if (field == Field.HEADER_VALUE) {
-      if (ofHeader != null) {
-        ofHeader.readHeader(length, bytes);
-      }
-    } else {
-      FieldCheck check = field == Field.KEY ? keys : values;
-      if (check != null) {
-        check.readField(length, bytes);
-      }
+  public void headerName(int length, Bytes bytes) throws IOException {
+    ofHeader =
+        is(KEY_HEADER, length, bytes) ? keys : is(VALUE_HEADER, length, bytes) ? values : null;
+  }
+
+  @Override
+  public void headerValue(int length, Bytes bytes) throws IOException {
+    if (ofHeader != null) {
+      ofHeader.readHeader(length, bytes);
+      passedValueHead = NONE_PASSED;
     }
   }
 
@@ -95,13 +99,27 @@ public final class SchemaIdCheck implements ProduceChecks.Batch {
     return isEqual;
   }
 
+  /** A record that begins as the one before it costs two comparisons. */
   @Override
-  public Optional<String> endRecord() {
-    Optional<String> ofKey = keys == null ? Optional.empty() : keys.problem();
-    Optional<String> ofValue = values == null ? Optional.empty() : values.problem();
+  public Optional<String> endRecord(long keyHead, long valueHead) {
+    long key = keys == null ? NULL : keyHead;
+    long value = values == null ? NULL : valueHead;
+    return key == passedKeyHead && value == passedValueHead ? Optional.empty() : judge(key, value);
+  }
+
+  private Optional<String> judge(long keyHead, long valueHead) {
+    boolean hasHeader =
+        (keys != null && keys.hasHeader()) || (values != null && values.hasHeader());
+    Optional<String> ofKey = keys == null ? Optional.empty() : keys.problem(keyHead);
+    Optional<String> ofValue = values == null ? Optional.empty() : values.problem(valueHead);
     if (ofKey.isEmpty() && ofValue.isEmpty()) {
       // Without a registry no ID is confirmed, and the metric must not say that all is well.
-      countedRecords += known.isEmpty() && counted.isPresent() ? 1 : 0;
+      if (known.isEmpty() && counted.isPresent()) {
+        countedRecords++;
+      } else if (!hasHeader) {
+        passedKeyHead = keyHead;
+        passedValueHead = valueHead;
+      }
       return Optional.empty();
     }
     Optional<String> refusal =

@@ -1,18 +1,16 @@
 package io.barnabas.schemas.validation;
 
 import io.barnabas.schemas.state.SchemaIndex;
-import io.barnabas.schemas.state.SchemaIndex.Identified;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /** How a record names its schema. */
 sealed interface SchemaName {
-  Stream<Identified> in(SchemaIndex index);
+  boolean isOf(String subject, SchemaIndex index);
 
   record Id(int id) implements SchemaName {
     @Override
-    public Stream<Identified> in(SchemaIndex index) {
-      return index.byId(id).stream();
+    public boolean isOf(String subject, SchemaIndex index) {
+      return index.byId(id).filter(each -> each.isOf(subject)).isPresent();
     }
 
     @Override
@@ -23,8 +21,8 @@ sealed interface SchemaName {
 
   record Guid(UUID guid) implements SchemaName {
     @Override
-    public Stream<Identified> in(SchemaIndex index) {
-      return index.byGuid(guid);
+    public boolean isOf(String subject, SchemaIndex index) {
+      return index.byGuid(guid).anyMatch(each -> each.isOf(subject));
     }
 
     @Override

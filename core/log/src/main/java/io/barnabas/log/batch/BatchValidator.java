@@ -165,12 +165,13 @@ public final class BatchValidator {
       max = Math.max(max, timestamp);
       String keyOrOffset = keyOrOffsetError(records, i);
       String time = keyOrOffset == null ? timestampError(stamped, timestamp, i) : null;
+      Optional<String> problem = records.problem();
       if (keyOrOffset != null) {
         errors.add(Errors.INVALID_RECORD, i, keyOrOffset);
       } else if (time != null) {
         errors.add(Errors.INVALID_TIMESTAMP, i, time);
-      } else if (check.isPresent()) {
-        errors.addOfCheck(i, check.get().endRecord());
+      } else if (problem.isPresent()) {
+        errors.addOfCheck(i, problem.get());
       }
     }
     if (!records.atEnd()) {
@@ -239,11 +240,9 @@ public final class BatchValidator {
     private String summary = "One or more records have been rejected";
 
     /** Some clients show only the batch's message, so the check's sentence becomes that. */
-    void addOfCheck(int index, Optional<String> problem) {
-      if (problem.isPresent()) {
-        add(Errors.INVALID_RECORD, index, problem.get());
-        summary = problem.get();
-      }
+    void addOfCheck(int index, String problem) {
+      add(Errors.INVALID_RECORD, index, problem);
+      summary = problem;
     }
 
     void add(Errors error, int index, String message) {

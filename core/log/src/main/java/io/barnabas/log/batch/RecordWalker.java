@@ -2,16 +2,23 @@ package io.barnabas.log.batch;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Optional;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a batch's records one after the other without keeping them. For one thread. */
 abstract class RecordWalker implements RecordCheck.Bytes {
+  private static final int BITS_AFTER_HEAD = Byte.SIZE * (Long.BYTES - RecordCheck.HEAD_BYTES);
+
   private @Nullable RecordCheck check;
   private long consumed;
-  private boolean hasKey;
+  private long keyHead;
+  private long valueHead;
   private long timestampDelta;
   private int offsetDelta;
 
@@ -21,6 +28,9 @@ abstract class RecordWalker implements RecordCheck.Bytes {
   protected abstract void skipBytes(int count) throws IOException;
 
   abstract boolean atEnd() throws IOException;
+
+  /** The head of the bytes that follow, which stay unread; negative unless eight are at hand. */
+  protected abstract long peekHead();
 
   /** Shows the fields of all further records to a check. */
   void showTo(RecordCheck reader) {
@@ -33,7 +43,12 @@ abstract class RecordWalker implements RecordCheck.Bytes {
   }
 
   boolean hasKey() {
-    return hasKey;
+    return keyHead != RecordCheck.NULL;
+  }
+
+  /** What a check says about the record that was read last. */
+  Optional<String> problem() {
+    return check == null ? Optional.empty() : check.endRecord(keyHead, valueHead);
   }
 
   long timestampDelta() {
@@ -54,35 +69,70 @@ abstract class RecordWalker implements RecordCheck.Bytes {
     take();
     timestampDelta = varlong();
     offsetDelta = varint();
-    hasKey = skipField(RecordCheck.Field.KEY, end);
-    skipField(RecordCheck.Field.VALUE, end);
+    keyHead = skipField(end);
+    valueHead = skipField(end);
     int headers = varint();
     if (headers < 0 || headers > end - consumed) {
       throw malformed("it has " + headers + " headers");
     }
     for (int i = 0; i < headers; i++) {
-      skipField(RecordCheck.Field.HEADER_NAME, end);
-      skipField(RecordCheck.Field.HEADER_VALUE, end);
+      skipOfHeader(true, end);
+      skipOfHeader(false, end);
     }
     if (consumed != end) {
       throw malformed("its length field is wrong");
     }
   }
 
-  private boolean skipField(RecordCheck.Field field, long end) throws IOException {
-    int length = varint();
-    if (length > end - consumed || length < (field == RecordCheck.Field.HEADER_NAME ? 0 : -1)) {
-      throw malformed("a field's length is " + length);
+  /** Returns the head of a key or a value. Without a check it only tells null from the others. */
+  private long skipField(long end) throws IOException {
+    int length = length(-1, end);
+    if (length < 0) {
+      return RecordCheck.NULL;
     }
     long fieldEnd = consumed + length;
-    if (check != null) {
-      check.field(field, length, this);
+    long head = check == null || length < RecordCheck.HEAD_BYTES ? RecordCheck.SHORT : head();
+    skipTo(fieldEnd);
+    return head;
+  }
+
+  private long head() throws IOException {
+    long head = peekHead();
+    return head >= 0 ? head : takeHead();
+  }
+
+  private long takeHead() throws IOException {
+    long head = 0;
+    for (int i = 0; i < RecordCheck.HEAD_BYTES; i++) {
+      head = (head << Byte.SIZE) | (take() & 0xff);
     }
+    return head;
+  }
+
+  private void skipOfHeader(boolean isName, long end) throws IOException {
+    int length = length(isName ? 0 : -1, end);
+    long fieldEnd = consumed + length;
+    if (check != null && isName) {
+      check.headerName(length, this);
+    } else if (check != null) {
+      check.headerValue(length, this);
+    }
+    skipTo(fieldEnd);
+  }
+
+  private int length(int least, long end) throws IOException {
+    int length = varint();
+    if (length > end - consumed || length < least) {
+      throw malformed("a field's length is " + length);
+    }
+    return length;
+  }
+
+  private void skipTo(long fieldEnd) throws IOException {
     if (fieldEnd > consumed) {
       skipBytes((int) (fieldEnd - consumed));
       consumed = fieldEnd;
     }
-    return length >= 0;
   }
 
   private int take() throws IOException {
@@ -151,6 +201,11 @@ abstract class RecordWalker implements RecordCheck.Bytes {
     }
 
     @Override
+    protected long peekHead() {
+      return end - at < Long.BYTES ? -1 : buffer.getLong(at) >>> BITS_AFTER_HEAD;
+    }
+
+    @Override
     boolean atEnd() {
       return at == end;
     }
@@ -158,6 +213,9 @@ abstract class RecordWalker implements RecordCheck.Bytes {
 
   /** The records of a compressed batch, unpacked piece by piece up to a limit. */
   static final class OfStream extends RecordWalker {
+    private static final VarHandle LONGS =
+        MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
     private final InputStream stream;
     private final byte[] chunk = new byte[8 * 1024];
     private final int maxBytes;
@@ -200,6 +258,11 @@ abstract class RecordWalker implements RecordCheck.Bytes {
         at += step;
         left -= step;
       }
+    }
+
+    @Override
+    protected long peekHead() {
+      return limit - at < Long.BYTES ? -1 : (long) LONGS.get(chunk, at) >>> BITS_AFTER_HEAD;
     }
 
     @Override

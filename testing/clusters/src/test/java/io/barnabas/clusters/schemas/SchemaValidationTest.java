@@ -217,6 +217,26 @@ class SchemaValidationTest {
         });
   }
 
+  /** Heads lie at the ends of the pieces in which a batch is unpacked, and at its own end. */
+  @Test
+  void oneInvalidRecordIsFoundAmongManyThatBeginAlike() {
+    run(
+        Map.of(VALUES, "refuse"),
+        fixture -> {
+          int id = fixture.rest().register("orders-value", "'int'");
+          SimpleRecord[] records = new SimpleRecord[6_000];
+          Arrays.setAll(records, i -> new SimpleRecord(1, Arrays.copyOf(framed(id), 5 + i % 4)));
+          Header other = new RecordHeader("__value_schema_id", framed(id + 1));
+          records[4_000] = new SimpleRecord(1, null, framed(id), new Header[] {other});
+          records[5_999] = new SimpleRecord(1, Arrays.copyOf(framed(id + 1), 5));
+          for (Compression codec : List.of(Compression.NONE, Compression.gzip().build())) {
+            assertThat(fixture.produce(codec, records).recordErrors())
+                .map(each -> each.batchIndex())
+                .containsExactly(4_000, 5_999);
+          }
+        });
+  }
+
   private static UUID guid(Rest rest, String subject, String text) throws IOException {
     String response =
         rest.asNewClient().ok("POST /subjects/" + subject + "/versions", schema(text));
