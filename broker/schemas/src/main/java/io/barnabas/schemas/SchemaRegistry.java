@@ -25,6 +25,7 @@ import io.barnabas.schemas.topic.TopicWriter;
 import io.barnabas.schemas.topic.WriteForwarder;
 import io.barnabas.schemas.topic.WriteGuard;
 import io.barnabas.schemas.validation.KnownSchemas;
+import io.barnabas.world.heap.HeapShare;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -58,7 +59,8 @@ public final class SchemaRegistry implements AutoCloseable {
     client = new TopicClient(node);
     follower = new TopicFollower(node, client);
     guard = new WriteGuard(node, client);
-    Decider decider = new Decider(guard, new NormalForms());
+    Decider decider =
+        new Decider(guard, new NormalForms(), node.world().heap().of(HeapShare.PARSED_SCHEMAS));
     writer = new TopicWriter(node, follower, guard, decider);
     forwarder = new WriteForwarder(node, writer);
     service = new RestService(node, follower, decider, forwarder);

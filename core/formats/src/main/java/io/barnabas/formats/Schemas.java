@@ -1,8 +1,10 @@
 package io.barnabas.formats;
 
 import io.barnabas.formats.avro.AvroSchema;
+import io.barnabas.formats.json.JsonHeap;
 import io.barnabas.formats.json.JsonTrees;
 import io.barnabas.formats.jsonschema.JsonSchema;
+import io.barnabas.formats.protobuf.ProtoHeap;
 import io.barnabas.formats.protobuf.ProtobufSchema;
 import io.barnabas.formats.schema.InvalidSchemaException;
 import io.barnabas.formats.schema.Referenced;
@@ -10,10 +12,36 @@ import io.barnabas.formats.schema.Schema;
 import io.barnabas.formats.schema.SchemaLimits;
 import io.barnabas.formats.schema.SchemaType;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Parses schemas. A format's libraries are loaded with its first schema. */
 public final class Schemas {
+  /** For the copies of a text in its other forms, and for its part in a comparison. */
+  private static final int BYTES_PER_CHARACTER = 16 + SchemaLimits.COMPARISON_BYTES_PER_CHARACTER;
+
+  private static final int BYTES_PER_SCHEMA = 16 << 10;
+
   private Schemas() {}
+
+  /**
+   * An upper estimate of the heap that a schema takes while it is parsed and used. A comparison
+   * takes {@link SchemaLimits#COMPARISON_BYTES} more.
+   *
+   * @throws InvalidSchemaException if the texts are too large for any heap
+   */
+  public static long heapBytes(SchemaType type, String text, List<Referenced> references) {
+    SchemaLimits.check(text, references);
+    List<String> texts =
+        Stream.concat(Stream.of(text), references.stream().map(Referenced::text)).toList();
+    return BYTES_PER_SCHEMA
+        + BYTES_PER_CHARACTER * SchemaLimits.characters(text, references)
+        + (type == SchemaType.PROTOBUF ? ProtoHeap.bytes(texts) : JsonHeap.bytes(texts));
+  }
+
+  /** The same for a JSON value that is encoded. */
+  public static long heapBytes(String json) {
+    return JsonHeap.bytes(List.of(json)) + 3L * SchemaLimits.encodedBytes(json.length());
+  }
 
   /**
    * Parses a new schema.

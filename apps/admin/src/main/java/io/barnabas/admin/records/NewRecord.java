@@ -9,6 +9,7 @@ import io.barnabas.admin.schemas.RecordPart;
 import io.barnabas.admin.schemas.Subjects;
 import io.barnabas.admin.topics.PartitionChoice;
 import io.barnabas.admin.topics.Topics;
+import io.barnabas.world.heap.HeapLease;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -54,8 +55,9 @@ public record NewRecord(
    *
    * @param properties as for a producer; this method adds to them
    */
-  public Produced produce(Admin admin, Properties properties, Subjects registry, String topic) {
-    ProducerRecord<byte[], byte[]> record = toProducerRecord(topic, registry);
+  public Produced produce(
+      Admin admin, Properties properties, Subjects registry, HeapLease heap, String topic) {
+    ProducerRecord<byte[], byte[]> record = toProducerRecord(topic, registry, heap);
     var _ =
         new PartitionChoice(topic, partition.stream().toList()).of(Topics.describe(admin, topic));
     properties.put("acks", "all");
@@ -79,7 +81,8 @@ public record NewRecord(
     }
   }
 
-  private ProducerRecord<byte[], byte[]> toProducerRecord(String topic, Subjects registry) {
+  private ProducerRecord<byte[], byte[]> toProducerRecord(
+      String topic, Subjects registry, HeapLease heap) {
     byte[] valueBytes = bytes("value", value, valueBase64);
     if (isTombstone != (valueBytes == null)) {
       throw new InvalidArgumentException("A record needs either a value, or to be a tombstone.");
@@ -88,12 +91,12 @@ public record NewRecord(
     headers.forEach(it -> all.add(it.name(), bytes("header", it.value(), it.valueBase64())));
     byte[] keyBytes = bytes("key", key, keyBase64);
     if (keyBytes != null && keyEncoding.isPresent()) {
-      keyBytes = keyEncoding.get().encoder(topic, RecordPart.KEY, registry).encode(keyBytes);
+      keyBytes = keyEncoding.get().encoder(topic, RecordPart.KEY, registry, heap).encode(keyBytes);
       keyEncoding.get().removeSchemaHeader(RecordPart.KEY, all);
     }
     if (valueBytes != null && valueEncoding.isPresent()) {
       valueBytes =
-          valueEncoding.get().encoder(topic, RecordPart.VALUE, registry).encode(valueBytes);
+          valueEncoding.get().encoder(topic, RecordPart.VALUE, registry, heap).encode(valueBytes);
       valueEncoding.get().removeSchemaHeader(RecordPart.VALUE, all);
     }
     return new ProducerRecord<>(topic, partition.orElse(null), keyBytes, valueBytes, all);

@@ -5,6 +5,7 @@ import io.barnabas.admin.schemas.FieldDecoder;
 import io.barnabas.admin.schemas.FieldFormat;
 import io.barnabas.admin.schemas.RecordPart;
 import io.barnabas.admin.schemas.Subjects;
+import io.barnabas.world.heap.HeapLease;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
@@ -16,13 +17,18 @@ public record RecordDecoder(Optional<FieldDecoder> keys, Optional<FieldDecoder> 
    * Asks the registry only for the schemas that records name.
    *
    * @param memoryBytes decides how long a record's JSON may be
+   * @param heap counts the parsed schemas
    */
   public static RecordDecoder of(
-      FieldFormat keyFormat, FieldFormat valueFormat, Reports reports, long memoryBytes) {
+      FieldFormat keyFormat,
+      FieldFormat valueFormat,
+      Reports reports,
+      long memoryBytes,
+      HeapLease heap) {
     Subjects registry = new Subjects(reports);
     return new RecordDecoder(
-        FieldDecoder.of(RecordPart.KEY, keyFormat, registry, memoryBytes),
-        FieldDecoder.of(RecordPart.VALUE, valueFormat, registry, memoryBytes));
+        FieldDecoder.of(RecordPart.KEY, keyFormat, registry, memoryBytes, heap),
+        FieldDecoder.of(RecordPart.VALUE, valueFormat, registry, memoryBytes, heap));
   }
 
   public ReadableRecord read(ConsumerRecord<byte[], byte[]> record) {

@@ -2,6 +2,7 @@ package io.barnabas.admin.schemas;
 
 import io.barnabas.formats.schema.MismatchException;
 import io.barnabas.formats.schema.Schema;
+import io.barnabas.world.heap.HeapLease;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -13,18 +14,15 @@ public final class FieldDecoder {
   /** A text takes two bytes for each character, and is copied. */
   private static final int BYTES_PER_JSON_CHARACTER = 8;
 
-  /** A parsed schema takes some ten times its text, and keys and values have a cache each. */
-  private static final int BYTES_PER_SCHEMA_CHARACTER = 64;
-
   private final RecordPart part;
   private final FieldFormat format;
   private final SchemaCache schemas;
   private final int maxCharacters;
 
-  private FieldDecoder(RecordPart part, FieldFormat format, Subjects registry, long memoryBytes) {
+  private FieldDecoder(RecordPart part, FieldFormat format, SchemaCache schemas, long memoryBytes) {
     this.part = part;
     this.format = format;
-    schemas = new SchemaCache(registry, memoryBytes / BYTES_PER_SCHEMA_CHARACTER);
+    this.schemas = schemas;
     maxCharacters = Math.toIntExact(memoryBytes / BYTES_PER_JSON_CHARACTER);
   }
 
@@ -32,12 +30,15 @@ public final class FieldDecoder {
    * Empty for bytes. A decoder asks the registry only for the schemas that records name.
    *
    * @param memoryBytes decides how long a record's JSON may be, and how many schemas are kept
+   * @param heap counts the parsed schemas
    */
   public static Optional<FieldDecoder> of(
-      RecordPart part, FieldFormat format, Subjects registry, long memoryBytes) {
+      RecordPart part, FieldFormat format, Subjects registry, long memoryBytes, HeapLease heap) {
     return format == FieldFormat.BYTES
         ? Optional.empty()
-        : Optional.of(new FieldDecoder(part, format, registry, memoryBytes));
+        : Optional.of(
+            new FieldDecoder(
+                part, format, new SchemaCache(registry, heap, memoryBytes / 2), memoryBytes));
   }
 
   /** Why a schema that may well exist could not be had; empty if that has not happened. */

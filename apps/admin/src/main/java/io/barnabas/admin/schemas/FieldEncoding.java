@@ -7,9 +7,12 @@ import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.formats.Schemas;
 import io.barnabas.formats.schema.InvalidSchemaException;
 import io.barnabas.formats.schema.MismatchException;
+import io.barnabas.formats.schema.Referenced;
 import io.barnabas.formats.schema.Schema;
+import io.barnabas.world.heap.HeapLease;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
@@ -47,13 +50,15 @@ public record FieldEncoding(
   /**
    * Reads the schema, if there is one.
    *
+   * @param heap counts the schema, and each text while it is encoded
    * @throws AdminException if it cannot be had
    */
-  public Encoder encoder(String topic, RecordPart part, Subjects registry) {
+  public Encoder encoder(String topic, RecordPart part, Subjects registry, HeapLease heap) {
     return switch (format) {
       case BYTES -> text -> text;
       case SCHEMA ->
-          bySchema(registry.version(subject.orElse(topic + "-" + part), version), part, registry);
+          bySchema(
+              registry.version(subject.orElse(topic + "-" + part), version), part, registry, heap);
       default -> checked(format::encode, "The %s cannot be encoded".formatted(part));
     };
   }
@@ -65,17 +70,37 @@ public record FieldEncoding(
     }
   }
 
-  private Encoder bySchema(SubjectVersion chosen, RecordPart part, Subjects registry) {
+  private Encoder bySchema(
+      SubjectVersion chosen, RecordPart part, Subjects registry, HeapLease heap) {
     String name = "version %s of %s".formatted(chosen.version(), chosen.subject());
     try {
-      Schema schema =
-          Schemas.parseStored(chosen.type(), chosen.schema(), registry.referencesOf(chosen.text()));
+      List<Referenced> references = registry.referencesOf(chosen.text());
+      take(Schemas.heapBytes(chosen.type(), chosen.schema(), references), heap);
+      Schema schema = Schemas.parseStored(chosen.type(), chosen.schema(), references);
       SchemaId.Numeric id = new SchemaId.Numeric(chosen.id());
       return checked(
-          json -> id.before(schema.encode(json, message)),
+          json -> id.before(encode(schema, json, heap)),
           "The %s does not fit %s".formatted(part, name));
     } catch (InvalidSchemaException e) {
       throw new AdminException("Barnabas cannot read %s. %s".formatted(name, e.getMessage()), e);
+    }
+  }
+
+  private byte[] encode(Schema schema, String json, HeapLease heap) {
+    long bytes = heap.isLimited() ? Schemas.heapBytes(json) : 0;
+    take(bytes, heap);
+    try {
+      return schema.encode(json, message);
+    } finally {
+      heap.giveBack(bytes);
+    }
+  }
+
+  private static void take(long bytes, HeapLease heap) {
+    if (!heap.tryTake(bytes)) {
+      throw new AdminException(
+          SchemaCache.tooLarge(
+              heap.heldBytes() + bytes, "'barnabas produce --encode' writes such records"));
     }
   }
 

@@ -6,12 +6,14 @@ import io.barnabas.formats.Schemas;
 import io.barnabas.formats.schema.InvalidSchemaException;
 import io.barnabas.formats.schema.Referenced;
 import io.barnabas.formats.schema.Schema;
+import io.barnabas.world.heap.HeapLease;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
@@ -25,21 +27,19 @@ final class SchemaCache {
   private static final int MAX_FAILURES = 20;
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** What an entry weighs besides its texts. */
-  private static final int ENTRY_CHARACTERS = 200;
-
   /** The outcome of a look-up. */
   sealed interface Lookup {}
 
-  record Found(Schema schema, long characters) implements Lookup {}
+  record Found(Schema schema, long heapBytes) implements Lookup {}
 
   record Failed(String sentence) implements Lookup {}
 
   private final Subjects registry;
-  private final long maxCharacters;
+  private final HeapLease heap;
+  private final long maxKeptBytes;
   private final LinkedHashMap<SchemaId, Found> found = new LinkedHashMap<>(16, 0.75f, true);
   private final Map<SchemaId, Failed> failures = new HashMap<>();
-  private long characters;
+  private long keptBytes;
   private long failedNanos;
   private long lookups;
   private Optional<String> outage = Optional.empty();
@@ -47,10 +47,11 @@ final class SchemaCache {
   /** Why no schema can be had at present. */
   private Optional<AdminException> general = Optional.empty();
 
-  /** Keeps schemas up to this length of their texts, and always the last one. */
-  SchemaCache(Subjects registry, long maxCharacters) {
+  /** Keeps schemas up to so many bytes, and the last one if the heap has space for it. */
+  SchemaCache(Subjects registry, HeapLease heap, long maxKeptBytes) {
     this.registry = registry;
-    this.maxCharacters = maxCharacters;
+    this.heap = heap;
+    this.maxKeptBytes = maxKeptBytes;
   }
 
   /** Why the last schema that may well exist could not be had. A missing registry is no reason. */
@@ -91,13 +92,13 @@ final class SchemaCache {
     try {
       SchemaText text = registry.byId(id);
       List<Referenced> references = registry.referencesOf(text);
-      long size =
-          text.schema().length() + references.stream().mapToLong(it -> it.text().length()).sum();
-      return keep(
-          id,
-          new Found(
-              Schemas.parseStored(text.type(), text.schema(), references),
-              ENTRY_CHARACTERS + size));
+      long bytes = Schemas.heapBytes(text.type(), text.schema(), references);
+      evictFor(bytes);
+      if (!heap.tryTake(bytes)) {
+        outage = Optional.of(tooLarge(bytes, "'barnabas consume --decode' reads such records"));
+        return fail(id, outage.get());
+      }
+      return keep(id, bytes, () -> Schemas.parseStored(text.type(), text.schema(), references));
     } catch (InvalidSchemaException e) {
       return fail(id, e.getMessage());
     } catch (AdminException | KafkaException e) {
@@ -115,13 +116,30 @@ final class SchemaCache {
     }
   }
 
-  private Found keep(SchemaId id, Found schema) {
-    characters += schema.characters();
-    while (characters > maxCharacters && !found.isEmpty()) {
-      characters -= found.pollFirstEntry().getValue().characters();
+  /** Only the console has a limit. */
+  static String tooLarge(long bytes, String remedy) {
+    return "The schema may need %s MiB of heap, which the console does not have now: %s."
+        .formatted(Math.ceilDiv(bytes, 1 << 20), remedy);
+  }
+
+  private void evictFor(long bytes) {
+    while (!found.isEmpty() && (keptBytes + bytes > maxKeptBytes || bytes > heap.freeBytes())) {
+      long freed = found.pollFirstEntry().getValue().heapBytes();
+      keptBytes -= freed;
+      heap.giveBack(freed);
     }
-    found.put(id, schema);
-    return schema;
+  }
+
+  private Found keep(SchemaId id, long bytes, Supplier<Schema> parse) {
+    try {
+      Found schema = new Found(parse.get(), bytes);
+      found.put(id, schema);
+      keptBytes += bytes;
+      return schema;
+    } catch (InvalidSchemaException e) {
+      heap.giveBack(bytes);
+      throw e;
+    }
   }
 
   private Failed fail(SchemaId id, @Nullable String sentence) {

@@ -3,6 +3,7 @@ package io.barnabas.cli.records;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.records.RecordDecoder;
 import io.barnabas.admin.schemas.FieldFormat;
+import io.barnabas.world.heap.HeapLease;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -39,6 +40,7 @@ final class DecodeOptions {
         Objects.requireNonNullElse(keyFormat, byDefault),
         Objects.requireNonNullElse(valueFormat, byDefault),
         reports,
-        MEMORY_BYTES);
+        MEMORY_BYTES,
+        HeapLease.unlimited());
   }
 }

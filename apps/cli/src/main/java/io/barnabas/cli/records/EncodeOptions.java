@@ -8,6 +8,7 @@ import io.barnabas.admin.schemas.FieldFormat;
 import io.barnabas.admin.schemas.RecordPart;
 import io.barnabas.admin.schemas.Subjects;
 import io.barnabas.cli.client.ClientFactory;
+import io.barnabas.world.heap.HeapLease;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -105,9 +106,9 @@ final class EncodeOptions {
       Subjects registry = new Subjects(reports);
       return new Encoders(
           keys,
-          keys.encoder(topic, RecordPart.KEY, registry),
+          keys.encoder(topic, RecordPart.KEY, registry, HeapLease.unlimited()),
           values,
-          values.encoder(topic, RecordPart.VALUE, registry));
+          values.encoder(topic, RecordPart.VALUE, registry, HeapLease.unlimited()));
     }
   }
 

@@ -6,6 +6,7 @@ import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.cluster.NodeProbe;
 import io.barnabas.console.endpoint.Caller;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapLease;
 import io.barnabas.world.heap.HeapShare;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +40,7 @@ public final class RequestCaller implements Caller, AutoCloseable {
   private final Optional<String> user;
   private final Supplier<Route> routes;
   private final Deadline deadline;
+  private final HeapLease schemaHeap;
   private @Nullable Route route;
   private @Nullable UserClients clients;
   private @Nullable UserClients patientClients;
@@ -49,6 +51,7 @@ public final class RequestCaller implements Caller, AutoCloseable {
     this.pool = pool;
     this.user = user;
     this.routes = routes;
+    schemaHeap = HeapLease.of(world.heap().of(HeapShare.CONSOLE));
     long beganNanos = world.clock().nanoTime();
     deadline =
         new Deadline(
@@ -107,6 +110,11 @@ public final class RequestCaller implements Caller, AutoCloseable {
     return MEMORY_BYTES;
   }
 
+  @Override
+  public HeapLease schemaHeap() {
+    return schemaHeap;
+  }
+
   private Route route() {
     if (route == null) {
       route = routes.get();
@@ -123,6 +131,7 @@ public final class RequestCaller implements Caller, AutoCloseable {
 
   @Override
   public void close() {
+    schemaHeap.close();
     if (clients != null) {
       pool.giveBack(route());
     }

@@ -101,6 +101,7 @@ final class RecordEndpoints {
                         caller.admin(),
                         caller.clientProperties(),
                         new Subjects(caller.reports()),
+                        caller.schemaHeap(),
                         input.topic())));
   }
 
@@ -152,7 +153,8 @@ final class RecordEndpoints {
             chosen.keyFormat().orElse(FieldFormat.BYTES),
             chosen.valueFormat().orElse(FieldFormat.BYTES),
             caller.reports(),
-            caller.memoryBytes());
+            caller.memoryBytes(),
+            caller.schemaHeap());
     return new RecordScanner(
         caller.admin(), caller.clientProperties(), caller.memoryBytes(), decoder);
   }

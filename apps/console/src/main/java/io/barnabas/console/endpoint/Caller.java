@@ -3,6 +3,7 @@ package io.barnabas.console.endpoint;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.cluster.NodeProbe;
 import io.barnabas.world.World;
+import io.barnabas.world.heap.HeapLease;
 import java.util.Optional;
 import java.util.Properties;
 import org.apache.kafka.clients.admin.Admin;
@@ -41,4 +42,7 @@ public interface Caller {
 
   /** The most heap that this request may hold at a time for records, fetched and found together. */
   long memoryBytes();
+
+  /** Counts the schemas that this request parses, until it ends. */
+  HeapLease schemaHeap();
 }

@@ -146,7 +146,7 @@ final class Registration {
     if (sameText.isPresent() || candidates.isEmpty()) {
       return sameText;
     }
-    SchemaContent normalized = SchemaParser.normalized(given, call.parser().stored(given));
+    SchemaContent normalized = call.parser().normalForm(given);
     return candidates.stream()
         .filter(each -> call.parser().hasNormalForm(each, normalized.inheriting(each.content())))
         .findFirst();
@@ -198,8 +198,7 @@ final class Registration {
     SchemaContent content = toStore(parsed);
     Optional<SchemaContent> known = call.index().byId(id).map(Identified::content);
     if (known.isPresent()
-        && !SchemaParser.normalized(known.get(), call.parser().stored(known.get()))
-            .equals(SchemaParser.normalized(given, parsed))) {
+        && !call.parser().normalForm(known.get()).equals(SchemaParser.normalized(given, parsed))) {
       throw ErrorCode.NOT_PERMITTED.because(
           "The ID %s belongs to another schema, and an ID never changes.", id);
     }
@@ -253,7 +252,8 @@ final class Registration {
     Level level = Configs.level(call.registry(), subject);
     for (SchemaVersion earlier : newestFirst.limit(level.versions()).toList()) {
       call.parser().charge(given.text().length());
-      List<Incompatibility> problems = level.problems(parsed, parseEarlier(earlier));
+      List<Incompatibility> problems =
+          call.parser().comparing(() -> level.problems(parsed, parseEarlier(earlier)));
       if (!problems.isEmpty()) {
         return problems.stream()
             .map(each -> "Against version %s: %s".formatted(earlier.version(), each.message()))

@@ -9,6 +9,7 @@ import io.barnabas.schemas.state.Reference;
 import io.barnabas.schemas.state.SchemaContent;
 import io.barnabas.schemas.state.SchemaIndex;
 import io.barnabas.schemas.state.SchemaVersion;
+import io.barnabas.world.heap.HeapLease;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,7 +21,8 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
- * Parses the schemas of one request with their references, and bounds that work. For one thread.
+ * Parses the schemas of one request with their references, and bounds that work and its heap. For
+ * one thread.
  */
 public final class SchemaParser {
   /** The text that one request may have parsed, which takes a few seconds. */
@@ -31,10 +33,12 @@ public final class SchemaParser {
 
   private final SchemaIndex index;
   private final NormalForms normalForms;
+  private final HeapLease heap;
   private final Map<SchemaContent, UUID> hashes = new HashMap<>();
   private long parsedCharacters;
 
-  public SchemaParser(SchemaIndex index, NormalForms normalForms) {
+  public SchemaParser(SchemaIndex index, NormalForms normalForms, HeapLease heap) {
+    this.heap = heap;
     this.index = index;
     this.normalForms = normalForms;
   }
@@ -58,11 +62,50 @@ public final class SchemaParser {
     }
     try {
       return normalForms
-          .of(version, () -> normalized(content, stored(content)).hash())
+          .of(version, () -> normalForm(content).hash())
           .equals(hashes.computeIfAbsent(normalized, this::chargedHash));
-    } catch (RestException _) {
+    } catch (RestException e) {
+      // A busy moment must not make a second version of the same schema.
+      if (e.code() == ErrorCode.UNAVAILABLE) {
+        throw e;
+      }
       return false;
     }
+  }
+
+  SchemaContent normalForm(SchemaContent content) {
+    return briefly(() -> normalized(content, stored(content)));
+  }
+
+  /** Runs a comparison, and then gives back the heap of the schemas that it has parsed. */
+  <T> T comparing(Supplier<T> comparison) {
+    return briefly(
+        () -> {
+          take(SchemaLimits.COMPARISON_BYTES);
+          return comparison.get();
+        });
+  }
+
+  private <T> T briefly(Supplier<T> work) {
+    long before = heap.heldBytes();
+    try {
+      return work.get();
+    } finally {
+      heap.giveBack(heap.heldBytes() - before);
+    }
+  }
+
+  private void take(long bytes) {
+    long neededBytes = heap.heldBytes() + bytes;
+    if (heap.tryTake(bytes)) {
+      return;
+    }
+    throw neededBytes > heap.maxBytes()
+        ? ErrorCode.SCHEMA_TOO_LARGE.because(
+            "This request may need %s MiB of heap for its schemas, and a broker has %s MiB for"
+                + " that. Make the schema smaller, or give the brokers a larger heap.",
+            Math.ceilDiv(neededBytes, 1 << 20), heap.maxBytes() >> 20)
+        : ErrorCode.UNAVAILABLE.because("The heap has no space for another schema now. Try again.");
   }
 
   private UUID chargedHash(SchemaContent content) {
@@ -91,10 +134,8 @@ public final class SchemaParser {
     Map<String, Referenced> resolved = new LinkedHashMap<>();
     resolve(content, new HashSet<>(), resolved);
     List<Referenced> references = List.copyOf(resolved.values());
-    charge(
-        MIN_CHARACTERS
-            + content.text().length()
-            + references.stream().mapToLong(each -> each.text().length()).sum());
+    charge(MIN_CHARACTERS + SchemaLimits.characters(content.text(), references));
+    take(valid(() -> Schemas.heapBytes(content.type(), content.text(), references)));
     return valid(
         () ->
             isStrict

@@ -17,6 +17,7 @@ import io.barnabas.schemas.rest.RestRequest;
 import io.barnabas.schemas.topic.RegistryNode;
 import io.barnabas.world.Counters;
 import io.barnabas.world.heap.HeapAllowance;
+import io.barnabas.world.heap.HeapLease;
 import io.barnabas.world.heap.HeapShare;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -80,9 +81,9 @@ public final class RegistryPages implements HttpServer.Pages {
               new InetSocketAddress(request.peer(), 0),
               logins.principal(request, reply));
       refuseWebPages(request.head(), client);
-      try (Held held = new Held()) {
+      try (HeapLease held = HeapLease.of(heap)) {
         SchemaResponse response = serve(request, body(request, held), reply, client);
-        held.growTo(2L * response.body().length());
+        growTo(2L * response.body().length(), held);
         send(response, request, reply);
       }
     } catch (RestException e) {
@@ -90,23 +91,10 @@ public final class RegistryPages implements HttpServer.Pages {
     }
   }
 
-  /** The bytes that one request holds of the heap's share. */
-  private final class Held implements AutoCloseable {
-    private long counted;
-
-    void growTo(long bytes) {
-      if (bytes > Math.max(counted, (long) COPIES * SHORT_BYTES)) {
-        if (!heap.tryTake(bytes - counted)) {
-          heap.refused();
-          throw ErrorCode.UNAVAILABLE.because("Too many large requests are running. Try again.");
-        }
-        counted = bytes;
-      }
-    }
-
-    @Override
-    public void close() {
-      heap.add(-counted);
+  private static void growTo(long bytes, HeapLease held) {
+    if (bytes > Math.max(held.heldBytes(), (long) COPIES * SHORT_BYTES)
+        && !held.tryTake(bytes - held.heldBytes())) {
+      throw ErrorCode.UNAVAILABLE.because("Too many large requests are running. Try again.");
     }
   }
 
@@ -155,7 +143,7 @@ public final class RegistryPages implements HttpServer.Pages {
   }
 
   /** Counts only what has arrived, so that a length which is merely announced holds nothing. */
-  private static String body(Request request, Held held) throws IOException {
+  private static String body(Request request, HeapLease held) throws IOException {
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     OutputStream counting =
         new OutputStream() {
@@ -166,7 +154,7 @@ public final class RegistryPages implements HttpServer.Pages {
 
           @Override
           public void write(byte[] bytes, int offset, int length) {
-            held.growTo((long) COPIES * (body.size() + length));
+            growTo((long) COPIES * (body.size() + length), held);
             body.write(bytes, offset, length);
           }
         };

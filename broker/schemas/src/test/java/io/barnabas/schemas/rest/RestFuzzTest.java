@@ -10,6 +10,7 @@ import io.barnabas.schemas.state.Registry;
 import io.barnabas.schemas.state.SchemaIndex.Identified;
 import io.barnabas.schemas.state.SchemaRecord;
 import io.barnabas.schemas.state.VersionKey;
+import io.barnabas.world.heap.HeapLease;
 import io.barnabas.world.simulated.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -86,7 +87,7 @@ class RestFuzzTest {
           Routes.find(
               new RestRequest(
                   new SchemaRequest(parts[0], parts[1], parts[2]), random.nextBoolean()));
-      SchemaParser parser = new SchemaParser(registry.index(), forms);
+      SchemaParser parser = new SchemaParser(registry.index(), forms, HeapLease.unlimited());
       return target
           .endpoint()
           .apply(new RestCall(target, registry, true, new SubjectAcls(Access.UNLIMITED), parser))

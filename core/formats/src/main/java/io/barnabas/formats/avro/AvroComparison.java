@@ -30,20 +30,29 @@ final class AvroComparison {
           Schema.Type.STRING, Set.of(Schema.Type.BYTES),
           Schema.Type.BYTES, Set.of(Schema.Type.STRING));
 
-  private record Pair(Schema reader, Schema writer, String path) {}
+  private static final int ENTRY_BYTES = 80;
+
+  private record Pair(Schema reader, Schema writer, String path) {
+    long heapBytes() {
+      return ENTRY_BYTES + 2L * path.length();
+    }
+  }
 
   private final Direction direction;
   private final Steps steps = new Steps(MAX_STEPS);
+  private final Steps heapBytes;
   private final Deque<Pair> due = new ArrayDeque<>();
   private final Set<List<String>> comparedNames = new HashSet<>();
   private final List<Incompatibility> problems = new ArrayList<>();
 
-  private AvroComparison(Direction direction) {
+  private AvroComparison(Direction direction, long characters) {
+    heapBytes = new Steps(SchemaLimits.rememberedBytes(characters));
     this.direction = direction;
   }
 
-  static List<Incompatibility> problems(Schema reader, Schema writer, Direction direction) {
-    AvroComparison comparison = new AvroComparison(direction);
+  static List<Incompatibility> problems(
+      Schema reader, Schema writer, Direction direction, long characters) {
+    AvroComparison comparison = new AvroComparison(direction, characters);
     try {
       comparison.schedule(reader, writer, isNamed(reader) ? reader.getName() : "");
       while (!comparison.due.isEmpty()) {
@@ -56,12 +65,13 @@ final class AvroComparison {
   }
 
   private void schedule(Schema reader, Schema writer, String path) {
-    // A waiting pair takes memory, too.
     steps.take(10);
     due.add(new Pair(reader, writer, path));
+    heapBytes.take(due.getLast().heapBytes());
   }
 
   private void compare(Pair pair) {
+    heapBytes.take(-pair.heapBytes());
     Schema reader = pair.reader();
     Schema writer = pair.writer();
     if (writer.isUnion()) {
@@ -72,6 +82,7 @@ final class AvroComparison {
       refuseType(pair);
     } else if (!isNamed(reader)
         || comparedNames.add(List.of(reader.getFullName(), writer.getFullName()))) {
+      heapBytes.take(isNamed(reader) ? ENTRY_BYTES : 0);
       switch (reader.getType()) {
         case RECORD -> compareFields(pair);
         case ENUM -> compareSymbols(pair);

@@ -38,8 +38,13 @@ final class AvroEncoder {
 
   /** Bytes whose end can be taken back. */
   private static final class Bytes {
+    private final int maxBytes;
     private byte[] bytes = new byte[64];
     private int size;
+
+    Bytes(int maxBytes) {
+      this.maxBytes = maxBytes;
+    }
 
     void write(int value) {
       reserve(1);
@@ -53,19 +58,20 @@ final class AvroEncoder {
     }
 
     private void reserve(int more) {
-      if (more > SchemaLimits.MAX_ENCODED_BYTES - size) {
-        throw new MismatchException("it would exceed " + SchemaLimits.MAX_ENCODED_BYTES + " bytes");
+      if (more > maxBytes - size) {
+        throw new MismatchException("it would exceed " + maxBytes + " bytes");
       } else if (more > bytes.length - size) {
         bytes = Arrays.copyOf(bytes, Math.max(size + more, 2 * bytes.length));
       }
     }
   }
 
-  private final Bytes out = new Bytes();
+  private final Bytes out;
   private final Steps steps;
 
-  private AvroEncoder(Steps steps) {
-    this.steps = steps;
+  private AvroEncoder(int characters) {
+    steps = new Steps((long) MAX_STEPS + characters);
+    out = new Bytes(SchemaLimits.encodedBytes(characters));
   }
 
   static byte[] encode(Schema root, String json) {
@@ -73,7 +79,7 @@ final class AvroEncoder {
     if (root.getType() == Schema.Type.BYTES) {
       return AvroBytes.of(root, value, "");
     }
-    AvroEncoder encoder = new AvroEncoder(new Steps((long) MAX_STEPS + json.length()));
+    AvroEncoder encoder = new AvroEncoder(json.length());
     try {
       encoder.value(root, value, new Place("", 0, false));
     } catch (Steps.ExhaustedException e) {

@@ -44,8 +44,10 @@ public final class AvroSchema implements Schema {
 
   private final org.apache.avro.Schema root;
   private final String canonical;
+  private final long characters;
 
-  private AvroSchema(org.apache.avro.Schema root, String canonical) {
+  private AvroSchema(org.apache.avro.Schema root, String canonical, long characters) {
+    this.characters = characters;
     this.root = root;
     this.canonical = canonical;
   }
@@ -79,7 +81,7 @@ public final class AvroSchema implements Schema {
       // parse.
       checkSize(canonical, used);
     }
-    return new AvroSchema(root, canonical);
+    return new AvroSchema(root, canonical, SchemaLimits.characters(text, references));
   }
 
   private static void checkSize(String text, List<String> used) {
@@ -155,7 +157,7 @@ public final class AvroSchema implements Schema {
   @Override
   public List<Incompatibility> problemsReading(Schema writer, Direction direction) {
     return writer instanceof AvroSchema other
-        ? AvroComparison.problems(root, other.root, direction)
+        ? AvroComparison.problems(root, other.root, direction, characters + other.characters)
         : Incompatibility.ofTypes(this, writer, direction);
   }
 

@@ -42,14 +42,19 @@ final class Conjunction {
   private static final Set<String> UPPER_BOUNDS =
       Set.of("maximum", "exclusiveMaximum", "maxLength", "maxItems", "maxProperties");
 
+  private static final int PART_BYTES = 150;
+  private static final int KEYWORD_BYTES = 50;
+
   private final Bundle one;
   private final Bundle other;
   private final Steps steps;
+  private final Steps heapBytes;
   private final IdentityHashMap<JsonNode, List<JsonNode>> known = new IdentityHashMap<>();
   private final Set<JsonNode> exclusive = Collections.newSetFromMap(new IdentityHashMap<>());
 
   /** For the subschemas of two bundles. Not thread-safe. */
-  Conjunction(Bundle one, Bundle other, Steps steps) {
+  Conjunction(Bundle one, Bundle other, Steps steps, Steps heapBytes) {
+    this.heapBytes = heapBytes;
     this.one = one;
     this.other = other;
     this.steps = steps;
@@ -63,9 +68,17 @@ final class Conjunction {
     List<JsonNode> parts = known.get(schema);
     if (parts == null) {
       parts = collect(schema);
-      known.put(schema, parts);
+      if (heapBytes.tryTake(parts.stream().mapToLong(Conjunction::heapBytes).sum() + PART_BYTES)) {
+        known.put(schema, parts);
+      }
     }
     return parts;
+  }
+
+  /** Only an object is a copy. */
+  private static long heapBytes(JsonNode part) {
+    long keywords = part.isObject() ? part.size() + part.path(EVALUATED).size() : 0;
+    return PART_BYTES + KEYWORD_BYTES * keywords;
   }
 
   /** The target of a schema that is only a reference, or else the schema. */

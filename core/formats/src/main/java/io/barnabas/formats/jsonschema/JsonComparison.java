@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.barnabas.formats.schema.Direction;
 import io.barnabas.formats.schema.Incompatibility;
+import io.barnabas.formats.schema.SchemaLimits;
 import io.barnabas.formats.schema.Steps;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -17,13 +18,18 @@ import java.util.Set;
 final class JsonComparison {
   private static final int MAX_STEPS = 1_000_000;
 
-  /** A remembered result also takes memory. */
   private static final int PAIR_STEPS = 4;
 
+  private static final int RESULT_BYTES = 160;
+  private static final int PROBLEM_BYTES = 800;
   private static final int MAX_DEPTH = 200;
 
   private final Direction direction;
   private final Steps steps = new Steps(MAX_STEPS);
+
+  /** Once these are spent, nothing more is remembered, which only costs steps. */
+  private final Steps heapBytes;
+
   private final Conjunction conjunction;
   private final JsonKeywords keywords;
 
@@ -46,15 +52,17 @@ final class JsonComparison {
 
   private int depth;
 
-  private JsonComparison(Bundle reader, Bundle writer, Direction direction) {
+  private JsonComparison(Bundle reader, Bundle writer, Direction direction, long characters) {
     this.direction = direction;
-    conjunction = new Conjunction(reader, writer, steps);
+    heapBytes = new Steps(SchemaLimits.rememberedBytes(characters));
+    conjunction = new Conjunction(reader, writer, steps, heapBytes);
     keywords = new JsonKeywords(this::compare, direction, steps);
   }
 
-  static List<Incompatibility> problems(Bundle reader, Bundle writer, Direction direction) {
+  static List<Incompatibility> problems(
+      Bundle reader, Bundle writer, Direction direction, long characters) {
     try {
-      return new JsonComparison(reader, writer, direction)
+      return new JsonComparison(reader, writer, direction, characters)
           .compare(reader.root(), writer.root(), "#");
     } catch (Steps.ExhaustedException | StackOverflowError e) {
       return Incompatibility.tooComplex();
@@ -80,9 +88,15 @@ final class JsonComparison {
     byWriter.put(writer, result);
     int earlier = fitting.size();
     result.problems = compareAll(reader, conjunction.parts(writer), path);
-    if (result.problems.isEmpty()) {
+    if (!heapBytes.tryTake(RESULT_BYTES + (long) PROBLEM_BYTES * result.problems.size())) {
+      byWriter.remove(writer);
+      if (byWriter.isEmpty()) {
+        results.remove(reader);
+      }
+    } else if (result.problems.isEmpty()) {
       fitting.add(result);
-    } else if (result.wasReused) {
+    }
+    if (!result.problems.isEmpty() && result.wasReused) {
       // These may have counted on this pair.
       while (fitting.size() > earlier) {
         fitting.removeLast().isVoid = true;

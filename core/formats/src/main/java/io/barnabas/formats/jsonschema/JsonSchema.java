@@ -10,6 +10,7 @@ import io.barnabas.formats.schema.InvalidSchemaException;
 import io.barnabas.formats.schema.MismatchException;
 import io.barnabas.formats.schema.Referenced;
 import io.barnabas.formats.schema.Schema;
+import io.barnabas.formats.schema.SchemaLimits;
 import io.barnabas.formats.schema.SchemaType;
 import io.barnabas.formats.schema.Steps;
 import java.nio.ByteBuffer;
@@ -19,10 +20,12 @@ import java.util.Optional;
 /** A JSON Schema. */
 public final class JsonSchema implements Schema {
   private final String canonical;
+  private final long characters;
   private final Bundle bundle;
   private final JsonValidator validator;
 
-  private JsonSchema(String canonical, Bundle bundle) {
+  private JsonSchema(String canonical, long characters, Bundle bundle) {
+    this.characters = characters;
     this.canonical = canonical;
     this.bundle = bundle;
     this.validator = new JsonValidator(bundle);
@@ -43,7 +46,10 @@ public final class JsonSchema implements Schema {
       JsonValidator.checkSchema(root);
     }
     String canonical = root.toString();
-    return new JsonSchema(canonical, new Bundle(root, references, values, isStrict));
+    return new JsonSchema(
+        canonical,
+        SchemaLimits.characters(text, references),
+        new Bundle(root, references, values, isStrict));
   }
 
   @Override
@@ -66,7 +72,7 @@ public final class JsonSchema implements Schema {
   @Override
   public List<Incompatibility> problemsReading(Schema writer, Direction direction) {
     return writer instanceof JsonSchema other
-        ? JsonComparison.problems(bundle, other.bundle, direction)
+        ? JsonComparison.problems(bundle, other.bundle, direction, characters + other.characters)
         : Incompatibility.ofTypes(this, writer, direction);
   }
 

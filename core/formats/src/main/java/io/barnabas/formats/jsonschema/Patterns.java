@@ -15,8 +15,12 @@ final class Patterns {
 
   private static final int COMPILE_STEPS = 4;
 
+  /** About 1 MiB. */
+  private static final int MAX_KEPT_INSTRUCTIONS = 20_000;
+
   private final Steps steps;
   private final Map<String, Optional<Pattern>> compiled = new HashMap<>();
+  private long keptInstructions;
 
   /** Counts its work in these steps. Not thread-safe. */
   Patterns(Steps steps) {
@@ -25,6 +29,10 @@ final class Patterns {
 
   /** Whether a part of the text matches; empty if the expression cannot be run. */
   Optional<Boolean> finds(String regex, String text) {
+    if (keptInstructions > MAX_KEPT_INSTRUCTIONS) {
+      compiled.clear();
+      keptInstructions = 0;
+    }
     return compiled
         .computeIfAbsent(regex, this::compile)
         .map(
@@ -39,7 +47,9 @@ final class Patterns {
     try {
       Optional<Pattern> pattern =
           Optional.of(translated).filter(RegexSize::isSmall).map(Pattern::compile);
-      steps.take(pattern.map(Pattern::programSize).orElse(regex.length()) / COMPILE_STEPS);
+      int instructions = pattern.map(Pattern::programSize).orElse(regex.length());
+      keptInstructions += instructions;
+      steps.take(instructions / COMPILE_STEPS);
       return pattern;
     } catch (PatternSyntaxException e) {
       return Optional.empty();

@@ -41,15 +41,19 @@ final class ProtoSource {
     this.declarations = declarations;
   }
 
-  /** Empty unless the text is base 64, which no declaration is. */
-  static Optional<FileDescriptorProto> descriptor(String text) {
+  /** Whether the text is base 64, which no declaration is. */
+  static boolean isDescriptor(String text) {
     String stripped = text.strip();
-    if (stripped.startsWith("/") || !stripped.matches("[A-Za-z0-9+/]++={0,2}")) {
+    return !stripped.startsWith("/") && stripped.matches("[A-Za-z0-9+/]++={0,2}");
+  }
+
+  static Optional<FileDescriptorProto> descriptor(String text) {
+    if (!isDescriptor(text)) {
       return Optional.empty();
     }
     try {
       FileDescriptorProto proto =
-          FileDescriptorProto.parseFrom(Base64.getDecoder().decode(stripped));
+          FileDescriptorProto.parseFrom(Base64.getDecoder().decode(text.strip()));
       return Optional.of(proto.toBuilder().setSyntax(syntax(proto)).build());
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
       throw new InvalidSchemaException(

@@ -26,6 +26,11 @@ public final class SchemaLimits {
   /** For the bytes that one JSON value is encoded to. Defaults can make them many. */
   public static final int MAX_ENCODED_BYTES = 32 << 20;
 
+  /** The heap that a comparison may fill, besides so much for each character of the schemas. */
+  public static final int COMPARISON_BYTES = 3 << 20;
+
+  public static final int COMPARISON_BYTES_PER_CHARACTER = 8;
+
   private static final int MAX_MESSAGE_CHARACTERS = 400;
 
   private SchemaLimits() {}
@@ -46,6 +51,22 @@ public final class SchemaLimits {
       throw new InvalidSchemaException(
           "A schema and its references may have at most %s bytes.".formatted(MAX_TOTAL_BYTES));
     }
+  }
+
+  public static long characters(String text, List<Referenced> references) {
+    return text.length() + references.stream().mapToLong(it -> it.text().length()).sum();
+  }
+
+  /**
+   * What a comparison of schemas with so many characters may remember. The rest is for patterns.
+   */
+  public static long rememberedBytes(long characters) {
+    return COMPARISON_BYTES / 2 + COMPARISON_BYTES_PER_CHARACTER * characters;
+  }
+
+  /** The most bytes for a JSON value of this length. A double takes eight for two characters. */
+  public static int encodedBytes(int characters) {
+    return (int) Math.min(MAX_ENCODED_BYTES, (1 << 20) + 4L * characters);
   }
 
   private static int bytes(String text) {

@@ -15,6 +15,13 @@ public final class Steps {
     left = limit;
   }
 
+  /** Counts work if it is within the limit. */
+  public boolean tryTake(long steps) {
+    boolean fits = steps <= left;
+    left -= fits ? steps : 0;
+    return fits;
+  }
+
   /**
    * Counts work.
    *

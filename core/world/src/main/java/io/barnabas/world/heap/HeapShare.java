@@ -201,12 +201,19 @@ public enum HeapShare {
       16,
       "bodies over 2 KiB of the schema registry's requests and responses",
       "Further such requests get HTTP status 503."),
+  PARSED_SCHEMAS(
+      0.1,
+      10,
+      24,
+      "schemas that the registry is parsing and comparing",
+      "Further requests wait, or get HTTP status 503. One that exceeds the limit alone gets 422."),
   CONSOLE(
       6.5,
       10,
       36,
-      "running requests of the console",
-      "Further requests wait, or get HTTP status 503.");
+      "running requests of the console, with the schemas that they have parsed",
+      "Further requests wait, or get HTTP status 503. Records whose schema does not fit stay"
+          + " bytes.");
 
   /** A string's own fields and the header of its array. */
   private static final int STRING_BYTES = 40;
@@ -278,6 +285,7 @@ public enum HeapShare {
           WAITING_CLIENTS,
           SCHEMAS,
           SCHEMA_REQUESTS,
+          PARSED_SCHEMAS,
           CONSOLE ->
           true;
       case LAG_TRENDS,
