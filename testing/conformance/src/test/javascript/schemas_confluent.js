@@ -52,7 +52,7 @@ async function main() {
   const consumer = kafka.consumer({ groupId: 'javascript', maxWaitTimeInMs: 200 });
   await producer.connect();
   await consumer.subscribe({ topics: Object.keys(formats), fromBeginning: true });
-  let left = 7;
+  let left = 9;
   async function read({ topic, message }) {
     const [Deserializer, write] = formats[topic];
     const order = await new Deserializer(registry, VALUE, {}).deserialize(topic, message.value, message.headers);

@@ -88,12 +88,12 @@ deserializers = {
 }
 consumer = Consumer({"bootstrap.servers": bootstrap, "group.id": "python", "enable.auto.commit": False})
 consumer.assign([TopicPartition(topic, 0, OFFSET_BEGINNING) for topic in deserializers])
-for _ in range(7):
+for _ in range(9):
     record = consumer.poll(240)
     topic = record.topic()
     order = deserializers[topic](record.value(), SerializationContext(topic, MessageField.VALUE, record.headers()))
     print("read", topic, order["by"], order["address"]["city"], flush=True)
-    if order["by"] == "java":
+    if (topic, order["by"]) == ("avro", "java"):
         write("avro", AvroSerializer(registry, avro), {**ORDER, "count": 2})
 consumer.close()
 

@@ -39,6 +39,8 @@ class SchemaClientsTest {
       List.of(
           "read json python Zürich",
           "read json javascript Kyoto",
+          "read json java Oslo",
+          "read protobuf java Oslo",
           "read protobuf python Zürich",
           "read protobuf javascript Kyoto");
 
@@ -73,7 +75,13 @@ class SchemaClientsTest {
       Map<String, String> outputs = runClients(bootstrap, registry);
 
       List<String> all = Stream.concat(AVRO.stream(), OTHERS.stream()).toList();
-      assertThat(outputs.get("java")).contains(AVRO).contains("versions [1, 2, 3]");
+      assertThat(outputs.get("java"))
+          .contains(AVRO)
+          .contains("versions [1, 2, 3]")
+          .contains("evolved JSON to version 3 with address.json of JSON")
+          .contains("evolved PROTOBUF to version 3 with address.proto of PROTOBUF")
+          .containsPattern("refused JSON .*note")
+          .containsPattern("refused PROTOBUF .*note");
       assertThat(outputs.get("python")).contains(all).containsPattern("refused 409 .*price");
       assertThat(outputs.get("javascript")).contains(all);
       assertThat(decoded(console, "avro"))
@@ -85,7 +93,8 @@ class SchemaClientsTest {
         assertThat(decoded(console, topic))
             .satisfiesExactly(
                 python -> assertThat(python).contains("\"city\":\"Zürich\""),
-                javascript -> assertThat(javascript).contains("\"Kyoto\"", "\"note\":\"new\""));
+                javascript -> assertThat(javascript).contains("\"Kyoto\"", "\"note\":\"new\""),
+                java -> assertThat(java).contains("\"Oslo\"", "\"rush\":true"));
       }
       explainNamesAClientWithoutASerializer(console, bootstrap);
     }
