@@ -14,11 +14,14 @@ import io.barnabas.world.simulated.fixtures.FreePorts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -27,18 +30,25 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /**
- * The cost of {@code value.schema.validation=refuse}. The raw client writes to a topic with it and
- * to one without in turn, so the broker sets the rate, and a slowdown of the machine affects both.
+ * The cost of {@code value.schema.validation=refuse}. The raw client writes to three topics of one
+ * warm node in many short turns, so the broker sets the rate, and a slowdown of the machine affects
+ * all alike. Two of the topics have no check: their difference shows what the measure can resolve.
  */
 public final class ValidationMeasure implements FreshMeasure {
-  private static final List<String> MODES = List.of("off", "refuse");
-  private static final int WARM_ROUNDS = 3;
-  private static final int ROUNDS = 15;
+  private static final String BASE = "off";
+  private static final String CONTROL = "control";
+  private static final String CHECKED = "refuse";
+  private static final List<String> TOPICS = List.of(BASE, CONTROL, CHECKED);
+
+  /** A turn has this part of the values of a raw load: 4 MiB at full size. */
+  private static final int TURNS_PER_LOAD = 256;
+
+  private static final int WARM_ROUNDS = 60;
   private static final int BATCH_BYTES = 16_384;
   private static final int PARTITIONS = 6;
   private static final int LIMIT_SECONDS = 20;
 
-  private record Round(double recordsPerSecond, double cpuNanosPerRecord) {}
+  private record Turn(double recordsPerSecond, double cpuNanosPerRecord) {}
 
   @Override
   public String name() {
@@ -60,13 +70,14 @@ public final class ValidationMeasure implements FreshMeasure {
             "the schema is registered",
             () -> client.send("POST /subjects/refuse-value/versions", body) == 200);
       }
-      for (String mode : MODES) {
-        Map<String, String> configs = Map.of("value.schema.validation", mode);
+      for (String topic : TOPICS) {
+        Map<String, String> configs =
+            Map.of("value.schema.validation", topic.equals(CHECKED) ? "refuse" : "off");
         trial
             .broker()
             .clients()
-            .createTopic(new NewTopic(mode, PARTITIONS, (short) 1).configs(configs));
-        FirstRecord.awaitLeaders(trial.client(), mode, PARTITIONS);
+            .createTopic(new NewTopic(topic, PARTITIONS, (short) 1).configs(configs));
+        FirstRecord.awaitLeaders(trial.client(), topic, PARTITIONS);
       }
       compare(trial, 1_000, Compression.NONE);
       compare(trial, 100, Compression.NONE);
@@ -75,38 +86,61 @@ public final class ValidationMeasure implements FreshMeasure {
   }
 
   private static void compare(Trial trial, int recordBytes, Compression codec) throws IOException {
-    List<Double> rates = new ArrayList<>();
-    List<Double> costs = new ArrayList<>();
-    List<Double> added = new ArrayList<>();
-    for (int i = -WARM_ROUNDS; i < ROUNDS; i++) {
-      Map<String, Round> rounds = new HashMap<>();
-      for (String mode : i % 2 == 0 ? MODES : MODES.reversed()) {
-        rounds.put(mode, round(trial, requests(mode, recordBytes, codec)));
-      }
-      Round off = Objects.requireNonNull(rounds.get("off"));
-      Round on = Objects.requireNonNull(rounds.get("refuse"));
-      if (i >= 0) {
-        rates.add(100 * on.recordsPerSecond() / off.recordsPerSecond());
-        costs.add(100 * on.cpuNanosPerRecord() / off.cpuNanosPerRecord());
-        added.add(on.cpuNanosPerRecord() - off.cpuNanosPerRecord());
+    Map<String, PipelinedProducer.Requests> requests = new HashMap<>();
+    TOPICS.forEach(topic -> requests.put(topic, requests(topic, recordBytes, codec)));
+    Map<String, List<Turn>> turns = new HashMap<>();
+    List<String> order = new ArrayList<>(TOPICS);
+    Random random = new Random(0);
+    try (RawConnection connection = new RawConnection(trial.client())) {
+      for (int round = -WARM_ROUNDS; round < trial.sizes().rawMiB() / 3; round++) {
+        Collections.shuffle(order, random);
+        for (String topic : order) {
+          Turn turn = turn(trial, connection, Objects.requireNonNull(requests.get(topic)));
+          if (round >= 0) {
+            turns.computeIfAbsent(topic, _ -> new ArrayList<>()).add(turn);
+          }
+        }
       }
     }
     String figure =
         "schema validation, %s-byte records, compression %s: ".formatted(recordBytes, codec.type());
+    List<Double> rates = percents(turns, CHECKED, Turn::recordsPerSecond);
     trial.add(figure + "rate, % of that without", Results.median(rates));
-    trial.add(figure + "broker CPU, % of that without", Results.median(costs));
-    trial.add(figure + "added broker CPU, ns per record", Results.median(added));
+    trial.add(figure + "rate, margin of error in %", margin(rates));
+    trial.add(
+        figure + "rate of another topic without, %",
+        Results.median(percents(turns, CONTROL, Turn::recordsPerSecond)));
+    trial.add(
+        figure + "broker CPU, % of that without",
+        Results.median(percents(turns, CHECKED, Turn::cpuNanosPerRecord)));
   }
 
-  private static Round round(Trial trial, PipelinedProducer.Requests requests) throws IOException {
-    long records = trial.sizes().rawRecords(requests.load().recordBytes()) / 16;
-    try (RawConnection connection = new RawConnection(trial.client())) {
-      long cpuNanos = ProcessClock.cpuNanos(trial.broker().pid());
-      PipelinedProducer.Outcome outcome =
-          PipelinedProducer.run(connection, requests, records, LIMIT_SECONDS);
-      double usedNanos = (double) (ProcessClock.cpuNanos(trial.broker().pid()) - cpuNanos);
-      return new Round(outcome.recordsPerSecond(), usedNanos / (double) outcome.records());
-    }
+  /** For each round, a topic's figure against the base's. Sorted. */
+  private static List<Double> percents(
+      Map<String, List<Turn>> turns, String topic, ToDoubleFunction<Turn> figure) {
+    List<Turn> base = Objects.requireNonNull(turns.get(BASE));
+    List<Turn> other = Objects.requireNonNull(turns.get(topic));
+    return IntStream.range(0, base.size())
+        .mapToObj(i -> 100 * figure.applyAsDouble(other.get(i)) / figure.applyAsDouble(base.get(i)))
+        .sorted()
+        .toList();
+  }
+
+  /** Half the median's confidence interval of 95 %, which spans two standard errors of its rank. */
+  private static double margin(List<Double> sorted) {
+    int ranks = (int) Math.ceil(Math.sqrt(sorted.size()));
+    return (sorted.get(sorted.size() / 2 + ranks) - sorted.get(sorted.size() / 2 - ranks)) / 2;
+  }
+
+  private static Turn turn(
+      Trial trial, RawConnection connection, PipelinedProducer.Requests requests)
+      throws IOException {
+    long records = trial.sizes().rawRecords(requests.load().recordBytes()) / TURNS_PER_LOAD;
+    long cpuNanos = ProcessClock.cpuNanos(trial.broker().pid());
+    PipelinedProducer.Outcome outcome =
+        PipelinedProducer.run(connection, requests, records, LIMIT_SECONDS);
+    double usedNanos = (double) (ProcessClock.cpuNanos(trial.broker().pid()) - cpuNanos);
+    return new Turn(outcome.recordsPerSecond(), usedNanos / (double) outcome.records());
   }
 
   /** Each value has the schema ID 1, and then random letters. */
