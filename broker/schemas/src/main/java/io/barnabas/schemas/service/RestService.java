@@ -117,7 +117,7 @@ public final class RestService {
       Outcome written = forwarder.write(target.request());
       written.change().ifPresent(change -> audit(client, change, Errors.NONE));
       // So that this node's next response has the change, even if the leader fails now.
-      var _ = follower.recent();
+      var _ = follower.caughtUp();
       return written;
     } catch (RestException e) {
       if (e.code() == ErrorCode.OUTCOME_UNKNOWN) {

@@ -120,8 +120,13 @@ public final class TopicFollower {
    */
   public Snapshot recent() {
     Optional<Snapshot> known = loaded();
+    return known.isPresent() && failure.isPresent() ? known.get() : caughtUp();
+  }
+
+  /** The same after a sign that the leader responds again, although the last fetch has failed. */
+  public Snapshot caughtUp() {
     try {
-      return known.isPresent() && failure.isPresent() ? known.get() : ofLeader();
+      return ofLeader();
     } catch (RestException e) {
       return loaded().orElseThrow(() -> e);
     }

@@ -159,6 +159,43 @@ class OtherRegistryTest {
         });
   }
 
+  @Test
+  void aBrokerThatHasMissedATombstoneForgetsItsSchema() {
+    Map<String, String> compactedSoon =
+        Map.of(
+            "cleanup.policy", "compact",
+            "segment.ms", "500",
+            "min.cleanable.dirty.ratio", "0",
+            "delete.retention.ms", "1000");
+    SimulatedCluster.run(
+        1,
+        3,
+        Rest.on(Map.of("log.cleaner.backoff.ms", "200")),
+        cluster -> {
+          int away = cluster.other();
+          int leader = cluster.controller();
+          cluster.createTopic(Requests.topicOn(Rest.TOPIC, List.of(leader), compactedSoon));
+          Rest rest = new Rest(cluster, leader);
+          new Rest(cluster, away).register("gone", "'int'");
+          cluster.silence(away);
+          rest.ok("DELETE /subjects/gone");
+          rest.ok("DELETE /subjects/gone?permanent=true");
+          for (int round = 0; rest.records().toString().contains("'version':1,'magic'"); round++) {
+            assertThat(round).as("rounds until the tombstone is gone").isLessThan(60);
+            cluster.world().threads().sleep(TimeUnit.SECONDS.toNanos(1));
+            rest.ok("PUT /config", "{'compatibility':'NONE'}");
+          }
+          cluster.heal(away);
+          cluster.await(
+              "it has read the topic again",
+              30_000,
+              () -> cluster.parts(away).schemas().orElseThrow().get().schemas() == 0);
+          assertThat(new Rest(cluster, away).register("next", "'long'")).isEqualTo(2);
+          assertThat(new Rest(cluster, away).ok("GET /subjects?deleted=true"))
+              .isEqualTo("['next']");
+        });
+  }
+
   /** What the controller would decide now. */
   private static Errors deletion(SimulatedCluster cluster) {
     return new DeleteTopics(List.of(DeleteTopics.Named.byName(Rest.TOPIC)))
