@@ -31,6 +31,9 @@ public final class SchemaParser {
   /** Each parse counts as at least so much. */
   private static final int MIN_CHARACTERS = 1_000;
 
+  /** Serializers go on while other shares have borrowed all. Only three threads parse. */
+  private static final int SMALL_BYTES = 4 << 20;
+
   private final SchemaIndex index;
   private final NormalForms normalForms;
   private final HeapLease heap;
@@ -97,10 +100,15 @@ public final class SchemaParser {
 
   private void take(long bytes) {
     long neededBytes = heap.heldBytes() + bytes;
-    if (heap.tryTake(bytes)) {
-      return;
+    if (neededBytes <= SMALL_BYTES) {
+      heap.take(bytes);
+    } else if (!heap.tryTake(bytes)) {
+      throw refusal(neededBytes);
     }
-    throw neededBytes > heap.maxBytes()
+  }
+
+  private RestException refusal(long neededBytes) {
+    return neededBytes > heap.maxBytes()
         ? ErrorCode.SCHEMA_TOO_LARGE.because(
             "This request may need %s MiB of heap for its schemas, and a broker has %s MiB for"
                 + " that. Make the schema smaller, or give the brokers a larger heap.",

@@ -43,13 +43,18 @@ public final class HeapLease implements AutoCloseable {
     return true;
   }
 
+  /** Takes more whether it fits or not. */
+  public void take(long bytes) {
+    heldBytes += bytes;
+    share.ifPresent(each -> each.add(bytes));
+  }
+
   public long freeBytes() {
     return share.map(HeapAllowance::freeBytes).orElse(Long.MAX_VALUE);
   }
 
   public void giveBack(long bytes) {
-    heldBytes -= bytes;
-    share.ifPresent(each -> each.add(-bytes));
+    take(-bytes);
   }
 
   @Override

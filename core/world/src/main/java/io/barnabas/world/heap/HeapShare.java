@@ -206,7 +206,8 @@ public enum HeapShare {
       10,
       24,
       "schemas that the registry is parsing and comparing",
-      "Further requests wait, or get HTTP status 503. One that exceeds the limit alone gets 422."),
+      "Requests that need over 4 MiB wait, or get HTTP status 503. One that exceeds the limit alone"
+          + " gets 422."),
   CONSOLE(
       6.5,
       10,
