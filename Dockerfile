@@ -18,7 +18,7 @@ RUN --mount=type=cache,target=/cache \
       cp -R . /release; \
     fi && \
     mvn --batch-mode --no-transfer-progress --file /release/image/kafka-tools.xml \
-      org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy-dependencies -DoutputDirectory=/libs
+      org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies -DoutputDirectory=/libs
 
 FROM debian:12-slim
 # The health checks of many compose files call `nc -z`.

@@ -51,19 +51,20 @@
     <maven.compiler.release>25</maven.compiler.release>
 
     <kafka.version>4.4.0</kafka.version>
-    <!-- Kafka's command line tools are published up to this version. -->
+    <!-- The release of Kafka's command line tools, Connect and Streams that the tests drive. -->
     <kafka.tools.version>4.3.1</kafka.tools.version>
     <ratis.version>3.3.0</ratis.version>
-    <zookeeper.version>3.9.6</zookeeper.version>
-    <dropwizard.version>4.1.12.1</dropwizard.version>
-    <jackson.version>2.21.7</jackson.version>
-    <aws.version>2.59.7</aws.version>
-    <jose4j.version>0.9.6</jose4j.version>
+    <zookeeper.version>3.10.0</zookeeper.version>
+    <dropwizard.version>4.2.40</dropwizard.version>
+    <jackson.version>2.23.1</jackson.version>
+    <aws.version>2.61.5</aws.version>
+    <jose4j.version>0.9.7</jose4j.version>
     <pcollections.version>5.0.0</pcollections.version>
-    <re2j.version>1.8</re2j.version>
+    <re2j.version>1.9</re2j.version>
     <avro.version>1.12.2</avro.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <wire.version>7.2.2</wire.version>
+    <!-- Its version 3 needs Jackson 3, and Avro needs Jackson 2. -->
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <picocli.version>4.7.7</picocli.version>
     <!-- The console's files name these two versions, too. -->
@@ -73,8 +74,8 @@
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <selenium.version>4.53.0</selenium.version>
-    <archunit.version>1.5.0</archunit.version>
+    <selenium.version>4.55.0</selenium.version>
+    <archunit.version>1.5.1</archunit.version>
     <jmh.version>1.37</jmh.version>
     <errorprone.version>2.48.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -304,14 +305,11 @@
         <version>${re2j.version}</version>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson.core</groupId>
-        <artifactId>jackson-core</artifactId>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.fasterxml.jackson.core</groupId>
-        <artifactId>jackson-databind</artifactId>
-        <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
       <!-- Only the parsers and the validator are used: not Avro's files, Wire's code generators, YAML or formats of dates. -->
       <dependency>
@@ -634,6 +632,7 @@
   </profiles>
 
   <build>
+    <!-- Later versions of exec, flatten and Surefire need Maven 3.9, and Debian 12 has 3.8. -->
     <pluginManagement>
       <plugins>
         <plugin>
@@ -642,28 +641,28 @@
         </plugin>
         <plugin>
           <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.1.0</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-assembly-plugin</artifactId>
-          <version>3.7.1</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.3</version>
+          <version>3.6.4</version>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -726,7 +725,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <configuration>
           <parameters>true</parameters>
           <!-- The arguments that begin with -J are for a forked compiler. .mvn/jvm.config has them for Maven's own JVM. -->
@@ -738,7 +737,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.6.1</version>
         <configuration>
           <!-- The simulated world needs the first two options; its package-info says why. -->
           <argLine>--add-opens=java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC ${test.jit} -Duser.language=${test.language} -Djava.io.tmpdir=${test.tmpdir} ${test.jvm.args}</argLine>

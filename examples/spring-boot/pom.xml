@@ -9,7 +9,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <barnabas.version>0.1.0-SNAPSHOT</barnabas.version>
     <kafka.version>4.4.0</kafka.version>
-    <boot.version>4.2.0</boot.version>
+    <boot.version>4.2.1</boot.version>
     <boot.starter>spring-boot-starter-kafka</boot.starter>
   </properties>
   <dependencyManagement>
@@ -54,15 +54,15 @@
     <plugins>
       <plugin>
         <artifactId>maven-resources-plugin</artifactId>
-        <version>3.3.1</version>
+        <version>3.5.0</version>
       </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.6.1</version>
       </plugin>
     </plugins>
   </build>

@@ -162,7 +162,7 @@
                 <artifactItem>
                   <groupId>com.fasterxml.jackson.dataformat</groupId>
                   <artifactId>jackson-dataformat-csv</artifactId>
-                  <version>2.21.7</version>
+                  <version>${jackson.version}</version>
                 </artifactItem>
               </artifactItems>
             </configuration>

@@ -63,7 +63,7 @@ public enum KafkaRelease {
               "--quiet",
               "--file",
               pom.toString(),
-              "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath",
+              "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath",
               "-Dmdep.outputFile=" + jars));
     }
     return Files.readString(jars).strip();
