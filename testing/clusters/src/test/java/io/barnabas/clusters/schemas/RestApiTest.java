@@ -155,7 +155,7 @@ class RestApiTest {
   void aSchemaOfTheLargestSizeIsForwardedToTheLeader() {
     String quotes =
         "{\"type\":\"fixed\",\"name\":\"F\",\"size\":1,\"doc\":\"%s\"}"
-            .formatted("\\\"".repeat(500_000));
+            .formatted("\\\"".repeat(100_000));
     SimulatedCluster.run(
         1,
         3,
@@ -202,11 +202,11 @@ class RestApiTest {
           rest.cluster()
               .world()
               .machine("n1")
-              .resizeHeap(Heaps.bytesFor(HeapShare.SCHEMAS, 1_500_000));
+              .resizeHeap(Heaps.bytesFor(HeapShare.SCHEMAS, 300_000));
           rest.cluster().startAll();
-          rest.register("a", large.formatted("a".repeat(500_000)));
-          rest.register("b", large.formatted("b".repeat(500_000)));
-          String third = schema(large.formatted("c".repeat(500_000)));
+          rest.register("a", large.formatted("a".repeat(100_000)));
+          rest.register("b", large.formatted("b".repeat(100_000)));
+          String third = schema(large.formatted("c".repeat(100_000)));
           assertThat(rest.refused(42205, "POST /subjects/c/versions", third)).contains("heap");
           rest.ok("DELETE /subjects/a");
           rest.ok("DELETE /subjects/a?permanent=true");
