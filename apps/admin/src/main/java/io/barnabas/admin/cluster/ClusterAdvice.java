@@ -79,7 +79,12 @@ public final class ClusterAdvice {
                 .map(Step::text),
             view.members().stream().flatMap(ClusterAdvice::aboutHungDisks),
             view.tiering().flatMap(TieringView::failure).map(_ -> TieringView.REMEDY).stream(),
-            view.tasks().failing().stream().map(each -> each.task().remedy()))
+            view.tasks().failing().stream().map(each -> each.task().remedy()),
+            view.tasks().silent().stream()
+                .map(
+                    id ->
+                        "Ask again: node %s did not report its background tasks in time."
+                            .formatted(id)))
         .flatMap(sentences -> sentences)
         .distinct()
         .toList();

@@ -265,11 +265,16 @@ public record ClusterView(
     return members.stream().filter(member -> member.state() == state).toList();
   }
 
-  /**
-   * Whether a controller is active, no broker is fenced, no disk is full, failed or hung, tiered
-   * storage and the background tasks work, and no voter, leader or replica is missing.
-   */
+  /** Whether the cluster is known to be well. A silent node may have any problem. */
   boolean isHealthy() {
+    return showsNoProblem() && members(Member.State.SILENT).isEmpty() && tasks.silent().isEmpty();
+  }
+
+  /**
+   * Whether a controller is active, no broker is fenced, and no voter, leader or replica is
+   * missing. On the nodes that respond, the disks, tiered storage and the background tasks work.
+   */
+  public boolean showsNoProblem() {
     return withoutLeader() == 0
         && underReplicated() == 0
         && members(Member.State.FENCED).isEmpty()

@@ -147,11 +147,38 @@ class ClusterAdviceTest {
         .containsExactly("The disk of /data on node 1 does not respond: check its kernel log.");
   }
 
+  @Test
+  void aBrokerThatIsNotFencedAndDoesNotRespondIsNotHealthy() {
+    QuorumView quorum = naming(1, 2, 3);
+    Member voter = member(1, Member.State.OK);
+    assertThat(view(quorum, topic("t", 2), voter, member(4, Member.State.OK)).isHealthy()).isTrue();
+    ClusterView view = view(quorum, topic("t", 2), voter, member(4, Member.State.SILENT));
+    assertThat(view.isHealthy()).isFalse();
+    assertThat(view.showsNoProblem()).isTrue();
+    assertThat(ClusterAdvice.of(view))
+        .singleElement()
+        .asString()
+        .contains("no response from node 4");
+  }
+
+  @Test
+  void aBrokerThatDoesNotReportItsTasksIsNotHealthy() {
+    ClusterTasks tasks = new ClusterTasks(List.of(), List.of(1), List.of());
+    ClusterView view = viewOf(naming(1, 2, 3), new BrokerDisks(0, List.of(), List.of()), tasks);
+    assertThat(view.isHealthy()).isFalse();
+    assertThat(ClusterAdvice.of(view))
+        .containsExactly("Ask again: node 1 did not report its background tasks in time.");
+  }
+
   private static ClusterView withDisks(BrokerDisks disks) {
     return viewOf(QuorumView.without(State.UNTOLD), disks);
   }
 
   private static ClusterView viewOf(QuorumView quorum, BrokerDisks disks) {
+    return viewOf(quorum, disks, ClusterTasks.NONE);
+  }
+
+  private static ClusterView viewOf(QuorumView quorum, BrokerDisks disks, ClusterTasks tasks) {
     Member member = member(1, Member.State.OK, Optional.of(disks));
     return new ClusterView(
         "id",
@@ -163,7 +190,7 @@ class ClusterAdviceTest {
         0,
         Optional.empty(),
         Optional.empty(),
-        ClusterTasks.NONE);
+        tasks);
   }
 
   @Test

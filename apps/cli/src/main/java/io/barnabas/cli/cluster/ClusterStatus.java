@@ -23,9 +23,9 @@ import picocli.CommandLine.Command;
     name = "status",
     description = {
       "Show the cluster as one node sees it: brokers, the quorum, and partition health.",
-      "The exit code is 0 if all brokers and voters are up, no disk is full, failed or hung,"
-          + " tiered storage and the background tasks work, and no partition is offline or"
-          + " under-replicated; 3 if not; 1 if no node responds."
+      "The exit code is 0 if all brokers and voters are up and respond, no disk is full,"
+          + " failed or hung, tiered storage and the background tasks work, and no partition is"
+          + " offline or under-replicated; 3 if not; 1 if no node responds."
     })
 final class ClusterStatus extends ClientCommand {
   private static final int UNHEALTHY = 3;

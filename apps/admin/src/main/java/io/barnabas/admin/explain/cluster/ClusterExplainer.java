@@ -78,7 +78,10 @@ public final class ClusterExplainer {
   }
 
   public static Explanation cluster(NodeProbe probe, Admin admin, Reports reports) {
-    ClusterHealth health = ClusterHealth.read(probe);
+    return cluster(ClusterHealth.read(probe), admin, reports);
+  }
+
+  public static Explanation cluster(ClusterHealth health, Admin admin, Reports reports) {
     return health
         .view()
         .map(view -> new ClusterExplainer("The cluster", reports, health).cluster(admin, view))
@@ -117,7 +120,8 @@ public final class ClusterExplainer {
 
   private Explanation cluster(Admin admin, ClusterView view) {
     for (Finding finding : problems(view)) {
-      boolean isOnlySilent = finding.is(ClusterCause.NODE_SILENT) && health.isHealthy();
+      // Perhaps only this machine cannot reach the node. Its gap makes the verdict "cannot tell".
+      boolean isOnlySilent = finding.is(ClusterCause.NODE_SILENT) && view.showsNoProblem();
       if (finding.is(ClusterCause.NO_ACTIVE_CONTROLLER) && isOnlySlow(view)) {
         out.cannotTell(Unknown.Reason.NO_RESPONSE, "The quorum was not described in time.");
       } else {
