@@ -341,9 +341,9 @@ public final class LogDirectory implements DataDirectory, Closeable {
     logs.dropFuture(id);
   }
 
-  /** Removes copies that do not say of which partition they are: they were hardly begun. */
-  public void dropUnusableFutures() throws IOException {
-    logs.dropUnusableFutures();
+  /** Removes the copies and the empty folders that name no topic: they were hardly begun. */
+  public void dropUnfinished() throws IOException {
+    logs.dropUnfinished();
   }
 
   /** The partitions of which there is a copy that has not taken their place. */

@@ -31,6 +31,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.slf4j.Logger;
@@ -230,10 +231,15 @@ final class OpenLogs {
         });
   }
 
-  /** As {@link LogDirectory#dropUnusableFutures}. */
-  void dropUnusableFutures() throws IOException {
+  /** As {@link LogDirectory#dropUnfinished}. */
+  void dropUnfinished() throws IOException {
     alone(
         () -> {
+          // An empty folder that has had a log is a loss, which its replica reports.
+          Set<TopicPartition> known = files.bounds().partitions();
+          files.folders().named().stream()
+              .filter(partition -> !known.contains(partition))
+              .forEach(files.folders()::removeIfUnfinished);
           List<Path> unusable = files.folders().unusableFutures();
           for (Path folder : unusable) {
             LOG.info("{} does not name the partition that it copies, and is removed", folder);
@@ -328,8 +334,11 @@ final class OpenLogs {
         if (logs.keySet().stream().noneMatch(other -> other.topicId().equals(id.topicId()))) {
           files.unflushed().forget(id.topicId());
         }
-      } else if (files.bounds().has(id) && !files.disk().exists(files.folders().future(id))) {
-        forget(id);
+      } else {
+        files.folders().removeIfUnfinished(id.topicPartition());
+        if (files.bounds().has(id) && !files.disk().exists(files.folders().future(id))) {
+          forget(id);
+        }
       }
       deletions().succeeded(subject);
       return true;

@@ -427,11 +427,11 @@ class LogMoveTest {
                 PartitionLog log = node.open();
                 append(log, new AtomicLong());
                 LogMove move = LogMove.begin(log, node.second);
-                node.second.dropUnusableFutures();
+                node.second.dropUnfinished();
                 assertThat(node.second.futures()).hasSize(1);
                 move.cancel();
                 world.disk().createDirectories(folder);
-                node.second.dropUnusableFutures();
+                node.second.dropUnfinished();
                 assertThat(world.disk().exists(folder)).isFalse();
               }
             });

@@ -49,6 +49,9 @@ public interface Disk {
 
   boolean isSymbolicLink(Path path) throws IOException;
 
+  /** Whether this process may write to a file or a directory. */
+  boolean isWritable(Path path) throws IOException;
+
   long size(Path path) throws IOException;
 
   /** When a file was last changed, in milliseconds since 1970-01-01 UTC. */

@@ -208,6 +208,28 @@ public final class PartitionFolders {
   }
 
   /**
+   * Removes a partition's folder whose creation has ended before its first file was in place. No
+   * record can be lost by that: the system removes only an empty directory, and no mount point.
+   */
+  public void removeIfUnfinished(TopicPartition partition) {
+    Path folder = directory.resolve(partition.toString());
+    Path draft = Path.of(METADATA + ".tmp");
+    try {
+      // A link, or a directory of another user, may wait for a disk that is not mounted.
+      if (disk.isDirectory(folder)
+          && !disk.isSymbolicLink(folder)
+          && disk.isWritable(folder)
+          && disk.list(folder).stream().allMatch(draft::equals)) {
+        disk.delete(folder.resolve(draft));
+        disk.delete(folder);
+        LOG.info("{} was empty, and is removed", folder);
+      }
+    } catch (IOException e) {
+      LOG.info("{} is left alone: {}", folder, e.getMessage());
+    }
+  }
+
+  /**
    * Makes a folder.
    *
    * @throws NotWrittenException if the disk is full

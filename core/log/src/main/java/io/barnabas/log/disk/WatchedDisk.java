@@ -153,6 +153,11 @@ public final class WatchedDisk implements Disk {
   }
 
   @Override
+  public boolean isWritable(Path path) throws IOException {
+    return disk.isWritable(path);
+  }
+
+  @Override
   public void delete(Path path) throws IOException {
     disk.delete(path);
   }

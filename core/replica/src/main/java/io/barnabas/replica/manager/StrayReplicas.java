@@ -86,7 +86,7 @@ final class StrayReplicas {
 
   private void findCopies(LogDirectory directory, ClusterImage wanted) {
     try {
-      directory.dropUnusableFutures();
+      directory.dropUnfinished();
       for (StoredPartition stored : directory.futures()) {
         TopicImage topic = wanted.topics().get(stored.id().topicId());
         int number = stored.id().partition();

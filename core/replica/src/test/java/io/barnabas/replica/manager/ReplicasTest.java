@@ -135,6 +135,18 @@ class ReplicasTest {
   }
 
   @Test
+  void onlyFoldersWhoseCreationWasCutShortAreRemoved() throws IOException {
+    for (String name : List.of("empty-0", "drafted-0", "notes-1", "notes")) {
+      Files.createDirectory(path.resolve(name));
+    }
+    Files.writeString(path.resolve("drafted-0/partition.metadata.tmp"), "vers");
+    Files.writeString(path.resolve("notes-1/notes.tmp"), "kept");
+    Files.createSymbolicLink(path.resolve("link-0"), path.resolve("notes"));
+    replicas.reconcile(withTopic(FIRST, Samples.led(1, 0))).join();
+    assertThat(folders()).containsExactlyInAnyOrder("t-0", "notes-1", "notes", "link-0");
+  }
+
+  @Test
   void partitionThatCannotBeOpenedLeavesTheOthersAlone() throws IOException {
     Files.createDirectories(path.resolve("t-0"));
     // A folder without a topic id.

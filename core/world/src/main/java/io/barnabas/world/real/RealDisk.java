@@ -133,6 +133,11 @@ final class RealDisk implements Disk {
     return carriers.run(() -> Files.isSymbolicLink(path));
   }
 
+  @Override
+  public boolean isWritable(Path path) throws IOException {
+    return carriers.run(() -> Files.isWritable(path));
+  }
+
   /** Empty if nothing has this path. {@link Files#exists} would also say so after an I/O error. */
   private Optional<BasicFileAttributes> attributes(Path path) throws IOException {
     try {

@@ -264,6 +264,11 @@ public final class SimulatedDisk implements Disk {
   }
 
   @Override
+  public boolean isWritable(Path path) {
+    return exists(path);
+  }
+
+  @Override
   public boolean isDirectory(Path path) {
     enter(path);
     return tree.find(path) instanceof DirectoryNode;
