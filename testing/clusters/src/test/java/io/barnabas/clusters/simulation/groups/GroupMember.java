@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Somebody who comes to be a member of a group, again and again: joins, says that he lives, commits
  * what he has, and leaves, or is gone without a word, or does nothing for a while and goes on as if
- * no time had passed. In peace he stays. What the two protocols have in common.
+ * no time had passed. In peace he stays. What the protocols have in common.
  */
 abstract class GroupMember implements Runnable {
   static final int SESSION_MS = 1_500;

@@ -41,19 +41,26 @@ public final class Groups implements SimulatedFeature {
 
   /** Short times, so that members are lost in a short run. */
   private static final Map<String, String> SETTINGS =
-      Map.ofEntries(
-          Map.entry("group.initial.rebalance.delay.ms", "100"),
-          Map.entry("group.min.session.timeout.ms", "100"),
-          Map.entry("group.consumer.session.timeout.ms", "" + GroupMember.SESSION_MS),
-          Map.entry("group.consumer.min.session.timeout.ms", "100"),
-          Map.entry("group.consumer.heartbeat.interval.ms", "200"),
-          Map.entry("group.consumer.min.heartbeat.interval.ms", "100"),
-          Map.entry("group.consumer.assignment.interval.ms", "100"));
+      Map.of(
+          "group.initial.rebalance.delay.ms", "100",
+          "group.streams.initial.rebalance.delay.ms", "100",
+          "group.min.session.timeout.ms", "100");
+
+  /** The same for each protocol that has only heartbeats. */
+  private static final Map<String, String> OF_HEARTBEATS =
+      Map.of(
+          "session.timeout.ms", "" + GroupMember.SESSION_MS,
+          "min.session.timeout.ms", "100",
+          "heartbeat.interval.ms", "200",
+          "min.heartbeat.interval.ms", "100",
+          "assignment.interval.ms", "100");
 
   /** Which protocols members speak. */
   public enum Protocols {
     CLASSIC,
     CONSUMER,
+    STREAMS,
+    /** The classic and the consumer protocol. */
     BOTH
   }
 
@@ -73,6 +80,8 @@ public final class Groups implements SimulatedFeature {
     this.protocols = protocols;
     name = protocols.name().toLowerCase(Locale.ROOT);
     SETTINGS.forEach(run.nodes()::set);
+    String prefix = protocols == Protocols.STREAMS ? "group.streams." : "group.consumer.";
+    OF_HEARTBEATS.forEach((setting, value) -> run.nodes().set(prefix + setting, value));
   }
 
   @Override
@@ -95,7 +104,9 @@ public final class Groups implements SimulatedFeature {
       GroupMember member =
           speaksConsumer
               ? new ConsumerGroupMember(this, name + i, name, isStatic, run.below(3) == 0)
-              : new ClassicGroupMember(this, name + i, name, isStatic);
+              : protocols == Protocols.STREAMS
+                  ? new StreamsGroupMember(this, name + i, name, isStatic)
+                  : new ClassicGroupMember(this, name + i, name, isStatic);
       members.add(member);
       run.startClient(name + i, member);
     }

@@ -60,6 +60,7 @@ public final class Features {
           new Kind("transactions", 35, Transactions::new),
           new Kind("classic group", 12, run -> new Groups(run, Groups.Protocols.CLASSIC)),
           new Kind("consumer group", 12, run -> new Groups(run, Groups.Protocols.CONSUMER)),
+          new Kind("streams group", 6, run -> new Groups(run, Groups.Protocols.STREAMS)),
           new Kind("mixed group", 12, run -> new Groups(run, Groups.Protocols.BOTH)),
           new Kind(Damage.NAME, 15, Damage::new),
           new Kind("late proposals", 20, LateProposals::new),
