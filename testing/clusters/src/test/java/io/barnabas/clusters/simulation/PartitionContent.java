@@ -4,13 +4,9 @@ import io.barnabas.clusters.simulation.History.Seen;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.message.FetchRequestData;
-import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
-import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
-import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
@@ -81,20 +77,9 @@ public record PartitionContent(long start, long end, List<RecordBatch> batches) 
 
   private static List<RecordBatch> fetch(
       ClusterRun run, Client client, String topic, int number, long offset) {
-    var partition =
-        new FetchPartition()
-            .setPartition(number)
-            .setFetchOffset(offset)
-            .setPartitionMaxBytes(1 << 18);
-    var wanted =
-        new FetchTopic()
-            .setTopicId(run.nodes().newest().topicIds().getOrDefault(topic, Uuid.ONE_UUID))
-            .setPartitions(List.of(partition));
-    var request =
-        new FetchRequestData().setMaxWaitMs(100).setMinBytes(1).setTopics(List.of(wanted));
     List<RecordBatch> batches = new ArrayList<>();
-    run.askLeader(client, topic, number, request, FetchResponseData.class)
-        .map(response -> response.responses().getFirst().partitions().getFirst())
+    LeaderRequests.fetch(
+            run, client, new TopicPartition(topic, number), offset, IsolationLevel.READ_UNCOMMITTED)
         .filter(result -> result.errorCode() == Errors.NONE.code())
         .ifPresent(result -> ((MemoryRecords) result.records()).batches().forEach(batches::add));
     batches.forEach(RecordBatch::ensureValid);

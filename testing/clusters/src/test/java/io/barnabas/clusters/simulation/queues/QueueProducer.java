@@ -3,18 +3,15 @@ package io.barnabas.clusters.simulation.queues;
 import io.barnabas.clusters.simulation.Client;
 import io.barnabas.clusters.simulation.ClusterRun;
 import io.barnabas.clusters.simulation.History;
+import io.barnabas.clusters.simulation.LeaderRequests;
 import io.barnabas.clusters.simulation.PartitionContent;
 import io.barnabas.clusters.simulation.queues.QueueLogs.Position;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
-import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
-import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -62,16 +59,9 @@ final class QueueProducer {
           .records()
           .forEach(it -> run.history().add(new History.Unique(PartitionContent.nameOf(it))));
     }
-    Uuid id = run.nodes().newest().topicIds().getOrDefault(QueueCluster.JOBS, Uuid.ONE_UUID);
-    var topic = new TopicProduceData().setTopicId(id);
-    var request = new ProduceRequestData();
-    topic.partitionData().add(new PartitionProduceData().setIndex(partition).setRecords(batch));
-    request.setAcks((short) -1).setTimeoutMs(Client.TIMEOUT_MS).topicData().add(topic);
     Optional<Long> baseOffset =
-        run.askLeader(client, QueueCluster.JOBS, partition, request, ProduceResponseData.class)
-            .map(response -> response.responses().iterator().next().partitionResponses().getFirst())
-            .filter(response -> response.errorCode() == 0)
-            .map(response -> response.baseOffset());
+        LeaderRequests.produce(
+            run, client, new TopicPartition(QueueCluster.JOBS, partition), batch);
     if (baseOffset.isPresent()) {
       for (Record record : batch.records()) {
         acknowledged.put(

@@ -1,13 +1,15 @@
 package io.barnabas.clusters.simulation.tiering;
 
+import static io.barnabas.clusters.simulation.tiering.TieringCluster.PARTITION;
 import static io.barnabas.clusters.simulation.tiering.TieringCluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.clusters.simulation.Client;
 import io.barnabas.clusters.simulation.ClusterRun;
+import io.barnabas.clusters.simulation.LeaderRequests;
 import io.barnabas.clusters.simulation.Operator;
-import io.barnabas.clusters.simulation.causes.InjectedFaults;
-import io.barnabas.clusters.simulation.causes.InjectedFaults.Fault;
+import io.barnabas.clusters.simulation.PartitionContent;
+import io.barnabas.metadata.TopicImage;
 import io.barnabas.reports.Query;
 import io.barnabas.reports.tags.OperationFields;
 import io.barnabas.reports.tiering.RestoreQuery;
@@ -20,48 +22,26 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.IsolationLevel;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaAssignment;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
-import org.apache.kafka.common.message.DeleteRecordsRequestData;
-import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
-import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
-import org.apache.kafka.common.message.DeleteRecordsResponseData;
-import org.apache.kafka.common.message.DeleteTopicsRequestData;
-import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
-import org.apache.kafka.common.message.FetchRequestData;
-import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
-import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
-import org.apache.kafka.common.message.ListOffsetsRequestData;
-import org.apache.kafka.common.message.ListOffsetsResponseData;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
-import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
-import org.apache.kafka.common.message.ProduceResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.Records;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.utils.Utils;
 
 /** The requests of operators and consumers to a {@link TieringCluster}. */
 final class TieringClient {
   private final ClusterRun run;
   private final Client client;
+  private final Operator operator;
 
   /** A partition's records by offset, without transaction markers. */
   record Content(long start, long end, long sizeBytes, NavigableMap<Long, String> values) {}
@@ -69,6 +49,7 @@ final class TieringClient {
   TieringClient(ClusterRun run, String name) {
     this.run = run;
     client = new Client(run, name);
+    operator = new Operator(run, client);
   }
 
   Client raw() {
@@ -76,8 +57,7 @@ final class TieringClient {
   }
 
   <T extends ApiMessage> Optional<T> ask(int node, ApiMessage request, Class<T> response) {
-    ApiKeys api = ApiKeys.forId(request.apiKey());
-    return client.ask(node, api, api.latestVersion(false), request).map(response::cast);
+    return operator.ask(node, request, response);
   }
 
   <T extends ApiMessage> Optional<T> ask(ApiMessage request, Class<T> response) {
@@ -116,13 +96,11 @@ final class TieringClient {
   }
 
   void deleteTopic() {
-    var request =
-        new DeleteTopicsRequestData()
-            .setTimeoutMs(Client.TIMEOUT_MS)
-            .setTopics(List.of(new DeleteTopicState().setName(TOPIC)));
-    run.await(
-        "the topic is deleted",
-        () -> ask(request, ApiMessage.class).isPresent() && run.partition(TOPIC, 0).isEmpty());
+    operator.awaitDeletion(topic());
+  }
+
+  private TopicImage topic() {
+    return run.nodes().newest().topicByName(TOPIC).orElseThrow();
   }
 
   void configure(Map<String, String> settings) {
@@ -130,78 +108,30 @@ final class TieringClient {
   }
 
   void configure(ConfigResource of, Map<String, String> settings) {
-    run.nodes().injected(Fault.CONFIG_CHANGE, InjectedFaults.OPERATOR);
-    var resource =
-        new IncrementalAlterConfigsRequestData.AlterConfigsResource()
-            .setResourceType(of.type().id())
-            .setResourceName(of.name());
-    new TreeMap<>(settings)
-        .forEach(
-            (name, value) ->
-                resource
-                    .configs()
-                    .add(
-                        new IncrementalAlterConfigsRequestData.AlterableConfig()
-                            .setName(name)
-                            .setValue(value)));
-    var request = new IncrementalAlterConfigsRequestData();
-    request.resources().add(resource);
-    run.await(
-        "the settings change",
-        () ->
-            ask(request, IncrementalAlterConfigsResponseData.class)
-                .filter(response -> response.responses().getFirst().errorCode() == 0)
-                .isPresent());
+    run.await("the settings change", () -> operator.configure(of, settings));
   }
 
   void switchOff() {
-    configure(Map.of("remote.storage.enable", "false", "remote.log.delete.on.disable", "true"));
+    configure(TieringFeature.OFF);
   }
 
   /** Asks for other replicas, and for the first of them as the leader. */
   void move(List<Integer> replicas) {
-    run.nodes().injected(Fault.REASSIGNMENT, InjectedFaults.OPERATOR);
-    var topic =
-        new ReassignableTopic()
-            .setName(TOPIC)
-            .setPartitions(List.of(new ReassignablePartition().setReplicas(replicas)));
-    var _ =
-        ask(
-            new AlterPartitionReassignmentsRequestData().setTopics(List.of(topic)),
-            ApiMessage.class);
-    new Operator(run, client).elect(ElectionType.PREFERRED, TOPIC);
+    operator.reassign(PARTITION, replicas);
+    operator.elect(ElectionType.PREFERRED, TOPIC);
   }
 
   /** Sends one record of this size. Returns whether it was acknowledged. */
   boolean writeOnce(int bytes) {
-    var topic = new TopicProduceData().setTopicId(topicId());
     var record = new SimpleRecord(client.machine().clock().wallTimeMillis(), new byte[bytes]);
-    topic
-        .partitionData()
-        .add(
-            new PartitionProduceData()
-                .setRecords(MemoryRecords.withRecords(Compression.NONE, record)));
-    var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(Client.TIMEOUT_MS);
-    request.topicData().add(topic);
-    return run.askLeader(client, TOPIC, 0, request, ProduceResponseData.class)
-        .filter(
-            response ->
-                response.responses().iterator().next().partitionResponses().getFirst().errorCode()
-                    == 0)
+    return LeaderRequests.produce(
+            run, client, PARTITION, MemoryRecords.withRecords(Compression.NONE, record))
         .isPresent();
   }
 
   /** Returns whether the deletion is confirmed. */
   boolean deleteRecords(long offset) {
-    var topic =
-        new DeleteRecordsTopic()
-            .setName(TOPIC)
-            .setPartitions(List.of(new DeleteRecordsPartition().setOffset(offset)));
-    var request =
-        new DeleteRecordsRequestData().setTimeoutMs(Client.TIMEOUT_MS).setTopics(List.of(topic));
-    return run.askLeader(client, TOPIC, 0, request, DeleteRecordsResponseData.class)
-        .filter(response -> response.topics().find(TOPIC).partitions().find(0).errorCode() == 0)
-        .isPresent();
+    return operator.trim(topic(), 0, offset);
   }
 
   void beginRestore(String source, boolean adopts) {
@@ -222,22 +152,8 @@ final class TieringClient {
     return awaitRestore();
   }
 
-  private Uuid topicId() {
-    return run.nodes().newest().topicIds().getOrDefault(TOPIC, Uuid.ONE_UUID);
-  }
-
   Optional<Long> logStart() {
-    var topic = new ListOffsetsRequestData.ListOffsetsTopic().setName(TOPIC);
-    topic
-        .partitions()
-        .add(
-            new ListOffsetsRequestData.ListOffsetsPartition()
-                .setTimestamp(ListOffsetsRequest.EARLIEST_TIMESTAMP));
-    var request = new ListOffsetsRequestData().setReplicaId(-1).setTopics(List.of(topic));
-    return run.askLeader(client, TOPIC, 0, request, ListOffsetsResponseData.class)
-        .map(response -> response.topics().getFirst().partitions().getFirst())
-        .filter(result -> result.errorCode() == 0)
-        .map(result -> result.offset());
+    return PartitionContent.logStart(run, client, TOPIC, 0);
   }
 
   Optional<FetchResponseData.PartitionData> fetch(long offset) {
@@ -245,19 +161,7 @@ final class TieringClient {
   }
 
   Optional<FetchResponseData.PartitionData> fetch(long offset, IsolationLevel isolation) {
-    var topic =
-        new FetchTopic()
-            .setTopicId(topicId())
-            .setPartitions(
-                List.of(new FetchPartition().setFetchOffset(offset).setPartitionMaxBytes(1 << 18)));
-    var request =
-        new FetchRequestData()
-            .setMaxWaitMs(100)
-            .setMinBytes(1)
-            .setIsolationLevel(isolation.id())
-            .setTopics(List.of(topic));
-    return run.askLeader(client, TOPIC, 0, request, FetchResponseData.class)
-        .map(response -> response.responses().getFirst().partitions().getFirst());
+    return LeaderRequests.fetch(run, client, PARTITION, offset, isolation);
   }
 
   /** The whole batches from an offset on, if the leader serves them now. */

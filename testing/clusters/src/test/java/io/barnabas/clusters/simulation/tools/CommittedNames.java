@@ -3,6 +3,7 @@ package io.barnabas.clusters.simulation.tools;
 import io.barnabas.clusters.simulation.Client;
 import io.barnabas.clusters.simulation.ClusterRun;
 import io.barnabas.clusters.simulation.History;
+import io.barnabas.clusters.simulation.LeaderRequests;
 import io.barnabas.clusters.simulation.PartitionContent;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -13,10 +14,6 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.FetchRequestData;
-import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
-import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -31,25 +28,7 @@ public record CommittedNames(List<String> names, long next, long highWatermark) 
   /** Empty if the leader does not serve that offset now. */
   public static Optional<CommittedNames> read(
       ClusterRun run, Client client, TopicPartition partition, long offset) {
-    var wanted =
-        new FetchPartition()
-            .setPartition(partition.partition())
-            .setFetchOffset(offset)
-            .setPartitionMaxBytes(1 << 18);
-    var topic =
-        new FetchTopic()
-            .setTopicId(
-                run.nodes().newest().topicIds().getOrDefault(partition.topic(), Uuid.ONE_UUID))
-            .setPartitions(List.of(wanted));
-    var request =
-        new FetchRequestData()
-            .setMaxWaitMs(100)
-            .setMinBytes(1)
-            .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())
-            .setTopics(List.of(topic));
-    return run.askLeader(
-            client, partition.topic(), partition.partition(), request, FetchResponseData.class)
-        .map(response -> response.responses().getFirst().partitions().getFirst())
+    return LeaderRequests.fetch(run, client, partition, offset, IsolationLevel.READ_COMMITTED)
         .filter(result -> result.errorCode() == 0)
         .map(result -> of(result, offset));
   }
